@@ -10,7 +10,9 @@ namespace Dcron.Actors.Wire;
 /// </summary>
 public sealed class DcronSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    public override int Identifier => 4707;
+    internal const int Number = 4707;
+
+    public override int Identifier => Number;
 
     public override string Manifest(object o) => RowOf(o).Manifest;
 
