@@ -3,6 +3,7 @@ using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Hosting;
 using Akka.Persistence.Etcd;
+using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Sql;
 using Dcron.Actors;
 using Dcron.Actors.Nodes;
@@ -18,6 +19,7 @@ using Dcron.Node.Metrics;
 using Dcron.Node.Notices;
 using Dcron.Node.Ops;
 using Dcron.Node.Stores;
+using Dcron.Node.Stores.Etcd;
 using Dcron.Node.Ui;
 using Microsoft.Extensions.Hosting.Systemd;
 using Serilog;
@@ -93,7 +95,8 @@ internal static partial class NodeHost
             .AddSingleton<FirstStart>()
             .AddHostedService<ReadyNotice>();
         if (config.Etcd is not null && config.Has(NodeRoles.Scheduler))
-            builder.Services.AddSingleton(services => new StoreHealth(() => EtcdPersistence.Get(services.GetRequiredService<ActorSystem>()).LatestHealth));
+            builder.Services.AddSingleton(services => new StoreHealth(
+                () => EtcdPersistence.Get(services.GetRequiredService<ActorSystem>()).LatestHealth, config.Etcd.Managed?.Known));
     }
 
     /// <summary>Only where the node was built with Petabridge.Cmd.</summary>
@@ -104,6 +107,7 @@ internal static partial class NodeHost
         .AddHocon(config.KeepsList ? JoinsByTheList : Config.Empty, HoconAddMode.Prepend)
         .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
         .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
+        .AddSetup(new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new()))
         .AddSetup(new AkkaLog.Target(log))
         .ConfigureLoggers(loggers =>
         {

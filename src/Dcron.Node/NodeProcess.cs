@@ -4,6 +4,7 @@ using Dcron.Node.Configuration;
 using Dcron.Node.Logging;
 using Dcron.Node.Ops;
 using Dcron.Node.Stores;
+using Dcron.Node.Stores.Managed;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
@@ -32,13 +33,19 @@ internal static class NodeProcess
         try
         {
             PortCheck.Run(config);
-            foreach (var warning in await StoreCheck.RunAsync(config, CancellationToken.None)) log.Warning("{Warning}", warning);
+            await using var etcd = await ManagedEtcd.StartAsync(config, NodeStanding.Of(config), log, TimeProvider.System);
+            var check = () => StoreCheck.RunAsync(config, CancellationToken.None);
+            foreach (var warning in await (etcd?.WhenItServesAsync(check, signals.Told) ?? check())) log.Warning("{Warning}", warning);
             while (true)
             {
                 var reason = await RunHostAsync(config, log, ring, signals.Told);
                 if (reason is not Rejoining || signals.Told.IsCancellationRequested) return ExitCodeOf(reason, log);
                 log.Information("dcrond joins its cluster again");
             }
+        }
+        catch (OperationCanceledException) when (signals.Told.IsCancellationRequested)
+        {
+            return ExitCodeOf(null, log);
         }
         catch (Exception e)
         {

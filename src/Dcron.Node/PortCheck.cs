@@ -27,7 +27,7 @@ internal static class PortCheck
         return null;
     }
 
-    private static void Try(IPEndPoint endpoint, string what, string portKey, string hostKey)
+    public static void Try(IPEndPoint endpoint, string what, string portKey, string hostKey)
     {
         using var socket = new Socket(endpoint.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         try
@@ -46,7 +46,7 @@ internal static class PortCheck
         }
     }
 
-    private static IPAddress RemotingAddress(string host)
+    public static IPAddress RemotingAddress(string host)
     {
         if (IPAddress.TryParse(host, out var address)) return address;
         try

@@ -13,10 +13,7 @@ internal static class EtcdChannels
     private static readonly TimeSpan FirstReconnect = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LastReconnect = TimeSpan.FromSeconds(1);
 
-    public static EtcdEndpoint[] Open(EtcdSettings settings) =>
-        [.. settings.Endpoints.Select(address => new EtcdEndpoint(address, Open(address, settings)))];
-
-    private static GrpcChannel Open(Uri address, EtcdSettings settings)
+    public static GrpcChannel Open(Uri address, EtcdSettings settings)
     {
         var handler = new SocketsHttpHandler
         {

@@ -10,6 +10,12 @@ public sealed record EtcdClientOptions
 
     /// <summary>Changes the HTTP handler of each endpoint before it is used: for a certificate from a store or a token card, a proxy, or a socket of one's own.</summary>
     public Action<SocketsHttpHandler>? ConfigureHandler { get; init; }
+
+    /// <summary>
+    /// Gives the client addresses of an etcd whose members change while the program runs. It is asked at each call, so it returns a list that it keeps,
+    /// and another one when they have changed. Null, or an empty list: as the settings have them.
+    /// </summary>
+    public Func<IReadOnlyList<Uri>>? Endpoints { get; init; }
 }
 
 /// <summary>A user of etcd.</summary>

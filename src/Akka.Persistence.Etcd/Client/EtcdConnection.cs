@@ -15,26 +15,33 @@ public sealed class EtcdConnection : IDisposable
 
     private readonly EtcdSettings settings;
     private readonly TimeProvider time;
-    private readonly EtcdEndpoint[] endpoints;
+    private readonly EndpointList endpoints;
     private readonly EtcdToken token;
-    private int current;
+    private EtcdEndpoint current;
 
     /// <summary>Opens no connection yet; that is done by the first call.</summary>
     public EtcdConnection(EtcdSettings settings, TimeProvider time)
     {
         this.settings = settings;
         this.time = time;
-        endpoints = EtcdChannels.Open(settings);
+        endpoints = new EndpointList(settings);
         token = new EtcdToken(settings);
         // The nodes of an Akka cluster have the same list; a random start spreads them over the members.
-        current = Random.Shared.Next(endpoints.Length);
+        current = Random.Shared.GetItems(endpoints.Present, 1)[0];
     }
 
     /// <summary>The endpoint that calls go to now.</summary>
-    public EtcdEndpoint Current => endpoints[Volatile.Read(ref current)];
+    public EtcdEndpoint Current
+    {
+        get
+        {
+            if (Volatile.Read(ref current) is var last && Array.IndexOf(endpoints.Present, last) < 0) Suspect(last);
+            return Volatile.Read(ref current);
+        }
+    }
 
     /// <summary>All endpoints, in the order of the settings.</summary>
-    public IReadOnlyList<EtcdEndpoint> Endpoints => endpoints;
+    public IReadOnlyList<EtcdEndpoint> Endpoints => endpoints.Present;
 
     /// <summary>A transaction, as <see cref="CallAsync"/>.</summary>
     /// <exception cref="EtcdException">All attempts failed, or etcd refused the call.</exception>
@@ -131,7 +138,7 @@ public sealed class EtcdConnection : IDisposable
         where T : class
     {
         using var answered = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        var asked = endpoints.Select(e => AskAsync(what, e, patience, start, answered.Token)).ToList();
+        var asked = Endpoints.Select(e => AskAsync(what, e, patience, start, answered.Token)).ToList();
         EtcdException? failure = null;
         while (asked.Count > 0)
         {
@@ -159,8 +166,8 @@ public sealed class EtcdConnection : IDisposable
     /// <summary>Says that an endpoint failed: the next call goes to another.</summary>
     public void Suspect(EtcdEndpoint endpoint)
     {
-        var index = Array.IndexOf(endpoints, endpoint);
-        Interlocked.CompareExchange(ref current, (index + 1) % endpoints.Length, index);
+        var present = endpoints.Present;
+        Interlocked.CompareExchange(ref current, present[(Array.IndexOf(present, endpoint) + 1) % present.Length], endpoint);
     }
 
     /// <summary>Says that etcd refused the token: the next call asks for a new one.</summary>
@@ -175,21 +182,18 @@ public sealed class EtcdConnection : IDisposable
         EtcdFaults.Describe(EtcdFaults.Of(e), what, endpoint.ToString(), e, settings);
 
     /// <summary>Closes the connections to all endpoints.</summary>
-    public void Dispose()
-    {
-        foreach (var endpoint in endpoints) endpoint.Dispose();
-    }
+    public void Dispose() => endpoints.Dispose();
 
     // At once to an endpoint not yet tried; after each round of all of them a longer pause.
     private TimeSpan PauseAfter(int attempt)
     {
-        if (attempt % endpoints.Length != 0) return TimeSpan.Zero;
-        var pause = FirstPause * Math.Pow(2, Math.Min(10, attempt / endpoints.Length - 1));
+        if (attempt % Endpoints.Count != 0) return TimeSpan.Zero;
+        var pause = FirstPause * Math.Pow(2, Math.Min(10, attempt / Endpoints.Count - 1));
         return pause < LongestPause ? pause : LongestPause;
     }
 
     private string Tried(int attempts) =>
-        $"{string.Join(", ", endpoints.Take(attempts).Select(e => e.ToString()))} ({attempts} {(attempts == 1 ? "attempt" : "attempts")})";
+        $"{string.Join(", ", Endpoints.Take(attempts).Select(e => e.ToString()))} ({attempts} {(attempts == 1 ? "attempt" : "attempts")})";
 
     private DateTime Until(TimeSpan from) => (time.GetUtcNow() + from).UtcDateTime;
 }

@@ -46,6 +46,8 @@ public sealed record EtcdSettings
     /// <summary>Where these are set, for messages.</summary>
     internal string Path { get; init; } = Section;
 
+    internal IReadOnlyList<Uri> PresentEndpoints => Client.Endpoints?.Invoke() is { Count: > 0 } present ? present : Endpoints;
+
     internal bool HasUser => Username.Length > 0 || Client.Credentials is not null;
 
     internal string UserInWords => Username.Length > 0 ? $"'{Username}'" : "its user";
@@ -81,7 +83,7 @@ public sealed record EtcdSettings
     }
 
     /// <summary>Endpoints and prefix: a record prints its members, and so would the password.</summary>
-    public override string ToString() => $"etcd at {string.Join(", ", Endpoints)}, keys under '{KeyPrefix}'";
+    public override string ToString() => $"etcd at {string.Join(", ", PresentEndpoints)}, keys under '{KeyPrefix}'";
 
     private void Check()
     {

@@ -24,7 +24,8 @@ internal static class StoreCheck
         if (!config.Has(NodeRoles.Scheduler)) return [];
         var warnings = new HashSet<string>(StringComparer.Ordinal);
         if (config.Journal is { IsSqlite: true } || config.History is { IsSqlite: true }) CreateFolder(config.DataDir);
-        if (config.Etcd is { } etcd) await AskAsync(etcd, cancel);
+        // One that the node runs itself has been waited for, and is mended only while the node lives.
+        if (config.Etcd is { Managed: null } etcd) await AskAsync(etcd, cancel);
         if (config.Journal is { } journal && await OpenAsync(journal, "journal", cancel) is { } ofJournal) warnings.Add(ofJournal);
         if (config.History is { } history && await OpenAsync(history, "history", cancel) is { } ofHistory) warnings.Add(ofHistory);
         await CheckClusterAsync(config, cancel);

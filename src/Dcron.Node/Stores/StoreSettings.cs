@@ -4,6 +4,7 @@ using Dcron.Core.Documents;
 using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 using Dcron.Node.Stores.Etcd;
+using Dcron.Node.Stores.Managed;
 using Dcron.Node.Stores.Sql;
 
 namespace Dcron.Node.Stores;
@@ -26,6 +27,8 @@ internal sealed class StoreSettings(Settings settings, List<Problem> problems, s
     // Only these nodes open the stores; an executor or an API node needs no access to them.
     private readonly bool needed = roles.Contains(NodeRoles.Scheduler);
 
+    private ManagedEtcdSettings? managed;
+
     private bool JournalInEtcd => Text("akka.persistence.journal.plugin") == EtcdPlugin("journal");
 
     private bool SnapshotsInEtcd => Text("akka.persistence.snapshot-store.plugin") == EtcdPlugin("snapshot-store");
@@ -35,6 +38,7 @@ internal sealed class StoreSettings(Settings settings, List<Problem> problems, s
     /// <summary>Null: it is in etcd.</summary>
     public SqlStore? Journal()
     {
+        if (needed) managed = ManagedEtcdSettings.Read(settings, problems, dataDir);
         if (JournalInEtcd != SnapshotsInEtcd)
             problems.Add(new Problem("akka.persistence.snapshot-store.plugin", "journal and snapshots are in different stores: expected both in SQL or both in etcd", EtcdPlugin("snapshot-store")));
         if (JournalInEtcd) return null;
@@ -67,7 +71,8 @@ internal sealed class StoreSettings(Settings settings, List<Problem> problems, s
             var hocon = ConfigurationFactory.ParseString(settings.ToHocon());
             var maxBytes = hocon.GetByteSize(MaxSizeKey) ?? 0;
             if (maxBytes < LeastHistory) problems.Add(new Problem(MaxSizeKey, $"'{Text(MaxSizeKey)}' is too small to keep anything: expected 1MiB or more", "256MiB"));
-            return new EtcdStore(EtcdStore.Read(hocon), JournalInEtcd, HistoryInEtcd, maxBytes);
+            var client = EtcdStore.Read(hocon);
+            return new EtcdStore(managed?.Lead(client) ?? client, JournalInEtcd, HistoryInEtcd, maxBytes) { Managed = managed };
         }
         catch (ConfigurationException e)
         {

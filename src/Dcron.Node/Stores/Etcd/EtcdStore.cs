@@ -1,6 +1,7 @@
 using Akka.Configuration;
 using Akka.Persistence.Etcd;
 using Akka.Persistence.Etcd.Client;
+using Dcron.Node.Stores.Managed;
 
 namespace Dcron.Node.Stores.Etcd;
 
@@ -9,6 +10,9 @@ namespace Dcron.Node.Stores.Etcd;
 internal sealed record EtcdStore(EtcdSettings Settings, bool HasJournal, bool HasHistory, long HistoryMaxBytes)
 {
     public const string Section = "akka.persistence.etcd";
+
+    /// <summary>Null: somebody else runs this etcd.</summary>
+    public ManagedEtcdSettings? Managed { get; init; }
 
     /// <exception cref="ConfigurationException">A setting of the section is wrong; the message names it.</exception>
     public static EtcdSettings Read(Config hocon)

@@ -1,0 +1,46 @@
+namespace Akka.Persistence.Etcd.Client;
+
+/// <summary>The endpoints of a connection, which change with <see cref="EtcdClientOptions.Endpoints"/>.</summary>
+internal sealed class EndpointList : IDisposable
+{
+    private readonly EtcdSettings settings;
+
+    // Also those that are listed no more: calls and watches may be on their way there.
+    private readonly Dictionary<Uri, EtcdEndpoint> opened = [];
+    private readonly Lock gate = new();
+    private volatile Listed listed;
+
+    public EndpointList(EtcdSettings settings)
+    {
+        this.settings = settings;
+        listed = Open(settings.PresentEndpoints);
+    }
+
+    public EtcdEndpoint[] Present
+    {
+        get
+        {
+            var (addresses, before) = (settings.PresentEndpoints, listed);
+            return (ReferenceEquals(addresses, before.Addresses) ? before : listed = Open(addresses)).Endpoints;
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (gate)
+        {
+            foreach (var endpoint in opened.Values) endpoint.Dispose();
+        }
+    }
+
+    private Listed Open(IReadOnlyList<Uri> addresses)
+    {
+        lock (gate)
+        {
+            foreach (var address in addresses.Where(a => !opened.ContainsKey(a))) opened[address] = new(address, EtcdChannels.Open(address, settings));
+            return new Listed(addresses, [.. addresses.Distinct().Select(a => opened[a])]);
+        }
+    }
+
+    private sealed record Listed(IReadOnlyList<Uri> Addresses, EtcdEndpoint[] Endpoints);
+}

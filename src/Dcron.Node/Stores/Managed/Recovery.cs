@@ -1,0 +1,130 @@
+using Dcron.Node.Configuration;
+
+namespace Dcron.Node.Stores.Managed;
+
+/// <summary>Makes a stopped node the only member of its store, where the majority is gone for good. It works on a copy, and keeps what was there.</summary>
+internal sealed class Recovery(NodeConfig config, TextWriter output, TimeProvider clock)
+{
+    private readonly ManagedEtcdSettings settings = config.Etcd!.Managed!;
+
+    private StoreFolder Folder => settings.Folder;
+
+    private string Work => Folder.Data + ".new";
+
+    private string Database => Path.Combine(Folder.Data, "member", "snap", "db");
+
+    /// <param name="snapshot">Null: from the member's own data.</param>
+    /// <param name="agrees">Asked before anything is changed.</param>
+    /// <exception cref="StartException">Nothing is changed; the message says why.</exception>
+    public async Task RunAsync(string? snapshot, Func<string, bool> agrees, CancellationToken cancel)
+    {
+        using var held = Folder.Lock();
+        var program = await EtcdProgram.FindAsync(settings.Program);
+        var process = new EtcdProcess(config, program, StoreCertificates.Renew(Folder, settings.Host, clock.GetUtcNow()));
+        var source = snapshot ?? Database;
+        if (!File.Exists(source))
+            throw new StartException(NodeExitCode.Store, $"There is no {source}. Name a snapshot with --snapshot; this node keeps them in {Folder.Snapshots}.");
+        await RefuseIfItServesAsync(cancel);
+        var question = $"""
+            {config.Name} becomes the only member of the store, with {source}, last written {File.GetLastWriteTimeUtc(source):u}.
+            What was stored later is lost: jobs may run again, and tokens that were revoked since work again.
+            All other scheduler nodes must be stopped or gone. If they are only cut off from here, every job will run twice.
+            """;
+        if (!agrees(question)) throw new StartException(NodeExitCode.Usage, "Nothing is changed. To go on answer 'yes', or add --yes.");
+
+        await EtcdProcess.StopLeftAsync(Folder);
+        EtcdProcess.CheckPorts(config);
+        // etcd cannot make a learner the only member, but its database is as good as a snapshot.
+        var restores = snapshot is not null || !settings.Known.Last.Votes;
+        try
+        {
+            DeleteWork();
+            if (restores) await program.RestoreAsync(source, RestoreArguments(hasHash: snapshot is not null));
+            else CopyData();
+            await TryAsync(process, restores ? [] : ["--force-new-cluster"], cancel);
+            // To etcd this is another cluster. A former member that comes back must not write now to this one and now to its own.
+            if (restores) StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
+            Switch(program);
+        }
+        finally
+        {
+            DeleteWork();
+        }
+    }
+
+    private async Task RefuseIfItServesAsync(CancellationToken cancel)
+    {
+        using var admin = new EtcdAdmin(settings);
+        if (await admin.LookAsync(cancel) is not { } members || members.All(m => m.Name == config.Name)) return;
+        throw new StartException(
+            NodeExitCode.Store,
+            $"The store has its majority, and needs no recovery. If this node's data is damaged, delete {Folder.Data} and start dcrond: it gets a new copy. "
+            + "To go back to a snapshot, stop all scheduler nodes first.");
+    }
+
+    private string[] RestoreArguments(bool hasHash) =>
+    [
+        $"--data-dir={Work}", $"--name={config.Name}", $"--initial-cluster={config.Name}={settings.PeerUrl}", $"--initial-cluster-token={Guid.NewGuid():N}",
+        $"--initial-advertise-peer-urls={settings.PeerUrl}", $"--skip-hash-check={!hasHash}",
+    ];
+
+    private void CopyData()
+    {
+        StoreFolder.Create(Work);
+        foreach (var file in Directory.GetFiles(Folder.Data, "*", SearchOption.AllDirectories))
+        {
+            var copy = Path.Combine(Work, Path.GetRelativePath(Folder.Data, file));
+            StoreFolder.Create(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+            using var written = File.OpenWrite(copy);
+            written.Flush(flushToDisk: true);
+        }
+    }
+
+    private async Task TryAsync(EtcdProcess process, string[] how, CancellationToken cancel)
+    {
+        process.Start(Work, how);
+        try
+        {
+            using var admin = new EtcdAdmin(settings);
+            while (await admin.StatusAsync(settings.ClientUrl, cancel) is null || await admin.LookAsync(cancel) is not [{ Answers: true }])
+            {
+                if (process.Pid is null)
+                {
+                    throw new StartException(
+                        NodeExitCode.Store, $"etcd does not start with this data ({process.LastWords()}). Nothing is changed. Try another node, or --snapshot.");
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(200), clock, cancel);
+            }
+        }
+        finally
+        {
+            await process.StopAsync();
+        }
+    }
+
+    private void Switch(EtcdProgram program)
+    {
+        if (Directory.Exists(Folder.Data))
+        {
+            var before = $"{Folder.Data}.before-{clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
+            Directory.Move(Folder.Data, before);
+            output.WriteLine($"What this member had is kept in {before}; delete it when all is well.");
+        }
+
+        Directory.Move(Work, Folder.Data);
+        settings.Known.Keep(new Remembered([settings.ClientUrl], 1, program.Version) { Votes = true });
+        output.WriteLine($"""
+            {config.Name} is the store's only member. Next:
+              1. Start dcrond here, and look through 'dcron token list'.
+              2. For each other scheduler node: 'dcron node invite', and there, with an empty data folder, 'dcrond join ... --replace'.
+                 For each that does not come back: 'dcron node revoke NAME'.
+            """);
+    }
+
+    private void DeleteWork()
+    {
+        if (Directory.Exists(Work)) Directory.Delete(Work, recursive: true);
+    }
+}

@@ -1,0 +1,39 @@
+using Akka.Persistence.Etcd.Housekeeping;
+
+namespace Dcron.Node.Stores.Managed;
+
+/// <summary>How the store is and what to do about it, for the log, the health check and <c>dcrond store status</c>.</summary>
+internal sealed record StoreReport(string Text, bool Warns)
+{
+    public static StoreReport Of(IReadOnlyList<StoreMember> members)
+    {
+        var voters = members.Where(m => m.Votes).ToList();
+        var away = members.Where(m => !m.Answers && m.ClientUrl is not null).ToList();
+        var bears = voters.Count(m => m.Answers) - (voters.Count / 2) - 1;
+        var survives = bears > 0 ? $"the loss of {bears}" : members.Count < 3 ? "no loss yet: that takes three scheduler nodes" : "no loss now";
+        var names = string.Join(", ", voters.Select(m => m.Name));
+        string[] sentences =
+        [
+            $"The store has {voters.Count} voting {(voters.Count == 1 ? "member" : "members")} ({names}) and survives {survives}.",
+            .. members.Where(m => !m.Votes).Select(m => m.ClientUrl is null
+                ? $"{m.Name} is joining; the others must reach it at {m.PeerUrl}."
+                : $"{m.Name} is a learner: it keeps a copy, and votes when that makes the number odd."),
+            .. away.Select(m => $"{m.Name} does not answer at {m.ClientUrl}: start dcrond there; "
+                + $"if it is gone for good, 'dcron node revoke {m.Name}', and 'dcron node invite' for a machine in its place."),
+        ];
+        return new StoreReport(string.Join(' ', sentences), away.Count > 0);
+    }
+
+    public static StoreReport WithoutMajority(Remembered known) => new(
+        $"The store does not answer: it needs {(known.Voters.Length / 2) + 1} of {string.Join(", ", known.Voters)}. Start dcrond there, and see that these "
+        + "nodes reach each other. If too many are gone for good: stop dcrond, and 'dcrond store recover' on one scheduler node that is left.",
+        Warns: true);
+
+    /// <param name="trouble">Null: none.</param>
+    public StoreReport And(string? trouble) => trouble is null ? this : new StoreReport($"{trouble} {Text}", Warns: true);
+
+    /// <summary>The plugin knows of sizes and alarms, but not of nodes.</summary>
+    public EtcdHealth Over(EtcdHealth? plugin) => plugin is null or { Condition: EtcdCondition.Healthy }
+        ? new EtcdHealth(Warns ? EtcdCondition.Degraded : EtcdCondition.Healthy, Text, plugin?.Members ?? [])
+        : plugin with { Description = $"{Text} {plugin.Description}" };
+}

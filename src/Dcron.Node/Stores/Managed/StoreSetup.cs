@@ -1,0 +1,49 @@
+using System.Text.Json;
+using Dcron.Node.Configuration;
+
+namespace Dcron.Node.Stores.Managed;
+
+/// <summary>
+/// The store's part in <c>init</c> and <c>join</c>. Neither talks to etcd: they hand over a grant, with which the node makes itself a member when
+/// it starts. So a node that joins and never starts costs the store nothing.
+/// </summary>
+internal static class StoreSetup
+{
+    /// <summary>The grant of a cluster's first node.</summary>
+    public static string Found() => JsonSerializer.Serialize(new Grant(StoreCertificates.NewAuthority(TimeProvider.System.GetUtcNow()), null));
+
+    /// <summary>The grant for a scheduler node that joins this one; secret. Null: the cluster runs no etcd of its own.</summary>
+    public static string? GrantOf(NodeConfig own) => own.Etcd?.Managed is { } settings
+        ? JsonSerializer.Serialize(new Grant(File.ReadAllText(settings.Folder.Authority), settings.Known.Last with { Founds = false, Votes = false }))
+        : null;
+
+    /// <exception cref="StartException">This machine cannot run the member.</exception>
+    public static async Task CheckAsync(NodeConfig toBe, string grant)
+    {
+        var settings = SettingsOf(toBe);
+        (await EtcdProgram.FindAsync(settings.Program)).CheckFits(Read(grant).Store?.Version);
+        if (settings.Folder.HasData && Read(grant).Store is not null)
+            throw new StartException(NodeExitCode.Store, $"{settings.Folder.Root} holds the data of an earlier member. Move that folder away, and join again.");
+        EtcdProcess.CheckPorts(toBe);
+    }
+
+    /// <returns>What to tell whoever sets the node up.</returns>
+    public static string Write(NodeConfig toBe, string grant)
+    {
+        var (settings, (authority, store)) = (SettingsOf(toBe), Read(grant));
+        if (settings.Folder.HasData) return $"The store in {settings.Folder.Root} stays, with all that it has.";
+        StoreFolder.Create(settings.Folder.Root);
+        StoreFolder.Write(settings.Folder.Authority, authority);
+        settings.Known.Keep(store ?? new Remembered([settings.ClientUrl], 1, null) { Founds = true });
+        var ports = $"dcrond runs a member of etcd here: other scheduler nodes must reach ports {settings.ClientPort} and {settings.PeerPort}.";
+        return store?.Members >= 2 ? ports : $"{ports}\nThe store survives no loss yet: that takes three scheduler nodes that run.";
+    }
+
+    private static ManagedEtcdSettings SettingsOf(NodeConfig config) => config.Etcd?.Managed
+        ?? throw new StartException(NodeExitCode.Configuration, $"Only a node with the role scheduler and {ManagedEtcdSettings.RunKey} = on runs etcd.");
+
+    private static Grant Read(string grant) => JsonSerializer.Deserialize<Grant>(grant)!;
+
+    /// <param name="Store">Null: there is none yet.</param>
+    private sealed record Grant(string Authority, Remembered? Store);
+}
