@@ -1,0 +1,27 @@
+namespace Dcron.Core.Audit;
+
+/// <summary>Which entries of the audit are wanted; what is null takes all.</summary>
+public sealed record AuditQuery
+{
+    /// <summary>A caller's name, or the id of a token.</summary>
+    public string? Who { get; init; }
+
+    /// <summary>An action, or its noun alone.</summary>
+    public string? Action { get; init; }
+
+    public string? Thing { get; init; }
+
+    public AuditOutcome? Outcome { get; init; }
+
+    /// <summary>At this instant or later.</summary>
+    public DateTimeOffset? From { get; init; }
+
+    /// <summary>Before this instant.</summary>
+    public DateTimeOffset? To { get; init; }
+
+    public bool Matches(AuditEntry entry) =>
+        (Who is null || Who == entry.Who.Name || Who == entry.Who.TokenId)
+        && (Action is null || Action == entry.Action || entry.Action.StartsWith(Action + ".", StringComparison.Ordinal))
+        && (Thing is null || Thing == entry.Thing) && (Outcome is null || Outcome == entry.Outcome)
+        && (From is null || entry.At >= From) && (To is null || entry.At < To);
+}
