@@ -4,6 +4,7 @@ using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
+using Akka.Event;
 using Akka.Hosting;
 using Dcron.Actors.Client;
 using Dcron.Actors.Executor;
@@ -123,8 +124,9 @@ public static class DcronHosting
         var incarnation = new Incarnation(Cluster.Get(system).SelfUniqueAddress.Uid);
         // A node that cannot keep this file, or that runs already, fails at its start and not at its first job.
         StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log).Dispose();
+        var runners = Runners.All(NodeRules.Of(system.Settings.Config, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text)));
         var executor = system.ActorOf(
-            Props.Create(() => new ExecutorActor(settings, incarnation, peers, Runners.All(), clock, new BootClock())), ClusterPeers.ExecutorName);
+            Props.Create(() => new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock())), ClusterPeers.ExecutorName);
         Draining.Register(system, executor, settings, clock);
     }
 }

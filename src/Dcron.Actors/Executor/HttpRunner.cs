@@ -25,7 +25,9 @@ public sealed class HttpRunner : IWorkRunner
             if (work.Remark is { } remark) run.Output.Append(remark + "\n");
             if (work.Verbose) run.Output.Append(HttpHeads.Of(request));
             var client = clients.Get(work.Tls, run.Node);
-            using var response = work.ExpectedStatus.Any(Redirects.Is) ? await client.SendAsync(request, stop) : await Redirects.SendAsync(client, request, run.Output.Append, stop);
+            using var response = work.ExpectedStatus.Any(Redirects.Is)
+                ? await client.SendAsync(request, stop)
+                : await Redirects.SendAsync(client, request, run, stop);
             return await JudgeAsync(work, response, run.Output, stop);
         }
         catch (CannotSendException fault)

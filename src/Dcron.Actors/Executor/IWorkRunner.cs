@@ -27,6 +27,8 @@ public sealed record Run(ArmedAttempt Attempt, string Node, OutputBuffer Output,
 {
     /// <summary>The node cannot wait any longer: what was told to stop is killed, whatever time its job grants it.</summary>
     public CancellationToken Kill { get; init; }
+
+    internal NodeRules Rules { get; init; } = NodeRules.Default;
 }
 
 /// <summary>How work ended as its runner sees it.</summary>

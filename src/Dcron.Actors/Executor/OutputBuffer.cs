@@ -1,4 +1,5 @@
 using System.Text;
+using Dcron.Actors.Executor.Secrets;
 using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Executor;
@@ -12,6 +13,7 @@ public sealed class OutputBuffer
     public const int DefaultCapacity = 256 * 1024;
 
     private Kept? kept;
+    private volatile SecretMask? mask;
 
     /// <param name="capacity">Bytes kept, half of them for the head; 0 keeps nothing.</param>
     public OutputBuffer(int capacity = DefaultCapacity)
@@ -30,6 +32,23 @@ public sealed class OutputBuffer
     public long Cut => this.kept?.Cut ?? 0;
 
     public void Append(ReadOnlySpan<byte> bytes)
+    {
+        if (mask is not { } masking) Keep(bytes);
+        else lock (masking) Keep(masking.Pass(bytes));
+    }
+
+    /// <summary>What is written from now on is masked before it is kept: so no reader, and no cut, ever meets a part of a secret.</summary>
+    internal void BeginMasking(SecretMask secrets) => mask = secrets;
+
+    /// <summary>The work writes no more.</summary>
+    internal void EndMasking()
+    {
+        if (mask is not { } masking) return;
+        lock (masking) Keep(masking.End());
+        mask = null;
+    }
+
+    private void Keep(ReadOnlySpan<byte> bytes)
     {
         if (bytes.IsEmpty) return;
         var kept = Volatile.Read(ref this.kept);

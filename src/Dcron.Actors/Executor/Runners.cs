@@ -1,8 +1,13 @@
 using System.Collections.Frozen;
+using Dcron.Actors.Executor.Allow;
+using Dcron.Actors.Executor.Secrets;
+using Dcron.Actors.Executor.Shell;
+using Dcron.Core.Executions;
+using Dcron.Core.Work;
 
 namespace Dcron.Actors.Executor;
 
-/// <summary>All runners of a node; picks one by the kind of the work.</summary>
+/// <summary>All runners of a node; picks one by the kind of the work, if the node allows that, and gives it its secrets.</summary>
 public sealed class Runners
 {
     private readonly FrozenDictionary<string, IWorkRunner> byKind;
@@ -11,7 +16,11 @@ public sealed class Runners
     public Runners(params IReadOnlyCollection<IWorkRunner> runners) => byKind = runners.ToFrozenDictionary(r => r.Kind);
 
     /// <summary>Every kind that Dcron knows.</summary>
-    public static Runners All() => new(new NoopRunner(), new ShellRunner(), new HttpRunner(), new ForeignRunner());
+    public static Runners All() => All(NodeRules.Default);
+
+    internal static Runners All(NodeRules rules) => new(new NoopRunner(), new ShellRunner(), new HttpRunner(), new ForeignRunner()) { Rules = rules };
+
+    internal NodeRules Rules { get; private init; } = NodeRules.Default;
 
     public IEnumerable<string> Kinds => byKind.Keys.Order(StringComparer.Ordinal);
 
@@ -24,16 +33,44 @@ public sealed class Runners
 
         try
         {
-            var end = runner.RunAsync(run, stop);
-            return end.IsCompletedSuccessfully ? end : GuardAsync(end, kind);
+            Rules.Allow.CheckJob(run.Attempt);
+            // A no-op runs on the actor's thread, and touches nothing.
+            if (run.Attempt.Work is NoopWork) return Guard(runner.RunAsync(run, stop), run);
+            Rules.Allow.CheckWork(run.Attempt);
+            return WithSecrets(runner, run, stop);
         }
         catch (Exception fault)
         {
-            return new(Faulted(kind, fault));
+            return new(Faulted(run, fault));
         }
     }
 
-    private static async ValueTask<RunEnd> GuardAsync(ValueTask<RunEnd> running, string kind)
+    // Only the runner sees the values: ledger, file of starts and reports keep the attempt as it was ordered.
+    private ValueTask<RunEnd> WithSecrets(IWorkRunner runner, Run run, CancellationToken stop)
+    {
+        var secrets = new Dictionary<string, string>();
+        var work = SecretReferences.Resolve(run.Attempt.Work, name => secrets.GetValueOrDefault(name) ?? (secrets[name] = Rules.Secrets.Read(name, run)));
+        var resolved = run with { Attempt = run.Attempt with { Work = work }, Rules = Rules };
+        return secrets.Count == 0 ? Guard(runner.RunAsync(resolved, stop), run) : MaskedAsync(runner, resolved, secrets, stop);
+    }
+
+    private static async ValueTask<RunEnd> MaskedAsync(IWorkRunner runner, Run run, Dictionary<string, string> secrets, CancellationToken stop)
+    {
+        var forms = SecretForms.Of(secrets.Values);
+        run.Output.BeginMasking(new SecretMask(forms));
+        var end = await GuardAsync(StartAsync(), run);
+        run.Output.EndMasking();
+        foreach (var (name, _) in secrets.Where(secret => secret.Value.Length < SecretForms.Shortest))
+            run.Output.Append($"\n[the secret '{name}' has fewer than {SecretForms.Shortest} characters, and is not masked]\n");
+        return end with { Reason = SecretMask.Hide(forms, end.Reason) };
+
+        // So that what a runner throws at once is masked too.
+        async ValueTask<RunEnd> StartAsync() => await runner.RunAsync(run, stop);
+    }
+
+    private static ValueTask<RunEnd> Guard(ValueTask<RunEnd> running, Run run) => running.IsCompletedSuccessfully ? running : GuardAsync(running, run);
+
+    private static async ValueTask<RunEnd> GuardAsync(ValueTask<RunEnd> running, Run run)
     {
         try
         {
@@ -41,10 +78,14 @@ public sealed class Runners
         }
         catch (Exception fault)
         {
-            return Faulted(kind, fault);
+            return Faulted(run, fault);
         }
     }
 
-    private static RunEnd Faulted(string kind, Exception fault) =>
-        RunEnd.Failed($"The runner of '{kind}' failed with {fault.GetType().Name}: {fault.Message}");
+    private static RunEnd Faulted(Run run, Exception fault) => RunEnd.Failed(fault switch
+    {
+        NotAllowedException => NotAllowed.Reason(run.Node, fault.Message),
+        CannotStartException => $"not started: {fault.Message}",
+        _ => $"The runner of '{run.Attempt.Work.Kind}' failed with {fault.GetType().Name}: {fault.Message}",
+    });
 }

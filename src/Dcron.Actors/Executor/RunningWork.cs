@@ -50,7 +50,11 @@ internal sealed class RunningWork(Runners runners, OutputCopier copier, DcronSet
         Outputs[attempt.Id] = output;
         if (attempt.Timeout is { } timeout) deadlines.Enqueue(attempt.Id, clock.GetTimestamp() + (long)(timeout.TotalSeconds * clock.TimestampFrequency));
         // A process or a request takes its time to start: on another thread it does not hold up whatever else is due.
-        _ = Task.Run(async () => ended(await copier.CopyAsync(Ended(attempt, work, await (begun ?? runners.RunAsync(run with { Kill = work.Killed }, work.Stop)), output), work.Killed)));
+        _ = Task.Run(async () =>
+        {
+            var end = await (begun ?? runners.RunAsync(run with { Kill = work.Killed }, work.Stop));
+            ended(await copier.CopyAsync(Ended(attempt, work, end, output), runners.Rules.Allow, work.Killed));
+        });
         return null;
     }
 

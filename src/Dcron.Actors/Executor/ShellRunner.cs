@@ -1,5 +1,7 @@
 using System.Text;
+using Dcron.Actors.Executor.Limits;
 using Dcron.Actors.Executor.Shell;
+using Dcron.Core.Executions;
 using Dcron.Core.Work;
 
 namespace Dcron.Actors.Executor;
@@ -36,13 +38,37 @@ public sealed class ShellRunner : IWorkRunner
             var launch = Launch.Of((ShellWork)run.Attempt.Work, run, environment);
             using var child = ChildProcess.Start(launch);
             run.Began?.Invoke(child.Pid);
-            return await AttendAsync(child, launch, run, stop);
+            var limits = run.Rules.Limits;
+            using var cgroup = Confine(child, limits);
+            var end = await AttendAsync(child, launch, run, stop);
+            return end.Outcome == Outcome.Failed && (cgroup?.Reached ?? OutOfTime(await child.Exited, limits)) is { } limit
+                ? end with { Reason = $"{end.Reason}: {limit}" }
+                : end;
         }
         catch (CannotStartException fault)
         {
             return RunEnd.Failed($"not started: {fault.Message}");
         }
     }
+
+    private static AttemptCgroup? Confine(ChildProcess child, AttemptLimits limits)
+    {
+        try
+        {
+            return limits.Cgroups?.Confine(child.Pid, limits);
+        }
+        catch (CannotStartException)
+        {
+            foreach (var unread in child.Output) unread.Dispose();
+            throw;
+        }
+    }
+
+    // A shell tells the signal that ended its command as a code.
+    private static string? OutOfTime(ChildExit exit, AttemptLimits limits) =>
+        limits.CpuSeconds > 0 && exit is { Signal: LibC.SigXCpu } or { Code: 128 + LibC.SigXCpu }
+            ? $"it used up the {limits.CpuSeconds} s of {AttemptLimits.Section}.cpu-time"
+            : null;
 
     private static async Task<RunEnd> AttendAsync(ChildProcess child, Launch launch, Run run, CancellationToken stop)
     {

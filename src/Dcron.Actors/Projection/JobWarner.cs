@@ -3,6 +3,7 @@ using Dcron.Actors.Client;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
+using Dcron.Core.Work;
 
 namespace Dcron.Actors.Projection;
 
@@ -21,7 +22,8 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, TimeProv
     public async Task<ImmutableArray<string>> WarnAsync(JobDefinition job, CancellationToken cancel)
     {
         var parents = job.Schedule is AfterSchedule after ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel))) : [];
-        return JobWarnings.Of(job.Target, job.Schedule, await NodesAsync(cancel), name => parents.Any(parent => parent?.Definition.Name == name));
+        return JobWarnings.Of(job.Target, job.Schedule, await NodesAsync(cancel), name => parents.Any(parent => parent?.Definition.Name == name))
+            .AddRange(SecretReferences.Warnings(job.Work));
     }
 
     /// <summary>Of many jobs, by the latest picture; to be asked once for all of them.</summary>

@@ -132,6 +132,7 @@ internal static class Orders
             History = attempt.History.ToProto(),
             Overlap = (Proto.OverlapPolicy)(int)Known(attempt.Overlap),
             RetryPossible = attempt.RetryPossible,
+            Labels = { attempt.Labels },
             CopyOutput = { attempt.CopyOutput.Write(Definitions.ToProto) },
         };
         if (attempt.Timeout is { } timeout) proto.Timeout = Millis(timeout);
@@ -159,6 +160,7 @@ internal static class Orders
         TurnAt = Instant(attempt.HasTurnAt, attempt.TurnAt),
         Request = attempt.Request.ToCore(),
         CopyOutput = attempt.CopyOutput.Read(Definitions.ToCore),
+        Labels = attempt.Labels.Read(),
     };
 
     private static Proto.Report ToProto(Report report)

@@ -45,6 +45,9 @@ public sealed record ArmedAttempt(
 
     /// <summary>Where its output goes besides the history.</summary>
     public ImmutableArray<OutputCopy> CopyOutput { get; init; } = [];
+
+    /// <summary>Of its job: by them a node may refuse it, or a secret.</summary>
+    public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 }
 
 /// <summary>Where an attempt stands in its executor's ledger. The numbers are a wire contract: append only.</summary>

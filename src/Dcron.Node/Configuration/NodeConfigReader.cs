@@ -51,6 +51,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         CheckCrontab(crontab);
         GiveUpOnProblems();
         CheckTimes();
+        problems.AddRange(ExecutorKeys.Check(settings));
         GiveUpOnProblems();
 
         Derive(name, tags, roles, dataDir, keepsList);

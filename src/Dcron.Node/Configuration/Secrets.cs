@@ -11,6 +11,8 @@ internal static partial class Secrets
 
     public static Setting Hide(Setting setting)
     {
+        // These say where secrets are and who may use them.
+        if (setting.Path.StartsWith(ExecutorKeys.SecretsSection, StringComparison.Ordinal)) return setting;
         var key = HoconPath.Split(setting.Path)[^1];
         // Whoever takes a webhook knows its sender by what stands in any of them.
         if (SecretNames.Includes(key) || key.Contains("webhook-", StringComparison.Ordinal)) return Replace(setting, _ => Mask);

@@ -11,6 +11,23 @@ public sealed class ResultsSpec
     private static readonly RetryPolicy ThreeTries = new(3, TimeSpan.FromSeconds(5), 2, TimeSpan.FromMinutes(1));
 
     [Fact]
+    public void What_a_node_does_not_allow_is_tried_on_each_other_node_once()
+    {
+        var story = Story.OnThreeNodes(Story.Definition("@manually") with { Retry = ThreeTries with { Attempts = 9 } });
+        story.Run("x");
+        var asked = new List<string>();
+
+        while (story.Job.Open.SelectMany(open => open.Attempts).FirstOrDefault(attempt => !attempt.IsOver) is { Id: var id })
+        {
+            asked.Add(id.Node);
+            story.EndsAs(id, new AttemptResult(Outcome.Failed, null, NotAllowed.Reason(id.Node, "a rule"), story.Now, story.Now));
+        }
+
+        Assert.Equal(story.Nodes.Select(node => node.Name), asked.Order());
+        Assert.Equal(Outcome.Failed, story.Job.Last[0].Outcome);
+    }
+
+    [Fact]
     public void A_success_ends_the_execution()
     {
         var story = Armed(EveryMinute);

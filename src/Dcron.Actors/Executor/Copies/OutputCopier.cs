@@ -1,4 +1,6 @@
+using System.Text;
 using Akka.Event;
+using Dcron.Actors.Executor.Allow;
 using Dcron.Core.Executions;
 using Dcron.Core.Work;
 
@@ -15,7 +17,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
 
     /// <summary>The same end, with the output that the history is to keep. Never throws.</summary>
     /// <param name="hurry">The node stops and cannot wait for copies any longer.</param>
-    public async Task<WorkEnded> CopyAsync(WorkEnded ended, CancellationToken hurry)
+    public async Task<WorkEnded> CopyAsync(WorkEnded ended, Allowance allow, CancellationToken hurry)
     {
         if (ended.Attempt.CopyOutput.IsEmpty) return ended;
         var text = ended.Output.ToText();
@@ -24,6 +26,8 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         {
             try
             {
+                // Once more: the attempt may have been refused for this very folder, or have made a link of it.
+                if (copy.To == OutputPlace.File) allow.CheckOutputFolder(copy.Folder!);
                 using var patience = new CancellationTokenSource(Patience, clock);
                 using var both = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, hurry);
                 var place = await CopyAsync(copy, ended, copy.BodyOnly ? HttpOutput.WithoutStatus(text, ended.ExitCode) : text, both.Token);
@@ -75,7 +79,10 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         Directory.CreateDirectory(folder);
         var name = string.Concat(id.ToString().Replace('/', '.').Split(Path.GetInvalidFileNameChars()));
         var path = Path.Combine(folder, name + ".log");
-        await File.WriteAllTextAsync(path, text, cancel);
+        // A job knows this name, and may have left a link under it.
+        File.Delete(path);
+        await using var file = new FileStream(path, FileMode.CreateNew, FileAccess.Write);
+        await file.WriteAsync(Encoding.UTF8.GetBytes(text), cancel);
         return path;
     }
 

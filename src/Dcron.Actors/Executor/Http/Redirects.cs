@@ -19,14 +19,15 @@ internal static class Redirects
     public static bool Is(int status) => status is 300 or 301 or 302 or 303 or 307 or 308;
 
     /// <summary>The first answer that leads nowhere else, or nowhere that may be followed.</summary>
-    /// <param name="note">Told which headers stayed behind, and for which server.</param>
-    public static async Task<HttpResponseMessage> SendAsync(HttpMessageInvoker client, HttpRequestMessage request, Action<string> note, CancellationToken stop)
+    /// <param name="run">Its output is told which headers stayed behind, and its node has to allow each address.</param>
+    public static async Task<HttpResponseMessage> SendAsync(HttpMessageInvoker client, HttpRequestMessage request, Run run, CancellationToken stop)
     {
         var response = await client.SendAsync(request, stop);
         for (var followed = 0; followed < Max && Next(request.RequestUri!, response) is { } next; followed++)
         {
-            Redirect(request, response.StatusCode, next, note);
+            Redirect(request, response.StatusCode, next, run.Output.Append);
             response.Dispose();
+            run.Rules.Allow.CheckUrl(next);
             response = await client.SendAsync(request, stop);
         }
 

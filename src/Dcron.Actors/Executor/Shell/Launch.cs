@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
+using Dcron.Actors.Executor.Limits;
 using Dcron.Core.Executions;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
@@ -48,11 +49,22 @@ internal sealed record Launch(
         var launch = work.Command is { } command
             ? OfCommand(command, work.Arguments, work.Shell, directory, environment, run.Node)
             : OfArguments(work.Arguments, directory, environment, run.Node);
+        launch = run.Rules.Allow.CheckLaunch(work, launch);
         if (work.MemoryLimit is not null && !Session.IsKnown)
             throw new CannotStartException($"node {run.Node} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node");
         launch = launch with { Stdin = work.Stdin is "" ? null : work.Stdin, MemoryLimit = work.MemoryLimit, OutputEncoding = EncodingOf(work, run.Node) };
         RefuseNul(launch);
-        return account is null || account.IsNodesOwn ? launch : RunAs.Wrap(launch, account, run.Node);
+        return Confined(launch, account, run.Rules.Limits, run.Node);
+    }
+
+    private static Launch Confined(Launch launch, Account? account, AttemptLimits limits, string node)
+    {
+        if (OperatingSystem.IsWindows() && limits != AttemptLimits.None)
+            throw new CannotStartException($"node {node} runs on Windows, where {AttemptLimits.Section} cannot be held; take them out of its settings");
+        var steps = limits.Steps().ToList();
+        launch = launch with { MemoryLimit = limits.Watched(launch.MemoryLimit), Stdin = limits.Cgroups is null ? launch.Stdin : "\n" + launch.Stdin };
+        if (account is { IsNodesOwn: false }) return RunAs.Wrap(launch, account, steps, node);
+        return steps.Count == 0 ? launch : Prelude.Wrap(launch, steps);
     }
 
     private static Encoding EncodingOf(ShellWork work, string node) =>

@@ -7,6 +7,7 @@ internal static unsafe partial class LibC
 {
     public const int SigKill = 9;
     public const int SigTerm = 15;
+    public const int SigXCpu = 24;
     public static readonly int SigCont = OperatingSystem.IsMacOS() ? 19 : 18;
     public static readonly int SigStop = OperatingSystem.IsMacOS() ? 17 : 19;
 

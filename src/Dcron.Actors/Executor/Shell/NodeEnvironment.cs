@@ -1,4 +1,5 @@
 using System.Collections;
+using Dcron.Actors.Executor.Secrets;
 
 namespace Dcron.Actors.Executor.Shell;
 
@@ -28,5 +29,6 @@ internal sealed class NodeEnvironment
     private static bool ConfiguresTheNode(string name) =>
         name.StartsWith("DCRON__", StringComparison.OrdinalIgnoreCase)
         || name.StartsWith("AKKA__", StringComparison.OrdinalIgnoreCase)
+        || name.StartsWith(SecretSources.VariablePrefix, StringComparison.OrdinalIgnoreCase)
         || OfTheServiceManager.Contains(name, StringComparer.Ordinal);
 }

@@ -6,30 +6,27 @@ namespace Dcron.Actors.Executor.Shell;
 /// </summary>
 internal static class RunAs
 {
-    private const string Sh = "/bin/sh";
-
     /// <summary>How complaints begin, on standard error, that come before the job: those of setpriv, and those of our shell under this name.</summary>
-    private static readonly string[] Complaints = ["setpriv: ", $"{ShName}: "];
-
-    private const string ShName = "dcron-run-as";
+    private static readonly string[] Complaints = ["setpriv: ", $"{Prelude.Name}: "];
 
     private static readonly string[] Places = ["/usr/bin/setpriv", "/bin/setpriv", "/usr/sbin/setpriv", "/sbin/setpriv", "/usr/local/bin/setpriv"];
 
+    /// <param name="steps">For the <see cref="Prelude"/>, which runs as that user.</param>
     /// <exception cref="CannotStartException"/>
-    public static Launch Wrap(Launch launch, Account account, string node)
+    public static Launch Wrap(Launch launch, Account account, IEnumerable<string> steps, string node)
     {
         var setpriv = Places.FirstOrDefault(place => File.Exists(place) && !IsOfBusyBox(place))
             ?? throw new CannotStartException(
                 $"node {node} has no setpriv of util-linux, which is needed to run a job as '{account.Name}'; install util-linux (2.31 or later), or run a node as '{account.Name}'");
 
         // setpriv still has root's capabilities when it executes; the shell has them no more, and so is told what the user may not execute.
-        string[] program = launch.Program == Sh ? [Sh] : [Sh, "-c", "exec \"$@\"", ShName, launch.Program];
+        launch = Prelude.Wrap(launch, steps);
         return launch with
         {
             RunAsUser = account.Name,
             StreamsOf = (account.Uid, account.Gid),
             Program = setpriv,
-            Arguments = [$"--reuid={account.Uid}", $"--regid={account.Gid}", "--init-groups", "--inh-caps=-all", "--", .. program, .. launch.Arguments],
+            Arguments = [$"--reuid={account.Uid}", $"--regid={account.Gid}", "--init-groups", "--inh-caps=-all", "--", launch.Program, .. launch.Arguments],
         };
     }
 

@@ -128,6 +128,7 @@ internal static class Effects
             PlannedAt = armed.PlannedAt,
             Request = RunRequest.Of(open),
             CopyOutput = definition.CopyOutput,
+            Labels = definition.Labels,
         }));
     }
 

@@ -160,6 +160,7 @@ public static class Results
         // Where another attempt of the execution has this name already, one more of it would be taken for that one.
         if (open.Attempts.Any(a => a.Id == next)) return false;
         var node = NodeForRetry(job, decision.Context, open, next, taken, elsewhere: rerun || definition.Retry.OtherNode);
+        if (node is null && NotAllowed.Is(result)) return false;
         // What may have started on a lost node may be a moment ahead of its time still, by this node's clock.
         var notBefore = open.Attempts.First(a => a.Id == id).StartAt;
         var startAt = retry is { } delay ? decision.Now + delay : Instants.Later(decision.Now, notBefore);
@@ -224,10 +225,14 @@ public static class Results
 
     /// <summary>
     /// Nodes that an attempt of an execution cannot go to: another of its number or a higher one has their name (also one that waits for
-    /// a node: two of the same id could not be told apart), or they still work on an earlier one.
+    /// a node: two of the same id could not be told apart), they still work on an earlier one, or they do not allow it.
     /// </summary>
     internal static IReadOnlyCollection<string> Taken(OpenExecution open, AttemptId moving) =>
-        [.. open.Attempts.Where(a => a.Id != moving && (a.Id.Number >= moving.Number || a is { IsOver: false, Phase: not AttemptPhase.Unplaced })).Select(a => a.Id.Node)];
+    [
+        .. from a in open.Attempts
+           where a.Id != moving && (a.Id.Number >= moving.Number || a is { IsOver: false, Phase: not AttemptPhase.Unplaced } || NotAllowed.Is(a.Result))
+           select a.Id.Node,
+    ];
 
     // Edited between arming and start: the execution stays, with the definition of now.
     private static void Replan(Decision decision, OpenExecution open, OpenAttempt attempt)

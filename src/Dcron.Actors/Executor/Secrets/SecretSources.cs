@@ -1,0 +1,80 @@
+using System.Text;
+using Akka.Configuration;
+using Dcron.Actors.Executor.Allow;
+using Dcron.Actors.Executor.Shell;
+
+namespace Dcron.Actors.Executor.Secrets;
+
+/// <summary>Where a node finds the secrets that jobs name, and which jobs may. Each attempt reads them anew, so a changed file needs no restart.</summary>
+internal sealed class SecretSources
+{
+    public const string VariablePrefix = "DCRON_SECRET_";
+
+    private const string Section = "dcron.executor.secrets";
+    private const int MaxBytes = 64 * 1024;
+
+    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+
+    private readonly Func<string, string?> environment;
+
+    // By the variable's name: db-password and DB_PASSWORD may be one secret, and must be under one rule.
+    private readonly ILookup<string, AllowRule> rules;
+
+    public SecretSources(Config config, Func<string, string?> environment)
+    {
+        this.environment = environment;
+        var folder = Path.GetFullPath(Path.Combine(config.GetString("dcron.data-dir", ""), config.GetString("dcron.executor.secrets-dir")));
+        Folders = environment("CREDENTIALS_DIRECTORY") is { Length: > 0 } credentials ? [folder, credentials] : [folder];
+        rules = (config.GetConfig(Section) is { IsEmpty: false } section ? section.AsEnumerable() : [])
+            .ToLookup(rule => VariableOf(rule.Key.Trim('"')), rule => new AllowRule($"{Section}.{rule.Key}", [.. rule.Value.GetStringList()]));
+    }
+
+    /// <summary>The node's own, then that of systemd's credentials.</summary>
+    public IReadOnlyList<string> Folders { get; }
+
+    /// <exception cref="NotAllowedException"/>
+    /// <exception cref="CannotStartException"/>
+    public string Read(string name, Run run)
+    {
+        var variable = VariableOf(name);
+        foreach (var rule in rules[variable]) rule.CheckLabels(run.Attempt.Labels);
+        var what = $"the secret '{name}' on node {run.Node}";
+        var value = Folders.Select(folder => ReadFile(Path.Combine(folder, name), what)).FirstOrDefault(text => text is not null) ?? environment(variable);
+        return value switch
+        {
+            null => throw new CannotStartException($"node {run.Node} has no secret '{name}'; write it into the file {Path.Combine(Folders[0], name)}, "
+                + $"or give the node a systemd credential of that name or the variable {variable}"),
+            "" => throw new CannotStartException($"{what} is empty"),
+            _ => value,
+        };
+    }
+
+    private static string VariableOf(string name) => VariablePrefix + name.ToUpperInvariant().Replace('-', '_').Replace('.', '_');
+
+    private static string? ReadFile(string file, string what)
+    {
+        try
+        {
+            // A pipe or a device has no length either, and reading it might never end.
+            if (new FileInfo(RealPath.Of(file)) is { Exists: true, Length: 0 }) return "";
+            using var stream = File.OpenRead(file);
+            if (stream.Length > MaxBytes) throw new CannotStartException($"{what} is too long: {file} has more than {MaxBytes / 1024} KiB");
+            using var reader = new StreamReader(stream, Strict, detectEncodingFromByteOrderMarks: true);
+            var text = reader.ReadToEnd();
+            // Editors and echo end a password with a line end; a key of several lines needs its last one.
+            return text.TrimEnd('\r', '\n') is var line && !line.Contains('\n') ? line : text;
+        }
+        catch (Exception fault) when (fault is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new CannotStartException($"{what} is no text: {file} is not UTF-8; keep it as base64");
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            throw new CannotStartException($"{what} cannot be read: {fault.Message}", fault);
+        }
+    }
+}

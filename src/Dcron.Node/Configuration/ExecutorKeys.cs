@@ -1,0 +1,69 @@
+using Akka.Configuration;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+using Dcron.Core.Work;
+
+namespace Dcron.Node.Configuration;
+
+/// <summary>Finds what is wrong in the rules of an executor. An entry that can fit nothing would forbid, or with <c>!</c> allow, what nobody meant.</summary>
+internal static class ExecutorKeys
+{
+    public const string SecretsSection = "dcron.executor.secrets";
+
+    private const string Allow = "dcron.executor.allow.", Limits = "dcron.executor.limits.";
+
+    private static readonly Expected Label = new("a label as name=value", "\"team=db\"", text => JobLabel.TryParse(text, out _));
+
+    private static readonly Dictionary<string, Expected> Entries = new(StringComparer.Ordinal)
+    {
+        [Allow + "kinds"] = Expected.OneOf(ShellWork.KindName, HttpWork.KindName, NoopWork.KindName, ForeignWork.KindName),
+        [Allow + "labels"] = Label,
+        [Allow + "users"] = new("the name of an account", "backup", text => text.Length > 0 && !text.All(char.IsAsciiDigit)),
+        [Allow + "programs"] = new("an absolute path, which may have * in it", "\"/opt/jobs/*\"", Path.IsPathFullyQualified),
+        [Allow + "folders"] = new("an absolute path without *", "\"/srv\"", text => Path.IsPathFullyQualified(text) && !text.Contains('*')),
+        [Allow + "urls"] = new(
+            "an address without a query, which may have * in it", "\"https://*.example.org/*\"",
+            text => text.Split('/') is ["http:" or "https:" or "*:", "", not "", ..] && !text.Contains('?')),
+    };
+
+    private static readonly Dictionary<string, Expected> Values = new(StringComparer.Ordinal)
+    {
+        [Limits + "memory"] = new("0B, or 4MiB and more", "512MiB", text => Of(text).GetByteSize("v") is 0 or >= 4 << 20),
+        [Limits + "cpu-percent"] = Expected.Between(0, 1_000_000),
+        [Limits + "processes"] = Expected.Between(0, 1_000_000),
+        [Limits + "cgroup"] = new("auto, off or an absolute path", "auto", text => text is "auto" or "off" || text.StartsWith('/')),
+    };
+
+    /// <param name="settings">Each is of its type by now.</param>
+    public static IEnumerable<Problem> Check(Settings settings) => settings.Under("dcron.executor").SelectMany(Check);
+
+    private static IEnumerable<Problem> Check(Setting setting)
+    {
+        if (setting.Path == SecretsSection || HoconPath.IsUnder(setting.Path, SecretsSection))
+        {
+            // The value is not shown: it may be the secret itself.
+            return setting.List is not null && HoconPath.Split(setting.Path).Count == 4 ? CheckEntries(setting, Label) : [new Problem(
+                setting.Path, $"is wrong ({setting.Origin}): expected a secret's name and the labels of the jobs that may use it; its value goes into a file",
+                $"{SecretsSection} {{ \"db.password\" = [\"team=db\"] }}")];
+        }
+
+        if (setting is { Path: Allow + "commands", List: { Length: > 1 } commands } && commands.Contains("*"))
+            return [Wrong(setting, "*", "whole commands, or * alone", "[\"df -h\"]")];
+        if (Entries.TryGetValue(setting.Path, out var entry)) return CheckEntries(setting, entry);
+        return Values.TryGetValue(setting.Path, out var value) && !value.Accepts(setting.Show())
+            ? [Wrong(setting, setting.Show(), value.What, value.Example)]
+            : [];
+    }
+
+    private static IEnumerable<Problem> CheckEntries(Setting setting, Expected expected) =>
+        setting.List is [var first, ..] all && all.All(entry => entry.StartsWith('!'))
+            ? [Wrong(setting, setting.Show(), "what is allowed, too", $"[\"*\", \"{first}\"]")]
+            : from entry in setting.List ?? []
+              where entry != "*" && !expected.Accepts(entry.StartsWith('!') ? entry[1..] : entry)
+              select Wrong(setting, entry, expected.What, $"[{expected.Example}]");
+
+    private static Problem Wrong(Setting setting, string found, string expected, string example) =>
+        new(setting.Path, $"'{found}' ({setting.Origin}) is wrong: expected {expected}", example);
+
+    private static Config Of(string value) => ConfigurationFactory.ParseString($"v = {value}");
+}
