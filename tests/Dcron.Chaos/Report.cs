@@ -1,10 +1,9 @@
-using System.Text.RegularExpressions;
 using Dcron.Chaos.Checker;
 
 namespace Dcron.Chaos;
 
 /// <summary>What is said at the end of a run.</summary>
-internal static partial class Report
+internal static class Report
 {
     private const int Shown = 20;
 
@@ -23,25 +22,36 @@ internal static partial class Report
         var (steady, inFaults) = Lateness.Of(evidence);
         say($"lateness   steady: {steady}");
         say($"           in and 15 s after faults: {inFaults}");
-        say($"           on nodes that nothing had struck: {Lateness.OnLiving(evidence)}");
+        var (launches, losses) = (Lateness.Launches(evidence), Losses.Of(evidence).ToList());
+        say($"           on nodes that nothing had struck: {Lateness.Among(launches.Where(l => l.Way != Way.OnStruck))}");
+        say($"             their own work: {Lateness.Among(launches.Where(l => l.Way == Way.OnLiving))}");
+        say($"             taken over from struck nodes: {Lateness.Among(launches.Where(l => l.Way == Way.Moved))}");
         say($"scheduler  {Absence.Of(evidence, run.SchedulerNodes)}");
-        say($"lost       {LostShare(attempts)}");
+        say($"lost       {Share(losses.Count, attempts.Count)} of {attempts.Count} attempts");
+        foreach (var cause in losses.GroupBy(l => l.Cause).OrderBy(c => c.Key)) say($"             {Share(cause.Count(), attempts.Count)} {TextOf(cause.Key)}");
+        List(launches, losses, run);
         say($"violations {violations.Count}{(violations.Count == 0 ? "" : ": " + Counts(violations.Select(v => v.Rule)))}");
         foreach (var violation in violations.Take(Shown)) say($"  {violation}");
         if (violations.Count > Shown) say($"  and {violations.Count - Shown} more in {Path.Combine(run.Folder, "violations.txt")}");
         if (violations.Count > 0) Explain(say, evidence, violations[0], run);
     }
 
-    private static string LostShare(List<RecordedAttempt> attempts)
-    {
-        var lost = attempts.Count(a => a.Outcome == "Lost");
-        var reasons = Counts(attempts.Where(a => a.Outcome == "Lost").Select(a => Particulars().Replace(a.Reason, "…")));
-        return FormattableString.Invariant($"{lost} of {attempts.Count} attempts, {100.0 * lost / Math.Max(1, attempts.Count):0.00} %: {reasons}");
-    }
+    private static string Share(int part, int all) => FormattableString.Invariant($"{part} ({100.0 * part / Math.Max(1, all):0.00} %)");
 
-    // Names of nodes, and times.
-    [GeneratedRegex(@"\b[se]\d\b|\d{4}-\d\d-\d\dT[\d:.]+Z", RegexOptions.CultureInvariant, 1000)]
-    private static partial Regex Particulars();
+    private static string TextOf(LossCause cause) => cause switch
+    {
+        LossCause.Killed => "ran in a process that was killed",
+        LossCause.TakenOut => "ran on a node that the cluster went on without",
+        LossCause.InDoubt => "never started, which their struck node did not say in time",
+        _ => "were on a node that nothing had struck",
+    };
+
+    private static void List(IEnumerable<Launch> launches, IEnumerable<Loss> losses, Run run)
+    {
+        var late = launches.Where(l => l.MillisecondsLate > 1000).OrderBy(l => l.Start.Due);
+        File.WriteAllLines(Path.Combine(run.Folder, "late.txt"), late.Select(l => $"{l.Way} {l.MillisecondsLate:0} ms {l.Start}"));
+        File.WriteAllLines(Path.Combine(run.Folder, "lost.txt"), losses.OrderBy(l => l.Attempt.FinishedAt).Select(l => $"{l.Cause} {l.Execution} {l.Attempt}"));
+    }
 
     // The first bad event, with what went on around it.
     private static void Explain(Action<string> say, Evidence evidence, Violation first, Run run)

@@ -75,16 +75,17 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
         say($"{options.Minutes} minutes of faults");
         using var over = CancellationTokenSource.CreateLinkedTokenSource(stop);
         over.CancelAfter(TimeSpan.FromMinutes(options.Minutes));
+        var handouts = new HandoutWatch(site.Cluster, api!.Http);
         await Task.WhenAll(
             new FaultLoop(arena, faults, options.Seed).RageAsync(over.Token), client.WorkAsync(over.Token), new Foreman(requests, options.Seed).WorkAsync(over.Token),
-            ReportProgressAsync(arena, ledger, over.Token));
+            ReportProgressAsync(arena, ledger, over.Token), handouts.WatchAsync(over.Token));
         stop.ThrowIfCancellationRequested();
         await SettleAsync(client, ledger, stop);
         var evidence = await GatherAsync(mix, began, stop);
         return evidence with
         {
             Ledger = ledger.Read(), Calls = requests.Calls, Deaths = site.Cluster.Deaths, Shifts = arena.Shifts, Faults = arena.Spans,
-            Lives = site.Cluster.Lives, Terms = ReadTerms(began),
+            Lives = site.Cluster.Lives, Terms = ReadTerms(began), Handouts = handouts.Seen,
         };
     }
 

@@ -41,6 +41,16 @@ internal sealed record Evidence
 
     /// <summary>When the run began to be settled: nothing is said of what is due later.</summary>
     public required DateTimeOffset End { get; init; }
+
+    /// <summary>By execution: the nodes on which it was seen armed.</summary>
+    public ILookup<string, string> Handouts { get; init; } = Array.Empty<string>().ToLookup(node => node);
+
+    /// <summary>Whether a fault was at work on a node within a time.</summary>
+    public bool WasStruck(string node, DateTimeOffset from, DateTimeOffset to) =>
+        Faults.Any(f => f.From <= to && from <= f.To && f.Target.Split(' ').Contains(node));
+
+    /// <summary>Whether a process of a node ended within a time.</summary>
+    public bool HasDied(string node, DateTimeOffset from, DateTimeOffset to) => Deaths.Any(d => d.Node == node && from <= d.At && d.At <= to);
 }
 
 /// <summary>A node began to schedule.</summary>

@@ -5,8 +5,8 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
 {
     private static readonly TimeSpan Aftermath = TimeSpan.FromSeconds(15);
 
-    // As dcron.scheduler.arm-ahead.
-    private static readonly TimeSpan ArmedAhead = TimeSpan.FromSeconds(15);
+    /// <summary>As dcron.scheduler.arm-ahead.</summary>
+    public static readonly TimeSpan ArmedAhead = TimeSpan.FromSeconds(15);
 
     /// <summary>Of those that were due while a fault was at work or shortly after, and of the others.</summary>
     public static (Lateness Steady, Lateness InFaults) Of(Evidence evidence)
@@ -16,13 +16,22 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
         return (Of([.. disturbed[false].Order()]), Of([.. disturbed[true].Order()]));
     }
 
-    /// <summary>Of those that ran where nothing had struck the node since they were handed out.</summary>
-    public static Lateness OnLiving(Evidence evidence) => Of([.. OnTime(evidence).Where(s => !WasStruck(evidence, s.Node, s.Due - ArmedAhead, s.Born)).Select(s => MillisecondsLate(evidence, s)).Order()]);
+    /// <summary>Each launch, with what had happened to its nodes since it could be handed out.</summary>
+    public static IReadOnlyList<Launch> Launches(Evidence evidence) =>
+        [.. OnTime(evidence).Select(start => new Launch(start, MillisecondsLate(evidence, start), WayOf(evidence, start)))];
 
-    /// <summary>Whether a fault was at work on a node, or its process ended, within a time.</summary>
-    public static bool WasStruck(Evidence evidence, string node, DateTimeOffset from, DateTimeOffset to) =>
-        evidence.Deaths.Any(d => d.Node == node && from <= d.At && d.At <= to)
-        || evidence.Faults.Any(f => f.Target.Split(' ').Contains(node) && f.From <= to && from <= f.To);
+    public static Lateness Among(IEnumerable<Launch> launches) => Of(launches.Select(l => l.MillisecondsLate).Order().ToList());
+
+    private static Way WayOf(Evidence evidence, Workload.LedgerLine start)
+    {
+        if (!Lived(start.Node)) return Way.OnStruck;
+        // What runs on all nodes never moves.
+        var handedTo = evidence.Handouts[start.Execution].ToList();
+        var wasHere = evidence.Jobs[start.Job].Nodes is null && handedTo.Contains(start.Node);
+        return wasHere || handedTo.TrueForAll(Lived) ? Way.OnLiving : Way.Moved;
+
+        bool Lived(string node) => !evidence.WasStruck(node, start.Due - ArmedAhead, start.Born) && !evidence.HasDied(node, start.Due - ArmedAhead, start.Born);
+    }
 
     private static List<Workload.LedgerLine> OnTime(Evidence evidence)
     {
@@ -42,4 +51,18 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
     /// <param name="sorted">Ascending.</param>
     public static Lateness Of(IReadOnlyList<double> sorted) =>
         sorted.Count == 0 ? new(0, 0, 0, 0) : new(sorted.Count, sorted[sorted.Count / 2], sorted[(int)(sorted.Count * 0.99)], sorted[^1]);
+}
+
+internal sealed record Launch(Workload.LedgerLine Start, double MillisecondsLate, Way Way);
+
+internal enum Way
+{
+    /// <summary>Nothing had struck a node that it was handed to.</summary>
+    OnLiving,
+
+    /// <summary>It ran on a node that lived, and had been handed to one that was struck.</summary>
+    Moved,
+
+    /// <summary>It ran on a node that was struck.</summary>
+    OnStruck,
 }

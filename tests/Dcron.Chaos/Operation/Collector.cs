@@ -27,14 +27,17 @@ internal sealed class Collector(ApiClient api)
     public async Task<IReadOnlyDictionary<string, string>> ArmedAsync()
     {
         var armed = new Dictionary<string, string>();
-        foreach (var execution in (await PagesAsync("api/jobs")).SelectMany(j => j.GetProperty("open").EnumerateArray()))
-        {
-            foreach (var attempt in execution.GetProperty("attempts").EnumerateArray().Where(a => a.GetProperty("state").GetString() == "armed"))
-                armed[execution.GetProperty("id").GetString()!] = attempt.GetProperty("node").GetString()!;
-        }
-
+        foreach (var (execution, node) in Armed(await PagesAsync("api/jobs"))) armed[execution] = node;
         return armed;
     }
+
+    /// <param name="jobs">As the API lists them.</param>
+    public static IEnumerable<(string Execution, string Node)> Armed(IEnumerable<JsonElement> jobs) =>
+        from job in jobs
+        from execution in job.GetProperty("open").EnumerateArray()
+        from attempt in execution.GetProperty("attempts").EnumerateArray()
+        where attempt.GetProperty("state").GetString() == "armed"
+        select (execution.GetProperty("id").GetString()!, attempt.GetProperty("node").GetString()!);
 
     public Task<IReadOnlyList<RecordedExecution>> HistoryAsync(IEnumerable<string> jobs) =>
         EachAsync<RecordedExecution>(jobs, async job => [.. (await PagesAsync($"api/jobs/{job}/executions")).Select(Execution)]);

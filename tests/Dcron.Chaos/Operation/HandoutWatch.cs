@@ -1,0 +1,41 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using Dcron.Chaos.Topology;
+
+namespace Dcron.Chaos.Operation;
+
+/// <summary>
+/// Notes to which nodes executions are handed ahead of their time: the history tells only where they ran. What it does not get to see counts as
+/// handed to the node that ran it.
+/// </summary>
+internal sealed class HandoutWatch(Cluster cluster, HttpClient http)
+{
+    private static readonly TimeSpan Apart = TimeSpan.FromSeconds(3);
+
+    private readonly ConcurrentDictionary<(string Execution, string Node), bool> seen = new();
+
+    /// <summary>Nodes by execution.</summary>
+    public ILookup<string, string> Seen => seen.Keys.ToLookup(s => s.Execution, s => s.Node);
+
+    /// <summary>Asks each node by itself, so that one that stands still hides nothing.</summary>
+    public Task WatchAsync(CancellationToken stop) => Task.WhenAll(cluster.SchedulerNodes.Select((node, place) => WatchAsync(node, place, stop)));
+
+    private async Task WatchAsync(DcronNode node, int place, CancellationToken stop)
+    {
+        await Wait.ForAsync(Apart * place / cluster.SchedulerNodes.Count, stop);
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                using var page = JsonDocument.Parse(await http.GetByteArrayAsync(new Uri(node.Api, "api/jobs?limit=500"), stop));
+                foreach (var handout in Collector.Armed(page.RootElement.GetProperty("items").EnumerateArray())) seen[handout] = true;
+            }
+            catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+            {
+                // The others tell meanwhile.
+            }
+
+            await Wait.ForAsync(Apart, stop);
+        }
+    }
+}
