@@ -63,8 +63,9 @@ internal static class NodeProcess
         await host.StartAsync();
         using var stopping = stop.Register(host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication);
         var system = host.Services.GetRequiredService<ActorSystem>();
-        await host.WaitForShutdownAsync();
-        return CoordinatedShutdown.Get(system).ShutdownReason;
+        var shutdown = CoordinatedShutdown.Get(system);
+        await await Task.WhenAny(host.WaitForShutdownAsync(), DownedEnd.WaitAsync(shutdown, TimeProvider.System));
+        return shutdown.ShutdownReason;
     }
 
     private static NodeExitCode ExitCodeOf(CoordinatedShutdown.Reason? reason, ILogger log)

@@ -24,13 +24,15 @@ internal static class Draining
         $"akka.coordinated-shutdown.phases.{CoordinatedShutdown.PhaseBeforeServiceUnbind}.timeout = {(long)Longest(settings).TotalMilliseconds} ms");
 
     public static void Register(ActorSystem system, IActorRef executor, DcronSettings settings, TimeProvider clock) =>
-        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () => DrainAsync(executor, IsDowned(system) ? TimeSpan.Zero : settings.DrainTimeout, clock));
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () => IsDowned(system)
+            ? DrainAsync(executor, StopWork.Unheard, TimeSpan.Zero, clock)
+            : DrainAsync(executor, StopWork.Instance, settings.DrainTimeout, clock));
 
     private static bool IsDowned(ActorSystem system) => CoordinatedShutdown.Get(system).ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
 
-    private static async Task<Done> DrainAsync(IActorRef executor, TimeSpan timeout, TimeProvider clock)
+    private static async Task<Done> DrainAsync(IActorRef executor, StopWork stop, TimeSpan timeout, TimeProvider clock)
     {
-        Task drained = executor.Ask<WorkStopped>(StopWork.Instance);
+        Task drained = executor.Ask<WorkStopped>(stop);
         if (await EndsAsync(timeout)) return Done.Instance;
         executor.Tell(EndAll.Instance);
         if (await EndsAsync(KillAfter)) return Done.Instance;

@@ -40,6 +40,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     private long lastOrders;
     private int beatWaits;
     private IActorRef? drainedTo;
+    private bool isUnheard;
     private DateTimeOffset giveUpArmedAt;
     private DateTimeOffset warnAgainAt;
     private DateTimeOffset lookedAt;
@@ -90,7 +91,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             case Beat: OnBeat(); break;
             case AttemptsRecorded m when m.To == self: OnRecorded(m.Number); break;
             case Hello m: OnHello(m); break;
-            case StopWork: OnDrain(); break;
+            case StopWork m: OnDrain(m); break;
             case EndAll: EndAllWork(); break;
             case KillAll: running.KillAll(); break;
             case AskAttempts m: Sender.Tell(NodeAttempts.Of(ledger.Unfinished(clock.Now()), m.Max)); break;
@@ -236,9 +237,9 @@ internal sealed partial class ExecutorActor : UntypedActor
         }
     }
 
-    private void OnDrain()
+    private void OnDrain(StopWork stop)
     {
-        drainedTo = Sender;
+        (drainedTo, isUnheard) = (Sender, stop == StopWork.Unheard);
         giveUpArmedAt = clock.Now() + GiveBackWithin;
         log.Info("Draining: {0} attempts run here and may end; {1} are armed and given back.", ledger.Running, ledger.Armed);
         scheduler.Tell(new DrainNotice(ledger.Term, self));
@@ -253,10 +254,10 @@ internal sealed partial class ExecutorActor : UntypedActor
 
     private void ReportDrained()
     {
-        if (drainedTo is null || !ledger.IsQuiet) return;
+        if (drainedTo is null) return;
         // The scheduler takes back what is armed; where there is none, nobody will.
-        if (ledger.Armed > 0 && clock.Now() < giveUpArmedAt) return;
-        drainedTo.Tell(WorkStopped.Instance);
+        var isDrained = isUnheard ? ledger.Running == 0 : ledger.IsQuiet && (ledger.Armed == 0 || clock.Now() >= giveUpArmedAt);
+        if (isDrained) drainedTo.Tell(WorkStopped.Instance);
     }
 
     /// <summary>Entries of the ledger in one message, which must stay well below the frame size of remoting.</summary>

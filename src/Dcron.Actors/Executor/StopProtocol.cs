@@ -4,6 +4,9 @@ namespace Dcron.Actors.Executor;
 internal sealed class StopWork
 {
     public static readonly StopWork Instance = new();
+
+    /// <summary>On a node that the cluster has downed. Nobody will acknowledge anything: its next process tells, from the file of starts.</summary>
+    public static readonly StopWork Unheard = new();
 }
 
 internal sealed class WorkStopped
