@@ -1,0 +1,87 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Dcron.Core.Trust;
+
+/// <summary>Whether a certificate comes from an authority. Nothing is fetched, and the authorities of the machine count for nothing.</summary>
+public static class Chains
+{
+    public static readonly Oid ServerUse = new("1.3.6.1.5.5.7.3.1");
+    public static readonly Oid ClientUse = new("1.3.6.1.5.5.7.3.2");
+
+    private const string Inline = "data:application/pkix-cert;base64,";
+
+    /// <summary>Why it is not to be believed, as a clause; null: it is.</summary>
+    /// <param name="between">May lead from it to a root, and are not believed by themselves.</param>
+    /// <param name="now">Null: whatever the dates.</param>
+    public static string? Problem(X509Certificate2 certificate, IEnumerable<X509Certificate2> roots, IEnumerable<X509Certificate2> between, DateTimeOffset? now)
+    {
+        using var chain = new X509Chain();
+        var policy = chain.ChainPolicy;
+        (policy.TrustMode, policy.RevocationMode, policy.DisableCertificateDownloads) = (X509ChainTrustMode.CustomRootTrust, X509RevocationMode.NoCheck, true);
+        (policy.VerificationFlags, policy.VerificationTime) = (X509VerificationFlags.IgnoreNotTimeValid, now?.UtcDateTime ?? certificate.NotAfter);
+        policy.CustomTrustStore.AddRange(roots.ToArray());
+        policy.ExtraStore.AddRange(between.Where(c => !IsRoot(c)).ToArray());
+        try
+        {
+            if (!chain.Build(certificate)) return $"its certificate is of another authority ({IssuerOf(certificate)})";
+            return now is { } at ? chain.ChainElements.Select(link => OutOfDate(link.Certificate, at)).FirstOrDefault(said => said is not null) : null;
+        }
+        catch (CryptographicException)
+        {
+            return "its certificate cannot be read";
+        }
+    }
+
+    /// <summary>The same for who knows nothing but the fingerprint in a token, and wants a node of these roles.</summary>
+    public static string? Problem(X509Certificate2 certificate, string fingerprint, IEnumerable<string> roles, DateTimeOffset? now)
+    {
+        var carried = CarriedBy(certificate);
+        var roots = carried.Where(c => IsRoot(c) && Fingerprints.Of(c) == fingerprint).ToList();
+        if (roots.Count == 0) return $"its certificate is of {IssuerOf(certificate)}, and the token is of another cluster, with the authority {fingerprint}";
+        if (Problem(certificate, roots, carried, now) is { } problem) return problem;
+        return roles.Except(NodeIdentity.Of(certificate)?.Roles ?? []).FirstOrDefault() is { } lacking ? $"it is a node without the role {lacking}" : null;
+    }
+
+    public static bool IsRoot(X509Certificate2 certificate) => certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
+
+    /// <summary>Fit for a log, although a stranger may have written it.</summary>
+    public static string IssuerOf(X509Certificate2 certificate) => Printable(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: true));
+
+    /// <summary>Its common name, likewise.</summary>
+    public static string NameOf(X509Certificate2 certificate) => Printable(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false));
+
+    public static DateTimeOffset EndOf(X509Certificate2 certificate) => new(certificate.NotAfter.ToUniversalTime());
+
+    /// <summary>What is wrong with its own dates, as a clause; null: nothing.</summary>
+    public static string? OutOfDate(X509Certificate2 certificate, DateTimeOffset now)
+    {
+        var start = new DateTimeOffset(certificate.NotBefore.ToUniversalTime());
+        var wrong = now > EndOf(certificate) ? $"expired at {EndOf(certificate):u}" : now < start ? $"is not valid before {start:u}" : null;
+        return wrong is null ? null : $"the certificate of {NameOf(certificate)} {wrong}, and this machine's clock says {now:u}";
+    }
+
+    // TLS leaves the root out of what a server shows, and a fingerprint is no key: so a certificate has its issuers where others have a link to them.
+    internal static X509Extension Carrying(IEnumerable<X509Certificate2> issuers) =>
+        new X509AuthorityInformationAccessExtension(ocspUris: null, issuers.Select(c => Inline + Convert.ToBase64String(c.RawData)));
+
+    private static List<X509Certificate2> CarriedBy(X509Certificate2 certificate)
+    {
+        try
+        {
+            return
+            [
+                .. from extension in certificate.Extensions.OfType<X509AuthorityInformationAccessExtension>()
+                   from uri in extension.EnumerateCAIssuersUris()
+                   where uri.StartsWith(Inline, StringComparison.Ordinal)
+                   select X509CertificateLoader.LoadCertificate(Convert.FromBase64String(uri[Inline.Length..])),
+            ];
+        }
+        catch (Exception e) when (e is CryptographicException or FormatException)
+        {
+            return [];
+        }
+    }
+
+    private static string Printable(string text) => string.Concat(text.Take(100).Select(c => char.IsControl(c) ? '?' : c));
+}

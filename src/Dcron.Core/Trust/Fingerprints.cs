@@ -1,0 +1,28 @@
+using System.Numerics;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Dcron.Core.Trust;
+
+/// <summary>Short names of public keys: 130 bits of their SHA-256, in letters and digits.</summary>
+public static class Fingerprints
+{
+    internal const int Length = 22;
+    internal const string Alphabet = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+
+    /// <summary>Of its key, and so the same for all certificates of that key.</summary>
+    public static string Of(X509Certificate2 certificate) => Of(certificate.PublicKey.ExportSubjectPublicKeyInfo());
+
+    public static string Of(ReadOnlySpan<byte> bytes)
+    {
+        var rest = new BigInteger(SHA256.HashData(bytes), isUnsigned: true);
+        Span<char> text = stackalloc char[Length];
+        foreach (ref var place in text)
+        {
+            rest = BigInteger.DivRem(rest, Alphabet.Length, out var digit);
+            place = Alphabet[(int)digit];
+        }
+
+        return new string(text);
+    }
+}

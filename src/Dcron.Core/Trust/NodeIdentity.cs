@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using System.Formats.Asn1;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Dcron.Core.Trust;
+
+/// <summary>Whom a certificate is for. It stands among its names as <c>dcron://CLUSTER/NAME?roles=scheduler,api</c>.</summary>
+/// <param name="Cluster">The cluster's id, of small letters and digits; it outlives its authorities.</param>
+/// <param name="Roles">The most that the node may play.</param>
+public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<string> Roles)
+{
+    private const string Scheme = "dcron://";
+    private const string BeforeRoles = "?roles=";
+    private const string AlternativeNames = "2.5.29.17";
+
+    private static readonly Asn1Tag UriName = new(TagClass.ContextSpecific, 6);
+
+    public bool Has(string role) => Roles.Contains(role);
+
+    /// <summary>What the certificate says, whoever signed it; null: it is none of a node.</summary>
+    public static NodeIdentity? Of(X509Certificate2 certificate)
+    {
+        if (certificate.Extensions[AlternativeNames] is not { } extension) return null;
+        try
+        {
+            // .NET lists a certificate's host names and addresses, but not its URIs.
+            var names = new AsnReader(extension.RawData, AsnEncodingRules.DER).ReadSequence();
+            while (names.HasData)
+            {
+                if (names.PeekTag() != UriName) names.ReadEncodedValue();
+                else if (Parse(names.ReadCharacterString(UniversalTagNumber.IA5String, UriName)) is { } identity) return identity;
+            }
+
+            return null;
+        }
+        catch (AsnContentException)
+        {
+            return null;
+        }
+    }
+
+    public bool Equals(NodeIdentity? other) => other is not null && ToString() == other.ToString();
+
+    public override int GetHashCode() => HashCode.Combine(Cluster, Name);
+
+    public override string ToString() => $"{Scheme}{Cluster}/{Name}{BeforeRoles}{string.Join(',', Roles.Order(StringComparer.Ordinal))}";
+
+    private static NodeIdentity? Parse(string uri) =>
+        uri.StartsWith(Scheme, StringComparison.Ordinal)
+        && uri[Scheme.Length..].Split(["/", BeforeRoles], StringSplitOptions.None) is [var id, var name, var roles]
+            ? new NodeIdentity(id, name, [.. roles.Split(',', StringSplitOptions.RemoveEmptyEntries)])
+            : null;
+}
