@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Configuration;
 using Dcron.Actors.Executor.Starts;
+using Dcron.Actors.Trust;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Limits;
@@ -33,6 +34,9 @@ public sealed record DcronSettings
 
     /// <summary>This node has an actor <see cref="Nodes.ClusterPeers.MembershipName"/>: a list in the store that it shares says which scheduler nodes belong.</summary>
     public bool KeepsList { get; init; }
+
+    /// <summary>Its certificate, and whose it believes; null: it is a node of an open cluster.</summary>
+    public NodeTrust? Trust { get; init; }
 
     /// <summary>What people call the cluster.</summary>
     public string ClusterName { get; init; } = "dcron";

@@ -2,6 +2,7 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.Net;
 using Akka.Configuration;
+using Dcron.Actors.Trust;
 using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.Stores.Etcd;
 using Dcron.Node.Stores.Sql;
@@ -46,6 +47,9 @@ internal sealed record NodeConfig
 
     /// <summary>Other addresses than loopback are accepted, in binding and in what HTTP requests are addressed to.</summary>
     public required bool AllowInsecure { get; init; }
+
+    /// <summary>Its certificate, and whose it believes; null: it is a node of an open cluster.</summary>
+    public NodeTrust? Trust { get; init; }
 
     public required string RemotingHost { get; init; }
     public required int RemotingPort { get; init; }
