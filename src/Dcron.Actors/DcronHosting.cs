@@ -13,6 +13,7 @@ using Dcron.Actors.History;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
+using Dcron.Actors.Remoting;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Updates;
 using Dcron.Actors.Watchdog;
@@ -39,6 +40,7 @@ public static class DcronHosting
     {
         builder.AddHocon(DcronSerialization.Config(), HoconAddMode.Prepend);
         builder.AddHocon(Draining.Config(settings), HoconAddMode.Prepend);
+        if (settings.Trust is not null) builder.AddHocon(TlsRemoting.Config, HoconAddMode.Prepend).AddSetup(new TlsRemoting(settings.Trust, clock));
         return builder.WithActors((system, registry) =>
         {
             // A mediator that is not there from the start misses whatever is published before it is.

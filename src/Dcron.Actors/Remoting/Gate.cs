@@ -1,0 +1,100 @@
+using Dcron.Actors.Membership;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Wire;
+using Dcron.Actors.Wire.Frames;
+using Dcron.Core.Executions;
+using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
+
+namespace Dcron.Actors.Remoting;
+
+/// <summary>A member as gossip has it.</summary>
+/// <param name="Roles">As <see cref="NodeRoles"/> encodes them.</param>
+internal sealed record KnownMember(NodeProcessId Process, IReadOnlyCollection<string> Roles);
+
+/// <summary>Decides what the peer of one connection may be and say, by its certificate. Each answer is why not, or null where it may.</summary>
+/// <param name="process">Who it said that it is when the connection began.</param>
+internal sealed class Gate(NodeIdentity peer, NodeProcessId process)
+{
+    private readonly string actors = $"{process.Address}/";
+
+    public NodeProcessId Process => process;
+
+    // Such a node has the keys of the cluster and the store: there is nothing to keep from it.
+    private bool IsScheduler => peer.Has(NodeRoles.Scheduler);
+
+    /// <summary>Whatever member has its address or its incarnation must be what its certificate says.</summary>
+    public string? RefuseAmong(IEnumerable<KnownMember> members)
+    {
+        foreach (var (known, roles) in members)
+        {
+            if (known == process && RefuseRoles(roles) is { } why) return why;
+            if (known.Address != process.Address && known.Incarnation != process.Incarnation) continue;
+            if (NodeRoles.NameOf(roles) is var name && name != peer.Name) return $"it takes the place of node {name}, which is still a member";
+        }
+
+        return null;
+    }
+
+    public string? Refuse(Frame.Delivery delivery, IEnumerable<KnownMember> members) => delivery.Content switch
+    {
+        Content.Join join when RefuseRoles(join.Roles) is { } why => why,
+        _ when IsScheduler => null,
+
+        // The answer would reach a third node as the word of this one.
+        _ when delivery.Sender is { } sender && !IsOwn(sender) => "its sender is an actor of another node",
+        Content.Message message => Refuse(message, members),
+        Content.Join join => RefuseUnlessOwn(join.Process == process),
+        Content.OfProcess said => RefuseUnlessOwn(said.Process == process),
+        Content.OfActor said => RefuseUnlessOwn(IsOwn(said.Path)),
+        Content.Routine => null,
+        _ => Lacks([NodeRoles.Scheduler]),
+    };
+
+    private string? RefuseRoles(IReadOnlyCollection<string> roles)
+    {
+        var names = roles.Select(role => NodeRoles.NameOf([role])).OfType<string>().ToList();
+        if (names is not [var name] || name != peer.Name) return $"it calls itself '{string.Join("', '", names)}'; set dcron.node.name = {peer.Name} there";
+        return NodeRoles.PartsOf(roles).Except(peer.Roles).FirstOrDefault() is { } role
+            ? $"it plays the role {role}, which its certificate lacks; take that out of its akka.cluster.roles"
+            : null;
+    }
+
+    private string? Refuse(Content.Message message, IEnumerable<KnownMember> members)
+    {
+        var needed = WireSenders.Roles[message.Row.Type];
+        if (!needed.Any(peer.Has)) return Lacks(needed);
+        try
+        {
+            return RefuseUnlessOwn(IsOfItself(message.Row.Read(message.Body.ToArray()), members));
+        }
+        catch (Exception e)
+        {
+            return $"it cannot be read: {e.Message}";
+        }
+    }
+
+    private bool IsOfItself(object message, IEnumerable<KnownMember> members) => message switch
+    {
+        ReportBatch m => IsOwn(m.From) && m.Reports.All(report => IsOwn(report.Attempt)),
+        RecordAttempts m => IsOwn(m.From) && m.Records.All(record => IsOwn(record.Id)),
+        LedgerReport m => IsOwn(m.From) && m.Entries.All(entry => IsOwn(entry.Id))
+            && members.Where(known => m.Predecessors.Contains(known.Process.Incarnation)).All(known => NodeRoles.NameOf(known.Roles) == peer.Name),
+        PulseRequest m => IsOwn(m.From) && m.Node == peer.Name,
+        OrdersTaken m => IsOwn(m.From),
+        DrainNotice m => IsOwn(m.From),
+        AskMembership m => IsOwn(m.From),
+        PortRefused m => IsOwn(m.By),
+        _ => true,
+    };
+
+    private bool IsOwn(Incarnation incarnation) => incarnation == process.Incarnation;
+
+    private bool IsOwn(AttemptId attempt) => attempt.Node == peer.Name;
+
+    private bool IsOwn(string actor) => actor.StartsWith(actors, StringComparison.Ordinal);
+
+    private static string? RefuseUnlessOwn(bool isOwn) => isOwn ? null : "it speaks for another node";
+
+    private static string Lacks(string[] roles) => $"its certificate lacks the role {string.Join(" or ", roles)}";
+}

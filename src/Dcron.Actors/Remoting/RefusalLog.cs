@@ -1,0 +1,32 @@
+using Akka.Event;
+
+namespace Dcron.Actors.Remoting;
+
+/// <summary>Warns of what remoting refuses. Peers try again and again, and choose some of the words: so each line comes once a minute, and is short.</summary>
+internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider clock)
+{
+    private const int MaxLines = 100;
+    private const int MaxLength = 500;
+
+    private static readonly TimeSpan Period = TimeSpan.FromMinutes(1);
+
+    private readonly HashSet<string> told = [];
+    private long since = clock.GetTimestamp();
+
+    public void Warn(string line)
+    {
+        line = string.Concat(line.TrimEnd('.').Take(MaxLength).Select(c => char.IsControl(c) ? ' ' : c));
+        lock (told)
+        {
+            if (clock.GetElapsedTime(since) >= Period)
+            {
+                told.Clear();
+                since = clock.GetTimestamp();
+            }
+
+            if (told.Count == MaxLines || !told.Add(line)) return;
+            log.Warning("{0}.", line);
+            if (told.Count == MaxLines) log.Warning("Remoting refuses more than it tells: {0} lines a minute at most.", MaxLines);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Actors.Trust;
+using Dcron.Core.Trust;
+
+namespace Dcron.Actors.Remoting;
+
+/// <summary>TLS over one socket, which it owns, with a certificate on both sides; knows whose the other one is.</summary>
+internal sealed class TlsSession(Socket socket, NodeTrust trust) : IDisposable
+{
+    // Making one builds a chain, which a mere look at the port should not cost.
+    private static readonly ConditionalWeakTable<Credentials, SslStreamCertificateContext> Contexts = [];
+
+    private X509Certificate2? certificate;
+    private string? refusal;
+
+    public SslStream Stream { get; } = new(new NetworkStream(socket, ownsSocket: true));
+
+    /// <summary>Known after the handshake.</summary>
+    public NodeIdentity Peer { get; private set; } = null!;
+
+    /// <summary>False once the peer has been revoked.</summary>
+    public bool IsTrusted => trust.Present.Keeps(certificate!);
+
+    private SslStreamCertificateContext Own => Contexts.GetValue(
+        trust.Present, own => SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates, .. own.Roots], offline: true));
+
+    /// <exception cref="AuthenticationException">Says why the peer is refused.</exception>
+    public Task DialAsync(string host, CancellationToken cancel) => ShakeHandsAsync(Stream.AuthenticateAsClientAsync(
+        new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            ClientCertificateContext = Own,
+            RemoteCertificateValidationCallback = Identify,
+            CertificateChainPolicy = Offline(),
+            AllowTlsResume = false,
+            AllowRenegotiation = false,
+        },
+        cancel));
+
+    /// <inheritdoc cref="DialAsync"/>
+    public Task AnswerAsync(CancellationToken cancel) => ShakeHandsAsync(Stream.AuthenticateAsServerAsync(
+        new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = Own,
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = Identify,
+            CertificateChainPolicy = Offline(),
+            AllowTlsResume = false,
+        },
+        cancel));
+
+    public bool Names(string host) => Credentials.Names(certificate!, host);
+
+    /// <summary>The peer reads all that was sent, and then the end.</summary>
+    public void EndSending() => socket.Shutdown(SocketShutdown.Send);
+
+    public void Dispose() => Stream.Dispose();
+
+    // SslStream builds a chain of its own, which is not heeded. It must not fetch what a stranger's certificate points to.
+    private static X509ChainPolicy Offline() =>
+        new() { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck, DisableCertificateDownloads = true };
+
+    private async Task ShakeHandsAsync(Task handshake)
+    {
+        try
+        {
+            await handshake;
+        }
+        catch (AuthenticationException e)
+        {
+            var cause = e.GetBaseException().Message.TrimEnd('.');
+            throw new AuthenticationException(refusal ?? $"TLS failed ({cause}). If it is a node without certificates, bring it in with dcrond join", e);
+        }
+    }
+
+    private bool Identify(object sender, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
+    {
+        // A copy, since SslStream disposes of its own.
+        certificate = shown is null ? null : X509CertificateLoader.LoadCertificate(shown.GetRawCertData());
+        (var identity, refusal) = trust.Check(certificate, chain?.ChainPolicy.ExtraStore);
+        if (identity is null) return false;
+        Peer = identity;
+        return true;
+    }
+}

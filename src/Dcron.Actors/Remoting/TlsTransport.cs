@@ -1,0 +1,180 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Event;
+using Akka.Remote.Transport;
+using Dcron.Actors.Trust;
+
+namespace Dcron.Actors.Remoting;
+
+/// <summary>
+/// Akka's transport for a cluster with certificates; Akka creates it where <see cref="TlsRemoting"/> says so. Akka's own does not tell whose
+/// certificate a message came by, and ends the node when a handshake fails. This one stands in its place, with the same addresses and settings.
+/// </summary>
+internal sealed class TlsTransport : Transport
+{
+    /// <summary>Callers that have not shown a certificate yet. The oldest makes way, so that silent ones neither use up sockets nor keep nodes out.</summary>
+    internal const int MaxCallers = 256;
+
+    private static readonly TimeSpan AcceptAgainAfter = TimeSpan.FromMilliseconds(100);
+
+    private readonly NodeTrust trust;
+    private readonly TimeSpan connectWithin;
+    private readonly TaskCompletionSource<IAssociationEventListener> akka = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly ConcurrentDictionary<TlsConnection, bool> connections = [];
+    private readonly Socket?[] callers = new Socket?[MaxCallers];
+    private readonly CancellationTokenSource stop = new();
+    private Task listening = Task.CompletedTask;
+
+    public TlsTransport(ActorSystem system, Config config)
+    {
+        var setup = system.Settings.Setup.Get<TlsRemoting>().Value;
+        (System, Config, trust, Clock) = (system, config, setup.Trust, setup.Clock);
+        SchemeIdentifier = "tcp";
+        MaximumPayloadBytes = config.GetByteSize("maximum-frame-size") ?? 0;
+        connectWithin = config.GetTimeSpan("connection-timeout");
+        Log = Logging.GetLogger(system.EventStream, typeof(TlsTransport));
+        Refusals = new RefusalLog(Log, Clock);
+    }
+
+    public TimeProvider Clock { get; }
+
+    public ILoggingAdapter Log { get; }
+
+    public RefusalLog Refusals { get; }
+
+    /// <summary>Where others reach this node; known once it listens.</summary>
+    public Address Address { get; private set; } = Address.AllSystems;
+
+    public override bool IsResponsibleFor(Address remote) => true;
+
+    public override async Task<(Address, TaskCompletionSource<IAssociationEventListener>)> Listen()
+    {
+        var host = Config.GetString("hostname") is { Length: > 0 } named ? named : IPAddress.Any.ToString();
+        var local = await ResolveAsync(host, stop.Token).ConfigureAwait(false);
+        var listener = new TcpListener(local, Config.GetInt("port"));
+        if (local.Equals(IPAddress.IPv6Any)) listener.Server.DualMode = true;
+        listener.Start(Config.GetInt("backlog"));
+        Address = AddressOf(
+            Config.GetString("public-hostname") is { Length: > 0 } publicHost ? publicHost : host,
+            Config.GetInt("public-port") is > 0 and var publicPort ? publicPort : ((IPEndPoint)listener.LocalEndpoint).Port);
+        trust.Changed += EndRevoked;
+        listening = Task.Run(() => AcceptAsync(listener), CancellationToken.None);
+        return (Address, akka);
+    }
+
+    public override Task<AssociationHandle> Associate(Address remoteAddress) => Task.Run(() => DialAsync(remoteAddress), CancellationToken.None);
+
+    public override async Task<bool> Shutdown()
+    {
+        trust.Changed -= EndRevoked;
+        await stop.CancelAsync().ConfigureAwait(false);
+        await Task.WhenAll([listening, .. connections.Keys.Select(c => c.CloseAsync())]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return true;
+    }
+
+    private async Task<AssociationHandle> DialAsync(Address remote)
+    {
+        using var patience = new CancellationTokenSource(connectWithin, Clock);
+        await using var stopping = stop.Token.Register(patience.Cancel);
+        Socket? socket = null;
+        TlsSession? session = null;
+        try
+        {
+            var host = remote.Host!.Trim('[', ']');
+            socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+            await socket.ConnectAsync(await ResolveAsync(host, patience.Token), remote.Port!.Value, patience.Token);
+            session = new TlsSession(socket, trust);
+            await session.DialAsync(host, patience.Token);
+            return Open(session, remote, dialled: remote);
+        }
+        catch (Exception e)
+        {
+            session?.Dispose();
+            socket?.Dispose();
+            var who = $"What listens at {remote.Host}:{remote.Port}";
+            if (e is AuthenticationException) Refusals.Warn($"{who} is refused: {e.Message}");
+            else if (session is not null && !stop.IsCancellationRequested)
+                Refusals.Warn($"{who} does not finish a TLS handshake: it is no node, one without certificates, or one that stalls or ends");
+
+            // To Akka it is a closed port: it leaves the address alone for a moment, and tries again.
+            throw new InvalidAssociationException($"No connection with {remote}: {e.Message}");
+        }
+    }
+
+    // The port stays open whatever happens: to the others a closed one proves that this process is dead.
+    private async Task AcceptAsync(TcpListener listener)
+    {
+        using var owned = listener;
+        for (var place = 0; ; place = (place + 1) % MaxCallers)
+        {
+            try
+            {
+                var (socket, taken) = (await listener.AcceptSocketAsync(stop.Token), place);
+                Interlocked.Exchange(ref callers[taken], socket)?.Dispose();
+                _ = Task.Run(() => AnswerAsync(socket, taken), CancellationToken.None);
+            }
+            catch (Exception e) when (!stop.IsCancellationRequested)
+            {
+                Refusals.Warn($"Remoting cannot take a connection, and goes on trying: {e.Message}");
+                await Task.Delay(AcceptAgainAfter, Clock, stop.Token);
+            }
+        }
+    }
+
+    private async Task AnswerAsync(Socket socket, int place)
+    {
+        using var patience = new CancellationTokenSource(connectWithin, Clock);
+        await using var stopping = stop.Token.Register(patience.Cancel);
+        IPEndPoint? from = null;
+        TlsSession? session = null;
+        try
+        {
+            from = (IPEndPoint)socket.RemoteEndPoint!;
+            socket.NoDelay = true;
+            session = new TlsSession(socket, trust);
+            await session.AnswerAsync(patience.Token);
+            Interlocked.CompareExchange(ref callers[place], null, socket);
+            var listener = await akka.Task.WaitAsync(patience.Token);
+            listener.Notify(new InboundAssociation(Open(session, AddressOf(from.Address.ToString(), from.Port), dialled: null)));
+        }
+        catch (Exception e)
+        {
+            // Who just hangs up is no news: the crash watch does, and so do load balancers.
+            if (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
+                Log.Debug("A caller from {0} did not finish its handshake: {1}", from, e.Message);
+            else Refusals.Warn($"A caller from {from?.Address} is refused: {e.Message}");
+            session?.Dispose();
+            socket.Dispose();
+        }
+    }
+
+    private TlsConnection Open(TlsSession session, Address remote, Address? dialled)
+    {
+        var connection = new TlsConnection(this, session, new Admission(System, session, Address, dialled, Refusals), remote);
+        connections[connection] = true;
+        // It may have been since its certificate was checked.
+        connection.EndIfRevoked();
+        _ = connection.RunAsync().ContinueWith(ended => connections.TryRemove(connection, out _), TaskScheduler.Default);
+        if (stop.IsCancellationRequested) _ = connection.CloseAsync();
+        return connection;
+    }
+
+    private void EndRevoked(object? sender, EventArgs e)
+    {
+        foreach (var connection in connections.Keys) connection.EndIfRevoked();
+    }
+
+    private async Task<IPAddress> ResolveAsync(string host, CancellationToken cancel)
+    {
+        if (IPAddress.TryParse(host, out var address)) return address;
+        var preferred = Config.GetBoolean("dns-use-ipv6") ? AddressFamily.InterNetworkV6 : AddressFamily.InterNetwork;
+        var found = await Dns.GetHostAddressesAsync(host, cancel).ConfigureAwait(false);
+        return found.FirstOrDefault(a => a.AddressFamily == preferred) ?? found[0];
+    }
+
+    private Address AddressOf(string host, int port) => new(SchemeIdentifier, System.Name, host.Contains(':') ? $"[{host.Trim('[', ']')}]" : host, port);
+}

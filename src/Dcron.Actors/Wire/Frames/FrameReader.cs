@@ -1,0 +1,85 @@
+using Akka.Actor;
+using Dcron.Core.Nodes;
+using Google.Protobuf;
+
+namespace Dcron.Actors.Wire.Frames;
+
+/// <summary>Reads Akka's frames without its serializers, so that nothing is created or looked up before its sender has been checked.</summary>
+internal static class FrameReader
+{
+    private const int Associate = 1;
+    private const int Quarantined = 5;
+
+    // Akka's serializers.
+    private const int Cluster = 5;
+    private const int Selection = 6;
+    private const int PubSub = 9;
+    private const int Misc = 16;
+    private const int Primitive = 17;
+    private const int SystemMessage = 22;
+
+    /// <exception cref="InvalidDataException">It is no frame.</exception>
+    public static Frame Read(byte[] bytes)
+    {
+        try
+        {
+            var frame = Proto.Frame.Parser.ParseFrom(bytes);
+            if (frame.Control is { } control) return frame.Delivery.IsEmpty ? Read(control) : throw NoFrame();
+            if (Proto.Delivery.Parser.ParseFrom(frame.Delivery).Envelope is not { } envelope) return new Frame.Upkeep();
+            var content = envelope.Content is { Serializer: Selection } selection ? Unwrap(selection) : envelope.Content;
+            return new Frame.Delivery(envelope.Sender?.Path, Read(content ?? throw NoFrame()));
+        }
+        catch (InvalidProtocolBufferException e)
+        {
+            throw NoFrame(e);
+        }
+    }
+
+    private static Frame Read(Proto.Control control) => control switch
+    {
+        // A handshake names the scheme of the transport, before which Akka puts its own.
+        { Command: Associate, Handshake: { Origin: { } origin } said } =>
+            new Frame.Handshake(new NodeProcessId(Read(origin).WithProtocol($"akka.{origin.Protocol}"), new Incarnation((int)said.Uid))),
+        { Command: Associate } => throw NoFrame(),
+        { Command: Quarantined } => new Frame.Quarantine(),
+        _ => new Frame.Upkeep(),
+    };
+
+    private static Content Read(Proto.Content content) => (content.Serializer, content.Manifest) switch
+    {
+        (DcronSerializer.Number, var manifest) when WireTable.ByManifest.TryGetValue(manifest, out var row) => new Content.Message(row, content.Body.Memory),
+
+        (Cluster, "Akka.Cluster.InternalClusterAction+Join, Akka.Cluster") => Read(Proto.Join.Parser.ParseFrom(content.Body)),
+        (Cluster, "Akka.Cluster.InternalClusterAction+ExitingConfirmed, Akka.Cluster") =>
+            new Content.OfProcess("ExitingConfirmed", Read(Proto.Process.Parser.ParseFrom(content.Body))),
+        (Cluster, "Akka.Cluster.InternalClusterAction+Welcome, Akka.Cluster") => OfProcess("Welcome", content),
+        (Cluster, "Akka.Cluster.GossipEnvelope, Akka.Cluster" or "Akka.Cluster.GossipStatus, Akka.Cluster") => OfProcess("Gossip", content),
+        (Cluster, "HBR") => OfProcess("Heartbeat", content),
+        (Cluster, "HB") or (Misc, "RWHB" or "RWHR") => new Content.Routine("Heartbeat"),
+        (Cluster, "Akka.Cluster.InternalClusterAction+InitJoin, Akka.Cluster"
+            or "Akka.Cluster.InternalClusterAction+InitJoinAck, Akka.Cluster"
+            or "Akka.Cluster.InternalClusterAction+InitJoinNack, Akka.Cluster") => new Content.Routine("InitJoin"),
+        (PubSub, "A" or "B") => new Content.Routine("Subscriptions"),
+
+        // How a proxy finds the singleton, and hears of its end.
+        (Misc, "ID") when Unwrap(content) is null or { Serializer: Primitive } => new Content.Routine("Identify"),
+        (SystemMessage, "Akka.Dispatch.SysMsg.Watch, Akka" or "Akka.Dispatch.SysMsg.Unwatch, Akka") =>
+            new Content.OfActor("Watch", Proto.Watching.Parser.ParseFrom(content.Body).Watcher?.Path ?? ""),
+        (SystemMessage, "Akka.Dispatch.SysMsg.DeathWatchNotification, Akka") =>
+            new Content.OfActor("Terminated", Proto.Death.Parser.ParseFrom(content.Body).Actor?.Path ?? ""),
+
+        var (serializer, manifest) => new Content.Other($"'{manifest}' of serializer {serializer}"),
+    };
+
+    private static Proto.Content? Unwrap(Proto.Content content) => Proto.Wrapper.Parser.ParseFrom(content.Body).Content;
+
+    private static Content.OfProcess OfProcess(string name, Proto.Content content) => new(name, Read(Proto.FromProcess.Parser.ParseFrom(content.Body).Process));
+
+    private static Content.Join Read(Proto.Join join) => new(Read(join.Process), join.Roles);
+
+    private static NodeProcessId Read(Proto.Process? process) => new(Read(process?.Place ?? throw NoFrame()), new Incarnation((int)process.Uid));
+
+    private static Address Read(Proto.Place place) => new(place.Protocol, place.System, place.Host, (int)place.Port);
+
+    private static InvalidDataException NoFrame(Exception? cause = null) => new("what it sends is no frame of Akka's remoting", cause);
+}

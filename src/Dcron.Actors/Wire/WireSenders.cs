@@ -1,0 +1,73 @@
+using System.Collections.Frozen;
+using Dcron.Actors.Executor;
+using Dcron.Actors.History;
+using Dcron.Actors.Membership;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Watchdog;
+using Dcron.Core.Calendars;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Limits;
+using Dcron.Core.Nodes;
+using Dcron.Core.Updates;
+
+namespace Dcron.Actors.Wire;
+
+/// <summary>
+/// Which role a certificate needs to send each type of <see cref="WireTable"/>; a base type stands for all of its kind. A scheduler node may send
+/// them all: it passes on what others ask.
+/// </summary>
+internal static class WireSenders
+{
+    private static readonly Type[] OfEveryNode = [typeof(PortRefused), typeof(AskMembership), typeof(Departing)];
+
+    private static readonly Type[] OfExecutors =
+    [
+        typeof(LedgerReport), typeof(OrdersTaken), typeof(ReportBatch), typeof(PulseRequest), typeof(DrainNotice), typeof(RecordAttempts),
+        typeof(OutputRead), typeof(NodeAttempts),
+    ];
+
+    private static readonly Type[] OfApiNodes =
+    [
+        typeof(JobCommand), typeof(FindJob), typeof(ListJobs), typeof(AskOpen), typeof(AskEarlier), typeof(FollowJobs), typeof(AskQueue),
+        typeof(SetPause), typeof(LiftPause), typeof(CalendarCommand), typeof(FindCalendar), typeof(ListCalendars),
+        typeof(ListExecutions), typeof(SearchExecutions), typeof(ReadChart), typeof(FindExecution), typeof(ReadRange), typeof(DeleteHistory),
+        typeof(AskHistoryHealth), typeof(AskOutput),
+        typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
+    ];
+
+    private static readonly Type[] OfSchedulersAlone =
+    [
+        // Orders and news.
+        typeof(Hello), typeof(OrderBatch), typeof(Pulse), typeof(SchedulerBeat), typeof(RecordFromScheduler), typeof(Drains), typeof(JobsTold),
+        typeof(UpdateBatch),
+
+        // Answers.
+        typeof(JobReply), typeof(JobFound), typeof(JobsListed), typeof(OpenFound), typeof(EarlierFound), typeof(QueueShown), typeof(PauseAnswer),
+        typeof(CalendarReply), typeof(CalendarFound), typeof(CalendarsListed), typeof(AttemptsRecorded), typeof(SchedulerRecorded),
+        typeof(ExecutionsListed), typeof(ChartRead), typeof(ExecutionFound), typeof(RangeRead), typeof(HistoryDeleted), typeof(HistoryFailed),
+        typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid),
+        typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
+
+        // What is stored.
+        typeof(PartitionEvents), typeof(PartitionSnapshot), typeof(KeeperSnapshot), typeof(TermEntered), typeof(TermBegan), typeof(ClusterCreated),
+        typeof(SchedulerSnapshot), typeof(ParentsNoted), typeof(JobState), typeof(JobDefinition), typeof(AttemptRecord), typeof(SkipRecord),
+        typeof(PauseRules), typeof(CalendarEntry),
+    ];
+
+    /// <summary>Any one of the roles will do. None: the type is in no list.</summary>
+    public static readonly FrozenDictionary<Type, string[]> Roles = WireTable.Rows.ToFrozenDictionary(row => row.Type, row => RolesOf(row.Type));
+
+    private static string[] RolesOf(Type type)
+    {
+        if (OfSchedulersAlone.Any(type.IsAssignableTo)) return [NodeRoles.Scheduler];
+        if (OfApiNodes.Any(type.IsAssignableTo)) return [NodeRoles.Api];
+        if (OfExecutors.Any(type.IsAssignableTo)) return [NodeRoles.Executor];
+        return OfEveryNode.Any(type.IsAssignableTo) ? [.. NodeRoles.All] : [];
+    }
+}

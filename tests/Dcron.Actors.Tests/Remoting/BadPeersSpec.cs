@@ -1,0 +1,149 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Akka.Actor;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Remoting;
+using Dcron.Core.Trust;
+
+namespace Dcron.Actors.Tests.Remoting;
+
+/// <summary>Who has no certificate of the cluster neither joins nor sends, and the node goes on as before.</summary>
+public sealed class BadPeersSpec : TlsTest
+{
+    /// <summary>A TLS record that announces more than it brings.</summary>
+    private static readonly byte[] HalfAHello = [0x16, 0x03, 0x03, 0x02, 0x00, 0x01];
+
+    [Fact]
+    public async Task Keeps_out_nodes_in_plain_text_of_another_authority_and_with_an_expired_certificate()
+    {
+        var first = await FoundAsync();
+        (Credentials? Credentials, string Why)[] strangers =
+        [
+            (null, "If it is a node without certificates, bring it in with dcrond join"),
+            (Issue("foreign", "scheduler", by: Authority.Create("other", Now)), "is refused: its certificate is of another authority"),
+            (Issue("old", "scheduler", daysAgo: 100), "is refused: the certificate of old expired"),
+        ];
+        foreach (var (credentials, why) in strangers)
+        {
+            var stranger = Start(credentials);
+            stranger.Cluster.Join(first.Address);
+            await first.UntilRefusedAsync(why, () => stranger.Select(first).Tell(new AskNodes()));
+            await first.UntilRefusedAsync($"What listens at 127.0.0.1:{stranger.Port}", () => first.Select(stranger).Tell(new AskNodes()));
+            Assert.Empty(stranger.Heard);
+            await stranger.System.Terminate();
+        }
+
+        await Start("second", "executor").JoinAsync(first);
+        Assert.Equal(2, first.Cluster.State.Members.Count);
+        Assert.Empty(first.Heard);
+    }
+
+    [Fact]
+    public async Task Hangs_up_on_callers_without_a_certificate_and_on_what_is_no_frame()
+    {
+        var first = await FoundAsync();
+        var member = Issue("web", "executor").Certificate;
+
+        await CallAsync(first, null, [0, 0, 0, 0]);
+        await first.UntilRefusedAsync("A caller from 127.0.0.1 is refused: it shows no certificate.");
+        await CallAsync(first, member, [255, 255, 255, 255]);
+        await first.UntilRefusedAsync("Node web (127.0.0.1) is refused: it sends a frame of 4294967295 bytes");
+        await CallAsync(first, member, [2, 0, 0, 0, 255, 255]);
+        await first.UntilRefusedAsync("what it sends is no frame");
+        // A frame, its delivery, its envelope, and an empty message.
+        await CallAsync(first, member, [6, 0, 0, 0, 0x0a, 4, 0x12, 2, 0x12, 0]);
+        await first.UntilRefusedAsync("it sends before it has said who it is");
+
+        await Start("second", "executor").JoinAsync(first);
+    }
+
+    [Fact]
+    public async Task Says_nothing_of_port_probes_and_of_callers_that_die_in_the_handshake_or_keep_silent()
+    {
+        var first = Start("first", "scheduler", "akka.remote.dot-netty.tcp.connection-timeout = 10m");
+        Assert.Null(await new PortProbe(TimeProvider.System).RefusedSinceAsync("127.0.0.1", first.Port));
+        using (var dying = await ConnectAsync(first)) await DieAsync(dying);
+        List<Socket> silent = [];
+        while (silent.Count <= TlsTransport.MaxCallers) silent.Add(await ConnectAsync(first));
+
+        await UntilHungUpAsync(new NetworkStream(silent[0]));
+        await Start("second", "executor").ReachAsync(first);
+
+        Assert.Empty(first.Log);
+        silent.ForEach(socket => socket.Dispose());
+    }
+
+    [Fact]
+    public async Task Outlives_whatever_listens_at_the_port_of_a_dead_member()
+    {
+        var first = await FoundAsync();
+        var dead = Start("second", "scheduler");
+        await dead.JoinAsync(first);
+        await dead.System.Terminate();
+        var there = $"akka.remote.dot-netty.tcp.port = {dead.Port}";
+
+        using (var stranger = new TcpListener(IPAddress.Loopback, dead.Port))
+        {
+            stranger.Start();
+            using (var dying = await HearHelloAsync(stranger)) await DieAsync(dying);
+            await first.UntilRefusedAsync($"{dead.Port} does not finish a TLS handshake");
+            using var web = await HearHelloAsync(stranger);
+            await web.SendAsync("HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray());
+            await first.UntilRefusedAsync($"{dead.Port} is refused: TLS failed");
+        }
+
+        var other = Start("web", "executor", there);
+        await first.UntilRefusedAsync("Node web (127.0.0.1) is refused: it takes the place of node second", () => first.Select(dead).Tell(new AskNodes()));
+        Assert.Empty(other.Heard);
+        await other.System.Terminate();
+
+        await first.ReachAsync(Start("second", "scheduler", there));
+        Assert.Null(CoordinatedShutdown.Get(first.System).ShutdownReason);
+    }
+
+    private static async Task<Socket> ConnectAsync(TlsNode node)
+    {
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(IPAddress.Loopback, node.Port);
+        return socket;
+    }
+
+    private static async Task<Socket> HearHelloAsync(TcpListener listener)
+    {
+        var socket = await listener.AcceptSocketAsync().WaitAsync(TlsNode.Patience, TimeProvider.System);
+        await socket.ReceiveAsync(new byte[1]);
+        return socket;
+    }
+
+    private static async Task DieAsync(Socket socket)
+    {
+        await socket.SendAsync(HalfAHello);
+        socket.LingerState = new LingerOption(enable: true, seconds: 0);
+    }
+
+    private static async Task CallAsync(TlsNode node, X509Certificate2? certificate, byte[] bytes)
+    {
+        await using var tls = new SslStream(new NetworkStream(await ConnectAsync(node), ownsSocket: true));
+        try
+        {
+            await tls.AuthenticateAsClientAsync(new SslClientAuthenticationOptions
+            {
+                ClientCertificateContext = certificate is null ? null : SslStreamCertificateContext.Create(certificate, null, offline: true),
+                RemoteCertificateValidationCallback = (_, shown, _, _) => node.Trust.Certificate.Equals(shown),
+            });
+            await tls.WriteAsync(bytes);
+        }
+        catch (Exception e) when (e is IOException or AuthenticationException)
+        {
+            return; // it has hung up already
+        }
+
+        await UntilHungUpAsync(tls);
+    }
+
+    private static async Task UntilHungUpAsync(Stream stream) =>
+        await Assert.ThrowsAnyAsync<IOException>(() => stream.ReadExactlyAsync(new byte[1]).AsTask().WaitAsync(TlsNode.Patience, TimeProvider.System));
+}

@@ -1,0 +1,117 @@
+using Akka.Actor;
+using Akka.Cluster.Tools.PublishSubscribe;
+using Akka.Cluster.Tools.Singleton;
+using Akka.Dispatch.SysMsg;
+using Akka.Remote;
+using Dcron.Actors.Nodes;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Tests.Remoting;
+
+/// <summary>A node with a good certificate that says more than this allows.</summary>
+public sealed class ForgeriesSpec : TlsTest
+{
+    [Theory]
+    [InlineData("""akka.cluster.roles = [executor, scheduler, "name:web"]""", "Join: it plays the role scheduler, which its certificate lacks")]
+    [InlineData("""akka.cluster.roles = [executor, "name:payroll"]""", "Join: it calls itself 'payroll'")]
+    [InlineData("""akka.remote.dot-netty.tcp.public-hostname = "127.0.0.2" """, "its certificate does not name its host 127.0.0.2")]
+    public async Task Lets_nobody_join_with_a_role_a_name_or_a_host_that_is_not_in_its_certificate(string lie, string why)
+    {
+        var (first, liar) = (await FoundAsync(), Start("web", "executor", lie));
+
+        liar.Cluster.Join(first.Address);
+
+        await first.UntilRefusedAsync(why);
+        await Start("second", "executor").JoinAsync(first);
+        Assert.Equal(2, first.Cluster.State.Members.Count);
+    }
+
+    [Fact]
+    public async Task Cuts_off_a_member_whose_false_role_came_by_gossip()
+    {
+        var (liar, honest) = (Start("web", "executor", """akka.cluster.roles = [scheduler, "name:web"]"""), Start("door", "api"));
+        await liar.JoinAsync(liar);
+
+        honest.Cluster.Join(liar.Address);
+
+        await honest.UntilRefusedAsync("Node web (127.0.0.1) is refused: it plays the role scheduler");
+        await liar.UntilRefusedAsync("hangs up without an answer", () => liar.Select(honest).Tell(new Departing()));
+    }
+
+    [Fact]
+    public async Task Takes_an_executors_own_reports_and_nothing_else_however_it_is_wrapped()
+    {
+        var (first, web) = (await FoundAsync(), Start("web", "executor"));
+        var manager = ClusterSingletonManagerSettings.Create(first.System).WithRole("scheduler");
+        first.System.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new TlsNode.Keeper(first)), PoisonPill.Instance, manager), "scheduler");
+        first.System.ActorOf(ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(first.System).WithRole("scheduler")), "proxy");
+        var mediator = DistributedPubSub.Get(first.System).Mediator;
+        mediator.Tell(new Put(first.Inbox));
+        await mediator.Ask<SubscribeAck>(new Subscribe("updates", first.Inbox), TlsNode.Patience);
+        await web.JoinAsync(first);
+        var (own, inbox, proxy) = (new Incarnation(web.Cluster.SelfUniqueAddress.Uid), (IInternalActorRef)web.Refer(first), web.Select(first, "user/proxy"));
+        var (order, report) = (new OrderBatch(1, own, 1, []), new OrdersTaken(1, own, 1));
+
+        object[] forged =
+        [
+            order, new JobCommand.Delete(JobId.Of("payroll")), new LeaveCluster(Rejoin: false, "forged"), report with { From = new Incarnation(7) },
+            PoisonPill.Instance, Kill.Instance, new Status.Success(order), new Identify(order), new ActorIdentity("id", web.Inbox), "text",
+            new ActorSelectionMessage(order, []), new Publish("updates", order), new Send("/user/inbox", order), new SendToAll("/user/inbox", order),
+        ];
+        DistributedPubSub.Get(web.System);
+        foreach (var way in new ICanTell[] { inbox, web.Select(first), proxy, web.Select(first, $"system/{mediator.Path.Name}") })
+            foreach (var message in forged) way.Tell(message, web.Inbox);
+        inbox.Tell(report with { Number = 2 }, sender: inbox);
+        inbox.SendSystemMessage(new Terminate());
+        inbox.SendSystemMessage(new DeathWatchNotification(inbox, existenceConfirmed: true, addressTerminated: false));
+        inbox.Tell(report, web.Inbox);
+
+        await web.AskAsync(proxy);
+        await web.ReachAsync(first);
+        Assert.Equal([report], first.Heard);
+        Assert.Single(first.Refusals, "A message of node web is refused, OrderBatch: its certificate lacks the role scheduler.");
+        string[] told =
+        [
+            "Delete: its certificate lacks the role api", "OrdersTaken: it speaks for another node", "OrdersTaken: its sender is an actor of another node",
+            "'PP' of", "'K' of", "'ID' of", "'AID' of", "'C' of", "'D' of", "'E' of", "SysMsg.Terminate", "Terminated: it speaks for another node",
+        ];
+        foreach (var words in told) await first.UntilRefusedAsync(words);
+    }
+
+    [Fact]
+    public async Task Creates_no_actor_for_another_node()
+    {
+        var first = Start("first", "scheduler");
+        var web = Start("web", "executor", """akka.actor.serializers.daemon-create = "Akka.Remote.Serialization.DaemonMsgCreateSerializer, Akka.Remote" """);
+
+        web.System.ActorOf(Props.Create<Idle>().WithDeploy(new Deploy(new RemoteScope(first.Address))));
+
+        await first.UntilRefusedAsync("of serializer 3: its certificate lacks the role scheduler");
+    }
+
+    [Fact]
+    public async Task Believes_only_a_scheduler_node_that_it_counts_as_dead()
+    {
+        var (joining, web, first) = (Start("door", "api"), Start("web", "executor"), Start("first", "scheduler"));
+        joining.System.EventStream.Subscribe(joining.Inbox, typeof(ThisActorSystemQuarantinedEvent));
+        joining.System.EventStream.Subscribe(joining.Inbox, typeof(DisassociatedEvent));
+        foreach (var other in new[] { web, first })
+        {
+            await joining.ReachAsync(other);
+            ((IRemoteActorRefProvider)other.System.Provider).Quarantine(joining.Address, joining.Cluster.SelfUniqueAddress.Uid);
+            await joining.UntilAsync(
+                "it was turned away thrice",
+                () => joining.Heard.OfType<DisassociatedEvent>().Count(e => e.RemoteAddress == other.Address) >= 3,
+                () => joining.Select(other).Tell(new Departing()));
+        }
+
+        await joining.UntilAsync("it knows", () => Tellers().Any(), () => joining.Select(first).Tell(new Departing()));
+        Assert.Equal([first.Address], Tellers());
+
+        IEnumerable<Address> Tellers() => joining.Heard.OfType<ThisActorSystemQuarantinedEvent>().Select(e => e.RemoteAddress).Distinct();
+    }
+
+    private sealed class Idle : ReceiveActor;
+}

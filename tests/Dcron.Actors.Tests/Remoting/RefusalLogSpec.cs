@@ -1,0 +1,22 @@
+using Dcron.Actors.Remoting;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Actors.Tests.Remoting;
+
+public sealed class RefusalLogSpec
+{
+    [Fact]
+    public void Lets_no_peer_fill_the_log_or_write_a_line_of_its_own()
+    {
+        var (log, clock) = (new KeptLog(), new FakeTimeProvider());
+        var refusals = new RefusalLog(log, clock);
+
+        for (var i = 0; i < 1000; i++) refusals.Warn($"peer\n{i / 2}");
+        clock.Advance(TimeSpan.FromMinutes(1));
+        refusals.Warn("peer 0");
+
+        Assert.Equal(
+            [.. Enumerable.Range(0, 100).Select(i => $"peer {i}."), "Remoting refuses more than it tells: 100 lines a minute at most.", "peer 0."],
+            log.Lines.Select(line => line.Text));
+    }
+}

@@ -1,0 +1,91 @@
+using Akka.Actor;
+using Dcron.Actors.Membership;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Remoting;
+using Dcron.Actors.Tests.Wire;
+using Dcron.Actors.Wire;
+using Dcron.Actors.Wire.Frames;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
+
+namespace Dcron.Actors.Tests.Remoting;
+
+/// <summary>Who may send which of Dcron's messages, and about whom.</summary>
+public sealed class SendersSpec
+{
+    private const string ForAnother = "it speaks for another node";
+
+    private static readonly NodeProcessId Web = new(Address.Parse("akka.tcp://dcron@host:405"), new Incarnation(1));
+    private static readonly NodeProcessId Payroll = new(Address.Parse("akka.tcp://dcron@host:4053"), new Incarnation(2));
+    private static readonly KnownMember[] Members = [new(Payroll, ["executor", "name:payroll"])];
+
+    [Fact]
+    public void Every_type_of_the_wire_table_says_who_may_send_it()
+    {
+        var unsorted = WireSenders.Roles.Where(row => row.Value is []).Select(row => row.Key.Name).ToList();
+        Assert.True(unsorted.Count == 0, $"Put into one of the lists of {nameof(WireSenders)}: {string.Join(", ", unsorted)}.");
+    }
+
+    [Fact]
+    public void Every_sample_is_refused_of_each_role_that_it_is_not_listed_for() => Assert.All(Samples.All, sample =>
+    {
+        var listed = WireSenders.Roles[sample.Value.GetType()];
+        Assert.Null(Refuse(NodeRoles.Scheduler, sample.Value));
+        foreach (var role in new[] { NodeRoles.Executor, NodeRoles.Api })
+            Assert.Equal(listed.Contains(role), Refuse(role, sample.Value) is null or ForAnother);
+    });
+
+    [Fact]
+    public void An_executor_speaks_of_its_own_process_alone() => Assert.All(
+        new Func<Incarnation, object>[]
+        {
+            i => new ReportBatch(1, i, []), i => new RecordAttempts(i, 1, []), i => new LedgerReport(1, i, 0, []), i => new OrdersTaken(1, i, 1),
+            i => new DrainNotice(1, i), i => new AskMembership(i), i => new PortRefused(new Incarnation(3), i, null),
+            i => new PulseRequest("web", i, 0, DateTimeOffset.UnixEpoch, 0, 0, 0), i => new LedgerReport(1, Web.Incarnation, 0, []) { Predecessors = [i] },
+        },
+        of => Assert.Equal((null, ForAnother), (Refuse("executor", of(Web.Incarnation)), Refuse("executor", of(Payroll.Incarnation)))));
+
+    [Fact]
+    public void An_executor_speaks_of_its_own_name_and_attempts_alone() => Assert.All(
+        new Func<string, object>[]
+        {
+            node => new PulseRequest(node, Web.Incarnation, 0, DateTimeOffset.UnixEpoch, 0, 0, 0),
+            node => new ReportBatch(1, Web.Incarnation, [new Report.Disarmed(On("web")), new Report.Disarmed(On(node))]),
+            node => new LedgerReport(1, Web.Incarnation, 0, [new LedgerEntry(On(node), LedgerPhase.Armed, null)]),
+            node => new RecordAttempts(Web.Incarnation, 1, [Sample<AttemptRecord>() with { Id = On(node) }]),
+        },
+        of => Assert.Equal((null, ForAnother), (Refuse("executor", of("web")), Refuse("executor", of("payroll")))));
+
+    [Fact]
+    public void Nobody_joins_gossips_or_watches_for_another() => Assert.All(
+        new Func<NodeProcessId, Content>[]
+        {
+            p => new Content.Join(p, ["api", "name:web"]), p => new Content.OfProcess("Gossip", p), p => new Content.OfActor("Watch", $"{p.Address}/user"),
+        },
+        of => Assert.Equal((null, ForAnother), (Judge("api", of(Web)), Judge("api", of(Payroll)))));
+
+    [Fact]
+    public void Nobody_has_two_names_or_the_address_or_the_incarnation_of_another_member()
+    {
+        Assert.NotNull(Judge("api", new Content.Join(Web, ["name:web", "name:payroll"])));
+        Assert.Null(GateOf("executor", Web).RefuseAmong(Members));
+        Assert.NotNull(GateOf("executor", Web with { Address = Payroll.Address }).RefuseAmong(Members));
+        Assert.NotNull(GateOf("executor", Web with { Incarnation = Payroll.Incarnation }).RefuseAmong(Members));
+    }
+
+    private static T Sample<T>() => Samples.All.Select(sample => sample.Value).OfType<T>().First();
+
+    private static AttemptId On(string node) => new(ExecutionId.Scheduled(JobId.Of("wages"), DateTimeOffset.UnixEpoch), node, 1);
+
+    private static Gate GateOf(string role, NodeProcessId process) => new(new NodeIdentity("c1", "web", [role]), process);
+
+    private static string? Judge(string role, Content content) => GateOf(role, Web).Refuse(new Frame.Delivery(null, content), Members);
+
+    private static string? Refuse(string role, object message)
+    {
+        var row = WireTable.ByType[message.GetType()];
+        return Judge(role, new Content.Message(row, row.Write(message)));
+    }
+}

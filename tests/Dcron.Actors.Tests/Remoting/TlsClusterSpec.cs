@@ -1,0 +1,83 @@
+using Akka.Actor;
+using Akka.Cluster.Tools.PublishSubscribe;
+using Akka.Cluster.Tools.Singleton;
+using Akka.Remote;
+using Dcron.Actors.History;
+using Dcron.Actors.Nodes;
+using Dcron.Core.Trust;
+using Dcron.Core.Updates;
+
+namespace Dcron.Actors.Tests.Remoting;
+
+/// <summary>What good peers say passes, for as long as their certificates hold.</summary>
+public sealed class TlsClusterSpec : TlsTest
+{
+    [Fact]
+    public async Task Refuses_nothing_that_Akka_says_on_nodes_of_any_role_from_join_to_leave()
+    {
+        var (first, executor, api) = (await FoundAsync(), Start("web", "executor"), Start("door", "api"));
+        TlsNode[] all = [first, executor, api];
+        foreach (var node in all) DistributedPubSub.Get(node.System).Mediator.Tell(new Subscribe("updates", node.Inbox));
+        await executor.JoinAsync(first);
+        api.Cluster.JoinSeedNodes([executor.Address]);
+
+        var manager = ClusterSingletonManagerSettings.Create(first.System).WithRole("scheduler");
+        first.System.ActorOf(ClusterSingletonManager.Props(Props.Create(() => new TlsNode.Keeper(first)), PoisonPill.Instance, manager), "scheduler");
+        var proxy = ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(api.System).WithRole("scheduler"));
+        await api.AskAsync(api.System.ActorOf(proxy));
+        await first.UntilAsync(
+            "all have an update",
+            () => all.All(node => node.Heard.OfType<UpdateBatch>().Any()),
+            () => DistributedPubSub.Get(first.System).Mediator.Tell(new Publish("updates", new UpdateBatch([]))));
+
+        await CoordinatedShutdown.Get(api.System).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
+        await first.UntilAsync("it has left", () => first.Cluster.State.Members.Count == 2);
+        Assert.DoesNotContain(all.SelectMany(node => node.Refusals), line => line.Contains("is refused", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Carries_small_and_large_messages_in_order_also_more_than_may_wait()
+    {
+        var (first, second) = (Start("first", "scheduler"), Start("second", "api"));
+        await first.ReachAsync(second);
+        var sent = Enumerable.Range(0, 100).Select(i => new HistoryFailed(new string('x', i % 10 == 0 ? 3_900_000 + i : i))).ToList();
+
+        sent.ForEach(message => first.Refer(second).Tell(message));
+
+        await second.UntilAsync("all are there", () => second.Heard.Count == sent.Count);
+        Assert.True(second.Heard.SequenceEqual(sent));
+    }
+
+    [Fact]
+    public async Task Shows_a_renewed_certificate_without_a_restart_and_keeps_its_connections()
+    {
+        var (first, late) = (Start("first", "scheduler"), Start(Issue("late", "executor", daysAgo: 100)));
+        await first.UntilRefusedAsync("expired", () => late.Select(first).Tell(new Departing()));
+
+        late.Trust.Replace(Issue("late", "executor"));
+        await late.ReachAsync(first);
+        await Start("third", "scheduler").ReachAsync(late);
+
+        first.System.EventStream.Subscribe(first.Inbox, typeof(DisassociatedEvent));
+        first.Trust.Replace(Issue("first", "scheduler"));
+        await late.ReachAsync(first);
+        Assert.Empty(first.Heard);
+    }
+
+    [Fact]
+    public async Task Ends_the_open_connections_of_a_revoked_node_and_makes_no_new_ones()
+    {
+        var (first, revoked, other) = (Start("first", "scheduler"), Start("door", "api"), Start("other", "api"));
+        await Task.WhenAll(revoked.ReachAsync(first), other.ReachAsync(first));
+        var before = first.Trust.Present;
+        var entry = new TrustedNode("door", NodeKeys.Of(revoked.Trust.Certificate), ["api"], "", "", RevokedAt: Now);
+
+        first.Trust.Replace(before with { Cluster = before.Cluster with { Nodes = [entry] } });
+
+        await first.UntilRefusedAsync("127.0.0.1 is refused: the certificate of door was revoked", () => revoked.Select(first).Tell(new AskNodes()));
+        await first.UntilRefusedAsync($"{revoked.Port} is refused: the certificate of door was revoked", () => first.Select(revoked).Tell(new AskNodes()));
+        await revoked.UntilRefusedAsync("Node first (127.0.0.1) hangs up without an answer");
+        await other.ReachAsync(first);
+        Assert.Empty(first.Heard.Concat(revoked.Heard));
+    }
+}

@@ -1,0 +1,103 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Akka.Actor.Setup;
+using Akka.Cluster;
+using Akka.Configuration;
+using Akka.Event;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Remoting;
+using Dcron.Actors.Tests.Wire;
+using Dcron.Actors.Trust;
+
+namespace Dcron.Actors.Tests.Remoting;
+
+/// <summary>An actor system on loopback with an inbox that keeps what it is told, and answers <see cref="Departing"/>, which every node may send.</summary>
+internal sealed class TlsNode
+{
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    private readonly NodeTrust? trust;
+
+    /// <param name="trust">Null: it speaks plain text.</param>
+    /// <param name="settings">Over the usual ones, by which it says of itself what its certificate does.</param>
+    public TlsNode(NodeTrust? trust, string settings)
+    {
+        this.trust = trust;
+        var config = ConfigurationFactory.ParseString(settings).WithFallback($$"""
+            akka { loggers = [], loglevel = WARNING, stdout-loglevel = OFF, log-dead-letters = off, scheduler.tick-duration = 50ms }
+            akka.remote { retry-gate-closed-for = 50ms, dot-netty.tcp.maximum-frame-size = 4000000b }
+            akka.cluster.roles = ["name:{{trust?.Identity.Name}}", {{string.Join(", ", trust?.Identity.Roles ?? [])}}]
+            akka.cluster.downing-provider-class = ""
+            akka.cluster { retry-unsuccessful-join-after = 1s, pub-sub.gossip-interval = 100ms, singleton-proxy.singleton-identification-interval = 100ms }
+            """).WithFallback(StrictNode.Settings("cluster"));
+        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(trust is null ? config : TlsRemoting.Config.WithFallback(config)));
+        System = (ExtendedActorSystem)ActorSystem.Create("dcron", trust is null ? setup : setup.And(new TlsRemoting(trust, TimeProvider.System)));
+        Inbox = System.ActorOf(Props.Create(() => new Keeper(this)), "inbox");
+        System.EventStream.Subscribe(Inbox, typeof(Warning));
+        System.EventStream.Subscribe(Inbox, typeof(Error));
+    }
+
+    public ExtendedActorSystem System { get; }
+
+    public IActorRef Inbox { get; }
+
+    public NodeTrust Trust => trust!;
+
+    public Cluster Cluster => Cluster.Get(System);
+
+    public Address Address => Cluster.SelfAddress;
+
+    public int Port => Address.Port!.Value;
+
+    public ConcurrentQueue<object> Heard { get; } = [];
+
+    public IEnumerable<string> Refusals => Log.Where(line => line.LogClass == typeof(TlsTransport)).Select(line => $"{line.Message}");
+
+    public ConcurrentQueue<LogEvent> Log { get; } = [];
+
+    public ActorSelection Select(TlsNode other, string path = "user/inbox") => System.ActorSelection($"{other.Address}/{path}");
+
+    /// <summary>The inbox of the other, without a selection around what it is told.</summary>
+    public IActorRef Refer(TlsNode other) => System.Provider.ResolveActorRef(other.Inbox.Path.ToSerializationFormatWithAddress(other.Address));
+
+    /// <summary>There and back. Whatever this node has sent there before has arrived by then, or never will.</summary>
+    public Task ReachAsync(TlsNode other) => AskAsync(Select(other));
+
+    public async Task AskAsync(ICanTell asked)
+    {
+        List<Task> asks = [];
+        await UntilAsync("an answer", () => asks.Exists(a => a.IsCompletedSuccessfully), () => asks.Add(asked.Ask<Departing>(new Departing(), Patience)));
+    }
+
+    public async Task JoinAsync(TlsNode seed)
+    {
+        Cluster.Join(seed.Address);
+        await seed.UntilAsync("it is up", () => seed.Has(this) && Has(this));
+    }
+
+    public bool Has(TlsNode other) => Cluster.State.Members.Any(m => m.Address == other.Address && m.Status == MemberStatus.Up);
+
+    public Task UntilRefusedAsync(string words, Action? again = null) =>
+        UntilAsync(words, () => Refusals.Any(line => line.Contains(words, StringComparison.Ordinal)), again);
+
+    public async Task UntilAsync(string what, Func<bool> isSo, Action? again = null)
+    {
+        using var step = new PeriodicTimer(TimeSpan.FromMilliseconds(50), TimeProvider.System);
+        for (var since = TimeProvider.System.GetTimestamp(); !isSo(); await step.WaitForNextTickAsync())
+        {
+            if (TimeProvider.System.GetElapsedTime(since) > Patience)
+                Assert.Fail($"Waited in vain for: {what}\n{string.Join('\n', Log.Select(line => $"{line.Message}").Distinct())}");
+            again?.Invoke();
+        }
+    }
+
+    internal sealed class Keeper : ReceiveActor
+    {
+        public Keeper(TlsNode node)
+        {
+            Receive<LogEvent>(node.Log.Enqueue);
+            Receive<Departing>(m => Sender.Tell(m, ActorRefs.NoSender));
+            ReceiveAny(node.Heard.Enqueue);
+        }
+    }
+}
