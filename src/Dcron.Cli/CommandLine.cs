@@ -16,6 +16,7 @@ using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
 using Dcron.Cli.Pbm;
 using Dcron.Cli.Queue;
+using Dcron.Cli.Tokens;
 
 namespace Dcron.Cli;
 
@@ -72,6 +73,8 @@ internal static class CommandLine
             ExecutionCommands.Build(options),
             NodeCommands.Build(options),
             ClusterCommands.Build(options),
+            TokenCommands.Build(options),
+            TokenCommands.WhoAmI(options),
             QueueVerb.Build(options),
             SchedulePreview.Build(options),
             EventsCommands.Build(options),

@@ -2,6 +2,7 @@ using Dcron.Actors.Client;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Files;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Configuration;
 
 namespace Dcron.Node;
@@ -10,7 +11,7 @@ namespace Dcron.Node;
 /// Loads the crontab of dcron.first-start.crontab into a cluster that has no job at all. Nodes that do so at the same time do no harm: a
 /// line gives the same job each time, and a job that is there already is left as it is.
 /// </summary>
-internal sealed class FirstStart(NodeConfig config, IDcronClient client, TimeProvider clock, ILogger<FirstStart> log)
+internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock, ILogger<FirstStart> log)
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 

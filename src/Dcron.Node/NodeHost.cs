@@ -9,6 +9,7 @@ using Dcron.Actors;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
 using Dcron.Core.Nodes;
+using Dcron.Node.Access;
 using Dcron.Node.Api;
 using Dcron.Node.Configuration;
 using Dcron.Node.Dkron;
@@ -54,7 +55,7 @@ internal static partial class NodeHost
             .AddDcronApi(new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure) { PublicUrl = config.PublicUrl, RequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client") })
             .AddDkronApi(new DkronSettings(config.Name, config.HttpOrigins))
             .AddSingleton(services => new JobProjection(services.GetRequiredService<DcronSettings>().ClientTimeout, TimeProvider.System))
-            .AddSingleton<IJobProjection>(services => services.GetRequiredService<JobProjection>())
+            .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) => services.GetRequiredService<JobProjection>())
             .AddDcronMetrics(config.Name)
             .AddDcronUi(Path.Combine(config.DataDir, "keys"));
         return builder.Build().UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
@@ -89,9 +90,10 @@ internal static partial class NodeHost
                 Configure(akka, config, services, log);
                 AddPetabridgeCmd(akka, services);
             })
-            .AddSingleton(services => DcronHosting.CreateClient(
+            .AddKeyedSingleton(Unguarded.Key, (services, _) => DcronHosting.CreateClient(
                 services.GetRequiredService<ActorSystem>(), services.GetRequiredService<IReadOnlyActorRegistry>(), services.GetRequiredService<DcronSettings>(), TimeProvider.System,
                 services.GetService<JobProjection>()))
+            .AddDcronAccess(config, fingerprint: () => config.Trust?.Fingerprint)
             .AddSingleton<FirstStart>()
             .AddHostedService<ReadyNotice>();
         if (config.Etcd is not null && config.Has(NodeRoles.Scheduler))
@@ -125,6 +127,7 @@ internal static partial class NodeHost
             {
                 system.ActorOf(Props.Create(() => new UpdateListener(services.GetRequiredService<UpdateRing>())), UpdateListener.Name);
                 DcronHosting.StartProjection(system, registry, services.GetRequiredService<JobProjection>(), TimeProvider.System);
+                DcronAccess.FollowTokens(system, registry, services);
             }
 
             if (settings.Notifies) StartNotifier(config, services, system, registry, settings);

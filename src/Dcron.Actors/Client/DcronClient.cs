@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Dcron.Actors.Access;
 using Dcron.Actors.History;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
@@ -40,7 +41,8 @@ public sealed partial class DcronClient : IDcronClient
         output = new AttemptOutput(peers, FindExecutionAsync, clock);
     }
 
-    public Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel) => ChangeAsync<JobReply>(command, cancel);
+    public Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel) =>
+        ChangeAsync<JobReply>(command.Caller is { } caller ? new OnBehalf(caller, command) : command, cancel);
 
     public Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel) => ChangeAsync<PauseAnswer>(pause, cancel);
 

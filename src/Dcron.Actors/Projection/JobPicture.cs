@@ -61,6 +61,10 @@ public sealed class JobPicture
         DateTimeOffset? staleSince) =>
         new(rows.With(changes), remains, Version + 1, complete, staleSince);
 
+    /// <summary>The same moment, with what is seen of each block of jobs.</summary>
+    internal JobPicture Through(Func<JobRow[], JobRow[]> see, ImmutableDictionary<JobId, JobRemains> remains) =>
+        new(rows.Through(see), remains, Version, Complete, StaleSince);
+
     public JobView? Find(JobId job) => rows.IndexOf(job) is >= 0 and var index ? rows[index].Job : null;
 
     /// <summary>All that is open of a job of that name, be it deleted or not.</summary>

@@ -73,6 +73,8 @@ internal sealed class JobRows
         return new JobRows([.. changed]);
     }
 
+    public JobRows Through(Func<JobRow[], JobRow[]> see) => new([.. blocks.Select(see).Where(block => block.Length > 0)]);
+
     private static List<JobRow> Merge(JobRow[] rows, ReadOnlySpan<KeyValuePair<JobId, JobView?>> changes)
     {
         var merged = new List<JobRow>(rows.Length + changes.Length);

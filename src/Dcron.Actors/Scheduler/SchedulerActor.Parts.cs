@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Dcron.Actors.Access;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Scheduler.Keepers;
 using Dcron.Actors.Scheduler.Partitions;
@@ -15,6 +16,8 @@ internal sealed partial class SchedulerActor
     private IActorRef calendars = ActorRefs.Nobody;
     private IActorRef pauses = ActorRefs.Nobody;
 
+    private IActorRef Tokens => field ??= StartTokens();
+
     private void StartParts()
     {
         var (self, system, time, term) = (Self, Context.System, clock, state.Term);
@@ -23,6 +26,13 @@ internal sealed partial class SchedulerActor
         pauses = Context.ActorOf(Props.Create(() => new PauseKeeper(term, self, partitions, time)).Supervised(), "pauses");
         Func<IReadOnlyList<ICanTell>> watchdogs = () => new ClusterPeers(system).Watchdogs();
         Context.ActorOf(Props.Create(() => new SchedulerBeats(term, settings.NodeName, self, partitions, watchdogs, time)), "beats");
+    }
+
+    private IActorRef StartTokens()
+    {
+        var (self, system, time, term) = (Self, Context.System, clock, state.Term);
+        Func<IReadOnlyList<ApiNode>> apiNodes = () => ApiNode.AllOf(system);
+        return Context.ActorOf(Props.Create(() => new TokenKeeper(term, self, apiNodes, time)).Supervised(), "tokens");
     }
 
     private IActorRef StartPartition(int index)

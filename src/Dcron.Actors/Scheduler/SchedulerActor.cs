@@ -3,6 +3,7 @@ using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Persistence;
+using Dcron.Actors.Access;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
@@ -10,6 +11,7 @@ using Dcron.Actors.Scheduler.Keepers;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Telemetry;
 using Dcron.Actors.Updates;
+using Dcron.Core.Access;
 using Dcron.Core.Calendars;
 using Dcron.Core.Jobs;
 using Dcron.Core.Membership;
@@ -163,6 +165,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
             // From clients, about the cluster.
             case CalendarCommand or FindCalendar or ListCalendars: calendars.Forward(message); break;
+            case TokenCommand or FollowTokens or OnBehalf: Tokens.Forward(message); break;
             case SetPause or LiftPause: pauses.Forward(message); break;
             case DrainNode m: Change(DrainRules.Decide(state.Drains, m, clock.Now())); break;
             case UndrainNode m: Change(DrainRules.Decide(state.Drains, m)); break;

@@ -118,6 +118,18 @@ internal static class WireTable
         Row("mq", Memberships.ToProto, Proto.AskMembership.Parser, Memberships.ToCore),
         Row("ms", Memberships.ToProto, Proto.MembershipSaid.Parser, Memberships.ToCore),
 
+        // Callers and their tokens.
+        Row("aob", Tokens.ToProto, Proto.OnBehalf.Parser, Tokens.ToCore),
+        Row("ate", Tokens.ToProto, Proto.TokenEntry.Parser, Tokens.ToCore),
+        Row("atc", Tokens.ToProto, Proto.CreateToken.Parser, Tokens.ToCore),
+        Row("atb", Tokens.ToProto, Proto.BeginSession.Parser, Tokens.ToCore),
+        Row("ato", Tokens.ToProto, Proto.AdoptToken.Parser, Tokens.ToCore),
+        Row("atr", Tokens.ToProto, Proto.RevokeToken.Parser, Tokens.ToCore),
+        Row("atl", Tokens.ToProto, Proto.ListTokens.Parser, Tokens.ToCore),
+        Row("ata", Tokens.ToProto, Proto.TokenAnswer.Parser, Tokens.ToCore),
+        Row("atf", Tokens.ToProto, Proto.FollowTokens.Parser, Tokens.ToCore),
+        Row("att", Tokens.ToProto, Proto.TokensTold.Parser, Tokens.ToCore),
+
         // The queue for slots.
         Row("qla", Queueing.ToProto, Proto.AskQueue.Parser, Queueing.ToCore),
         Row("qls", Queueing.ToProto, Proto.QueueShown.Parser, Queueing.ToCore),

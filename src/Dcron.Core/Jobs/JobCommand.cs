@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Access;
 using Dcron.Core.Executions;
 
 namespace Dcron.Core.Jobs;
@@ -6,6 +7,9 @@ namespace Dcron.Core.Jobs;
 /// <summary>What a client asks of one job. Answered by a <see cref="JobReply"/> once it is durable and, where it stops launches, once they are stopped.</summary>
 public abstract record JobCommand(JobId Job)
 {
+    /// <summary>Who gives it, and so within which labels it holds; null: the node itself, or somebody who was not asked.</summary>
+    public Caller? Caller { get; init; }
+
     /// <summary>Create or replace. An identical definition changes nothing.</summary>
     public sealed record Put(JobDefinition Definition) : JobCommand(Definition.Name)
     {

@@ -1,10 +1,12 @@
 using System.Security.Cryptography;
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Schedules;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -16,7 +18,7 @@ internal static class BackfillApi
 {
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapPost("/jobs/{name}/backfill", BeginAsync)
+        api.MapPost("/jobs/{name}/backfill", BeginAsync).Needs(Right.Operate)
             .Describe("backfillJob", """
                 Runs the due times of the present schedule from `from` through `to` that have no execution. Each runs as an execution
                 of its own, with its original due time. Refused where nothing is missing or a backfill of the job is under way, for a
@@ -27,11 +29,11 @@ internal static class BackfillApi
             .Answers(200, "BackfillPlan", "A dry run: nothing was changed.")
             .Answers(202, "Backfill")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
-        api.MapGet("/jobs/{name}/backfill", ShowAsync)
+        api.MapGet("/jobs/{name}/backfill", ShowAsync).Needs(Right.See)
             .Describe("showBackfill", "How far the job's backfill has come; the last one when none is under way.")
             .Answers(200, "Backfill")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.BackfillNotFound);
-        api.MapDelete("/jobs/{name}/backfill", CancelAsync)
+        api.MapDelete("/jobs/{name}/backfill", CancelAsync).Needs(Right.Operate)
             .Describe("cancelBackfill", "Begins nothing more of the backfill. What runs goes on.")
             .Answers(200, "Backfill")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.BackfillNotFound, ProblemKind.Refused);

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
 using Dcron.Core.Calendars;
 using Dcron.Core.Documents;
 using Dcron.Core.Files;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Icalendar;
@@ -21,10 +23,10 @@ internal static class CalendarsApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/calendars", ListAsync)
+        api.MapGet("/calendars", ListAsync).Needs(Right.See)
             .Describe("listCalendars", "All calendars in order of name, without their dates.")
             .AnswersList("CalendarSummary");
-        api.MapPut("/calendars/{name}", PutAsync)
+        api.MapPut("/calendars/{name}", PutAsync).Needs(Right.EditAll)
             .Describe("putCalendar", """
                 Creates the calendar, or replaces it as a whole. The answer comes when every partition has recorded it and what it now
                 excludes has been taken back from the nodes. There may be 300 calendars with 50,000 dates in all.
@@ -33,15 +35,15 @@ internal static class CalendarsApi
             .Answers(200, "Calendar")
             .Answers(201, "Calendar", "The calendar is new.")
             .Refuses(ProblemKind.CalendarRefused, ProblemKind.CalendarNotFound);
-        api.MapGet("/calendars/{name}", ShowAsync)
+        api.MapGet("/calendars/{name}", ShowAsync).Needs(Right.See)
             .Describe("showCalendar", "The calendar's document.")
             .Answers(200, "Calendar")
             .Refuses(ProblemKind.CalendarNotFound);
-        api.MapDelete("/calendars/{name}", DeleteAsync)
+        api.MapDelete("/calendars/{name}", DeleteAsync).Needs(Right.EditAll)
             .Describe("deleteCalendar", "Deletes the calendar, unless jobs name it.")
             .Answers(200, "JobDeleted")
             .Refuses(ProblemKind.CalendarNotFound, ProblemKind.CalendarRefused);
-        api.MapPost("/calendars/{name}:import", ImportAsync)
+        api.MapPost("/calendars/{name}:import", ImportAsync).Needs(Right.EditAll)
             .Describe("importCalendar", """
                 Replaces the calendar's dates by the days of an iCalendar file. Days of every year, of the week and windows stay;
                 where there is no calendar it is created. Recurring events are expanded from the first of January of this year on.
@@ -52,7 +54,7 @@ internal static class CalendarsApi
             .Answers(200, "Calendar")
             .Answers(201, "Calendar", "The calendar is new.")
             .Refuses(ProblemKind.CalendarRefused, ProblemKind.CalendarNotFound);
-        api.MapGet("/calendars/{name}/preview", PreviewAsync)
+        api.MapGet("/calendars/{name}/preview", PreviewAsync).Needs(Right.See)
             .Describe("previewCalendar", "What the calendar excludes: days, and windows.")
             .Takes(
                 Parameter.Time("from", "Now when left out.", "2026-11-24T07:00:00Z"),

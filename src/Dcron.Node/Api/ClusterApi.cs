@@ -1,4 +1,6 @@
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -9,7 +11,7 @@ namespace Dcron.Node.Api;
 internal static class ClusterApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
-        api.MapGet("/cluster", ShowAsync)
+        api.MapGet("/cluster", ShowAsync).Needs(Right.See)
             .Describe("showCluster", "Who schedules, since when, and who is a member.")
             .Answers(200, "Cluster");
 

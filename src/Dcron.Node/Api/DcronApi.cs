@@ -1,4 +1,4 @@
-using Dcron.Actors.Projection;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Bulk;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
@@ -9,7 +9,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 
 namespace Dcron.Node.Api;
 
-/// <summary>The native HTTP API: everything under <c>/api</c> and <c>/health</c>. It needs an <c>IDcronClient</c> among the services.</summary>
+/// <summary>The native HTTP API: everything under <c>/api</c> and <c>/health</c>. It needs the services of <see cref="DcronAccess"/>.</summary>
 public static class DcronApi
 {
     public static IServiceCollection AddDcronApi(this IServiceCollection services, ApiSettings? settings = null)
@@ -17,11 +17,9 @@ public static class DcronApi
         services.TryAddSingleton(TimeProvider.System);
         services.AddSingleton(settings ?? ApiSettings.Loopback);
         services.TryAddSingleton(new UpdateRing(Guid.NewGuid().ToString("n")[..8]));
-        services.AddSingleton<ExecutionList>();
-        services.AddSingleton<Timeline>();
-        services.AddSingleton<JobWarner>();
+        services.AddVisits();
         services.TryAddSingleton<LogRing>();
-        services.AddSingleton(OpsApi.ConsoleOf);
+        services.AddScoped(OpsApi.ConsoleOf);
         services.AddRouting();
         services.AddClientLimit();
         services.Configure<KestrelServerOptions>(kestrel => kestrel.AddServerHeader = false);
@@ -37,6 +35,7 @@ public static class DcronApi
         app.Use(errors.AnswerAsync);
         app.Use(guard.AdmitAsync);
         app.UseRateLimiter();
+        app.Use(RouteGuard.AdmitAsync);
 
         var all = app.MapGroup("");
         ((IEndpointConventionBuilder)all).Add(HeadRequests.Allow);
@@ -58,6 +57,7 @@ public static class DcronApi
         QueueApi.Map(api);
         EventsApi.Map(api);
         OpsApi.Map(api);
+        TokensApi.Map(api);
         HealthApi.Map(all);
         DocumentApi.Map(all);
         ReferencePage.Map(all);

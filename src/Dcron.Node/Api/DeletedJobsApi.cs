@@ -1,7 +1,9 @@
 using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Access;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -15,7 +17,7 @@ internal static class DeletedJobsApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/jobs:deleted", ListAsync)
+        api.MapGet("/jobs:deleted", ListAsync).Needs(Right.See)
             .Describe("listDeletedJobs", """
                 Jobs that were deleted in the last 7 days and can be restored, by name. Of a name that was deleted more than once it
                 is the last one. Ephemeral jobs are not kept, and where very many are deleted (over 4 MiB of definitions in one
@@ -23,7 +25,7 @@ internal static class DeletedJobsApi
                 """)
             .Takes(Parameter.Limit, Parameter.Cursor)
             .AnswersList("DeletedJob");
-        api.MapPost("/jobs/{name}/restore", RestoreAsync)
+        api.MapPost("/jobs/{name}/restore", RestoreAsync).Needs(Right.Edit)
             .Describe("restoreJob", """
                 Brings a deleted job back: its definition, its own pause and its revisions. Due times that passed meanwhile are not
                 made up for. Refused where somebody has put another job of that name meanwhile.

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
 using Dcron.Core.Documents;
 using Dcron.Core.Nodes;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -16,7 +18,7 @@ internal static class DeparturesApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapPost("/cluster/leave", LeaveAsync)
+        api.MapPost("/cluster/leave", LeaveAsync).Needs(Right.Administer)
             .Describe("leaveCluster", """
                 Makes a node stop in order and leave the cluster, as SIGTERM does. Answers when it has begun. Its process ends with
                 exit code 0; whether it starts again is for its service manager. Refused for the last node with role scheduler that is
@@ -26,7 +28,7 @@ internal static class DeparturesApi
             .Body("LeaveRequest")
             .Answers(202, "NodesNamed")
             .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
-        api.MapPost("/cluster/down", DownAsync)
+        api.MapPost("/cluster/down", DownAsync).Needs(Right.Administer)
             .Describe("downNode", """
                 Lets an unreachable node count as dead at once: what it had started is `Lost`, what was planned there moves. Should it
                 live, it ends itself when it hears of it. The cluster does this by itself after a few seconds; this is for when it
@@ -37,13 +39,13 @@ internal static class DeparturesApi
             .Body("DownRequest")
             .Answers(200, "NodesNamed")
             .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
-        api.MapPost("/cluster/down-unreachable", DownUnreachableAsync)
+        api.MapPost("/cluster/down-unreachable", DownUnreachableAsync).Needs(Right.Administer)
             .Describe("downUnreachableNodes", "Lets every unreachable node count as dead at once. Refused where that is refused for one node.")
             .Takes(Force)
             .MayHaveBody("OperationReason")
             .Answers(200, "NodesNamed")
             .Refuses(ProblemKind.ClusterRefused);
-        api.MapPost("/cluster/handover", HandOverAsync)
+        api.MapPost("/cluster/handover", HandOverAsync).Needs(Right.Administer)
             .Describe("handOverScheduler", """
                 Moves the scheduler to another node, the one that has been up longest of the others. Its own node leaves the cluster
                 for that and joins it again, in the same process: for some seconds its HTTP is away and its executor starts nothing.

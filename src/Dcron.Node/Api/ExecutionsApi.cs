@@ -1,6 +1,8 @@
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -21,7 +23,7 @@ internal static class ExecutionsApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/jobs/{name}/executions", ListAsync)
+        api.MapGet("/jobs/{name}/executions", ListAsync).Needs(Right.See)
             .Describe("listExecutions", """
                 The job's executions, newest due time first, open ones included, without output. Those of a deleted job stay readable
                 while they are kept.
@@ -29,7 +31,7 @@ internal static class ExecutionsApi
             .Takes(Parameter.Limit, Parameter.Cursor)
             .AnswersList("Execution")
             .Refuses(ProblemKind.JobNotFound);
-        api.MapGet("/jobs/{name}/accounting", AccountAsync)
+        api.MapGet("/jobs/{name}/accounting", AccountAsync).Needs(Right.See)
             .Describe("accountForJob", """
                 What became of each due time: one entry for each, oldest first. Runs by hand have no due time and are left out. Due
                 times before the job's last change are known by what is recorded of them, later ones also by the schedule. At most
@@ -40,7 +42,7 @@ internal static class ExecutionsApi
                 Parameter.Time("to", "Included; now when left out.", "2035-11-25T00:00:00Z"))
             .AnswersList("AccountingEntry")
             .Refuses(ProblemKind.JobNotFound);
-        api.MapGet("/jobs/{name}/why", WhyApi.ShowAsync)
+        api.MapGet("/jobs/{name}/why", WhyApi.ShowAsync).Needs(Right.See)
             .Describe("explainJob", """
                 Why the job ran, or did not. Of the last 20 due times, of those from `from` to `to`, or of the one at `at` and, where
                 there was none, of the nearest on either side.
@@ -51,11 +53,11 @@ internal static class ExecutionsApi
                 Parameter.Time("to", "Included; now when left out.", "2035-11-25T00:00:00Z"))
             .Answers(200, "Why")
             .Refuses(ProblemKind.JobNotFound);
-        api.MapGet("/executions/{id}", ShowAsync)
+        api.MapGet("/executions/{id}", ShowAsync).Needs(Right.See)
             .Describe("showExecution", "One execution with its output as far as it is recorded.")
             .Answers(200, "Execution")
             .Refuses(ProblemKind.ExecutionNotFound);
-        api.MapGet("/executions/{id}/output", OutputApi.ReadAsync).DisableRateLimiting()
+        api.MapGet("/executions/{id}/output", OutputApi.ReadAsync).DisableRateLimiting().Needs(Right.See)
             .Describe("readOutput", """
                 What an attempt writes, as text or, with `Accept: text/event-stream`, as events that tell where to go on.
                 `X-Dcron-Attempt` tells which attempt it is, as `node/number`. While it runs the output comes from its node, and a
@@ -74,7 +76,7 @@ internal static class ExecutionsApi
             .Answers(200, "OutputText", type: "text/plain")
             .Answers(200, "OutputEvents", type: "text/event-stream")
             .Refuses(ProblemKind.ExecutionNotFound, ProblemKind.AttemptNotFound);
-        api.MapPost("/executions/{id}/kill", RunsApi.KillAsync)
+        api.MapPost("/executions/{id}/kill", RunsApi.KillAsync).Needs(Right.Operate)
             .Describe("killExecution", """
                 Ends an execution that is open, with all of its processes. What runs gets SIGTERM, and SIGKILL after the job's
                 `killGrace`; what has not started never will, and nothing is tried again. The answer comes once that is durable; the

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Akka.Persistence.Etcd.Housekeeping;
 using Dcron.Actors.Client;
 using Dcron.Core.Nodes;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Stores;
@@ -21,10 +22,10 @@ internal static class HealthApi
 
     public static void Map(IEndpointRouteBuilder app)
     {
-        app.MapMethods("/health/live", Methods, Live)
+        app.MapMethods("/health/live", Methods, Live).Open()
             .Describe("showLive", "Answers as long as the process does.")
             .Answers(200, "Health");
-        app.MapMethods("/health/ready", Methods, ReadyAsync)
+        app.MapMethods("/health/ready", Methods, ReadyAsync).Open()
             .Describe("showReady", """
                 Whether this node sees itself in a cluster, and a scheduler answers it within 2 s and can write to the journal. What
                 only warns leaves the node ready.
@@ -35,7 +36,7 @@ internal static class HealthApi
 
     private static IResult Live() => Answer([]);
 
-    private static async Task<IResult> ReadyAsync(HttpContext http, IDcronClient client, TimeProvider clock)
+    private static async Task<IResult> ReadyAsync(HttpContext http, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock)
     {
         using var patience = new CancellationTokenSource(Patience, clock);
         using var cancel = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, http.RequestAborted);
@@ -46,7 +47,21 @@ internal static class HealthApi
         var history = CheckAsync("history", () => SeeHistoryAsync(client, cancel.Token));
         var settings = CheckAsync("settings", () => SeeSettingsAsync(client, cancel.Token));
         Check[] checks = [await cluster, await scheduler, await journal, await history, await settings];
-        return Answer(http.RequestServices.GetService<StoreHealth>()?.Latest is { } store ? [.. checks, See(store)] : checks);
+        if (http.RequestServices.GetService<StoreHealth>()?.Latest is { } store) checks = [.. checks, See(store)];
+        return Answer(await IsKnownAsync(http) ? checks : [.. checks.Select(check => check with { Detail = "" })]);
+    }
+
+    // A balancer has no token, and is told no names.
+    private static async Task<bool> IsKnownAsync(HttpContext http)
+    {
+        try
+        {
+            return (await http.RequestServices.GetRequiredService<Authentication>().IdentifyAsync(http))?.Caller is not null;
+        }
+        catch (SchedulerUnavailableException)
+        {
+            return false;
+        }
     }
 
     private static async Task<Check> SeeClusterAsync(IDcronClient client, CancellationToken cancel)

@@ -1,8 +1,10 @@
 using System.Text.Json;
 using Dcron.Actors.Projection;
+using Dcron.Core.Access;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Schedules;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -22,7 +24,7 @@ internal static class HistoryApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/executions", ListAsync)
+        api.MapGet("/executions", ListAsync).Needs(Right.See)
             .Describe("searchExecutions", """
                 Executions of all jobs, without output: first those that are open, then those that have ended, each newest due time
                 first. A page may hold fewer than `limit`: the list is over only when `next` is null.
@@ -38,7 +40,7 @@ internal static class HistoryApi
                 Parameter.Limit,
                 Parameter.Cursor)
             .AnswersList("Execution");
-        api.MapGet("/timeline", CountAsync)
+        api.MapGet("/timeline", CountAsync).Needs(Right.See)
             .Describe("showTimeline", """
                 How many executions there were, and how many due times are to come, in steps of equal length. An execution counts in
                 the step in which it was due, once it has ended.

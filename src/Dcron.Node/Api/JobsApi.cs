@@ -1,8 +1,10 @@
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Access;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -17,7 +19,7 @@ internal static class JobsApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/jobs", JobListApi.ListAsync)
+        api.MapGet("/jobs", JobListApi.ListAsync).Needs(Right.See)
             .Describe("listJobs", """
                 The jobs that fit every parameter, or all of them. Answered from what this node knows of them, also while a scheduler
                 takes over: `X-Dcron-Stale-Seconds` then says since when nobody has told it of changes. A page goes on behind the last
@@ -25,7 +27,7 @@ internal static class JobsApi
                 """)
             .Takes(JobListApi.Parameters)
             .Answers(200, "JobList");
-        api.MapPut("/jobs/{name}", PutAsync)
+        api.MapPut("/jobs/{name}", PutAsync).Needs(Right.Edit)
             .Describe("putJob", """
                 Creates the job, or replaces its definition as a whole. The answer comes when that is durable, and no due time after
                 it is served by the old definition. An identical definition changes nothing: the revision stays, and nothing that is
@@ -36,7 +38,7 @@ internal static class JobsApi
             .Answers(200, "Job")
             .Answers(201, "Job", "The job is new.")
             .Refuses(ProblemKind.PreconditionFailed, ProblemKind.Refused, ProblemKind.JobNotFound);
-        api.MapGet("/jobs/{name}", ShowAsync)
+        api.MapGet("/jobs/{name}", ShowAsync).Needs(Right.See)
             .Describe("showJob", """
                 The job's document, and beside it what the scheduler knows. `ETag` names the definition. Where no scheduler answers
                 within a second it is the job as this node knows it, and `X-Dcron-Stale-Seconds` says how old that is.
@@ -45,12 +47,12 @@ internal static class JobsApi
             .Answers(200, "Job")
             .AnswersNothing(304, "It is defined as `If-None-Match` says.")
             .Refuses(ProblemKind.JobNotFound);
-        api.MapDelete("/jobs/{name}", DeleteAsync)
+        api.MapDelete("/jobs/{name}", DeleteAsync).Needs(Right.Edit)
             .Describe("deleteJob", "Deletes the job. What runs goes on, and its history stays until it is trimmed. `jobs:deleted` has the job for 7 days.")
             .Takes(Preconditions.IfMatch)
             .Answers(200, "JobDeleted")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.PreconditionFailed);
-        api.MapPost("/jobs/{name}/run", RunsApi.RunAsync)
+        api.MapPost("/jobs/{name}/run", RunsApi.RunAsync).Needs(Right.Operate)
             .Describe("runJob", """
                 Runs the job now, whatever its schedule. `Location` is that of the execution. Without `Idempotency-Key` each request
                 is a run of its own: when one is answered by 503, or not at all, look at the job's executions before it is repeated.
@@ -59,7 +61,7 @@ internal static class JobsApi
             .MayHaveBody("RunRequest")
             .Answers(202, "RunStarted")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
-        api.MapPost("/jobs/{name}/pause", PauseAsync)
+        api.MapPost("/jobs/{name}/pause", PauseAsync).Needs(Right.Operate)
             .Describe("pauseJob", """
                 Pauses the job: its due times are skipped, with that reason in the accounting. Pausing a paused job replaces `reason`,
                 `by` and `until`; it stays paused from when it was.
@@ -67,7 +69,7 @@ internal static class JobsApi
             .MayHaveBody("PauseRequest")
             .Answers(200, "Job")
             .Refuses(ProblemKind.JobNotFound);
-        api.MapPost("/jobs/{name}/resume", ResumeAsync)
+        api.MapPost("/jobs/{name}/resume", ResumeAsync).Needs(Right.Operate)
             .Describe("resumeJob", """
                 Ends the job's pause. Due times count again; those that passed meanwhile are settled by the job's misfire policy.
                 Refused while a pause of a label, or of all jobs, holds it: the answer names the one to lift.

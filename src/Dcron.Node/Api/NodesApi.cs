@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -13,14 +15,14 @@ internal static class NodesApi
 {
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/nodes", ListAsync)
+        api.MapGet("/nodes", ListAsync).Needs(Right.See)
             .Describe("listNodes", "The nodes by name, as the node that is asked sees them. It answers without a scheduler.")
             .AnswersList("Node");
-        api.MapGet("/nodes/{name}", ShowAsync)
+        api.MapGet("/nodes/{name}", ShowAsync).Needs(Right.See)
             .Describe("showNode", "One node, with what it runs, has queued and has armed.")
             .Answers(200, "NodeWithAttempts")
             .Refuses(ProblemKind.NodeNotFound);
-        api.MapPost("/nodes/{name}/drain", DrainsApi.DrainAsync)
+        api.MapPost("/nodes/{name}/drain", DrainsApi.DrainAsync).Needs(Right.Administer)
             .Describe("drainNode", """
                 Takes the node out of work: it gets nothing new, and what runs may end. What is armed or queued there moves to other
                 nodes. It stays drained, also when it starts again and when another node takes over as scheduler, until it is
@@ -30,7 +32,7 @@ internal static class NodesApi
             .MayHaveBody("OperationReason")
             .Answers(200, "NodeDrained")
             .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
-        api.MapPost("/nodes/{name}/undrain", DrainsApi.UndrainAsync)
+        api.MapPost("/nodes/{name}/undrain", DrainsApi.UndrainAsync).Needs(Right.Administer)
             .Describe("undrainNode", "Lets the node work again; it may be away.")
             .Answers(200, "NodeUndrained")
             .Refuses(ProblemKind.NodeNotFound);

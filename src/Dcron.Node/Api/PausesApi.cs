@@ -2,9 +2,11 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Scheduler;
+using Dcron.Core.Access;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -16,10 +18,10 @@ internal static class PausesApi
 {
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/pauses", ListAsync)
+        api.MapGet("/pauses", ListAsync).Needs(Right.See)
             .Describe("listPauses", "The pauses of all jobs with a label, and that of all jobs.")
             .AnswersList("Pause");
-        api.MapPost("/pauses", PauseAsync)
+        api.MapPost("/pauses", PauseAsync).Needs(Right.Operate)
             .Describe("pauseJobs", """
                 Pauses every job with a label, also those that get it later. There is one pause for each label: another request for it
                 replaces `reason`, `by` and `until`. A job goes on when neither such a pause nor one of its own is left.
@@ -27,16 +29,16 @@ internal static class PausesApi
             .Body("PauseOfLabel")
             .Answers(200, "Pause")
             .Answers(201, "Pause", "The pause is new.");
-        api.MapDelete("/pauses/{id}", LiftAsync)
+        api.MapDelete("/pauses/{id}", LiftAsync).Needs(Right.Operate)
             .Describe("liftPause", "Lifts a pause and resumes what it held.")
             .Answers(200, "Pause")
             .Refuses(ProblemKind.PauseNotFound);
-        api.MapPost("/cluster/pause", PauseAllAsync)
+        api.MapPost("/cluster/pause", PauseAllAsync).Needs(Right.EditAll)
             .Describe("pauseCluster", "Pauses all jobs. In the list of pauses it is `all`.")
             .MayHaveBody("PauseRequest")
             .Answers(200, "Pause")
             .Answers(201, "Pause", "The pause is new.");
-        api.MapPost("/cluster/resume", ResumeAllAsync)
+        api.MapPost("/cluster/resume", ResumeAllAsync).Needs(Right.EditAll)
             .Describe("resumeCluster", "Lifts the pause of all jobs.")
             .Answers(200, "Resumed");
     }

@@ -3,10 +3,12 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Access;
 using Dcron.Core.Calendars;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -16,7 +18,7 @@ namespace Dcron.Node.Api;
 /// <summary>What a job would do that is not there yet: when it is due under the calendars there are, and which nodes could run it now.</summary>
 internal static class PreviewApi
 {
-    public static void Map(IEndpointRouteBuilder api) => api.MapPost("/preview", PreviewAsync)
+    public static void Map(IEndpointRouteBuilder api) => api.MapPost("/preview", PreviewAsync).Needs(Right.See)
         .Describe("previewJob", """
             What a job would do, before it is saved. When it is due under the calendars and blackouts there are, and which nodes could run
             it now. `name` and `work` may be left out.

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
 using Dcron.Core.Limits;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 
@@ -10,7 +12,7 @@ namespace Dcron.Node.Api;
 internal static class QueueApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
-        api.MapGet("/queue", ShowAsync)
+        api.MapGet("/queue", ShowAsync).Needs(Right.See)
             .Describe("showQueue", "The limits on what runs at once, and who waits for a slot, the next one first.")
             .Takes(Parameter.Limit)
             .Answers(200, "Queue");

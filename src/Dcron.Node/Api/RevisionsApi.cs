@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 
@@ -10,7 +12,7 @@ namespace Dcron.Node.Api;
 internal static class RevisionsApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
-        api.MapGet("/jobs/{name}/revisions", ListAsync)
+        api.MapGet("/jobs/{name}/revisions", ListAsync).Needs(Right.See)
             .Describe("listRevisions", """
                 Earlier definitions of the job, the latest first. There are the last five, or fewer where they are large, without
                 those that differed in labels, owner or description alone. To put one of them again is a change like any other. They

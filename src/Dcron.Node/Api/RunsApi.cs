@@ -5,6 +5,7 @@ using Dcron.Actors.Client;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -57,14 +58,14 @@ internal static class RunsApi
     private static async Task<ExecutionId> FirstOfAsync(IDcronClient client, ExecutionId replaced, CancellationToken cancel) =>
         replaced.Suffix.Length > 0 && await client.FindExecutionAsync(replaced, cancel) is { InPlaceOf: { } first } ? first : replaced;
 
-    public static async Task<IResult> KillAsync(HttpContext http, string id, IDcronClient client)
+    public static async Task<IResult> KillAsync(HttpContext http, string id, IDcronClient client, Visit visit)
     {
         if (PathNames.Refuse(id, out ExecutionId execution) is { } badId) return badId;
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         var body = await ReasonBody.ReadAsync(http.Request);
         if (body.Refusal is { } badBody) return badBody;
 
-        var reply = await client.SendAsync(JobCommand.Kill.Asked(execution, body.By, body.Reason), http.RequestAborted);
+        var reply = await client.SendAsync(JobCommand.Kill.Asked(execution, visit.By(body.By), body.Reason), http.RequestAborted);
         return reply switch
         {
             JobReply.KillAccepted killed => Killed(killed),

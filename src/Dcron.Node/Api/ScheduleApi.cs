@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 
@@ -22,7 +24,7 @@ internal static class ScheduleApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/schedule/preview", Preview)
+        api.MapGet("/schedule/preview", Preview).Needs(Right.See)
             .Describe("previewSchedule", "The next due times of a schedule that need not belong to a job.")
             .Takes(
                 Parameter.OfText("schedule", "As in a job document.", "0 3 * * MON-FRI") with { Required = true },
@@ -31,7 +33,7 @@ internal static class ScheduleApi
                 Count,
                 From)
             .Answers(200, "SchedulePreview");
-        api.MapGet("/jobs/{name}/next", NextAsync)
+        api.MapGet("/jobs/{name}/next", NextAsync).Needs(Right.See)
             .Describe("listDueTimes", "The next due times of a job, as its calendars leave them.")
             .Takes(Count, From)
             .AnswersList("DueTime")

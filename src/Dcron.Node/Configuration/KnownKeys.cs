@@ -14,6 +14,7 @@ internal sealed class KnownKeys
     {
         ["dcron.http.port"] = Expected.Port,
         ["dcron.http.requests-per-client"] = Expected.Between(1, 1_000_000),
+        ["dcron.auth.mode"] = Expected.OneOf("auto", "required", "anonymous"),
         ["dcron.log.level"] = Expected.OneOf("debug", "info", "warning", "error"),
         ["dcron.log.format"] = Expected.OneOf("auto", "text", "json"),
         ["dcron.executor.orphans"] = Expected.OneOf("kill", "wait"),

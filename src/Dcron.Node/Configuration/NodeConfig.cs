@@ -3,6 +3,7 @@ using System.Collections.Immutable;
 using System.Net;
 using Akka.Configuration;
 using Dcron.Actors.Trust;
+using Dcron.Node.Access;
 using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.Stores.Etcd;
 using Dcron.Node.Stores.Sql;
@@ -42,6 +43,8 @@ internal sealed record NodeConfig
 
     /// <summary>Origins whose pages may call Dkron's API; <c>*</c> among them: pages of any.</summary>
     public required ImmutableArray<string> HttpOrigins { get; init; }
+
+    public required AccessSettings Access { get; init; }
 
     public required DkronWebhooks Webhooks { get; init; }
 

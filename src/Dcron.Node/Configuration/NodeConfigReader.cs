@@ -7,6 +7,7 @@ using Akka.Configuration;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Node.Access;
 using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.Stores;
 
@@ -48,6 +49,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         var (publicUrl, origins) = (PublicUrl(), Origins());
         var webhooks = new DkronWebhooks(Webhook("dcron.dkron.pre-webhook-"), Webhook("dcron.dkron.webhook-"));
         CheckBindings(http);
+        var access = AccessSettings.Read(settings, secured: false, problems, warnings);
         CheckCrontab(crontab);
         GiveUpOnProblems();
         CheckTimes();
@@ -68,6 +70,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
             Http = http,
             PublicUrl = publicUrl,
             HttpOrigins = origins,
+            Access = access,
             Webhooks = webhooks,
             AllowInsecure = AllowInsecure,
             RemotingHost = Text(RemotingHostKey),

@@ -1,5 +1,7 @@
 using System.Diagnostics;
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
+using Dcron.Node.Access;
 using Dcron.Node.Api;
 
 namespace Dcron.Node.Dkron;
@@ -13,9 +15,9 @@ public static class DkronApi
     public static IServiceCollection AddDkronApi(this IServiceCollection services, DkronSettings settings) => services
         .AddSingleton(settings)
         .AddSingleton<DkronSubmissions>()
-        .AddSingleton<DkronJobs>()
-        .AddSingleton<DkronMove>()
-        .AddSingleton<DkronLiveOutput>();
+        .AddScoped<DkronJobs>()
+        .AddScoped<DkronMove>()
+        .AddScoped<DkronLiveOutput>();
 
     /// <summary>To be called before anything else that answers requests.</summary>
     public static WebApplication UseDkronApi(this WebApplication app)
@@ -35,6 +37,7 @@ public static class DkronApi
             branch.Use(guard.AdmitAsync);
             branch.UseRouting();
             branch.UseRateLimiter();
+            branch.Use(RouteGuard.AdmitAsync);
             branch.Use(NameNode);
             branch.UseEndpoints(Map);
         });
@@ -48,10 +51,10 @@ public static class DkronApi
     private static void Map(IEndpointRouteBuilder app)
     {
         // Out of the native API's description.
-        app.MapGet("/health", Health).ExcludeFromDescription();
-        app.MapGet("/debug/vars", VariablesAsync).ExcludeFromDescription();
+        app.MapGet("/health", Health).ExcludeFromDescription().Open();
+        app.MapGet("/debug/vars", VariablesAsync).ExcludeFromDescription().Needs(Right.See);
         // Where Dkron has its web pages, and people their bookmarks.
-        app.MapGet("/ui/{**page}", () => Results.Redirect("~/")).ExcludeFromDescription();
+        app.MapGet("/ui/{**page}", () => Results.Redirect("~/")).ExcludeFromDescription().Open();
         var v1 = app.MapGroup("/v1").ExcludeFromDescription();
         DkronMembersApi.Map(v1);
         DkronJobsApi.Map(v1);

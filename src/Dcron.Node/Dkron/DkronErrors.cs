@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Dcron.Actors.Client;
+using Dcron.Node.Access;
 
 namespace Dcron.Node.Dkron;
 
@@ -45,6 +46,8 @@ internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
         {
             case DkronRefusal refusal:
                 return DkronReply.Text(refusal.Status, refusal.Message);
+            case AccessDeniedException denied:
+                return DkronReply.Text(denied.Answer(http.Response).Kind.Status, denied.Message);
             case SchedulerUnavailableException:
                 return DkronReply.Text(StatusCodes.Status503ServiceUnavailable, e.Message);
             case OperationCanceledException:

@@ -1,9 +1,11 @@
 using System.Globalization;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Access;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
+using Dcron.Node.Access;
 using Dcron.Node.Dkron.Translation;
 
 namespace Dcron.Node.Dkron;
@@ -28,15 +30,15 @@ internal static class DkronExecutionsApi
 
     public static void Map(IEndpointRouteBuilder v1)
     {
-        v1.MapGet("/jobs/{job}/executions", ListAsync);
+        v1.MapGet("/jobs/{job}/executions", ListAsync).Needs(Right.See);
         // Where clients of before 0.9.5 look for it.
-        v1.MapGet("/executions/{job}", ListAsync);
-        v1.MapDelete("/jobs/{job}/executions", DeleteAsync);
-        v1.MapGet("/jobs/{job}/executions/{id}", ShowAsync);
+        v1.MapGet("/executions/{job}", ListAsync).Needs(Right.See);
+        v1.MapDelete("/jobs/{job}/executions", DeleteAsync).Needs(Right.Edit);
+        v1.MapGet("/jobs/{job}/executions/{id}", ShowAsync).Needs(Right.See);
         // A client that was generated from an old description posts.
-        v1.MapMethods("/busy", GetOrPost, BusyAsync);
+        v1.MapMethods("/busy", GetOrPost, BusyAsync).Needs(Right.See);
         // For the chart of the web UI, from 4.1 on.
-        v1.MapGet("/stats", StatsAsync);
+        v1.MapGet("/stats", StatsAsync).Needs(Right.See);
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, string job, DkronJobs jobs, DkronLiveOutput live, IDcronClient client)

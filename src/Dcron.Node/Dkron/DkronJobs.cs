@@ -2,9 +2,11 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Access;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
+using Dcron.Node.Access;
 using Dcron.Node.Dkron.Translation;
 
 namespace Dcron.Node.Dkron;
@@ -83,10 +85,12 @@ internal sealed class DkronJobs(IDcronClient client, IJobProjection projection, 
 
     private async Task EnableAsync(JobId name, CancellationToken cancel)
     {
+        // An operator may resume, though that takes two edits here, of the job with its real values.
+        var editor = client is GuardedClient guarded ? new DkronJobs(guarded.As(Role.Editor), projection, clock) : this;
         MisfirePolicy? own = null;
-        await ChangeAsync(name, job => job with { Misfire = Skipping(own = job.Misfire) }, cancel);
+        await editor.ChangeAsync(name, job => job with { Misfire = Skipping(own = job.Misfire) }, cancel);
         await SendAsync(new JobCommand.Resume(name), cancel);
-        await ChangeAsync(name, job => own is not null && job.Misfire == Skipping(own) ? job with { Misfire = own } : job, cancel);
+        await editor.ChangeAsync(name, job => own is not null && job.Misfire == Skipping(own) ? job with { Misfire = own } : job, cancel);
     }
 
     // A Dkron job that is enabled makes up for nothing, whatever its policy for outages is: so it has this one while it is resumed.

@@ -1,4 +1,6 @@
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
+using Dcron.Node.Access;
 using Dcron.Node.Dkron.Translation;
 
 namespace Dcron.Node.Dkron;
@@ -16,16 +18,16 @@ internal static class DkronJobsApi
 
     public static void Map(IEndpointRouteBuilder v1)
     {
-        v1.MapGet("/jobs", ListAsync);
-        v1.MapMethods("/jobs", PostOrPatch, SaveAsync);
-        v1.MapGet("/jobs/{job}", ShowAsync);
+        v1.MapGet("/jobs", ListAsync).Needs(Right.See);
+        v1.MapMethods("/jobs", PostOrPatch, SaveAsync).Needs(Right.Edit);
+        v1.MapGet("/jobs/{job}", ShowAsync).Needs(Right.See);
         // Dkron looks at the name in the body alone.
-        v1.MapPut("/jobs/{job}", SaveAsync);
-        v1.MapDelete("/jobs/{job}", DeleteAsync);
-        v1.MapPost("/jobs/{job}", RunAsync);
-        v1.MapPost("/jobs/{job}/run", RunAsync);
-        v1.MapPost("/jobs/{job}/toggle", ToggleAsync);
-        v1.MapPost("/restore", RestoreAsync);
+        v1.MapPut("/jobs/{job}", SaveAsync).Needs(Right.Edit);
+        v1.MapDelete("/jobs/{job}", DeleteAsync).Needs(Right.Edit);
+        v1.MapPost("/jobs/{job}", RunAsync).Needs(Right.Operate);
+        v1.MapPost("/jobs/{job}/run", RunAsync).Needs(Right.Operate);
+        v1.MapPost("/jobs/{job}/toggle", ToggleAsync).Needs(Right.Operate);
+        v1.MapPost("/restore", RestoreAsync).Needs(Right.Edit);
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, DkronJobs jobs)

@@ -1,8 +1,10 @@
 using System.Globalization;
 using System.Text.Json;
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Node.Access;
 
 namespace Dcron.Node.Dkron;
 
@@ -14,11 +16,11 @@ internal static class DkronMembersApi
 
     public static void Map(IEndpointRouteBuilder v1)
     {
-        v1.MapGet("/", StatusAsync);
-        v1.MapGet("/members", MembersAsync);
-        v1.MapGet("/leader", LeaderAsync);
-        v1.MapGet("/isleader", IsLeaderAsync);
-        v1.MapPost("/leave", LeaveAsync);
+        v1.MapGet("/", StatusAsync).Needs(Right.See);
+        v1.MapGet("/members", MembersAsync).Needs(Right.See);
+        v1.MapGet("/leader", LeaderAsync).Needs(Right.See);
+        v1.MapGet("/isleader", IsLeaderAsync).Needs(Right.See);
+        v1.MapPost("/leave", LeaveAsync).Needs(Right.Administer);
     }
 
     private static async Task<IResult> StatusAsync(HttpContext http, IDcronClient client, DkronSettings settings)

@@ -1,12 +1,14 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Dcron.Core.Access;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Dkron.Translation;
 
 namespace Dcron.Node.Dkron;
 
 /// <summary>The jobs of a running Dkron on their way here: read from it, judged one by one, and copied as somebody says.</summary>
-internal sealed class DkronMove(DkronJobs jobs)
+internal sealed class DkronMove(DkronJobs jobs, Visit visit)
 {
     private const int MaxBytes = 256 * 1024 * 1024;
 
@@ -20,6 +22,8 @@ internal sealed class DkronMove(DkronJobs jobs)
     /// <exception cref="DkronRefusal">There is no Dkron at that address.</exception>
     public async Task<IReadOnlyList<Judged>> LookAsync(string address, CancellationToken cancel)
     {
+        // The node itself calls the address.
+        visit.Demand(Right.Edit);
         var judged = new List<Judged>();
         foreach (var job in DkronRestore.ParentsFirst(await ReadAsync(address, cancel))) judged.Add(await JudgeAsync(job, cancel));
         return judged;
@@ -33,7 +37,7 @@ internal sealed class DkronMove(DkronJobs jobs)
             await jobs.SaveAsync(job with { Disabled = job.Disabled || disabled }, dryRun: false, cancel);
             return new JobReply.Accepted(JobChange.Created, 0, []);
         }
-        catch (DkronRefusal refusal)
+        catch (Exception refusal) when (refusal is DkronRefusal or AccessDeniedException)
         {
             return new JobReply.Refused(refusal.Message);
         }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Dcron.Actors.Client;
+using Dcron.Node.Access;
 using Dcron.Node.Dkron.Translation;
 using Microsoft.AspNetCore.Http.Features;
 
@@ -62,7 +63,7 @@ internal static class DkronRestore
             await jobs.SaveAsync(job, dryRun: false, cancel);
             return "success";
         }
-        catch (Exception e) when (e is DkronRefusal or SchedulerUnavailableException)
+        catch (Exception e) when (e is DkronRefusal or AccessDeniedException or SchedulerUnavailableException)
         {
             return "fail";
         }

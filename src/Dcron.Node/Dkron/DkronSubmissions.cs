@@ -1,3 +1,6 @@
+using Dcron.Core.Access;
+using Dcron.Node.Access;
+
 namespace Dcron.Node.Dkron;
 
 /// <summary>Whether this node takes new and changed jobs by Dkron's API. As in Dkron it is this node's alone, and forgotten when it restarts.</summary>
@@ -5,17 +8,19 @@ internal sealed class DkronSubmissions
 {
     private volatile bool paused;
 
-    public bool Paused
-    {
-        get => paused;
-        set => paused = value;
-    }
+    public bool Paused => paused;
 
     public static void Map(IEndpointRouteBuilder v1)
     {
-        v1.MapGet("/pause", (DkronSubmissions submissions) => Answer(submissions.Paused));
-        v1.MapPost("/pause", (DkronSubmissions submissions) => Answer(submissions.Paused = true));
-        v1.MapPost("/unpause", (DkronSubmissions submissions) => Answer(submissions.Paused = false));
+        v1.MapGet("/pause", (DkronSubmissions submissions) => Answer(submissions.Paused)).Needs(Right.See);
+        v1.MapPost("/pause", (DkronSubmissions submissions, Visit visit) => submissions.SetAsync(visit, pause: true)).Needs(Right.EditAll);
+        v1.MapPost("/unpause", (DkronSubmissions submissions, Visit visit) => submissions.SetAsync(visit, pause: false)).Needs(Right.EditAll);
+    }
+
+    private async Task<IResult> SetAsync(Visit visit, bool pause)
+    {
+        var change = new Change(pause ? "submissions.pause" : "submissions.unpause", "dkron/submissions");
+        return await visit.ChangeAsync(Right.EditAll, change, () => Task.FromResult(Answer(paused = pause)), CancellationToken.None);
     }
 
     private static DkronReply Answer(bool paused) => DkronReply.Json(StatusCodes.Status200OK, json =>

@@ -6,7 +6,8 @@ namespace Dcron.Node.Events;
 /// Server-sent events to one watcher, until it leaves or the node stops. It goes on after <c>Last-Event-ID</c> as long as the ring knows
 /// what came since; where it does not, an event <c>missed</c> says so: whoever keeps a picture then has to read it anew.
 /// </summary>
-internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilter filter, CancellationToken stopping) : IResult
+/// <param name="seen">Null: the watcher sees all jobs.</param>
+internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilter filter, SeenUpdates? seen, CancellationToken stopping) : IResult
 {
     /// <summary>How often a line is sent when there is nothing to tell, so that both sides and what is between them know that the other lives.</summary>
     public static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
@@ -48,7 +49,7 @@ internal sealed class EventStream(UpdateRing ring, TimeProvider clock, EventFilt
         {
             var found = ring.After(place, MaxAtOnce, out var gap, out var changed);
             if (found.Count > 0) place = found[^1].Number;
-            if (Text(found, place, missed || gap) is { Length: > 0 } text)
+            if (Text(seen is null ? found : await seen.PickAsync(found, ended), place, missed || gap) is { Length: > 0 } text)
             {
                 await WriteAsync(response, text, ended);
                 wrote = clock.GetTimestamp();

@@ -1,6 +1,8 @@
 using System.Globalization;
+using Dcron.Core.Access;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 
@@ -10,7 +12,7 @@ namespace Dcron.Node.Events;
 internal static class EventsApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
-        api.MapGet("/events", Watch).DisableRateLimiting()
+        api.MapGet("/events", Watch).DisableRateLimiting().Needs(Right.See)
             .Describe("watchEvents", "What happens, as it happens. An event may be missed: facts are read elsewhere.")
             .Takes(
                 Parameter.OfText("type", $"Types separated by commas: {string.Join(", ", UpdateJson.Types)}.", "attempt-finished,node-gone"),
@@ -18,13 +20,14 @@ internal static class EventsApi
                 Parameter.Header("Last-Event-ID", "Goes on after this event.", "5f0c21aa-4711"))
             .Answers(200, "EventStream", type: "text/event-stream");
 
-    private static IResult Watch(HttpContext http, UpdateRing ring, TimeProvider clock, IHostApplicationLifetime lifetime)
+    private static IResult Watch(HttpContext http, Visit visit, UpdateRing ring, TimeProvider clock, IHostApplicationLifetime lifetime)
     {
         var query = new QueryReader(http.Request, "type", "job");
         var types = TypesOf(query);
         var job = JobOf(query);
         if (query.Refusal is { } refusal) return refusal;
-        return new EventStream(ring, clock, new EventFilter(types, job), lifetime.ApplicationStopping);
+        var seen = visit.Demand(Right.See).IsLimited ? ActivatorUtilities.CreateInstance<SeenUpdates>(http.RequestServices) : null;
+        return new EventStream(ring, clock, new EventFilter(types, job), seen, lifetime.ApplicationStopping);
     }
 
     private static IReadOnlyCollection<string>? TypesOf(QueryReader query)

@@ -4,6 +4,7 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
 using Dcron.Core.Nodes;
+using Dcron.Node.Access;
 using Dcron.Node.Configuration;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
@@ -46,7 +47,7 @@ internal sealed class ReadyNotice(
     {
         try
         {
-            var count = (await services.GetRequiredService<IJobProjection>().FreshAsync(cancel)).Count;
+            var count = (await services.GetRequiredKeyedService<IJobProjection>(Unguarded.Key).FreshAsync(cancel)).Count;
             return count == 1 ? "1 job" : $"{count} jobs";
         }
         catch (SchedulerUnavailableException)

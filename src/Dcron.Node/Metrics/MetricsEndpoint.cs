@@ -1,3 +1,5 @@
+using Dcron.Core.Access;
+using Dcron.Node.Access;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 
@@ -19,7 +21,8 @@ internal static class MetricsEndpoint
 
     public static WebApplication MapDcronMetrics(this WebApplication app)
     {
-        app.MapPrometheusScrapingEndpoint("/metrics");
+        var route = app.MapPrometheusScrapingEndpoint("/metrics").Needs(Right.SeeAll);
+        if (app.Services.GetService<AccessSettings>() is { OpenMetrics: true }) route.Open();
         return app;
     }
 }

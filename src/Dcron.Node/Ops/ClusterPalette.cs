@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
 using Dcron.Core.Updates;
@@ -13,10 +14,15 @@ internal static class ClusterPalette
     /// <param name="system">Null: this process has none.</param>
     public static OpsPalette Of(IDcronClient client, UpdateRing updates, ActorSystem? system) => new("cluster", "the nodes of the cluster",
     [
-        OpsCommand.Of("show", "the nodes, with status, roles and what they run", async (_, cancel) => Rows(await client.ListNodesAsync(cancel))),
-        OpsCommand.Of("status", "who schedules, and whether all is well", async (_, cancel) => Status(await client.ShowClusterAsync(cancel))),
+        OpsCommand.Of("show", "the nodes, with status, roles and what they run", async (_, cancel) => Rows(await client.ListNodesAsync(cancel)))
+            .Needs(Right.See),
+        OpsCommand.Of("status", "who schedules, and whether all is well", async (_, cancel) => Status(await client.ShowClusterAsync(cancel)))
+            .Needs(Right.See),
         .. MemberCommands.OfCluster(client, system),
-        new OpsCommand("tail", "nodes and schedulers as they come and go", [], (_, cancel) => OpsTail.FollowAsync(updates, updates.Last, Say, cancel)) { IsEndless = true },
+        new OpsCommand("tail", "nodes and schedulers as they come and go", [], (_, cancel) => OpsTail.FollowAsync(updates, updates.Last, Say, cancel))
+        {
+            IsEndless = true,
+        }.Needs(Right.See),
     ]);
 
     private static IEnumerable<string> Rows(IEnumerable<NodeView> nodes) => OpsTable.Lines(

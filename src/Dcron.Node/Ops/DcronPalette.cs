@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Access;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Node.Api;
@@ -14,17 +15,22 @@ internal static class DcronPalette
 
     public static OpsPalette Of(IDcronClient client, IJobProjection jobs) => new("dcron", "the jobs of the cluster",
     [
-        new OpsCommand("jobs", "all jobs, with state and next due time", [], (_, cancel) => ListAsync(client, cancel)),
-        OpsCommand.Of("run", "runs a job now", (values, cancel) => RunAsync(client, values, cancel), Job),
+        new OpsCommand("jobs", "all jobs, with state and next due time", [], (_, cancel) => ListAsync(client, cancel)).Needs(Right.See),
+        OpsCommand.Of("run", "runs a job now", (values, cancel) => RunAsync(client, values, cancel), Job).Needs(Right.Operate),
         OpsCommand.Of(
             "pause",
             "nothing more of a job starts until it is resumed",
             (values, cancel) => OrderAsync(client, new JobCommand.Pause(JobOf(values), values.Find("reason") ?? "") { By = "ops" }, "paused", cancel),
             Job,
-            new OpsArgument("reason", "-r", "why", Required: false)),
-        OpsCommand.Of("resume", "ends the pause of a job", (values, cancel) => OrderAsync(client, new JobCommand.Resume(JobOf(values)), "resumed", cancel), Job),
-        OpsCommand.Of("why", "what became of a job's last due times, and what keeps it from running", (values, cancel) => WhyAsync(client, JobOf(values), cancel), Job),
-        OpsCommand.Of("leader", "the node that schedules", async (_, cancel) => [(await client.ShowClusterAsync(cancel)).SchedulerNode]),
+            new OpsArgument("reason", "-r", "why", Required: false)).Needs(Right.Operate),
+        OpsCommand.Of("resume", "ends the pause of a job", (values, cancel) => OrderAsync(client, new JobCommand.Resume(JobOf(values)), "resumed", cancel), Job)
+            .Needs(Right.Operate),
+        OpsCommand.Of(
+            "why",
+            "what became of a job's last due times, and what keeps it from running",
+            (values, cancel) => WhyAsync(client, JobOf(values), cancel),
+            Job).Needs(Right.See),
+        OpsCommand.Of("leader", "the node that schedules", async (_, cancel) => [(await client.ShowClusterAsync(cancel)).SchedulerNode]).Needs(Right.See),
         .. MemberCommands.OfWork(client, jobs),
     ]);
 

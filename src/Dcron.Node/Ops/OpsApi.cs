@@ -2,7 +2,9 @@ using System.Text.Json;
 using Akka.Actor;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Access;
 using Dcron.Core.Documents;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Events;
@@ -14,10 +16,10 @@ internal static class OpsApi
 {
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapGet("/ops", List)
+        api.MapGet("/ops", List).Needs(Right.See)
             .Describe("listOpsCommands", "The commands for operators, in palettes, with their arguments.")
             .AnswersList("OpsPalette");
-        api.MapPost("/ops", RunAsync).DisableRateLimiting()
+        api.MapPost("/ops", RunAsync).DisableRateLimiting().Needs(Right.See)
             .Describe("runOpsCommand", "Runs one command for operators, and answers with lines for people, each as it comes.")
             .Body("OpsLine")
             .Answers(200, "OpsText", type: "text/plain")
@@ -40,7 +42,7 @@ internal static class OpsApi
     private static IResult List(HttpContext http, OpsConsole console) =>
         QueryReader.RefuseAny(http.Request) ?? (IResult)new JsonList<OpsPalette>(console.Palettes, next: null, Write);
 
-    private static async Task<IResult> RunAsync(HttpContext http, OpsConsole console, IHostApplicationLifetime lifetime)
+    private static async Task<IResult> RunAsync(HttpContext http, Visit visit, OpsConsole console, IHostApplicationLifetime lifetime)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         var body = await TextMembers.ReadAsync(http.Request, "line");
@@ -49,6 +51,7 @@ internal static class OpsApi
         try
         {
             var (command, values) = console.Read(line);
+            visit.Demand(command.Right, new Change("request", $"ops/{command.Name}"));
             return await OpsAnswer.BeginAsync(command, values, http.RequestAborted, lifetime.ApplicationStopping);
         }
         catch (OpsRefusedException refused)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Access;
 using Dcron.Core.Schedules;
 using Dcron.Node.Dkron.Translation;
 
@@ -81,6 +82,6 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
             lines.AddRange(usages.Select(u => "  " + u.Usage.PadRight(width) + u.Command.Description));
         }
 
-        return OpsCommand.Of(Help, "", (_, _) => Task.FromResult<IEnumerable<string>>(lines));
+        return OpsCommand.Of(Help, "", (_, _) => Task.FromResult<IEnumerable<string>>(lines)).Needs(Right.See);
     }
 }

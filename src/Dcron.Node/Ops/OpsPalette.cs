@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Access;
 
 namespace Dcron.Node.Ops;
 
@@ -10,6 +11,11 @@ internal sealed record OpsCommand(string Name, string Description, ImmutableArra
 {
     /// <summary>It goes on until the one who asked leaves.</summary>
     public bool IsEndless { get; init; }
+
+    /// <summary>The most there is, where the command does not say that it needs less.</summary>
+    public Right Right { get; private init; } = Right.Administer;
+
+    public OpsCommand Needs(Right right) => this with { Right = right };
 
     /// <summary>A command whose answer comes at once.</summary>
     public static OpsCommand Of(string name, string description, Func<OpsValues, CancellationToken, Task<IEnumerable<string>>> answer, params ImmutableArray<OpsArgument> arguments) =>

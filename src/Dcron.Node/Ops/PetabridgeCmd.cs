@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Dcron.Actors.Client;
+using Dcron.Node.Access;
+using Dcron.Node.Configuration;
 using Dcron.Node.Ops;
 using Petabridge.Cmd;
 using Petabridge.Cmd.Cluster;
@@ -13,6 +15,9 @@ namespace Dcron.Node
     {
         static partial void AddPetabridgeCmd(AkkaConfigurationBuilder akka, IServiceProvider services)
         {
+            // Every job of this machine could use its port. Where callers are asked who they are, there is 'dcron pbm'.
+            var config = services.GetRequiredService<NodeConfig>();
+            if (config.Access.Required) return;
             // It would listen on all addresses, and asks nobody who they are.
             akka.AddHocon("petabridge.cmd.host = \"127.0.0.1\"", HoconAddMode.Append);
             akka.AddPetabridgeCmd(cmd =>
@@ -51,7 +56,7 @@ namespace Dcron.Node.Ops
         public DcronPaletteActor(IServiceProvider services)
             : base(DcronPaletteHandler.Definition)
         {
-            foreach (var command in DcronPalette.Of(services.GetRequiredService<IDcronClient>()).Commands)
+            foreach (var command in DcronPalette.Of(services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key)).Commands)
                 Process(command.Name, call => _ = AnswerAsync(command, call, Sender));
         }
 

@@ -34,6 +34,8 @@ internal sealed class ApiHost : IAsyncDisposable
         return new ApiHost(await ApiServer.TakeAsync(client, settings, origins), client);
     }
 
+    public static async Task<ApiHost> OverAsync(FakeClient client) => new(await ApiServer.TakeAsync(client, settings: null, []), client);
+
     public Task<Answer> GetAsync(string path) => SendAsync(HttpMethod.Get, path);
 
     public Task<Answer> PutJobAsync(string name, string json) => SendAsync(HttpMethod.Put, "/api/jobs/" + name, json);

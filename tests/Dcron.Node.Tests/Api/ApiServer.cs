@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using Dcron.Actors.Access;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Node.Access;
 using Dcron.Node.Api;
 using Dcron.Node.Dkron;
 using Dcron.Node.Stores;
@@ -10,7 +12,6 @@ using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Node.Tests.Api;
 
@@ -89,9 +90,13 @@ internal sealed class ApiServer : IAsyncDisposable
     }
 
     private void AddApi(IServiceCollection services, FakeClient client) => services
-        .AddSingleton<TimeProvider>(new FakeTimeProvider(FakeClient.Now))
-        .AddSingleton<IDcronClient>(client)
-        .AddSingleton<IJobProjection>(client.Projection)
+        .AddSingleton<TimeProvider>(client.Tokens.Clock)
+        .AddSingleton(client.Access)
+        .AddSingleton(client.Tokens.Copy)
+        .AddSingleton<ITokenClient>(client.Tokens)
+        .AddSingleton(new TokenMint(() => null))
+        .AddKeyedSingleton<IDcronClient>(Unguarded.Key, client)
+        .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
         .AddSingleton(new StoreHealth(() => client.Store))
         .AddDcronApi(this.settings)
         .AddDkronApi(new DkronSettings("a", [.. this.origins]));

@@ -12,6 +12,8 @@ using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
+using Dcron.Node.Access;
+using Dcron.Node.Tests.Access;
 
 namespace Dcron.Node.Tests.Api;
 
@@ -19,6 +21,10 @@ namespace Dcron.Node.Tests.Api;
 internal sealed partial class FakeClient : IDcronClient
 {
     public static readonly DateTimeOffset Now = new(2026, 11, 24, 7, 0, 0, TimeSpan.Zero);
+
+    public AccessSettings Access { get; init; } = AccessSettings.Open;
+
+    public FakeTokens Tokens { get; } = new();
 
     private readonly ConcurrentDictionary<JobId, JobView> jobs = new();
 

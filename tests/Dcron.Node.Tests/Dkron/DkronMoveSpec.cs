@@ -1,4 +1,5 @@
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Dkron;
 using Dcron.Node.Tests.Api;
 using Microsoft.Extensions.Time.Testing;
@@ -10,7 +11,8 @@ public sealed class DkronMoveSpec
     private readonly FakeClient here = new();
     private readonly DkronMove move;
 
-    public DkronMoveSpec() => move = new DkronMove(new DkronJobs(here, here.Projection, new FakeTimeProvider(FakeClient.Now)));
+    public DkronMoveSpec() => move = new DkronMove(
+        new DkronJobs(here, here.Projection, new FakeTimeProvider(FakeClient.Now)), new Visit(AccessSettings.Open, here.Tokens.Copy, here.Tokens.Clock));
 
     [Fact]
     public async Task Copies_paused_what_a_running_dkron_has_parents_first()

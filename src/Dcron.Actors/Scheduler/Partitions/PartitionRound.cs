@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Core.Access;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
@@ -30,7 +31,9 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     private void Take(Asked asked)
     {
         var known = context with { Fault = partition.Quarantine.FaultOf(asked.Command.Job) };
-        var reply = RefuseClosing(asked.Command) ?? Decide(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
+        var reply = LabelLimits.Refuse(asked.Command, partition.Jobs.Find(asked.Command.Job)?.Definition, partition.Deleted.Find(asked.Command.Job, now))
+            ?? RefuseClosing(asked.Command)
+            ?? Decide(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
         var answer = reply ?? new JobReply.Refused($"job '{asked.Command.Job}' could not be changed: an internal error, which the scheduler's log tells");
         if (asked.Reservation > 0) toScheduler.Add(new ParentsSaved(asked.Command.Job, asked.Reservation, ParentsOf(partition.Jobs.Find(asked.Command.Job))));
         // Also where this command changed nothing: it may repeat one whose revocations are not answered yet.

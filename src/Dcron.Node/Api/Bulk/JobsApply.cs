@@ -1,12 +1,14 @@
 using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Access;
 using Dcron.Core.Calendars;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Http;
 
 namespace Dcron.Node.Api.Bulk;
@@ -17,7 +19,7 @@ namespace Dcron.Node.Api.Bulk;
 /// </summary>
 /// <param name="paused">Every job of the request is to be paused.</param>
 /// <param name="owner">The label that every job of the request gets, and without which an existing job is not touched; null: none.</param>
-internal sealed class JobsApply(IDcronClient client, TimeProvider clock, JobLabel? owner, bool dryRun, bool paused = false)
+internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider clock, JobLabel? owner, bool dryRun, bool paused = false)
 {
     public const string OwnerLabel = "owner";
 
@@ -131,7 +133,17 @@ internal sealed class JobsApply(IDcronClient client, TimeProvider clock, JobLabe
         if (definition is not null) slot.Asks = (definition.Target, definition.Schedule);
         return slot.Result is null ? FillAsync() : Task.CompletedTask;
 
-        async Task FillAsync() => slot.Result = await PutAsync(item, definition!, pause ?? (paused ? new Pause(default, "imported as paused") : null), cancel);
+        async Task FillAsync()
+        {
+            try
+            {
+                slot.Result = await PutAsync(item, definition!, pause ?? (paused ? new Pause(default, "imported as paused") : null), cancel);
+            }
+            catch (AccessDeniedException denied) when (!denied.SignedOut)
+            {
+                slot.Result = Refuse(item, definition!.Name.Value, new Problem("", denied.Message.TrimEnd('.')));
+            }
+        }
     }
 
     private async Task TakeCalendarAsync(JsonElement document, CancellationToken cancel)
@@ -145,9 +157,12 @@ internal sealed class JobsApply(IDcronClient client, TimeProvider clock, JobLabe
 
     private async Task<AppliedJob> PutAsync(int item, CalendarDefinition calendar, CancellationToken cancel)
     {
-        if (dryRun)
+        // An export has the calendars, whoever makes it, and can be applied again as long as it changes none.
+        if (dryRun || !caller.May(Right.EditAll))
         {
             var present = await PatientAsync(() => client.FindCalendarAsync(calendar.Name, cancel), cancel);
+            if (!caller.May(Right.EditAll) && !calendar.Equals(present))
+                return Refuse(item, "", new Problem(ExportedJobs.Calendar, caller.WhyNot(Right.EditAll).TrimEnd('.')));
             return AppliedJob.Taken(item, calendar.Name, present is null ? JobChange.Created : present.Equals(calendar) ? JobChange.None : JobChange.Updated, []);
         }
 
@@ -188,6 +203,8 @@ internal sealed class JobsApply(IDcronClient client, TimeProvider clock, JobLabe
 
             if (dryRun)
             {
+                if ((LabelLimits.WhyNot(caller, definition) ?? Masking.WhyNot(definition, present?.Definition)) is { } why)
+                    return Refuse(item, definition.Name.Value, new Problem("", why.TrimEnd('.')));
                 var same = present?.Definition.Equals(definition) == true && (pause is null || present.Pause is not null);
                 var change = present is null ? JobChange.Created : same ? JobChange.None : JobChange.Updated;
                 return AppliedJob.Taken(item, definition.Name, change);

@@ -1,7 +1,9 @@
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Access;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Microsoft.AspNetCore.Http.Features;
@@ -21,7 +23,7 @@ internal static class JobsBulkApi
 
     public static void Map(IEndpointRouteBuilder api)
     {
-        api.MapPost("/jobs:apply", ApplyAsync)
+        api.MapPost("/jobs:apply", ApplyAsync).Needs(Right.Edit)
             .Describe("applyJobs", """
                 Puts many jobs in one request. They are put as they arrive, and each has a result of its own: one that is refused
                 keeps no other from being put, and the status is 200 all the same, so look at `summary`. The document of each needs
@@ -38,7 +40,7 @@ internal static class JobsBulkApi
             .Body("NamedJob", many: true)
             .Body("NamedJob", LinesType)
             .Answers(200, "Applied");
-        api.MapGet("/jobs:export", ExportAsync)
+        api.MapGet("/jobs:export", ExportAsync).Needs(Right.See)
             .Describe("exportJobs", """
                 All jobs as documents, one a line, in order of name. What it gives can be applied as it is. `X-Dcron-Note` tells what
                 is not in it: pauses, calendars, drained nodes.
@@ -49,7 +51,7 @@ internal static class JobsBulkApi
             .Answers(200, "ExportedLine", type: LinesType);
     }
 
-    private static async Task<IResult> ApplyAsync(HttpContext http, IDcronClient client, JobWarner warner, TimeProvider clock)
+    private static async Task<IResult> ApplyAsync(HttpContext http, Visit visit, IDcronClient client, JobWarner warner, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "owner", "prune", "dryRun", "paused");
         var owner = OwnerOf(query);
@@ -59,7 +61,7 @@ internal static class JobsBulkApi
         if (RefuseType(http.Request, out var asLines) is { } badType) return badType;
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBytes;
 
-        var apply = new JobsApply(client, clock, owner, dryRun, paused);
+        var apply = new JobsApply(visit.Demand(Right.Edit), client, clock, owner, dryRun, paused);
         if (await apply.TakeAsync(JobDocuments.ReadAsync(http.Request.Body, asLines, http.RequestAborted), http.RequestAborted) is { } unreadable) return unreadable;
         if (prune) await apply.PruneAsync(http.RequestAborted);
         await apply.WarnAsync(warner, http.RequestAborted);

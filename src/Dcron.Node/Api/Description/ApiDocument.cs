@@ -1,7 +1,9 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Dcron.Core.Access;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Api.Http;
 using Microsoft.AspNetCore.WebUtilities;
 
@@ -11,6 +13,8 @@ namespace Dcron.Node.Api.Description;
 internal static class ApiDocument
 {
     private const string ProblemType = "application/problem+json";
+
+    private const string AboutTokens = "A token of `dcron token create`. A node that asks nobody who they are needs none.";
 
     private const string About = """
         The native API of Dcron, a distributed cron. Nothing is ignored: an unknown field or parameter is refused by its name. Every refusal is a problem
@@ -28,7 +32,7 @@ internal static class ApiDocument
             // A GET that takes HEAD as well is told once.
             var method = endpoint.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods[0];
             if (!paths.ContainsKey(path)) paths[path] = new JsonObject();
-            paths[path]![method.ToLowerInvariant()] = Operation(path, method, description);
+            paths[path]![method.ToLowerInvariant()] = Operation(path, method, description, endpoint.Metadata.GetMetadata<IAdmission>()?.Right);
         }
 
         var problems = ProblemKind.All.Select(kind => $"| `{kind.Type}` | {kind.Status} | {kind.Meaning} |");
@@ -44,18 +48,24 @@ internal static class ApiDocument
             },
             ["servers"] = new JsonArray(new JsonObject { ["url"] = prefix.Length > 0 ? prefix : "/" }),
             ["paths"] = paths,
-            ["components"] = new JsonObject { ["schemas"] = ApiSchemas.All.DeepClone(), ["examples"] = ProblemExamples() },
+            ["components"] = new JsonObject
+            {
+                ["schemas"] = ApiSchemas.All.DeepClone(),
+                ["examples"] = ProblemExamples(),
+                ["securitySchemes"] = new JsonObject { ["token"] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer", ["description"] = AboutTokens } },
+            },
         };
         return JsonSerializer.SerializeToUtf8Bytes(document, new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder });
     }
 
-    private static JsonObject Operation(string path, string method, EndpointDescription description)
+    private static JsonObject Operation(string path, string method, EndpointDescription description, Right? right)
     {
         var operation = new JsonObject
         {
             ["operationId"] = description.Id,
             ["summary"] = Words(description.Id),
-            ["description"] = Flow(description.Text),
+            ["description"] = Flow(description.Text) + (right is { } needed ? $"\n\nLeast role: {Rights.Table[needed].Least}." : ""),
+            ["security"] = right is null ? new JsonArray() : new JsonArray(new JsonObject { ["token"] = new JsonArray() }),
             // The noun that the path begins with.
             ["tags"] = new JsonArray(Words(path.Split('/', ':')[path.StartsWith("/api/", StringComparison.Ordinal) ? 2 : 1])),
         };
@@ -131,6 +141,9 @@ internal static class ApiDocument
         yield return ProblemKind.CrossOrigin;
         yield return ProblemKind.Internal;
         if (!path.StartsWith("/api/", StringComparison.Ordinal)) yield break;
+        yield return ProblemKind.Unauthenticated;
+        yield return ProblemKind.Forbidden;
+        yield return ProblemKind.TooManyAttempts;
         yield return ProblemKind.BadRequest;
         yield return ProblemKind.InvalidQuery;
         yield return ProblemKind.TooManyRequests;

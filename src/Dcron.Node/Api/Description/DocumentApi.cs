@@ -1,3 +1,4 @@
+using Dcron.Node.Access;
 using Dcron.Node.Api.Http;
 
 namespace Dcron.Node.Api.Description;
@@ -12,6 +13,6 @@ internal static class DocumentApi
         // Made when it is first asked for: by then every endpoint is mapped, and most nodes are never asked.
         var document = new Lazy<byte[]>(() => ApiDocument.Write(
             app.ServiceProvider.GetRequiredService<EndpointDataSource>().Endpoints, app.ServiceProvider.GetRequiredService<ApiSettings>().PublicUrl?.AbsolutePath.TrimEnd('/') ?? ""));
-        app.MapGet(Path, () => Results.Bytes(document.Value, JsonAnswer.ContentType)).ExcludeFromDescription();
+        app.MapGet(Path, () => Results.Bytes(document.Value, JsonAnswer.ContentType)).ExcludeFromDescription().Open();
     }
 }

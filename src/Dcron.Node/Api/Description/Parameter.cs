@@ -21,6 +21,7 @@ internal sealed record Parameter(string Name, string In, string Text, string Sch
         ["calendars"] = new("name", "path", $"The calendar's name: {CalendarId.Rule}.", """{"type": "string"}""", "holidays"),
         ["executions"] = new("id", "path", "The `id` of an execution, as lists give it.", """{"type": "string"}""", "backup.20261124T070000Z"),
         ["nodes"] = new("name", "path", "The node's name.", """{"type": "string"}""", "a"),
+        ["tokens"] = new("id", "path", "The `id` of a token, or the name of an API token.", """{"type": "string"}""", "dashboard"),
         ["pauses"] = new("id", "path", "The `id` of a pause, as the list of pauses gives it.", """{"type": "string"}""", "all"),
     };
 

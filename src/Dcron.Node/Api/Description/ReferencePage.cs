@@ -1,4 +1,5 @@
 using System.Security.Cryptography;
+using Dcron.Node.Access;
 using Scalar.AspNetCore;
 
 namespace Dcron.Node.Api.Description;
@@ -6,7 +7,7 @@ namespace Dcron.Node.Api.Description;
 /// <summary>The API's document as a page for people, at <c>/docs</c>. All of it comes from this node: many have no way to the internet.</summary>
 internal static class ReferencePage
 {
-    public static void Map(IEndpointRouteBuilder app) => app.MapScalarApiReference("/docs", Configure).ExcludeFromDescription();
+    public static void Map(IEndpointRouteBuilder app) => app.MapScalarApiReference("/docs", Configure).ExcludeFromDescription().Open();
 
     private static void Configure(ScalarOptions page, HttpContext http)
     {

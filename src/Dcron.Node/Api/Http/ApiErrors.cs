@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Dcron.Actors.Client;
+using Dcron.Node.Access;
 
 namespace Dcron.Node.Api.Http;
 
@@ -18,6 +19,11 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         catch (Exception e) when (http.RequestAborted.IsCancellationRequested)
         {
             ClientLeft(http.Request.Method, http.Request.Path, e.Message);
+        }
+        catch (AccessDeniedException) when (http.Response.HasStarted)
+        {
+            // The caller's token has ended in the middle of the answer.
+            http.Abort();
         }
         catch (Exception e) when (http.Response.HasStarted)
         {
@@ -50,6 +56,10 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
     {
         switch (e)
         {
+            case AccessDeniedException denied:
+                return denied.Answer(http.Response);
+            case TokenRefusedException refused:
+                return refused.Problem;
             case SchedulerUnavailableException:
                 return new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message);
             case OperationCanceledException:

@@ -18,6 +18,16 @@ internal sealed record ProblemKind(string Name, int Status, string Title, string
         "The `Host` of the request is a name that this node does not answer to. Use its address, or set `dcron.http.public-url` to the address of the proxy before it.");
     public static readonly ProblemKind CrossOrigin = new("cross-origin", 403, "Requests from other sites' pages are refused",
         "A page of another site made the request in a browser. Programs send no `Origin` and are not affected.");
+    public static readonly ProblemKind Unauthenticated = new("unauthenticated", 401, "It is not known who is asking",
+        "The request has no token, or one that is cut, unknown, expired or revoked; `detail` says which.");
+    public static readonly ProblemKind Forbidden = new("forbidden", 403, "The caller may not do this",
+        "The caller's role or labels do not allow it; `detail` says what it takes.");
+    public static readonly ProblemKind TooManyAttempts = new("too-many-attempts", 429, "Too many attempts have failed",
+        "Ten tokens from this address were refused within a minute, and this one is, too. A valid token is still accepted.");
+    public static readonly ProblemKind TokenNotFound = new("token-not-found", 404, "No such token",
+        "There is no such token, or it is not the caller's.");
+    public static readonly ProblemKind TokenRefused = new("token-refused", 409, "The tokens that there are forbid it",
+        "A token has that name already, or there are too many.");
     public static readonly ProblemKind JobNotFound = new("job-not-found", 404, "No such job",
         "There is no such job.");
     public static readonly ProblemKind ExecutionNotFound = new("execution-not-found", 404, "No such execution",
@@ -61,6 +71,7 @@ internal sealed record ProblemKind(string Name, int Status, string Title, string
     [
         InvalidName, InvalidQuery, InvalidJson, InvalidDocument, BadRequest, ForeignHost, CrossOrigin, JobNotFound, ExecutionNotFound, AttemptNotFound, NodeNotFound, ClusterRefused, CalendarNotFound, CalendarRefused,
         PauseNotFound, BackfillNotFound, PathNotFound, MethodNotAllowed, Refused, OpsRefused, PreconditionFailed, BodyTooLarge, UnsupportedMediaType, TooManyRequests, Internal, SchedulerUnavailable,
+        Unauthenticated, Forbidden, TooManyAttempts, TokenNotFound, TokenRefused,
     ];
 
     public string Type => "urn:dcron:problem:" + Name;

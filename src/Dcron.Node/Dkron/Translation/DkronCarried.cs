@@ -72,6 +72,9 @@ internal sealed class DkronCarried
     /// <summary>This, without what was counted elsewhere.</summary>
     public DkronCarried Uncounted() => new(Job, has.Except(["success_count", "error_count", "last_success", "last_error"]));
 
+    /// <summary>This, without the parts that may hold passwords.</summary>
+    public DkronCarried WithoutValues() => new(Job, has.Except(["executor", "executor_config", "processors"]));
+
     /// <summary>This, without a job that no longer depends on the one that carries it.</summary>
     public DkronCarried Without(string dependent)
     {

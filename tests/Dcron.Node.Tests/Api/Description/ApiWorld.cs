@@ -18,6 +18,7 @@ internal static class ApiWorld
     public static void Fill(FakeClient client)
     {
         client.Clear();
+        client.Tokens.KeepOnly("dashboard");
         var backup = JobId.Of("backup");
         var definition = new JobDefinition { Name = backup, Schedule = ScheduleParser.Parse("0 3 * * *", "Europe/Berlin", backup), Work = new ShellWork { Command = "backup.sh" } };
         var due = FakeClient.Now.AddDays(-1);

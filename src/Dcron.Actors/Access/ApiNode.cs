@@ -1,0 +1,24 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Access;
+
+/// <summary>A node that has a copy of the tokens.</summary>
+/// <param name="Address">As the senders of its messages have it here: that of this very node has no host.</param>
+internal sealed record ApiNode(string Name, Address Address, ICanTell Follower)
+{
+    /// <summary>Reachable or not.</summary>
+    public static IReadOnlyList<ApiNode> AllOf(ActorSystem system)
+    {
+        var cluster = Cluster.Get(system);
+        return
+        [
+            .. from member in cluster.State.Members
+               where member.HasRole(NodeRoles.Api)
+               let address = member.Address == cluster.SelfAddress ? system.DeadLetters.Path.Address : member.Address
+               let follower = system.ActorSelection(new RootActorPath(address) / "user" / TokenFollower.Name)
+               select new ApiNode(NodeRoles.NameOf(member.Roles) ?? member.Address.ToString(), address, follower),
+        ];
+    }
+}

@@ -1,0 +1,32 @@
+using System.Text.Json;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Access;
+
+/// <summary>Holds a command to the labels of its caller, by the job as it is when the command is decided.</summary>
+public static class LabelLimits
+{
+    /// <summary>Null: the command is within them.</summary>
+    /// <param name="present">The job of that name, also a deleted one of which something still runs; null: there is none.</param>
+    /// <param name="deleted">The one of that name that can be brought back; null: there is none.</param>
+    public static JobReply? Refuse(JobCommand command, JobDefinition? present, DeletedJob? deleted)
+    {
+        if (command.Caller is not { IsLimited: true } caller) return null;
+        if (command is not JobCommand.Put put) return present is not null && caller.Covers(present) ? null : new JobReply.NotFound(command.Job);
+        if (WhyNot(caller, put.Definition) is { } outside) return new JobReply.Refused(outside);
+        var isFree = present is not null ? caller.Covers(present) : deleted is null || caller.Covers(deleted.Definitions[0]);
+        return isFree ? null : new JobReply.Refused($"the name '{put.Job}' is taken by a job that '{caller.Name}' may not change; take another");
+    }
+
+    /// <summary>Why the caller may not put a job that is defined so; null: its labels are theirs.</summary>
+    public static string? WhyNot(Caller caller, JobDefinition job) =>
+        caller.Covers(job) ? null : $"'{caller.Name}' is {caller.Standing}, and job '{job.Name}' would be none of these. Add that to its labels.";
+
+    public static bool Covers(this Caller caller, EarlierDefinition earlier)
+    {
+        if (!caller.IsLimited) return true;
+        using var document = JsonDocument.Parse(earlier.Document.AsMemory());
+        return document.RootElement.TryGetProperty("labels", out var labels)
+            && caller.Labels.All(label => labels.TryGetProperty(label.Name, out var value) && value.ValueEquals(label.Value));
+    }
+}

@@ -1,0 +1,39 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Access;
+
+/// <summary>An entry in the journal of tokens. A snapshot is one that has them all.</summary>
+/// <param name="Kept">New and changed tokens, each as a whole.</param>
+/// <param name="Forgotten">Ids of tokens that ended a while ago.</param>
+public sealed record TokenEntry(ImmutableArray<AccessToken> Kept, ImmutableArray<string> Forgotten);
+
+/// <summary>All tokens of a cluster at one moment.</summary>
+public sealed class TokenBook
+{
+    public const string Unknown = "This cluster does not know the token: it is of another cluster, or ended more than a week ago. Ask for a new one.";
+
+    public static readonly TokenBook Empty = new(ImmutableDictionary<string, AccessToken>.Empty);
+
+    private readonly ImmutableDictionary<string, AccessToken> byId;
+
+    private TokenBook(ImmutableDictionary<string, AccessToken> byId) => this.byId = byId;
+
+    /// <summary>The oldest first.</summary>
+    public IEnumerable<AccessToken> All => byId.Values.OrderBy(token => token.CreatedAt).ThenBy(token => token.Id, StringComparer.Ordinal);
+
+    public int Count => byId.Count;
+
+    public TokenEntry Whole => new([.. All], []);
+
+    public AccessToken? Find(string? id) => id is null ? null : byId.GetValueOrDefault(id);
+
+    public TokenBook Apply(TokenEntry entry) =>
+        new(byId.RemoveRange(entry.Forgotten).SetItems(entry.Kept.Select(token => KeyValuePair.Create(token.Id, token))));
+
+    /// <summary>Why what a caller has shown earlier does not count any more; null: it does.</summary>
+    public string? WhyNot(Caller caller, DateTimeOffset now)
+    {
+        if (caller.TokenId is null) return caller.ExpiresAt <= now ? $"What '{caller.Name}' has signed in with has expired. Sign in again." : null;
+        return Find(caller.TokenId) is { } token ? token.WhyNot(now) : Unknown;
+    }
+}

@@ -1,0 +1,122 @@
+using System.Collections.Immutable;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Access;
+
+/// <param name="Entry">What is to be durable before the answer is given; null: nothing changes.</param>
+public sealed record TokenDecision(TokenAnswer Answer, TokenEntry? Entry = null);
+
+/// <summary>Who gets which token, and who may end it.</summary>
+public static class TokenRules
+{
+    /// <summary>All of them travel in one message.</summary>
+    public const int MaxTokens = 2000;
+
+    /// <summary>Of API tokens, and again of sessions: nobody uses up the room of all.</summary>
+    public const int MaxOfOne = 50;
+
+    /// <summary>Of an API token where nothing else is asked for, and the most that others than administrators get.</summary>
+    public static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
+
+    public static readonly TimeSpan SessionLifetime = TimeSpan.FromHours(12);
+
+    private const string FirstName = "admin";
+
+    // So that whoever still uses it is told what has become of it.
+    private static readonly TimeSpan KeptAfterEnd = TimeSpan.FromDays(7);
+
+    public static TokenDecision Decide(TokenBook book, TokenCommand command, DateTimeOffset now) => command switch
+    {
+        TokenCommand.Create c => Ended(book, c.By, now) ?? Create(book, c, now),
+        TokenCommand.Begin c => Ended(book, c.By, now) ?? Begin(book, c, now),
+        TokenCommand.Revoke c => Ended(book, c.By, now) ?? Revoke(book, c, now),
+        TokenCommand.List c => Ended(book, c.By, now) ?? new TokenDecision(new TokenAnswer([.. Of(book, c.By)])),
+        TokenCommand.Adopt c => Adopt(book, c, now),
+        _ => throw new ArgumentOutOfRangeException(nameof(command), command, "No rule decides about it."),
+    };
+
+    private static TokenDecision? Ended(TokenBook book, Caller by, DateTimeOffset now) =>
+        book.WhyNot(by, now) is { } why ? Refuse(TokenFault.Denied, why) : null;
+
+    private static IEnumerable<AccessToken> Of(TokenBook book, Caller by) =>
+        book.All.Where(token => by.May(Right.Administer) || (token.Holder.Subject == by.Subject && by.Covers(token.Holder)));
+
+    private static TokenDecision Create(TokenBook book, TokenCommand.Create asked, DateTimeOffset now)
+    {
+        var (by, wish) = (asked.By, asked.Wish);
+        var holder = new Caller(CallerKind.Token, wish.Name, wish.Role, wish.Labels) { Subject = asked.Id };
+        if (!by.Covers(holder))
+            return Refuse(TokenFault.Denied, $"'{by.Name}' is {by.Standing}, and may not make a token that is {holder.Standing}. Ask for no more than that.");
+        if (IsTaken(book, wish.Name, now))
+            return Refuse(TokenFault.Conflict, $"There is a token '{wish.Name}' already. Take another name, or revoke that one first.");
+        var token = new AccessToken(asked.Id, TokenUse.Api, asked.Hash, holder, by.Name, now, now + wish.Lasts);
+        if (by.May(Right.Administer)) return Add(book, token, [], now);
+
+        if (!(wish.Lasts <= Lifetime)) return Refuse(TokenFault.Denied, $"Only an administrator makes tokens that last longer than {Lifetime.Days}d.");
+        if (Counting(book, by, now).Count(own => own.Use == TokenUse.Api) >= MaxOfOne)
+            return Refuse(TokenFault.Conflict, $"'{by.Name}' has {MaxOfOne} tokens, the most that one may have. Revoke one first.");
+        // Else whoever finds a token would make the next one with it, for ever. A JWT cannot be revoked, so its end is all there is.
+        var parent = ApiTokenOf(book, by);
+        var end = Instants.Earliest(token.ExpiresAt, parent?.ExpiresAt, by.Kind == CallerKind.Machine ? by.ExpiresAt : null);
+        return Add(book, token with { Holder = holder with { Subject = by.Subject }, Parent = parent?.Id, ExpiresAt = end }, [], now);
+    }
+
+    private static TokenDecision Begin(TokenBook book, TokenCommand.Begin asked, DateTimeOffset now)
+    {
+        var by = asked.By;
+        var end = Instants.Earliest(now + SessionLifetime, by.ExpiresAt);
+        var session = new AccessToken(asked.Id, asked.Use, asked.Hash, by with { TokenId = null, ExpiresAt = null }, by.Name, now, end);
+        var oldest = Counting(book, by, now).Where(own => own.Use != TokenUse.Api).SkipLast(MaxOfOne - 1);
+        return Add(book, session with { Parent = ApiTokenOf(book, by)?.Id }, [.. oldest], now);
+    }
+
+    // It is the way back in, so it is never refused for want of room or of a name.
+    private static TokenDecision Adopt(TokenBook book, TokenCommand.Adopt asked, DateTimeOffset now)
+    {
+        if (book.Find(asked.Id) is { } known) return new TokenDecision(new TokenAnswer([known]));
+        var name = Enumerable.Range(1, book.Count + 1).Select(n => n == 1 ? FirstName : $"{FirstName}-{n}").First(free => !IsTaken(book, free, now));
+        var holder = new Caller(CallerKind.Token, name, Role.Administrator, []) { Subject = asked.Id };
+        var token = new AccessToken(asked.Id, TokenUse.Api, asked.Hash, holder, Maker: "", now, ExpiresAt: null);
+        return new TokenDecision(new TokenAnswer([token]), new TokenEntry([token], []));
+    }
+
+    private static TokenDecision Revoke(TokenBook book, TokenCommand.Revoke asked, DateTimeOffset now)
+    {
+        var own = Of(book, asked.By).ToList();
+        var named = own.Find(token => token.Id == asked.Token)
+            ?? own.Where(token => token.Use == TokenUse.Api && token.Holder.Name == asked.Token).OrderBy(token => token.CountsAt(now)).LastOrDefault();
+        if (named is null) return Refuse(TokenFault.NotFound, $"There is no token '{asked.Token}' among those that 'dcron token list' shows you.");
+        if (named.RevokedAt is not null) return new TokenDecision(new TokenAnswer([named]));
+
+        var children = book.All.Where(token => token.RevokedAt is null).ToLookup(token => token.Parent);
+        List<AccessToken> family = [named];
+        for (var i = 0; i < family.Count; i++) family.AddRange(children[family[i].Id]);
+        ImmutableArray<AccessToken> revoked = [.. family.Select(token => token with { RevokedAt = now })];
+        return new TokenDecision(new TokenAnswer(revoked), new TokenEntry(revoked, []));
+    }
+
+    private static TokenDecision Add(TokenBook book, AccessToken token, ImmutableArray<AccessToken> displaced, DateTimeOffset now)
+    {
+        if (book.Find(token.Id) is not null) return Refuse(TokenFault.Conflict, $"There is a token with the id {token.Id} already. Ask again.");
+        var forgotten = book.All.Where(old => MayGo(old, now, crowded: book.Count >= MaxTokens)).Select(old => old.Id).ToImmutableArray();
+        if (book.Count - forgotten.Length >= MaxTokens)
+            return Refuse(TokenFault.Conflict, $"The cluster has {MaxTokens} tokens and sessions, the most that it keeps. Revoke some that are not used.");
+        return new TokenDecision(new TokenAnswer([token]), new TokenEntry([token, .. displaced.Select(old => old with { RevokedAt = now })], forgotten));
+    }
+
+    // One that came from a file stays: a copy of that file would bring it back to life.
+    private static bool MayGo(AccessToken token, DateTimeOffset now, bool crowded) =>
+        token.Maker.Length > 0 && !token.CountsAt(now) && (crowded || now - (token.RevokedAt ?? token.ExpiresAt) > KeptAfterEnd);
+
+    private static bool IsTaken(TokenBook book, string name, DateTimeOffset now) =>
+        book.All.Any(token => token.Id == name || (token.Use == TokenUse.Api && token.Holder.Name == name && token.CountsAt(now)));
+
+    private static IEnumerable<AccessToken> Counting(TokenBook book, Caller by, DateTimeOffset now) =>
+        book.All.Where(token => token.Holder.Subject == by.Subject && token.CountsAt(now));
+
+    // The one that the caller has shown, or has signed in with.
+    private static AccessToken? ApiTokenOf(TokenBook book, Caller by) =>
+        book.Find(by.TokenId) is { Use: not TokenUse.Api } session ? book.Find(session.Parent) : book.Find(by.TokenId);
+
+    private static TokenDecision Refuse(TokenFault fault, string why) => new(new TokenAnswer([]) { Fault = fault, Refusal = why });
+}

@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+using System.Runtime.CompilerServices;
+using Dcron.Core.Access;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Jobs.Rules;
+
+namespace Dcron.Node.Access;
+
+// What has run. The history knows no labels: a run is seen by those who see its job as it is now.
+internal sealed partial class GuardedClient
+{
+    private const int MaxPagesSearched = 20;
+    private const int MaxJobsCharted = 200;
+    private const int ChartsAtOnce = 4;
+
+    public async Task<ExecutionView?> FindExecutionAsync(ExecutionId id, CancellationToken cancel)
+    {
+        var caller = Reader;
+        return caller.Sees(await whole.FindExecutionAsync(id, cancel), caller.IsLimited ? await FindJobAsync(id.Job, cancel) : null);
+    }
+
+    public async Task<Page<ExecutionView>> ListExecutionsAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
+    {
+        var (caller, page) = (Reader, await whole.ListExecutionsAsync(job, cursor, limit, cancel));
+        var view = caller.IsLimited ? await FindJobAsync(job, cancel) : null;
+        if (caller.IsLimited && view is null) return new Page<ExecutionView>([], null);
+        return page with { Items = [.. page.Items.Select(run => caller.Sees(run, view)).OfType<ExecutionView>()] };
+    }
+
+    public async Task<Page<ExecutionView>> FindExecutionsAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel)
+    {
+        var (caller, found) = (Reader, new List<ExecutionView>());
+        if (query.Job is { } job && !await MaySeeAsync(job, cancel)) return new Page<ExecutionView>([], null);
+        var seen = caller.IsLimited ? await jobs.FreshAsync(cancel) : null;
+        for (var pages = 1; ; pages++)
+        {
+            var page = await whole.FindExecutionsAsync(query, cursor, limit - found.Count, cancel);
+            found.AddRange(page.Items.Select(run => caller.Sees(run, seen?.Find(run.Id.Job))).OfType<ExecutionView>());
+            cursor = page.Next;
+            if (!caller.IsLimited || cursor is null || found.Count >= limit || pages == MaxPagesSearched) return new Page<ExecutionView>([.. found], cursor);
+        }
+    }
+
+    public IAsyncEnumerable<OutputPart> FollowOutputAsync(AttemptId attempt, long offset, CancellationToken cancel) =>
+        OutputAsync(attempt, () => whole.FollowOutputAsync(attempt, offset, cancel), cancel);
+
+    public IAsyncEnumerable<OutputPart> ReadOutputAsync(AttemptId attempt, long offset, CancellationToken cancel) =>
+        OutputAsync(attempt, () => whole.ReadOutputAsync(attempt, offset, cancel), cancel);
+
+    public async Task<ImmutableArray<AccountingEntry>?> AccountAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel)
+    {
+        if (!Reader.IsLimited) return await whole.AccountAsync(job, from, to, cancel);
+        return await FindJobAsync(job, cancel) is { } view && await whole.AccountAsync(job, from, to, cancel) is { } all ? Reader.Sees(all, view) : null;
+    }
+
+    public async Task<WhyAnswer?> WhyAsync(JobId job, WhyQuestion question, CancellationToken cancel) =>
+        await MaySeeAsync(job, cancel) && await whole.WhyAsync(job, question, cancel) is { } answer && Reader.Sees(answer.Job) is { } view
+            ? answer with { Job = view, Entries = Reader.Sees(answer.Entries, view) }
+            : null;
+
+    public async Task<BackfillPlan?> PlanBackfillAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel) =>
+        await MaySeeAsync(job, cancel) ? await whole.PlanBackfillAsync(job, from, to, cancel) : null;
+
+    public async Task<HistoryChart> ChartAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel)
+    {
+        if (job is { } one ? await MaySeeAsync(one, cancel) : !Reader.IsLimited) return await whole.ChartAsync(from, to, step, job, cancel);
+        var sum = new ChartBuilder(from, to, step).Build();
+        var own = job is null ? (await jobs.FreshAsync(cancel)).Jobs : [];
+        if (own.Count > MaxJobsCharted)
+            throw visit.Refuse(new Change("request", "chart"), $"Within labels the runs of {MaxJobsCharted} jobs at most are counted together. Name a job.");
+        foreach (var some in own.Chunk(ChartsAtOnce))
+            foreach (var chart in await Task.WhenAll(some.Select(view => whole.ChartAsync(from, to, step, view.Definition.Name, cancel))))
+                sum = sum with { Steps = [.. sum.Steps.Zip(chart.Steps, Add)] };
+        return sum;
+    }
+
+    // Medians do not add up, so a sum says nothing of lateness.
+    private static ChartStep Add(ChartStep sum, ChartStep more) => sum with
+    {
+        Outcomes = sum.Outcomes.SetItems(more.Outcomes.Select(one => KeyValuePair.Create(one.Key, one.Value + sum.Outcomes.GetValueOrDefault(one.Key)))),
+    };
+
+    private async IAsyncEnumerable<OutputPart> OutputAsync(
+        AttemptId attempt, Func<IAsyncEnumerable<OutputPart>> read, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        if (Reader.IsLimited && await FindExecutionAsync(attempt.Execution, cancel) is null) yield break;
+        await foreach (var part in read().WithCancellation(cancel))
+        {
+            visit.Demand(Right.See);
+            yield return part;
+        }
+    }
+}

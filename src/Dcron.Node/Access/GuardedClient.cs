@@ -1,0 +1,132 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Scheduler;
+using Dcron.Core.Access;
+using Dcron.Core.Calendars;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Node.Access;
+
+/// <summary>
+/// The client of one <see cref="Visit"/>: each call asks for its right anew, and may end in an <see cref="AccessDeniedException"/>.
+/// A job outside of the caller's labels is not there. This file has what changes something.
+/// </summary>
+/// <param name="jobs">As the caller sees them.</param>
+internal sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] IDcronClient whole, IJobProjection jobs, Visit visit) : IDcronClient
+{
+    /// <inheritdoc cref="Visit.As"/>
+    public IDcronClient As(Role role) => new GuardedClient(whole, jobs, visit.As(role));
+
+    public async Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel)
+    {
+        var (right, change) = (Rights.For(command), new Change(ActionOf(command), $"job/{command.Job}", command));
+        var caller = visit.Demand(right, change);
+        if (command is JobCommand.Put { Definition: var job })
+        {
+            if ((LabelLimits.WhyNot(caller, job) ?? await WhyNotAfterAsync(caller, job, cancel)) is { } why) throw visit.Refuse(change, why);
+            if (command is JobCommand.Put { Restores: null } && await WhyMaskedAsync(job, cancel) is { } masked) return new JobReply.Refused(masked);
+        }
+
+        return await visit.ChangeAsync(right, change, () => whole.SendAsync(Signed(command, caller), cancel), cancel);
+    }
+
+    public Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel)
+    {
+        return visit.ChangeAsync(Right.Edit, new Change("job.delete-history", $"job/{job}"), DeleteAsync, cancel);
+
+        // The history knows no labels, so the partition is asked first.
+        async Task<bool> DeleteAsync() =>
+            (visit.Caller is not { IsLimited: true } by || await whole.SendAsync(Signed(new JobCommand.RestartTally(job), by), cancel) is JobReply.Accepted)
+            && await whole.DeleteHistoryAsync(job, cancel);
+    }
+
+    public async Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel)
+    {
+        var id = PauseRule.IdOf(pause.Label);
+        var (right, change) = (Rights.ForPause(id), new Change("pause.set", $"pause/{id}", pause));
+        DemandPause(right, change, label => label == pause.Label);
+        return await visit.ChangeAsync(right, change, () => whole.PauseJobsAsync(pause with { By = visit.By(pause.By) }, cancel), cancel);
+    }
+
+    public async Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel)
+    {
+        var (right, change) = (Rights.ForPause(id), new Change("pause.lift", $"pause/{id}"));
+        DemandPause(right, change, label => PauseRule.IdOf(label) == id);
+        return await visit.ChangeAsync(right, change, () => whole.LiftPauseAsync(id, cancel), cancel);
+    }
+
+    public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel)
+    {
+        var action = command switch { CalendarCommand.Delete => "calendar.delete", CalendarCommand.Import => "calendar.import", _ => "calendar.put" };
+        return visit.ChangeAsync(Right.EditAll, new Change(action, $"calendar/{command.Calendar}", command), () => whole.SendAsync(command, cancel), cancel);
+    }
+
+    public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) =>
+        OnNodeAsync(rejoin ? "node.rejoin" : "node.leave", node, why, () => whole.LeaveAsync(node, rejoin, why, cancel), cancel);
+
+    public Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
+    {
+        return OnNodeAsync("node.down", string.Join(',', nodes), why, DownThemAsync, cancel);
+
+        async Task<bool> DownThemAsync()
+        {
+            await whole.DownAsync(nodes, why, cancel);
+            return true;
+        }
+    }
+
+    public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel) =>
+        OnNodeAsync("node.drain", drain.Node, drain, () => whole.DrainNodeAsync(drain with { By = visit.By(drain.By) }, cancel), cancel);
+
+    public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
+        OnNodeAsync("node.undrain", node, command: null, () => whole.UndrainNodeAsync(node, cancel), cancel);
+
+    private Task<T> OnNodeAsync<T>(string action, string node, object? command, Func<Task<T>> act, CancellationToken cancel) =>
+        visit.ChangeAsync(Right.Administer, new Change(action, $"node/{node}", command), act, cancel);
+
+    private void DemandPause(Right right, Change change, Func<JobLabel, bool> isOf)
+    {
+        var caller = visit.Demand(right, change);
+        if (!caller.Labels.All(isOf))
+            throw visit.Refuse(change, $"'{caller.Name}' is {caller.Standing}, and that pause may hold other jobs, too. Pause and resume them one by one.");
+    }
+
+    // Where nobody is asked, commands travel as nodes of every release know them.
+    private JobCommand Signed(JobCommand command, Caller caller) => command switch
+    {
+        _ when caller.Kind == CallerKind.Anonymous => command,
+        JobCommand.Run run => run with { Caller = caller, By = visit.By(run.By) },
+        JobCommand.Pause pause => pause with { Caller = caller, By = visit.By(pause.By) },
+        _ => command with { Caller = caller },
+    };
+
+    private async Task<string?> WhyMaskedAsync(JobDefinition job, CancellationToken cancel) =>
+        Masking.WhyNot(job, stored: null) is null ? null : Masking.WhyNot(job, (await FindJobAsync(job.Name, cancel))?.Definition);
+
+    // A job hears how those ended that it runs after. What somebody with wider rights has joined stays so.
+    private async Task<string?> WhyNotAfterAsync(Caller caller, JobDefinition job, CancellationToken cancel)
+    {
+        if (!caller.IsLimited || job.Schedule is not AfterSchedule after) return null;
+        var before = (await FindJobAsync(job.Name, cancel))?.Definition.Schedule as AfterSchedule;
+        foreach (var parent in after.Jobs.Except(before?.Jobs ?? []))
+            if (await whole.FindJobAsync(parent, cancel) is { } found && !caller.Covers(found.Definition))
+                return $"'{caller.Name}' is {caller.Standing}, and '{parent}' is none of these. Ask an editor of both to let '{job.Name}' run after it.";
+        return null;
+    }
+
+    private static string ActionOf(JobCommand command) => command switch
+    {
+        JobCommand.Put { Restores: not null } => "job.restore",
+        JobCommand.Put => "job.put",
+        JobCommand.Delete => "job.delete",
+        JobCommand.Pause => "job.pause",
+        JobCommand.Resume => "job.resume",
+        JobCommand.Run => "job.run",
+        JobCommand.Kill => "job.kill",
+        JobCommand.Backfill => "job.backfill",
+        JobCommand.CancelBackfill => "job.cancel-backfill",
+        JobCommand.RestartTally => "job.delete-history",
+        _ => throw new ArgumentOutOfRangeException(nameof(command), command.GetType().Name, "This command has no name."),
+    };
+}

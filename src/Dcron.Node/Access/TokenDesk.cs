@@ -1,0 +1,41 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Access;
+using Dcron.Core.Access;
+using Dcron.Core.Jobs;
+using Dcron.Node.Api.Http;
+
+namespace Dcron.Node.Access;
+
+/// <summary>What a caller does with tokens: the same for API and pages. Each call may end in a <see cref="TokenRefusedException"/>.</summary>
+internal sealed class TokenDesk(Visit visit, ITokenClient keeper, TokenMint mint)
+{
+    /// <param name="lasts">Null: it has no end.</param>
+    public async Task<IssuedToken> CreateAsync(string name, Role role, ImmutableArray<JobLabel> labels, TimeSpan? lasts, CancellationToken cancel)
+    {
+        var wish = new TokenWish(name, role, labels, lasts);
+        if (wish.Problems().ToList() is { Count: > 0 } problems) throw new TokenRefusedException(ApiProblem.InvalidDocument(problems));
+        var secret = mint.New(TokenUse.Api);
+        var change = new Change("token.create", $"token/{name}", wish);
+        var answer = await ChangeAsync(change, by => new TokenCommand.Create(by, secret.Id, secret.Hash, wish), cancel);
+        return new IssuedToken(secret.Text, answer.Tokens[0]);
+    }
+
+    /// <summary>The caller's own, or for an administrator all; also sessions, and what has ended lately.</summary>
+    public async Task<ImmutableArray<AccessToken>> ListAsync(CancellationToken cancel)
+    {
+        var caller = visit.Demand(Right.OwnTokens);
+        // So that the keeper knows what was used here a moment ago.
+        await keeper.RefreshAsync(cancel);
+        return TokenRefusedException.Unless(await keeper.SendAsync(new TokenCommand.List(caller), cancel)).Tokens;
+    }
+
+    public Task<TokenAnswer> RevokeAsync(string idOrName, CancellationToken cancel)
+    {
+        // Whoever has found a token may well give all of it; its secret is to go into no message and no record.
+        var named = Core.Trust.Token.TryParse(idOrName, out var whole, out _) ? whole.Id : ApiProblem.Shown(idOrName);
+        return ChangeAsync(new Change("token.revoke", $"token/{named}"), by => new TokenCommand.Revoke(by, named), cancel);
+    }
+
+    private async Task<TokenAnswer> ChangeAsync(Change change, Func<Caller, TokenCommand> command, CancellationToken cancel) =>
+        TokenRefusedException.Unless(await visit.ChangeAsync(Right.OwnTokens, change, () => keeper.SendAsync(command(visit.Caller!), cancel), cancel));
+}
