@@ -16,6 +16,7 @@ using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
 using Dcron.Cli.Pbm;
 using Dcron.Cli.Queue;
+using Dcron.Cli.Store;
 using Dcron.Cli.Tokens;
 
 namespace Dcron.Cli;
@@ -79,6 +80,7 @@ internal static class CommandLine
             SchedulePreview.Build(options),
             EventsCommands.Build(options),
             MigrateCommands.Build(options),
+            StoreCommands.Build(options),
             PbmVerb.Build(options),
             DoctorVerb.Build(options),
             ContextCommands.Build(options),

@@ -4,6 +4,7 @@ using Dcron.Node.Configuration;
 using Dcron.Node.Logging;
 using Dcron.Node.Ops;
 using Dcron.Node.Stores;
+using Dcron.Node.Stores.Copy;
 using Dcron.Node.Stores.Managed;
 using ILogger = Serilog.ILogger;
 
@@ -33,9 +34,11 @@ internal static class NodeProcess
         try
         {
             PortCheck.Run(config);
-            await using var etcd = await ManagedEtcd.StartAsync(config, NodeStanding.Of(config), log, TimeProvider.System);
+            SqliteFolder.CheckStart(config);
+            await using var etcd = await ManagedEtcd.StartAsync(config, Revocations.Of(config), log, TimeProvider.System);
             var check = () => StoreCheck.RunAsync(config, CancellationToken.None);
             foreach (var warning in await (etcd?.WhenItServesAsync(check, signals.Told) ?? check())) log.Warning("{Warning}", warning);
+            using var sqlite = SqliteFolder.Hold(config);
             while (true)
             {
                 var reason = await RunHostAsync(config, log, ring, signals.Told);

@@ -1,6 +1,9 @@
 using Dcron.Actors.Executor.Shell;
 using Dcron.Node;
 using Dcron.Node.Configuration;
+using Dcron.Node.Stores;
+
+if (args is ["store", ..]) return (int)await StoreCommands.RunAsync(args);
 
 var call = NodeCommandLine.Parse(args);
 if (call.Ended is { } ended) return (int)ended;

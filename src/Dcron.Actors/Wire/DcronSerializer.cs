@@ -10,7 +10,7 @@ namespace Dcron.Actors.Wire;
 /// </summary>
 public sealed class DcronSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
 {
-    internal const int Number = 4707;
+    public const int Number = 4707;
 
     public override int Identifier => Number;
 

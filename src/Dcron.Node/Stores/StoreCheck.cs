@@ -5,6 +5,7 @@ using Dcron.Actors.Executor.Starts;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
+using Dcron.Node.Stores.Copy;
 using Dcron.Node.Stores.Etcd;
 using Dcron.Node.Stores.Sql;
 using Etcdserverpb;
@@ -22,14 +23,22 @@ internal static class StoreCheck
     public static async Task<IReadOnlyCollection<string>> RunAsync(NodeConfig config, CancellationToken cancel)
     {
         if (!config.Has(NodeRoles.Scheduler)) return [];
+        var warnings = await ReachAsync(config, cancel);
+        await CheckNoCopyAsync(config, cancel);
+        await CheckClusterAsync(config, cancel);
+        await PrepareHistoryAsync(config, cancel);
+        return warnings;
+    }
+
+    /// <summary>The part of <see cref="RunAsync"/> that writes nothing to a server.</summary>
+    public static async Task<IReadOnlyCollection<string>> ReachAsync(NodeConfig config, CancellationToken cancel)
+    {
         var warnings = new HashSet<string>(StringComparer.Ordinal);
         if (config.Journal is { IsSqlite: true } || config.History is { IsSqlite: true }) CreateFolder(config.DataDir);
         // One that the node runs itself has been waited for, and is mended only while the node lives.
         if (config.Etcd is { Managed: null } etcd) await AskAsync(etcd, cancel);
         if (config.Journal is { } journal && await OpenAsync(journal, "journal", cancel) is { } ofJournal) warnings.Add(ofJournal);
         if (config.History is { } history && await OpenAsync(history, "history", cancel) is { } ofHistory) warnings.Add(ofHistory);
-        await CheckClusterAsync(config, cancel);
-        await PrepareHistoryAsync(config, cancel);
         return warnings;
     }
 
@@ -39,6 +48,22 @@ internal static class StoreCheck
         for (var cause = fault; cause is not null; cause = cause.InnerException)
             if (cause is StartsUnusableException) return new StartException(NodeExitCode.Store, cause.Message, fault);
         return null;
+    }
+
+    private static async Task CheckNoCopyAsync(NodeConfig config, CancellationToken cancel)
+    {
+        try
+        {
+            foreach (var target in CopyTarget.Of(config, withHistory: true))
+            {
+                if (await target.ReadMarkAsync(cancel) is { } source)
+                    throw new StartException(NodeExitCode.Store, $"{target.Where} holds an unfinished copy of {source}. Run 'dcron store copy' there again.");
+            }
+        }
+        catch (Exception e) when (e is StoreUnavailableException or EtcdException)
+        {
+            throw new StartException(NodeExitCode.Store, e.Message, e);
+        }
     }
 
     private static async Task CheckClusterAsync(NodeConfig config, CancellationToken cancel)

@@ -124,6 +124,9 @@ public sealed class EtcdExecutionStore : IExecutionStore, IAsyncDisposable
         return ValueTask.CompletedTask;
     }
 
+    /// <summary>Takes over how far another store had trimmed; no more than fit into a transaction.</summary>
+    internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) => trimming.MarkAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
+
     private async Task<string?> FindSchemaAsync(CancellationToken cancel)
     {
         var answer = await connection.RangeAsync("Start of the history", new RangeRequest { Key = keys.Version }, cancel);

@@ -140,7 +140,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     }
 
     // Only ever forwards, also when two nodes trim the same jobs.
-    private async Task MarkAsync((string Job, long Through)[] marks, CancellationToken cancel)
+    public async Task MarkAsync((string Job, long Through)[] marks, CancellationToken cancel)
     {
         for (var turn = 0; turn < MaxTurns; turn++)
         {

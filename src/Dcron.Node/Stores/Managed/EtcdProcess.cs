@@ -15,7 +15,7 @@ internal sealed class EtcdProcess(NodeConfig config, EtcdProgram program, string
     // A leader hands over first, and waits for that in vain where all stop together. What it has answered is on the disk anyway.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
 
-    private readonly ManagedEtcdSettings settings = config.Etcd!.Managed!;
+    private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.Of(config);
     private Companion? running;
     private long logBefore;
 
@@ -26,7 +26,7 @@ internal sealed class EtcdProcess(NodeConfig config, EtcdProgram program, string
     /// <exception cref="StartException">With the key to change.</exception>
     public static void CheckPorts(NodeConfig config)
     {
-        var (settings, address) = (config.Etcd!.Managed!, PortCheck.RemotingAddress(config.RemotingHost));
+        var (settings, address) = (ManagedEtcdSettings.Of(config), PortCheck.RemotingAddress(config.RemotingHost));
         try
         {
             const string hostKey = "akka.remote.dot-netty.tcp.hostname";

@@ -47,7 +47,8 @@ internal sealed class KnownMembers(StoreFolder folder)
         catch (Exception e) when (e is JsonException or UriFormatException)
         {
             throw new StartException(
-                NodeExitCode.Store, $$"""{{folder.Members}} is damaged. Name a member in it, as in {"Voters":["https://host1:2379"]}: the rest is found again.""", e);
+                NodeExitCode.Store,
+                $$"""{{folder.Members}} is damaged. Name a member in it, as in {"Voters":["https://host1:2379"]}: the rest is found again.""", e);
         }
     }
 

@@ -40,13 +40,13 @@ internal sealed class ManagedEtcd : IAsyncDisposable
     private bool ran;
     private DateTimeOffset upkept;
 
-    private ManagedEtcd(NodeConfig config, IDisposable folderLock, EtcdProcess process, NodeStanding standing, ILogger log, TimeProvider clock)
+    private ManagedEtcd(NodeConfig config, IDisposable folderLock, EtcdProcess process, Revocations revocations, ILogger log, TimeProvider clock)
     {
         (this.config, this.folderLock, this.process, this.log, this.clock) = (config, folderLock, process, log, clock);
-        settings = config.Etcd!.Managed!;
+        settings = ManagedEtcdSettings.Of(config);
         admin = new EtcdAdmin(settings);
-        keeper = new MemberKeeper(config.Name, settings, admin, standing, log);
-        upkeep = new Upkeep(settings, config.Etcd.Settings.Quota, admin, log);
+        keeper = new MemberKeeper(config.Name, settings, admin, revocations, log);
+        upkeep = new Upkeep(settings, config.Etcd!.Settings.Quota, admin, log);
         started = unhindered = clock.GetTimestamp();
         ran = process.Pid is not null;
         loops = Task.WhenAll(RepeatAsync(() => Task.FromResult(WatchProcess())), RepeatAsync(WatchMembersAsync), RepeatAsync(KeepUpAsync));
@@ -54,7 +54,7 @@ internal sealed class ManagedEtcd : IAsyncDisposable
 
     /// <summary>Null: this node runs no etcd.</summary>
     /// <exception cref="StartException">It cannot; the message says what to do.</exception>
-    public static async Task<ManagedEtcd?> StartAsync(NodeConfig config, NodeStanding standing, ILogger log, TimeProvider clock)
+    public static async Task<ManagedEtcd?> StartAsync(NodeConfig config, Revocations revocations, ILogger log, TimeProvider clock)
     {
         if (config.Etcd?.Managed is not { } settings) return null;
         IDisposable? folderLock = null;
@@ -66,13 +66,14 @@ internal sealed class ManagedEtcd : IAsyncDisposable
             var process = new EtcdProcess(config, program, StoreCertificates.Renew(settings.Folder, settings.Host, clock.GetUtcNow()));
             if (await process.AdoptAsync()) log.Information("etcd still runs as process {Pid}, and is taken over", process.Pid);
             else EtcdProcess.CheckPorts(config);
-            return new ManagedEtcd(config, folderLock, process, standing, log, clock);
+            return new ManagedEtcd(config, folderLock, process, revocations, log, clock);
         }
         catch (Exception e)
         {
             folderLock?.Dispose();
             if (e is not (IOException or UnauthorizedAccessException)) throw;
-            throw new StartException(NodeExitCode.Store, $"{e.Message} User '{Environment.UserName}' must own {settings.Folder.Root}, with room on its disk.", e);
+            throw new StartException(
+                NodeExitCode.Store, $"{e.Message} User '{Environment.UserName}' must own {settings.Folder.Root}, with room on its disk.", e);
         }
     }
 
@@ -137,7 +138,8 @@ internal sealed class ManagedEtcd : IAsyncDisposable
             }
             catch (Exception e)
             {
-                if (!stopping.IsCancellationRequested && e.Message != told) log.Error(e, "Looking after etcd failed, and is tried again: {Reason:l}", e.Message);
+                if (!stopping.IsCancellationRequested && e.Message != told)
+                    log.Error(e, "Looking after etcd failed, and is tried again: {Reason:l}", e.Message);
                 told = e.Message;
             }
 
@@ -212,7 +214,8 @@ internal sealed class ManagedEtcd : IAsyncDisposable
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or RpcException)
         {
-            upkeepTrouble = $"The upkeep of {settings.Folder.Root} fails, and is tried each minute: {(e as RpcException)?.Status.Detail ?? e.Message.TrimEnd('.')}.";
+            upkeepTrouble =
+                $"The upkeep of {settings.Folder.Root} fails, and is tried each minute: {(e as RpcException)?.Status.Detail ?? e.Message.TrimEnd('.')}.";
         }
 
         return Pace;

@@ -26,6 +26,10 @@ internal sealed record ManagedEtcdSettings(StoreFolder Folder, string Program, s
 
     public static string Url(string host, int port) => host.Contains(':') ? $"https://[{host}]:{port}" : $"https://{host}:{port}";
 
+    /// <exception cref="StartException">The node runs no etcd.</exception>
+    public static ManagedEtcdSettings Of(NodeConfig config) => config.Etcd?.Managed ?? throw new StartException(
+        NodeExitCode.Configuration, $"The node in {config.DataDir} runs no etcd: that takes the role scheduler and {RunKey} = on. Is --data-dir right?");
+
     /// <summary>Reads the section, and sets what follows from it for the plugin. Null: this node runs no etcd.</summary>
     public static ManagedEtcdSettings? Read(Settings settings, List<Problem> problems, string dataDir)
     {
@@ -64,6 +68,6 @@ internal sealed record ManagedEtcdSettings(StoreFolder Folder, string Program, s
     /// <summary>Leads a client to whoever votes at the time, with the certificate of the time.</summary>
     public EtcdSettings Lead(EtcdSettings client) => client with
     {
-        Client = new EtcdClientOptions { Endpoints = () => Known.Voters, ConfigureHandler = handler => handler.SslOptions = StoreCertificates.OfClient(Folder) },
+        Client = new() { Endpoints = () => Known.Voters, ConfigureHandler = handler => handler.SslOptions = StoreCertificates.OfClient(Folder) },
     };
 }

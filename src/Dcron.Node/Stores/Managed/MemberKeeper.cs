@@ -1,3 +1,4 @@
+using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
 using Grpc.Core;
 using ILogger = Serilog.ILogger;
@@ -6,18 +7,20 @@ namespace Dcron.Node.Stores.Managed;
 
 /// <summary>What the store has to know of the cluster's certificates.</summary>
 /// <param name="OwnKey">The fingerprint by which this node would be revoked; empty: it has none.</param>
-internal sealed record NodeStanding(Func<string> OwnKey, Func<string, bool> IsRevoked)
+internal sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRevoked)
 {
-    public static NodeStanding Of(NodeConfig config) => new(() => "", _ => false);
+    public static Revocations Of(NodeConfig config) => config.Trust is { } trust
+        ? new(() => NodeKeys.Of(trust.Certificate), key => trust.Present.Cluster.WithKey(key)?.RevokedAt is not null)
+        : new(() => "", _ => false);
 }
 
 /// <summary>
 /// Looks at the members and takes the step that <see cref="MemberRules"/> asks for. Every scheduler node does, and keeps nothing between two looks:
 /// so whatever is cut short by a crash is finished by the next look of any of them.
 /// </summary>
-internal sealed class MemberKeeper(string name, ManagedEtcdSettings settings, EtcdAdmin admin, NodeStanding standing, ILogger log)
+internal sealed class MemberKeeper(string name, ManagedEtcdSettings settings, EtcdAdmin admin, Revocations revocations, ILogger log)
 {
-    public bool IsRevoked => standing.OwnKey() is { Length: > 0 } key && standing.IsRevoked(key);
+    public bool IsRevoked => revocations.OwnKey() is { Length: > 0 } key && revocations.IsRevoked(key);
 
     /// <summary>Null: no majority answers.</summary>
     public async Task<IReadOnlyList<StoreMember>?> LookAsync(CancellationToken cancel)
@@ -25,14 +28,14 @@ internal sealed class MemberKeeper(string name, ManagedEtcdSettings settings, Et
         if (await admin.LookAsync(cancel) is not { } members) return null;
         string[] voters = [.. members.Where(m => m.Votes).Select(m => m.ClientUrl).OfType<string>()];
         settings.Known.Keep(new Remembered(voters, members.Count, members.Min(m => m.Version)) { Votes = Own(members)?.Votes ?? settings.Known.Last.Votes });
-        return [.. members.Select(m => m with { IsRevoked = m.Key.Length > 0 && standing.IsRevoked(m.Key) })];
+        return [.. members.Select(m => m with { IsRevoked = m.Key.Length > 0 && revocations.IsRevoked(m.Key) })];
     }
 
     /// <param name="enters">This node has no data of etcd.</param>
     /// <returns>The step that was taken, or why it was not; null: there is nothing to do.</returns>
     public async Task<MemberStep?> StepAsync(IReadOnlyList<StoreMember> members, bool enters, CancellationToken cancel)
     {
-        var (key, belongs) = (standing.OwnKey(), !IsRevoked);
+        var (key, belongs) = (revocations.OwnKey(), !IsRevoked);
         var step = MemberRules.Tend(members) ?? (enters && belongs ? MemberRules.Enter(members, name, settings.PeerUrl) : null);
         try
         {

@@ -5,13 +5,11 @@ namespace Dcron.Node.Stores.Managed;
 /// <summary>Makes a stopped node the only member of its store, where the majority is gone for good. It works on a copy, and keeps what was there.</summary>
 internal sealed class Recovery(NodeConfig config, TextWriter output, TimeProvider clock)
 {
-    private readonly ManagedEtcdSettings settings = config.Etcd!.Managed!;
+    private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.Of(config);
 
     private StoreFolder Folder => settings.Folder;
 
     private string Work => Folder.Data + ".new";
-
-    private string Database => Path.Combine(Folder.Data, "member", "snap", "db");
 
     /// <param name="snapshot">Null: from the member's own data.</param>
     /// <param name="agrees">Asked before anything is changed.</param>
@@ -21,7 +19,7 @@ internal sealed class Recovery(NodeConfig config, TextWriter output, TimeProvide
         using var held = Folder.Lock();
         var program = await EtcdProgram.FindAsync(settings.Program);
         var process = new EtcdProcess(config, program, StoreCertificates.Renew(Folder, settings.Host, clock.GetUtcNow()));
-        var source = snapshot ?? Database;
+        var source = snapshot ?? Folder.Database;
         if (!File.Exists(source))
             throw new StartException(NodeExitCode.Store, $"There is no {source}. Name a snapshot with --snapshot; this node keeps them in {Folder.Snapshots}.");
         await RefuseIfItServesAsync(cancel);
@@ -92,7 +90,8 @@ internal sealed class Recovery(NodeConfig config, TextWriter output, TimeProvide
                 if (process.Pid is null)
                 {
                     throw new StartException(
-                        NodeExitCode.Store, $"etcd does not start with this data ({process.LastWords()}). Nothing is changed. Try another node, or --snapshot.");
+                        NodeExitCode.Store,
+                        $"etcd does not start with this data ({process.LastWords()}). Nothing is changed. Try another node, or --snapshot.");
                 }
 
                 await Task.Delay(TimeSpan.FromMilliseconds(200), clock, cancel);

@@ -29,12 +29,13 @@ internal static class StoreCertificates
         return Pem(authority, key);
     }
 
-    /// <summary>Makes the node's certificate anew where it is missing, ends soon, or is of another address or authority. etcd reads it at each handshake.</summary>
+    /// <summary>Renews the certificate where it is missing, ends soon, or is of another address or authority. etcd reads it at each handshake.</summary>
     /// <returns>The name of the authority, which etcd reads at its start only.</returns>
     public static string Renew(StoreFolder folder, string host, DateTimeOffset now)
     {
         using var authority = TryRead(folder.Authority) ?? throw new StartException(
-            NodeExitCode.Store, $"{folder.Authority} holds no certificate with its key. Copy it from another scheduler node, or see 'dcrond store new-authority'.");
+            NodeExitCode.Store,
+            $"{folder.Authority} holds no certificate with its key. Copy it from another scheduler node, or see 'dcrond store new-authority'.");
         using var present = TryRead(folder.Certificate);
         var serves = present?.Issuer == authority.Subject && present.NotAfter.ToUniversalTime() - RenewAhead > now.UtcDateTime && present.MatchesHostname(host);
         if (serves && File.Exists(folder.Trusted)) return authority.Subject;

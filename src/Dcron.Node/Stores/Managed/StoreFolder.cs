@@ -22,6 +22,8 @@ internal sealed class StoreFolder(string dataDir)
 
     public string Data => In("data");
 
+    public string Database => Path.Combine(Data, "member", "snap", "db");
+
     public string Snapshots => In("snapshots");
 
     public string Log => In("etcd.log");
@@ -63,7 +65,7 @@ internal sealed class StoreFolder(string dataDir)
         throw new StartException(
             NodeExitCode.Configuration,
             $"{ManagedEtcdSettings.RunKey} is on, but {Root} lacks authority.pem or members.json, or user '{Environment.UserName}' may not read them. "
-            + "They are made by 'dcrond init --store etcd', 'dcrond join' and 'dcron store copy --to etcd'.");
+            + "They are made by 'dcrond init --store etcd', 'dcrond join' and 'dcron store copy'.");
     }
 
     /// <summary>Keeps every other dcrond away from this member.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Dcron.Node.Configuration;
+using Dcron.Node.Stores.Copy;
 
 namespace Dcron.Node.Stores.Managed;
 
@@ -20,7 +21,7 @@ internal static class StoreSetup
     /// <exception cref="StartException">This machine cannot run the member.</exception>
     public static async Task CheckAsync(NodeConfig toBe, string grant)
     {
-        var settings = SettingsOf(toBe);
+        var settings = ManagedEtcdSettings.Of(toBe);
         (await EtcdProgram.FindAsync(settings.Program)).CheckFits(Read(grant).Store?.Version);
         if (settings.Folder.HasData && Read(grant).Store is not null)
             throw new StartException(NodeExitCode.Store, $"{settings.Folder.Root} holds the data of an earlier member. Move that folder away, and join again.");
@@ -30,17 +31,19 @@ internal static class StoreSetup
     /// <returns>What to tell whoever sets the node up.</returns>
     public static string Write(NodeConfig toBe, string grant)
     {
-        var (settings, (authority, store)) = (SettingsOf(toBe), Read(grant));
+        var (settings, (authority, store)) = (ManagedEtcdSettings.Of(toBe), Read(grant));
         if (settings.Folder.HasData) return $"The store in {settings.Folder.Root} stays, with all that it has.";
         StoreFolder.Create(settings.Folder.Root);
         StoreFolder.Write(settings.Folder.Authority, authority);
         settings.Known.Keep(store ?? new Remembered([settings.ClientUrl], 1, null) { Founds = true });
-        var ports = $"dcrond runs a member of etcd here: other scheduler nodes must reach ports {settings.ClientPort} and {settings.PeerPort}.";
-        return store?.Members >= 2 ? ports : $"{ports}\nThe store survives no loss yet: that takes three scheduler nodes that run.";
+        string?[] lines =
+        [
+            $"dcrond runs a member of etcd here: other scheduler nodes must reach ports {settings.ClientPort} and {settings.PeerPort}.",
+            store?.Members >= 2 ? null : "The store survives no loss yet: that takes three scheduler nodes that run.",
+            new SqliteFolder(toBe.DataDir).LeftBehind,
+        ];
+        return string.Join('\n', lines.OfType<string>());
     }
-
-    private static ManagedEtcdSettings SettingsOf(NodeConfig config) => config.Etcd?.Managed
-        ?? throw new StartException(NodeExitCode.Configuration, $"Only a node with the role scheduler and {ManagedEtcdSettings.RunKey} = on runs etcd.");
 
     private static Grant Read(string grant) => JsonSerializer.Deserialize<Grant>(grant)!;
 

@@ -75,7 +75,8 @@ internal sealed class Upkeep(ManagedEtcdSettings settings, long quota, EtcdAdmin
         if (!alarmed || size > quota * 0.8) return;
         // Also those of others, who may be gone. Who is still full raises it again.
         foreach (var alarm in (await own.AlarmAsync(new AlarmRequest(), options)).Alarms.Where(a => a.Alarm == AlarmType.Nospace))
-            await own.AlarmAsync(new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = alarm.MemberID, Alarm = alarm.Alarm }, options);
+            await own.AlarmAsync(
+                new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = alarm.MemberID, Alarm = alarm.Alarm }, options);
     }
 
     // The last message is the hash of all before it.

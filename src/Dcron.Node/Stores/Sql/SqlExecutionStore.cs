@@ -121,6 +121,15 @@ public sealed class SqlExecutionStore : IExecutionStore, IAsyncDisposable
 
     public ValueTask DisposeAsync() => database.DisposeAsync();
 
+    /// <summary>Takes over how far another store had trimmed.</summary>
+    internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) => database.WriteAsync(async transaction =>
+    {
+        foreach (var row in rows)
+            await transaction.ExecuteAsync(
+                "INSERT INTO dcron_trimmed (job, through) VALUES (@job, @through)", cancel, ("job", row.Job), ("through", row.Through));
+        return true;
+    }, cancel);
+
     private static IQueryable<AttemptRow> Attempts(DataConnection db, JobId job) => db.GetTable<AttemptRow>().Where(a => a.Job == job.Value);
 
     private static IQueryable<AttemptRow> Behind(IQueryable<AttemptRow> attempts, ExecutionCursor? cursor)

@@ -1,0 +1,84 @@
+using System.CommandLine;
+using System.ComponentModel;
+using System.Diagnostics;
+using Dcron.Cli.Output;
+
+namespace Dcron.Cli.Store;
+
+/// <summary>Only dcrond knows stores, and the node is stopped: so this one verb does not call the API but the program.</summary>
+internal static class StoreCommands
+{
+    // Of dcrond.
+    private const int WrongCall = 64, WrongSettings = 78;
+
+    public static Command Build(GlobalOptions options) => Noun.Of("store", "The store of a stopped node on this machine.", Copy(options));
+
+    private static Verb Copy(GlobalOptions options)
+    {
+        var folder = new Option<string>("--data-dir") { Description = "The node's data folder; its node.conf is read.", HelpName = "FOLDER" };
+        var files = new Option<string[]>("--config") { Description = "A configuration file, as for dcrond; may be repeated.", HelpName = "FILE" };
+        var settings = new Option<string[]>("--set") { Description = "One setting, as for dcrond; may be repeated.", HelpName = "path=value" };
+        var program = new Option<string>("--dcrond") { Description = "The program dcrond, where it is neither beside dcron nor in PATH.", HelpName = "FILE" };
+        return new Verb(
+            "copy",
+            "Moves a stopped node from SQLite to the etcd or PostgreSQL that its settings name, with all that it has, and checks the copy.",
+            "dcron store copy --data-dir /var/lib/dcron",
+            options,
+            (parsed, session, cancel) =>
+            {
+                var call = new ProcessStartInfo(parsed.GetValue(program) ?? Find(), ["store", "copy"]);
+                Pass(folder, [parsed.GetValue(folder)]);
+                Pass(files, parsed.GetValue(files));
+                Pass(settings, parsed.GetValue(settings));
+                return RunAsync(call, session.Terminal, cancel);
+
+                void Pass(Option option, string?[]? values)
+                {
+                    foreach (var value in values?.OfType<string>() ?? []) call.ArgumentList.Add($"{option.Name}={value}");
+                }
+            })
+        { folder, files, settings, program };
+    }
+
+    // In one folder, or in two beside each other as they are published; else the system looks in PATH.
+    private static string Find()
+    {
+        var name = OperatingSystem.IsWindows() ? "dcrond.exe" : "dcrond";
+        string[] near = [Path.Combine(AppContext.BaseDirectory, name), Path.Combine(AppContext.BaseDirectory, "..", "dcrond", name)];
+        return Array.Find(near, File.Exists) ?? name;
+    }
+
+    private static async Task RunAsync(ProcessStartInfo call, Terminal terminal, CancellationToken cancel)
+    {
+        call.RedirectStandardOutput = call.RedirectStandardError = true;
+        using var dcrond = Start(call);
+        // A copy bears that at any point, and none goes on unseen.
+        await using var interrupted = cancel.Register(() => dcrond.Kill(entireProcessTree: true));
+        var complaint = dcrond.StandardError.ReadToEndAsync(CancellationToken.None);
+        while (await dcrond.StandardOutput.ReadLineAsync(CancellationToken.None) is { } line)
+        {
+            terminal.Out.WriteLine(line);
+            terminal.Flush();
+        }
+
+        await dcrond.WaitForExitAsync(CancellationToken.None);
+        if (dcrond.ExitCode == 0) return;
+        var lines = (await complaint).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+        var first = lines.FirstOrDefault()?.Replace("dcrond: ", "", StringComparison.Ordinal) ?? "The copy was interrupted. Nothing is lost: copy again.";
+        var code = cancel.IsCancellationRequested ? ExitCode.Interrupted
+            : dcrond.ExitCode is WrongCall or WrongSettings ? ExitCode.WrongCall : ExitCode.Refused;
+        throw new Failure(code, first, [.. lines.Skip(1)]);
+    }
+
+    private static Process Start(ProcessStartInfo call)
+    {
+        try
+        {
+            return Process.Start(call)!;
+        }
+        catch (Exception e) when (e is Win32Exception or InvalidOperationException)
+        {
+            throw Failure.WrongCall($"'{call.FileName}' is not found, or cannot be run. Copy on the node's machine, and name its program with --dcrond.");
+        }
+    }
+}

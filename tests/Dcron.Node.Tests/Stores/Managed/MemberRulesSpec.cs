@@ -1,0 +1,64 @@
+using Dcron.Node.Stores.Managed;
+
+namespace Dcron.Node.Tests.Stores.Managed;
+
+/// <summary>A capital votes, a small letter learns; after it '-' is away, '!' revoked, '?' never started.</summary>
+public sealed class MemberRulesSpec
+{
+    [Theory]
+    [InlineData("A b", "")]
+    [InlineData("A B c", "promote c")]
+    [InlineData("A B c-", "")]
+    [InlineData("A B C d", "")]
+    [InlineData("A B C- d", "")]
+    [InlineData("A B C-! d", "remove c")]
+    [InlineData("A b?!", "remove b")]
+    [InlineData("A! b", "promote b")]
+    [InlineData("A! b-", "")]
+    [InlineData("A! b!", "remove b")]
+    [InlineData("A!", "")]
+    public void Voters_stay_odd_and_only_the_revoked_go(string members, string expected) => Assert.Equal(expected, Said(MemberRules.Tend(Of(members))));
+
+    [Theory]
+    [InlineData("A", "n", "AddSelf")]
+    [InlineData("A n?", "n", "Start")]
+    [InlineData("A n?", "elsewhere", "remove n")]
+    [InlineData("A b", "n", "promote b")]
+    [InlineData("A b-", "n", "'dcron node revoke b'")]
+    [InlineData("A b?", "n", "'dcron node revoke b'")]
+    [InlineData("A B C-", "n", "'dcron node revoke c'")]
+    [InlineData("A B N-", "n", "remove n")]
+    [InlineData("A n-", "n", "remove n")]
+    [InlineData("A B N", "elsewhere", "another member named n runs")]
+    [InlineData("A B C-", "c", "dcron.store.etcd.peer-port")]
+    public void A_node_without_data_enters_as_a_learner(string members, string at, string expected) =>
+        Assert.Contains(expected, Said(MemberRules.Enter(Of(members), "n", at)), StringComparison.Ordinal);
+
+    [Fact]
+    public void Members_defragment_in_turn()
+    {
+        int[] members = [0, 1, 2];
+        var turns = Enumerable.Range(0, 30).Select(minute => members.Where(m => Upkeep.IsTurnOf(m, 3, Records.Noon.AddMinutes(minute))).ToList()).ToList();
+
+        Assert.All(turns, turn => Assert.InRange(turn.Count, 0, 1));
+        Assert.Equal(members, turns.SelectMany(t => t).Distinct().Order());
+    }
+
+    private static StoreMember[] Of(string members) =>
+    [
+        .. from word in members.Split(' ')
+           let name = word[..1].ToLowerInvariant()
+           select new StoreMember(word[0], name, name, word.Contains('?') ? null : name, char.IsUpper(word[0]))
+           {
+               Answers = !word.Contains('-') && !word.Contains('?'),
+               IsRevoked = word.Contains('!'),
+           },
+    ];
+
+    private static string Said(MemberStep? step) => step switch
+    {
+        MemberStep.Promote(var member) => $"promote {member.Name}",
+        MemberStep.Remove(var member, _) => $"remove {member.Name}",
+        _ => $"{step}",
+    };
+}

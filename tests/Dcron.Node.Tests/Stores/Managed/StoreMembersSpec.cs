@@ -1,0 +1,84 @@
+using Dcron.Node.Stores.Managed;
+
+namespace Dcron.Node.Tests.Stores.Managed;
+
+/// <summary>Several nodes, each with a real etcd.</summary>
+public sealed class StoreMembersSpec
+{
+    [Fact]
+    public async Task Grows_to_three_starts_cold_replaces_the_dead_and_recovers_from_the_last()
+    {
+        await using StoreNode a = new("a"), b = new("b"), c = new("c"), d = new("d");
+        Assert.Contains("survives no loss yet", await a.JoinAsync(null), StringComparison.Ordinal);
+        await a.PutAsync("of one");
+
+        await b.JoinAsync(a);
+        await a.SaysAsync("1 voting member (a) and survives no loss yet: that takes three scheduler nodes. b is a learner");
+        Assert.Equal("of one", await b.GetAsync());
+
+        Assert.DoesNotContain("no loss", await c.JoinAsync(a), StringComparison.Ordinal);
+        await Task.WhenAll(new[] { a, b, c }.Select(n => n.SaysAsync("3 voting members (a, b, c) and survives the loss of 1.")));
+
+        // The client of b was opened when a was all there was.
+        await a.StopAsync();
+        await b.PutAsync("of three");
+        Assert.Contains("needs no recovery", (await Assert.ThrowsAsync<StartException>(() => a.RecoverAsync())).Message, StringComparison.Ordinal);
+
+        await Task.WhenAll(b.StopAsync(), c.StopAsync());
+        await b.StartAsync();
+        var waiting = b.GetAsync();
+        await b.SaysAsync("The store does not answer: it needs 2 of");
+        Assert.False(waiting.IsCompleted);
+        await c.StartAsync();
+        Assert.Equal("of three", await waiting);
+
+        await b.SaysAsync("if it is gone for good, 'dcron node revoke a'");
+        await d.JoinAsync(b);
+        Assert.Equal("of three", await d.GetAsync());
+        a.Revoke();
+        await d.SaysAsync("3 voting members (b, c, d) and survives the loss of 1.");
+
+        // As after 'join --replace': the same name, and no data.
+        await c.StopAsync();
+        Directory.Delete(c.Folder.Data, recursive: true);
+        await c.StartAsync();
+        await c.SaysAsync("3 voting members (b, c, d) and survives the loss of 1.");
+
+        await Task.WhenAll(b.StopAsync(), c.StopAsync(), d.StopAsync());
+        await c.RecoverAsync();
+        await c.StartAsync();
+        await c.SaysAsync("1 voting member (c)");
+        Assert.Equal("of three", await c.GetAsync());
+        Assert.Single(Directory.GetDirectories(c.Folder.Root, "data.before-*"));
+
+        await d.StartAsync();
+        await d.SaysAsync("permanently removed");
+    }
+
+    [Fact]
+    public async Task The_second_of_two_takes_over_from_a_revoked_first_and_can_be_recovered_after_a_dead_one()
+    {
+        await using StoreNode a = new("a"), b = new("b"), c = new("c");
+        await a.JoinAsync(null);
+        await a.PutAsync("kept");
+        await b.JoinAsync(a);
+        await b.SaysAsync("b is a learner");
+        await b.UntilAllAreNotedAsync();
+
+        a.Revoke();
+        await a.StopAsync();
+        await b.SaysAsync("1 voting member (b)");
+
+        await c.JoinAsync(b);
+        await c.SaysAsync("c is a learner");
+        await c.UntilAllAreNotedAsync();
+        await Task.WhenAll(b.StopAsync(), c.StopAsync());
+        await c.RecoverAsync();
+        await c.StartAsync();
+        Assert.Equal("kept", await c.GetAsync());
+
+        // To etcd they are two clusters now, and no client may have both.
+        using var former = new EtcdAdmin(b.Settings);
+        Assert.Null(await former.StatusAsync(c.Settings.ClientUrl, default));
+    }
+}
