@@ -1,4 +1,5 @@
 using System.Collections.Frozen;
+using Dcron.Actors.Access;
 using Dcron.Actors.Executor;
 using Dcron.Actors.History;
 using Dcron.Actors.Membership;
@@ -8,6 +9,7 @@ using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Keepers;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Watchdog;
+using Dcron.Core.Access;
 using Dcron.Core.Calendars;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
@@ -19,8 +21,8 @@ using Dcron.Core.Updates;
 namespace Dcron.Actors.Wire;
 
 /// <summary>
-/// Which role a certificate needs to send each type of <see cref="WireTable"/>; a base type stands for all of its kind. A scheduler node may send
-/// them all: it passes on what others ask.
+/// Which role a certificate needs to send each type of <see cref="WireTable"/>; a base type stands for all of its kind that are not named as the
+/// schedulers' alone. A scheduler node may send them all: it passes on what others ask.
 /// </summary>
 internal static class WireSenders
 {
@@ -39,25 +41,26 @@ internal static class WireSenders
         typeof(ListExecutions), typeof(SearchExecutions), typeof(ReadChart), typeof(FindExecution), typeof(ReadRange), typeof(DeleteHistory),
         typeof(AskHistoryHealth), typeof(AskOutput),
         typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
+        typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand),
     ];
 
     private static readonly Type[] OfSchedulersAlone =
     [
         // Orders and news.
         typeof(Hello), typeof(OrderBatch), typeof(Pulse), typeof(SchedulerBeat), typeof(RecordFromScheduler), typeof(Drains), typeof(JobsTold),
-        typeof(UpdateBatch),
+        typeof(UpdateBatch), typeof(TokensTold), typeof(TokenCommand.Adopt),
 
         // Answers.
         typeof(JobReply), typeof(JobFound), typeof(JobsListed), typeof(OpenFound), typeof(EarlierFound), typeof(QueueShown), typeof(PauseAnswer),
         typeof(CalendarReply), typeof(CalendarFound), typeof(CalendarsListed), typeof(AttemptsRecorded), typeof(SchedulerRecorded),
         typeof(ExecutionsListed), typeof(ChartRead), typeof(ExecutionFound), typeof(RangeRead), typeof(HistoryDeleted), typeof(HistoryFailed),
-        typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid),
+        typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid), typeof(TokenAnswer),
         typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
 
         // What is stored.
         typeof(PartitionEvents), typeof(PartitionSnapshot), typeof(KeeperSnapshot), typeof(TermEntered), typeof(TermBegan), typeof(ClusterCreated),
         typeof(SchedulerSnapshot), typeof(ParentsNoted), typeof(JobState), typeof(JobDefinition), typeof(AttemptRecord), typeof(SkipRecord),
-        typeof(PauseRules), typeof(CalendarEntry),
+        typeof(PauseRules), typeof(CalendarEntry), typeof(TokenEntry),
     ];
 
     /// <summary>Any one of the roles will do. None: the type is in no list.</summary>
