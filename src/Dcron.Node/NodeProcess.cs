@@ -19,6 +19,8 @@ internal static class NodeProcess
     /// </summary>
     private const int LeastThreads = 16;
 
+    private static readonly TimeSpan LastAnswers = TimeSpan.FromMilliseconds(500);
+
     private static string Version => typeof(NodeProcess).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
     public static async Task<NodeExitCode> RunAsync(NodeConfig config)
@@ -67,7 +69,13 @@ internal static class NodeProcess
         using var stopping = stop.Register(host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication);
         var system = host.Services.GetRequiredService<ActorSystem>();
         var shutdown = CoordinatedShutdown.Get(system);
-        await await Task.WhenAny(host.WaitForShutdownAsync(), DownedEnd.WaitAsync(shutdown, TimeProvider.System));
+        var stops = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stops)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        // Open requests of a downed node wait for a scheduler that it will not hear again, and the cluster waits for its next process.
+        var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
+        using var patience = new CancellationTokenSource(isDowned ? LastAnswers : Timeout.InfiniteTimeSpan, TimeProvider.System);
+        await host.StopAsync(patience.Token);
         return shutdown.ShutdownReason;
     }
 
