@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using Dcron.Cli.Audit;
 using Dcron.Cli.Bulk;
 using Dcron.Cli.Calendars;
 using Dcron.Cli.Cluster;
@@ -79,6 +80,7 @@ internal static class CommandLine
             QueueVerb.Build(options),
             SchedulePreview.Build(options),
             EventsCommands.Build(options),
+            AuditVerb.Build(options),
             MigrateCommands.Build(options),
             StoreCommands.Build(options),
             PbmVerb.Build(options),

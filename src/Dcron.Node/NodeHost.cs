@@ -11,6 +11,7 @@ using Dcron.Actors.Projection;
 using Dcron.Core.Nodes;
 using Dcron.Node.Access;
 using Dcron.Node.Api;
+using Dcron.Node.Audit;
 using Dcron.Node.Configuration;
 using Dcron.Node.Dkron;
 using Dcron.Node.Dkron.Webhooks;
@@ -94,6 +95,7 @@ internal static partial class NodeHost
                 services.GetRequiredService<ActorSystem>(), services.GetRequiredService<IReadOnlyActorRegistry>(), services.GetRequiredService<DcronSettings>(), TimeProvider.System,
                 services.GetService<JobProjection>()))
             .AddDcronAccess(config, fingerprint: () => config.Trust?.Fingerprint)
+            .AddDcronAudit(config)
             .AddSingleton<FirstStart>()
             .AddHostedService<ReadyNotice>();
         if (config.Etcd is not null && config.Has(NodeRoles.Scheduler))
@@ -130,6 +132,7 @@ internal static partial class NodeHost
                 DcronAccess.FollowTokens(system, registry, services);
             }
 
+            if (config.Has(NodeRoles.Scheduler)) AuditHosting.StartStore(system, config);
             if (settings.Notifies) StartNotifier(config, services, system, registry, settings);
             if (config is { StandsAlone: true, KeepsList: false }) cluster.Join(cluster.SelfAddress);
         });

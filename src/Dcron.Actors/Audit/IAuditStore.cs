@@ -6,6 +6,7 @@ namespace Dcron.Actors.Audit;
 public interface IAuditStore : IAsyncDisposable
 {
     /// <summary>Durable when it returns, and safe to repeat: an entry that has its outcome is never replaced by one that has none.</summary>
+    /// <param name="entries">No id twice. One that <see cref="AuditEntry.IsVoid"/> is removed.</param>
     Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel);
 
     /// <summary>Newest first; fewer than <paramref name="limit"/> only at the end.</summary>

@@ -66,6 +66,10 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
         .Where(m => m.HasRole(NodeRoles.Executor) && NodeRoles.NameOf(m.Roles) == node)
         .Select(m => Actor(m, name)).FirstOrDefault();
 
+    /// <summary>Audits of the reachable scheduler-role members, this node's own first.</summary>
+    public IReadOnlyList<ICanTell> Audits() =>
+        [.. Schedulers().OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => Actor(m, Audit.AuditActor.Name))];
+
     /// <summary>Watchdogs of all scheduler-role members.</summary>
     public IReadOnlyList<ICanTell> Watchdogs() => [.. Schedulers().Select(m => Actor(m, WatchdogName))];
 

@@ -1,5 +1,6 @@
 using System.Collections.Frozen;
 using Dcron.Actors.Access;
+using Dcron.Actors.Audit;
 using Dcron.Actors.Executor;
 using Dcron.Actors.History;
 using Dcron.Actors.Membership;
@@ -39,7 +40,7 @@ internal static class WireSenders
         typeof(JobCommand), typeof(FindJob), typeof(ListJobs), typeof(AskOpen), typeof(AskEarlier), typeof(FollowJobs), typeof(AskQueue),
         typeof(SetPause), typeof(LiftPause), typeof(CalendarCommand), typeof(FindCalendar), typeof(ListCalendars),
         typeof(ListExecutions), typeof(SearchExecutions), typeof(ReadChart), typeof(FindExecution), typeof(ReadRange), typeof(DeleteHistory),
-        typeof(AskHistoryHealth), typeof(AskOutput),
+        typeof(AskHistoryHealth), typeof(AskOutput), typeof(WriteAudit), typeof(ReadAudit),
         typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
         typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand),
     ];
@@ -54,7 +55,7 @@ internal static class WireSenders
         typeof(JobReply), typeof(JobFound), typeof(JobsListed), typeof(OpenFound), typeof(EarlierFound), typeof(QueueShown), typeof(PauseAnswer),
         typeof(CalendarReply), typeof(CalendarFound), typeof(CalendarsListed), typeof(AttemptsRecorded), typeof(SchedulerRecorded),
         typeof(ExecutionsListed), typeof(ChartRead), typeof(ExecutionFound), typeof(RangeRead), typeof(HistoryDeleted), typeof(HistoryFailed),
-        typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid), typeof(TokenAnswer),
+        typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid), typeof(AuditAnswer), typeof(TokenAnswer),
         typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
 
         // What is stored.

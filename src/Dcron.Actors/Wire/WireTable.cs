@@ -154,6 +154,11 @@ internal static class WireTable
         Row("vn", Views.ToProto, Proto.NodeView.Parser, Views.ToCore),
         Row("vc", Views.ToProto, Proto.ClusterView.Parser, Views.ToCore),
 
+        // The audit.
+        Row("auw", Audits.ToProto, Proto.WriteAudit.Parser, Audits.ToCore),
+        Row("aur", Audits.ToProto, Proto.ReadAudit.Parser, Audits.ToCore),
+        Row("aua", Audits.ToProto, Proto.AuditAnswer.Parser, Audits.ToCore),
+
         // Partitions and projections.
         Row("pjf", Projections.ToProto, Proto.FollowJobs.Parser, Projections.ToCore),
         Row("pjt", Projections.ToProto, Proto.JobsTold.Parser, Projections.ToCore),

@@ -36,6 +36,9 @@ public sealed record AuditEntry(AuditCaller Who, string Action, string Thing)
     /// <summary>How many refusals or sign-ins this stands for.</summary>
     public int Count { get; init; } = 1;
 
+    /// <summary>A put that changed nothing leaves the audit again: who applies all jobs every few minutes would bury all else.</summary>
+    public bool IsVoid => Outcome == AuditOutcome.Unchanged && Action.EndsWith(".put", StringComparison.Ordinal);
+
     /// <summary>How the ids of an instant begin: those of earlier ones are less.</summary>
     public static string IdFrom(DateTimeOffset at) => at.UtcDateTime.ToString("yyyyMMdd'T'HHmmssfff", CultureInfo.InvariantCulture);
 

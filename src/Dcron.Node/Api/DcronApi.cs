@@ -2,6 +2,7 @@ using Dcron.Node.Access;
 using Dcron.Node.Api.Bulk;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
+using Dcron.Node.Audit;
 using Dcron.Node.Events;
 using Dcron.Node.Ops;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -18,6 +19,7 @@ public static class DcronApi
         services.AddSingleton(settings ?? ApiSettings.Loopback);
         services.TryAddSingleton(new UpdateRing(Guid.NewGuid().ToString("n")[..8]));
         services.AddVisits();
+        services.AddScoped<AuditReader>();
         services.TryAddSingleton<LogRing>();
         services.AddScoped(OpsApi.ConsoleOf);
         services.AddRouting();
@@ -55,6 +57,7 @@ public static class DcronApi
         DeparturesApi.Map(api);
         PausesApi.Map(api);
         QueueApi.Map(api);
+        AuditApi.Map(api);
         EventsApi.Map(api);
         OpsApi.Map(api);
         TokensApi.Map(api);

@@ -2,6 +2,7 @@ using System.Globalization;
 using Dcron.Actors.Projection;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Work;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Api.Views;
@@ -48,7 +49,9 @@ internal static class JobListApi
         return new JsonList<JobView>(
             [.. found.Items],
             next,
-            (json, job) => ViewJsonJobs.Write(json, job, change: null, unreached: [], warnings(job.Definition.Target, job.Definition.Schedule)),
+            (json, job) => ViewJsonJobs.Write(
+                json, job, change: null, unreached: [],
+                warnings(job.Definition.Target, job.Definition.Schedule).AddRange(SecretReferences.Warnings(job.Definition.Work))),
             json => json.WriteNumber("total"u8, found.Total));
     }
 

@@ -18,6 +18,7 @@ internal sealed class KnownKeys
         ["dcron.log.level"] = Expected.OneOf("debug", "info", "warning", "error"),
         ["dcron.log.format"] = Expected.OneOf("auto", "text", "json"),
         ["dcron.executor.orphans"] = Expected.OneOf("kill", "wait"),
+        ["dcron.audit.mode"] = Expected.OneOf("auto", "on", "off"),
         ["dcron.history.store"] = Expected.OneOf("auto", "sql", "etcd"),
         ["dcron.store.etcd.client-port"] = Expected.Between(1, 65535),
         ["dcron.store.etcd.peer-port"] = Expected.Between(1, 65535),

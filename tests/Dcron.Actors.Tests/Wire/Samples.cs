@@ -174,6 +174,7 @@ internal static partial class Samples
         .. Limits, .. Whys, .. Searches, .. Projections,
         .. Calendars,
         .. Followed,
+        .. OfAudit(),
         .. Accesses,
         .. Operations,
         .. Memberships,

@@ -1,11 +1,13 @@
 using System.Collections.Concurrent;
 using Dcron.Actors.Access;
+using Dcron.Actors.Audit;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Node.Access;
 using Dcron.Node.Api;
 using Dcron.Node.Dkron;
 using Dcron.Node.Stores;
+using Dcron.Node.Tests.Audit;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;
@@ -98,6 +100,7 @@ internal sealed class ApiServer : IAsyncDisposable
         .AddKeyedSingleton<IDcronClient>(Unguarded.Key, client)
         .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
         .AddSingleton(new StoreHealth(() => client.Store))
+        .AddSingleton<IAudit, FakeAudit>()
         .AddDcronApi(this.settings)
         .AddDkronApi(new DkronSettings("a", [.. this.origins]));
 }

@@ -8,6 +8,7 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
+using Dcron.Core.Work;
 using Dcron.Node.Access;
 using Dcron.Node.Api.Http;
 
@@ -96,7 +97,8 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
         var left = gone.Select(j => j.Definition.Name).ToHashSet();
         var warn = await warner.ReadAsync(cancel, job => left.Contains(job) ? false : IsPut(job) ? true : null);
         foreach (var slot in slots)
-            if (slot is { Result: { Problems.Count: 0 } put, Asks: var (target, schedule) }) slot.Result = put with { Warnings = warn(target, schedule) };
+            if (slot is { Result: { Problems.Count: 0 } put, Asks: var (target, schedule, ofWork) })
+                slot.Result = put with { Warnings = [.. warn(target, schedule), .. ofWork] };
         deleted = [.. deleted.Zip(gone, (result, job) => LostParents.WarnOfDeletion(job.Definition.Name, [.. job.Followers.Where(f => !left.Contains(f))]) is { } warning
             ? result with { Warnings = [warning] }
             : result)];
@@ -130,7 +132,7 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
         var (item, slot) = (slots.Count + 1, new Slot());
         slots.Add(slot);
         slot.Result = Read(document, item, out var definition, out var pause);
-        if (definition is not null) slot.Asks = (definition.Target, definition.Schedule);
+        if (definition is not null) slot.Asks = (definition.Target, definition.Schedule, SecretReferences.Warnings(definition.Work));
         return slot.Result is null ? FillAsync() : Task.CompletedTask;
 
         async Task FillAsync()
@@ -260,7 +262,7 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
         public AppliedJob? Result { get; set; }
 
         /// <summary>Of nodes and other jobs; all that is kept of the document.</summary>
-        public (Target Target, Schedule Schedule)? Asks { get; set; }
+        public (Target Target, Schedule Schedule, IReadOnlyList<string> WarningsOfWork)? Asks { get; set; }
     }
 
     private static string SafeText(JsonElement text)

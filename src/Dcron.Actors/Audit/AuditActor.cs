@@ -1,0 +1,75 @@
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Core.Audit;
+
+namespace Dcron.Actors.Audit;
+
+/// <summary>
+/// The way to the audit's store for api nodes, which have no access to it: one on every scheduler node, started with the node at /user/audit.
+/// It holds nothing: what it has not answered when it dies is sent again. It leaves the store alone until it is asked.
+/// </summary>
+/// <param name="maxAge">Zero: nothing is removed.</param>
+public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider clock) : UntypedActor
+{
+    public const string Name = "audit";
+
+    // A search that finds little ends its page after so many, and so in time.
+    private const int Step = 200, MaxSteps = 25;
+
+    private static readonly TimeSpan TrimEvery = TimeSpan.FromHours(1);
+
+    private readonly ILoggingAdapter log = Context.GetLogger();
+    private long? trimmedAt;
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case WriteAudit write: Answer(() => WriteAsync(write)); break;
+            case ReadAudit read: Answer(() => ReadAsync(read)); break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    private void Answer(Func<Task<AuditAnswer>> work)
+    {
+        _ = Task.Run(work).PipeTo(Sender, Self, failure: fault => new AuditAnswer([], Failure: fault.Message));
+        if (maxAge == TimeSpan.Zero || (trimmedAt is { } last && clock.GetElapsedTime(last) < TrimEvery)) return;
+        trimmedAt = clock.GetTimestamp();
+        _ = Task.Run(TrimAsync);
+    }
+
+    private async Task<AuditAnswer> WriteAsync(WriteAudit write)
+    {
+        await store.WriteAsync(write.Entries, CancellationToken.None);
+        return new AuditAnswer([]);
+    }
+
+    private async Task<AuditAnswer> ReadAsync(ReadAudit read)
+    {
+        var (query, found) = (read.Query, new List<AuditEntry>());
+        var next = read.Cursor ?? (query.To is { } to ? AuditEntry.IdFrom(to.AddMilliseconds(1)) : null);
+        for (var step = 0; step < MaxSteps && found.Count < read.Limit; step++)
+        {
+            var some = await store.ReadAsync(query.Thing, next, Step, CancellationToken.None);
+            found.AddRange(some.Where(query.Matches));
+            next = some.Count < Step || some[^1].At < query.From ? null : some[^1].Id;
+            if (next is null) break;
+        }
+
+        var page = AuditSize.Batches(found, read.Limit).FirstOrDefault([]);
+        return new AuditAnswer([.. page], page.Count < found.Count ? page[^1].Id : next);
+    }
+
+    private async Task TrimAsync()
+    {
+        try
+        {
+            await store.TrimAsync(clock.GetUtcNow() - maxAge, CancellationToken.None);
+        }
+        catch (Exception fault)
+        {
+            log.Warning("Old entries of the audit could not be removed; it is tried again in an hour. {0}", fault.Message);
+        }
+    }
+}

@@ -1,0 +1,62 @@
+using Akka.Actor;
+using Dcron.Actors.Client;
+using Dcron.Core.Audit;
+
+namespace Dcron.Actors.Audit;
+
+/// <summary>Asks the audit of whichever scheduler node answers. What is to be written while a write is under way goes together in the next.</summary>
+public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan timeout)
+{
+    private const int MaxBatch = 200;
+
+    private readonly Lock gate = new();
+    private Dictionary<string, AuditEntry> waiting = [];
+    private Task written = Task.CompletedTask;
+    private volatile ICanTell? answeredLast;
+
+    /// <summary>Completes when it is durable.</summary>
+    /// <exception cref="SchedulerUnavailableException">It may or may not have been written.</exception>
+    public Task WriteAsync(AuditEntry entry)
+    {
+        lock (gate)
+        {
+            if (waiting.Count == 0) written = WriteAfterAsync(written);
+            waiting[entry.Id] = entry;
+            return written;
+        }
+    }
+
+    /// <exception cref="SchedulerUnavailableException"/>
+    public async Task<AuditAnswer> AskAsync(object message, CancellationToken cancel)
+    {
+        var why = "no node with role scheduler is up.";
+        foreach (var audit in audits().OrderByDescending(audit => audit.Equals(answeredLast)))
+        {
+            try
+            {
+                var answer = await audit.Ask<AuditAnswer>(message, timeout, cancel);
+                if (answer.Failure is null)
+                {
+                    answeredLast = audit;
+                    return answer;
+                }
+
+                why = answer.Failure;
+            }
+            catch (AskTimeoutException)
+            {
+                why = $"no scheduler node answered within {timeout.TotalSeconds:0} s.";
+            }
+        }
+
+        throw new SchedulerUnavailableException($"The audit is out of reach: {why}");
+    }
+
+    private async Task WriteAfterAsync(Task earlier)
+    {
+        await earlier.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
+        Dictionary<string, AuditEntry> taken;
+        lock (gate) (taken, waiting) = (waiting, []);
+        foreach (var batch in AuditSize.Batches(taken.Values, MaxBatch)) await AskAsync(new WriteAudit([.. batch]), CancellationToken.None);
+    }
+}

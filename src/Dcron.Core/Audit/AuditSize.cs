@@ -1,0 +1,43 @@
+using System.Text;
+
+namespace Dcron.Core.Audit;
+
+/// <summary>Keeps entries within what a message and a transaction of any store take, whatever a caller has sent.</summary>
+public static class AuditSize
+{
+    private const int MaxName = 256, MaxDetail = 2000, MaxDocument = 96 * 1024;
+    private const int BatchBytes = 512 * 1024;
+
+    public static AuditEntry Bounded(AuditEntry entry) => entry with
+    {
+        Who = entry.Who with { Name = Line(entry.Who.Name, MaxName), From = Line(entry.Who.From, MaxName) },
+        Action = Line(entry.Action, MaxName),
+        Thing = Line(entry.Thing, MaxName),
+        Detail = Line(entry.Detail, MaxDetail),
+        Before = Document(entry.Before),
+        After = Document(entry.After),
+    };
+
+    /// <summary>In their order, cut into parts of at most so many that are not too large.</summary>
+    public static IEnumerable<List<AuditEntry>> Batches(IEnumerable<AuditEntry> entries, int most)
+    {
+        var (batch, bytes) = (new List<AuditEntry>(), 0);
+        foreach (var entry in entries)
+        {
+            batch.Add(entry);
+            bytes += Encoding.UTF8.GetByteCount(AuditJson.ToText(entry));
+            if (batch.Count < most && bytes < BatchBytes) continue;
+            yield return batch;
+            (batch, bytes) = ([], 0);
+        }
+
+        if (batch.Count > 0) yield return batch;
+    }
+
+    // Without control characters: PostgreSQL refuses NUL, and a line end would forge a line of a table.
+    private static string Line(string text, int most) => string.Concat(
+        text.EnumerateRunes().Take(most + 1).Select((rune, i) => i == most ? "…" : Rune.IsControl(rune) ? " " : rune.ToString()));
+
+    private static string? Document(string? json) =>
+        json is not null && Encoding.UTF8.GetByteCount(json) is var bytes and > MaxDocument ? $$"""{"leftOut":"a document of {{bytes}} bytes"}""" : json;
+}

@@ -1,0 +1,39 @@
+namespace Dcron.Core.Audit;
+
+/// <summary>Counts refusals and sign-ins that repeat, so that nobody can fill the store by knocking.</summary>
+public sealed class AuditTally
+{
+    /// <summary>Different entries that one caller gets within a <see cref="Window"/>; all who are not known are one caller.</summary>
+    public const int MostOfOne = 20;
+
+    public static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
+
+    private readonly Dictionary<(string Kind, string Name, AuditOutcome Outcome), List<AuditEntry>> seen = [];
+    private DateTimeOffset since;
+
+    /// <summary>What is to be written for it: itself, or an earlier entry with a higher count.</summary>
+    public AuditEntry Add(AuditEntry entry)
+    {
+        if ((entry.At - since).Duration() >= Window)
+        {
+            seen.Clear();
+            since = entry.At;
+        }
+
+        // A stranger may give any name.
+        var caller = (entry.Who.Kind, Name: entry.Outcome == AuditOutcome.Denied && entry.Who.TokenId.Length == 0 ? "" : entry.Who.Name, entry.Outcome);
+        if (!seen.TryGetValue(caller, out var own)) seen[caller] = own = [];
+        var at = own.FindIndex(earlier => (earlier.Who, earlier.Action, earlier.Thing, earlier.Detail) == (entry.Who, entry.Action, entry.Thing, entry.Detail));
+        if (at < 0 && own.Count > MostOfOne) at = MostOfOne;
+        if (at >= 0) return own[at] = own[at] with { Count = own[at].Count + 1 };
+
+        own.Add(own.Count < MostOfOne ? entry : entry with
+        {
+            Who = new AuditCaller(caller.Kind, caller.Name, "", "", ""),
+            Action = "audit.more",
+            Thing = "",
+            Detail = $"beyond {MostOfOne} different ones in {Window.TotalMinutes:0} minutes they are only counted",
+        });
+        return own[^1];
+    }
+}

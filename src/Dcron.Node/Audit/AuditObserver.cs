@@ -1,0 +1,42 @@
+using Dcron.Actors.Audit;
+using Dcron.Actors.Client;
+using Dcron.Core.Audit;
+using Dcron.Core.Calendars;
+using Dcron.Core.Jobs;
+using Dcron.Node.Access;
+
+namespace Dcron.Node.Audit;
+
+/// <summary>Records every change and every refusal of a caller, with the thing as it was just before.</summary>
+internal sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key)] IDcronClient client) : IAccessObserver
+{
+    public const string JobPrefix = "job/";
+
+    public async Task<T> ChangeAsync<T>(Visit visit, Change change, Func<Task<T>> act, CancellationToken cancel)
+    {
+        var asked = await WithThingAsync(Entry(visit, change.Action, change.Thing) with { Detail = AuditWords.Asked(change.Command) }, change, cancel);
+        Task<T>? begun = null;
+        try
+        {
+            return await audit.RecordAsync(asked, () => begun = act(), (entry, answer) => AuditWords.Ended(entry, answer), cancel);
+        }
+        catch (SchedulerUnavailableException) when (begun is null && change.Action is "node.down" or "node.leave")
+        {
+            // These are how a cluster without a scheduler is mended, so they cannot wait for one.
+            audit.Note(asked.Ended(AuditOutcome.Unknown, "passed on although the audit was out of reach"));
+            return await act();
+        }
+    }
+
+    public void Refused(Visit visit, string action, string thing, string reason) => audit.Note(Entry(visit, action, thing).Ended(AuditOutcome.Denied, reason));
+
+    private static AuditEntry Entry(Visit visit, string action, string thing) => new(visit.Caller.ForAudit(visit.From, visit.Door), action, thing);
+
+    private async Task<AuditEntry> WithThingAsync(AuditEntry entry, Change change, CancellationToken cancel) => change switch
+    {
+        { Command: CalendarCommand command } => AuditDocuments.With(entry, await client.FindCalendarAsync(command.Calendar, cancel), command),
+        _ when change.Thing.StartsWith(JobPrefix, StringComparison.Ordinal) =>
+            AuditDocuments.With(entry, await client.FindJobAsync(JobId.Of(change.Thing[JobPrefix.Length..]), cancel), change.Command as JobCommand),
+        _ => entry,
+    };
+}

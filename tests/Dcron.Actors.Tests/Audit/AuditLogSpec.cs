@@ -1,0 +1,130 @@
+using Akka.Actor;
+using Dcron.Actors.Audit;
+using Dcron.Actors.Client;
+using Dcron.Actors.Tests.Executor;
+using Dcron.Core.Audit;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Actors.Tests.Audit;
+
+/// <summary>An api node's log, by way of two scheduler nodes of which the first has lost its store.</summary>
+public sealed class AuditLogSpec : Akka.TestKit.Xunit.TestKit
+{
+    private static readonly AuditEntry Asked = new(new AuditCaller("token", "deploy", "id1", "192.0.2.7", "api"), "job.pause", "job/backup");
+
+    private readonly FakeTimeProvider clock = new();
+    private readonly Store store = new();
+    private readonly AuditLog audit;
+
+    public AuditLogSpec()
+    {
+        audit = new AuditLog(new AuditLink(new[] { Start(new Store { IsDown = true }), Start(store) }.AsReadOnly, Runs.Deadline), "a", clock, Sys.Log);
+
+        ICanTell Start(Store own) => Sys.ActorOf(Props.Create(() => new AuditActor(own, TimeSpan.FromDays(366), clock)));
+    }
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task Has_the_request_before_the_change_and_its_outcome_before_the_answer()
+    {
+        await RecordAsync(() => Assert.Equal(AuditOutcome.Unknown, Assert.Single(store.All).Outcome));
+
+        Assert.Equal(Asked.Done() with { Id = store.All[0].Id, At = clock.GetUtcNow(), Node = "a" }, Assert.Single(store.All));
+        await Runs.Until(() => store.TrimmedBefore == clock.GetUtcNow().AddDays(-366), "what is older than a year is removed");
+    }
+
+    [Fact]
+    public async Task Changes_nothing_that_it_cannot_record()
+    {
+        store.IsDown = true;
+
+        var refusal = await Assert.ThrowsAsync<SchedulerUnavailableException>(() => RecordAsync(() => Assert.Fail("It was done.")));
+
+        Assert.Matches("^Nothing was changed.*the disk is full", refusal.Message);
+    }
+
+    [Fact]
+    public async Task Adds_the_outcome_when_the_store_is_back()
+    {
+        await RecordAsync(() => store.IsDown = true);
+        Assert.Equal(AuditOutcome.Unknown, store.All[0].Outcome);
+
+        store.IsDown = false;
+        clock.Advance(AuditLog.RepeatEvery);
+
+        await Runs.Until(() => store.All is [{ Outcome: AuditOutcome.Done }], "the outcome is there");
+    }
+
+    [Fact]
+    public async Task Logs_what_it_owes_when_it_stops()
+    {
+        await RecordAsync(() => store.IsDown = true);
+        await EventFilter.Warning(contains: "\"outcome\":\"Done\"").ExpectOneAsync(Runs.Deadline, () => audit.CloseAsync(Runs.Deadline), Cancel);
+    }
+
+    [Fact]
+    public async Task Claims_no_outcome_where_no_answer_came()
+    {
+        await Assert.ThrowsAsync<SchedulerUnavailableException>(() => RecordAsync(() => throw new SchedulerUnavailableException("no answer")));
+        Assert.Equal(AuditOutcome.Unknown, Assert.Single(store.All).Outcome);
+    }
+
+    [Fact]
+    public async Task Counts_a_flood_of_strangers_and_still_names_who_is_known()
+    {
+        for (var i = 0; i < 1000; i++)
+            audit.Note(new AuditEntry(new AuditCaller("anonymous", $"x{i / 2}", "", "", "api"), "request", "a\0\n").Ended(AuditOutcome.Denied, ""));
+        audit.Note(Asked.Ended(AuditOutcome.Denied, "no right"));
+        await audit.CloseAsync(Runs.Deadline);
+
+        Assert.Equal([1, 960, .. Enumerable.Repeat(2, AuditTally.MostOfOne)], store.All.Select(entry => entry.Count));
+        Assert.Equal((Asked.Who, "a  "), (store.All[0].Who, store.All[^1].Thing));
+    }
+
+    [Fact]
+    public async Task Pages_through_what_a_query_matches()
+    {
+        var start = clock.GetUtcNow();
+        for (var second = 0; second < 3; second++, clock.Advance(TimeSpan.FromSeconds(1)))
+            await Task.WhenAll(Enumerable.Range(0, 300).Select(i => RecordAsync(() => { }, Asked with { Action = i % 3 == 0 ? "job.run" : "jobs.x" })));
+        var query = new AuditQuery { Who = "id1", Action = "job", From = start.AddSeconds(1), To = start.AddSeconds(2) };
+
+        var first = await audit.ListAsync(query, null, 70, Cancel);
+        var rest = await audit.ListAsync(query, first.Next, 70, Cancel);
+
+        Assert.Equal((70, 30, null), (first.Items.Length, rest.Items.Length, rest.Next));
+        Assert.Equal(store.All.Where(entry => entry.At == query.From && entry.Action == "job.run"), first.Items.Concat(rest.Items));
+    }
+
+    private Task<bool> RecordAsync(Action change, AuditEntry? asked = null) => audit.RecordAsync(asked ?? Asked, () =>
+    {
+        change();
+        return Task.FromResult(true);
+    }, (entry, _) => entry.Done(), Cancel);
+
+    private sealed class Store : IAuditStore
+    {
+        private readonly System.Collections.Concurrent.ConcurrentDictionary<string, AuditEntry> kept = [];
+
+        public bool IsDown { get; set; }
+
+        public DateTimeOffset TrimmedBefore { get; private set; }
+
+        public List<AuditEntry> All => [.. kept.Values.OrderByDescending(entry => entry.Id, StringComparer.Ordinal)];
+
+        public Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel)
+        {
+            if (IsDown) throw new IOException("the disk is full");
+            foreach (var entry in entries) kept[entry.Id] = entry;
+            return Task.CompletedTask;
+        }
+
+        public Task<IReadOnlyList<AuditEntry>> ReadAsync(string? thing, string? before, int limit, CancellationToken cancel) =>
+            Task.FromResult<IReadOnlyList<AuditEntry>>([.. All.Where(entry => string.CompareOrdinal(entry.Id, before ?? "~") < 0).Take(limit)]);
+
+        public Task TrimAsync(DateTimeOffset before, CancellationToken cancel) => Task.FromResult(TrimmedBefore = before);
+
+        public ValueTask DisposeAsync() => ValueTask.CompletedTask;
+    }
+}

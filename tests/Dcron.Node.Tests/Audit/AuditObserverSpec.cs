@@ -1,0 +1,24 @@
+using Dcron.Actors.Client;
+using Dcron.Core.Access;
+using Dcron.Node.Access;
+using Dcron.Node.Audit;
+using Dcron.Node.Tests.Api;
+
+namespace Dcron.Node.Tests.Audit;
+
+public sealed class AuditObserverSpec
+{
+    [Fact]
+    public async Task Lets_a_cluster_be_mended_and_nothing_else_while_the_audit_is_out_of_reach()
+    {
+        var (client, audit) = (new FakeClient(), new FakeAudit { IsDown = true });
+        using var visit = new Visit(client.Access, client.Tokens.Copy, TimeProvider.System, new AuditObserver(audit, client));
+
+        await Assert.ThrowsAsync<SchedulerUnavailableException>(() => AskAsync("node.drain"));
+        Assert.True(await AskAsync("node.down"));
+        Assert.Equal("node.down", audit.Noted?.Action);
+
+        Task<bool> AskAsync(string action) =>
+            visit.ChangeAsync(Right.Administer, new Change(action, "node/b"), () => Task.FromResult(true), TestContext.Current.CancellationToken);
+    }
+}

@@ -1,0 +1,27 @@
+namespace Dcron.Node.Tests.Configuration;
+
+public sealed class ExecutorKeysSpec : IDisposable
+{
+    private readonly Loading loading = new Loading().Config("single.conf");
+
+    public void Dispose() => loading.Dispose();
+
+    [Fact]
+    public void Tells_of_every_rule_that_cannot_mean_what_it_says_and_shows_no_secret()
+    {
+        string[] wrong =
+        [
+            "allow.commands=*,df", "allow.folders=/srv/*", "allow.kinds=shel", "allow.labels=web", "allow.programs=backup.sh", "allow.urls=example.org",
+            "allow.users=!root", "limits.cgroup=on", "limits.memory=5B", "limits.processes=-1", "secrets.db=hunter2",
+        ];
+
+        var problems = loading.Set([.. wrong.Select(setting => "dcron.executor." + setting)]).Problems();
+
+        Assert.Equal(wrong.Select(setting => "dcron.executor." + setting.Split('=')[0]), problems.Select(problem => problem.Split(':')[0]));
+        Assert.DoesNotContain("hunter2", string.Concat(problems), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Prints_who_may_use_a_secret() =>
+        Assert.Contains("[\"team=db\"]", loading.Set("dcron.executor.secrets.db-password=[team=db]").Load().Printed, StringComparison.Ordinal);
+}
