@@ -59,7 +59,7 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
     public async Task The_audit_tells_who_did_what_by_which_door_and_shows_each_what_is_theirs()
     {
         await Process.PutJobAsync("site", Site("other", "typed-in-0"));
-        Assert.Equal(200, await node.SendAsync(node.Admin, "DELETE", "/api/jobs/site"));
+        await Process.PutJobAsync("site", Site("web", "typed-in-0"));
         var web = await node.DcronAsync(node.Admin, "token", "create", "web", "--role", "editor", "--label", "team=web");
         foreach (var value in (string[])["typed-in-1", "typed-in-2", "typed-in-2"]) await node.SendAsync(web, "PUT", "/api/jobs/site", Site("web", value));
         await node.DcronAsync(web, "job", "pause", "site", "--reason", "=1+1, \"really\"");
