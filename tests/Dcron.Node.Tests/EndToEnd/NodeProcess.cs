@@ -14,14 +14,17 @@ public sealed class NodeProcess : IAsyncDisposable
     private static readonly TimeSpan AskAgain = TimeSpan.FromSeconds(60);
 
     private readonly StringBuilder log = new();
-    private readonly IReadOnlyList<string> arguments;
+    private readonly string[] command;
     private readonly IReadOnlyDictionary<string, string> environment;
     private Process process;
 
     private NodeProcess(string name, int port, int httpPort, IReadOnlyList<string> arguments, IReadOnlyDictionary<string, string> environment)
+        : this(name, new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{httpPort}") }, ["dotnet", Program, .. arguments], environment) => Port = port;
+
+    private NodeProcess(string name, HttpClient http, string[] command, IReadOnlyDictionary<string, string> environment)
     {
-        (Name, Port, this.arguments, this.environment) = (name, port, arguments, environment);
-        Http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{httpPort}"), Timeout = TimeSpan.FromSeconds(90) };
+        (Name, Http, this.command, this.environment) = (name, http, command, environment);
+        Http.Timeout = TimeSpan.FromSeconds(90);
         process = Launch();
     }
 
@@ -52,6 +55,12 @@ public sealed class NodeProcess : IAsyncDisposable
         ];
         return new NodeProcess(name, port, httpPort, [.. configs.SelectMany(c => new[] { "--config", c }), .. own.Concat(settings).SelectMany(s => new[] { "--set", s })], environment);
     }
+
+    /// <summary>By the node.conf that init or join has written, at whatever address that says.</summary>
+    /// <param name="before">A command that runs the one behind it.</param>
+    public static NodeProcess StartAsSetUp(string name, string dataDir, HttpClient http, params string[] before) => new(
+        name, http, [.. before, "dotnet", Program, "--config", Path.Combine(dataDir, "node.conf"), "--set", "dcron.log.format=text"],
+        new Dictionary<string, string>());
 
     public static string Program => Path.Combine(Published, "dcrond.dll");
 
@@ -138,9 +147,7 @@ public sealed class NodeProcess : IAsyncDisposable
 
     private Process Launch()
     {
-        var start = new ProcessStartInfo("dotnet") { RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
-        start.ArgumentList.Add(Program);
-        foreach (var argument in arguments) start.ArgumentList.Add(argument);
+        var start = new ProcessStartInfo(command[0], command[1..]) { RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false };
         // Jobs have the variables of their node, and this one is about the tests.
         start.Environment.Remove("DCRON_PUBLISHED");
         // What goes wrong in the web UI, the browser's console then tells in full.

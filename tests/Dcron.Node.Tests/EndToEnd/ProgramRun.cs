@@ -21,14 +21,18 @@ public sealed record ProgramRun(int ExitCode, string Out, string Error)
     /// <summary>A <c>dcrond</c> that is expected to end by itself.</summary>
     public static Task<ProgramRun> OfDcrondAsync(params string[] arguments) => OfAsync(NodeProcess.Program, "", [], arguments);
 
-    private static async Task<ProgramRun> OfAsync(string program, string input, Dictionary<string, string> environment, string[] arguments)
+    /// <summary>Any program, with its arguments.</summary>
+    public static Task<ProgramRun> OfAsync(string[] command) => OfAsync(command, "", []);
+
+    private static Task<ProgramRun> OfAsync(string program, string input, Dictionary<string, string> environment, string[] arguments) =>
+        OfAsync(["dotnet", program, .. arguments], input, environment);
+
+    private static async Task<ProgramRun> OfAsync(string[] command, string input, Dictionary<string, string> environment)
     {
-        var start = new ProcessStartInfo("dotnet")
+        var start = new ProcessStartInfo(command[0], command[1..])
         {
             RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true, UseShellExecute = false,
         };
-        start.ArgumentList.Add(program);
-        foreach (var argument in arguments) start.ArgumentList.Add(argument);
         foreach (var (name, value) in environment) start.Environment[name] = value;
         using var process = Process.Start(start)!;
         try
