@@ -87,7 +87,7 @@ internal static class StoreCommands
             Console.WriteLine($"  {m.Name,-20} {(m.Votes ? "voter" : "learner"),-8} {(m.Answers ? $"etcd {m.Version}" : "no answer"),-10} {m.ClientUrl}");
         if (File.Exists(settings.Folder.Database)) Console.WriteLine($"Data here last written: {File.GetLastWriteTimeUtc(settings.Folder.Database):u}");
         Console.WriteLine($"Last snapshot here: {Upkeep.SnapshotsIn(settings.Folder).LastOrDefault() ?? "none"}");
-        if (members is null) throw new StartException(NodeExitCode.Store, StoreReport.WithoutMajority(settings.Known.Last).Text);
+        if (members is null) throw new StartException(NodeExitCode.Store, StoreReport.WithoutMajority(settings.Known.Last).And(admin.Distrust).Text);
     }
 
     private static async Task NewAuthorityAsync(StoreFolder folder, ParseResult parsed)

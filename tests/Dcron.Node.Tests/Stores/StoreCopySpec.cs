@@ -1,6 +1,7 @@
 using System.Collections;
 using Akka.Persistence.Etcd.Tests.Servers;
 using Dcron.Actors.Companions;
+using Dcron.Core.Audit;
 using Dcron.Core.Jobs;
 using Dcron.Node.Configuration;
 using Dcron.Node.Stores;
@@ -53,7 +54,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         var stored = await StoredAnswers.ReadAsync(old.Answers);
         Assert.Empty(stored.ChangedIn(await StoredAnswers.AskAsync(node, stored.Paths)));
         Assert.Contains("survives no loss yet", $"{await node.GetAsync("/health/ready")}", StringComparison.Ordinal);
-        await RefusedAsync("stop it first", () => CopyAsync(On(old, store)));
+        await RefusedAsync("Stop the node", () => CopyAsync(On(old, store)));
 
         await node.SignalAsync("KILL");
         await Until.TrueAsync("the node is dead", TimeSpan.FromMinutes(1), () => node.HasExited);
@@ -135,6 +136,9 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         Assert.Equal(LongOutput + "!", (await history.FindAsync(Records.Attempt(Records.Noon, Moved).Id.Execution, default))?.Attempts[0].Output);
         var range = await history.ReadRangeAsync(Moved, Records.Noon, Records.Noon.AddDays(1), default);
         Assert.Equal(("paused", 1000L), (Assert.Single(range.Skips).Reason, range.TrimmedThrough!.Value.ToUnixTimeMilliseconds()));
+
+        await using var audit = AuditStore.Of(to);
+        Assert.Equal(60, (await audit.ReadAsync("job/moved", null, 100, default)).Count);
     }
 
     private async Task AddAsync()
@@ -151,6 +155,10 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         var skip = Records.Skip(Records.Noon, Records.Noon.AddHours(1), job: Moved);
         await history.WriteAsync([Records.Attempt(Records.Noon, Moved, output: LongOutput)], [skip], default);
         Change("history.db", "INSERT INTO dcron_trimmed VALUES ('moved', 1000)");
+
+        await using var audit = AuditStore.Of(On(old));
+        var entry = new AuditEntry(new AuditCaller("token", "admin", "", "", "api"), "job.put", "job/moved") { At = Records.Noon }.Done();
+        await audit.WriteAsync([.. Enumerable.Range(10, 60).Select(n => entry with { Id = $"{AuditEntry.IdFrom(entry.At)}-{n}" })], default);
     }
 
     private void Change(string file, string sql)

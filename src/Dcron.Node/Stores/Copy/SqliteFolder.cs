@@ -46,7 +46,7 @@ internal sealed class SqliteFolder(string dataDir)
         {
             // A node of an earlier release may have no connection open while it is idle.
             foreach (var file in Directory.GetFiles(dataDir, "*.starts.lock")) File.Open(file, FileMode.Open, FileAccess.ReadWrite, FileShare.None).Dispose();
-            return Open("PRAGMA locking_mode = EXCLUSIVE; BEGIN EXCLUSIVE; COMMIT");
+            return Open("PRAGMA locking_mode = EXCLUSIVE", "BEGIN EXCLUSIVE", "COMMIT");
         }
         catch (Exception e) when (e is IOException or SqliteException { SqliteErrorCode: Busy })
         {
@@ -58,15 +58,20 @@ internal sealed class SqliteFolder(string dataDir)
 
     private static bool IsUsedBy(NodeConfig config) => config.Has(NodeRoles.Scheduler) && config.Journal is { IsSqlite: true };
 
-    private SqliteConnection Open(string first)
+    private SqliteConnection Open(params string[] first)
     {
         var how = new SqliteConnectionStringBuilder { DataSource = Journal, Mode = SqliteOpenMode.ReadWrite, Pooling = false, DefaultTimeout = 1 };
         var connection = new SqliteConnection(how.ToString());
         try
         {
             connection.Open();
-            using var command = new SqliteCommand(first, connection);
-            command.ExecuteNonQuery();
+            // One by one: of several in one command, those behind the first answer fail unheard.
+            foreach (var statement in first)
+            {
+                using var command = new SqliteCommand(statement, connection);
+                command.ExecuteNonQuery();
+            }
+
             return connection;
         }
         catch

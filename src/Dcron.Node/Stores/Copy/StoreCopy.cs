@@ -125,7 +125,8 @@ internal sealed class StoreCopy(NodeConfig config, TextWriter output)
     {
         await using var journal = new JournalCopy(source, config);
         await using var history = withHistory ? new HistoryCopy(config) : null;
-        var parts = new ICopyPart?[] { journal, history }.OfType<ICopyPart>().ToList();
+        await using var audit = File.Exists(Path.Combine(config.DataDir, "audit.db")) ? new AuditCopy(config) : null;
+        var parts = new ICopyPart?[] { journal, history, audit }.OfType<ICopyPart>().ToList();
         foreach (var part in parts)
         {
             output.WriteLine($"Copying the {part.Name}");

@@ -9,6 +9,7 @@ using Akka.Serialization;
 using Dcron.Actors.Wire;
 using Dcron.Node.Configuration;
 using Dcron.Node.Stores.Etcd;
+using Npgsql;
 
 namespace Dcron.Node.Stores.Copy;
 
@@ -49,6 +50,7 @@ internal sealed class TargetJournal : IAsyncDisposable
     private readonly Channel<object> answers = Channel.CreateUnbounded<object>();
     private readonly ActorSystem system;
     private readonly IActorRef journal, snapshots, listener;
+    private readonly NpgsqlDataSource? database;
 
     public TargetJournal(NodeConfig config)
     {
@@ -59,13 +61,25 @@ internal sealed class TargetJournal : IAsyncDisposable
         var plugins = Persistence.Instance.Apply(system);
         (journal, snapshots) = (plugins.JournalFor(""), plugins.SnapshotStoreFor(""));
         listener = system.ActorOf(Props.Create(() => new Listener(answers.Writer)));
+        database = config.Journal is { } sql ? NpgsqlDataSource.Create(sql.ConnectionString) : null;
     }
 
+    /// <param name="events">Of one stream.</param>
     public async Task WriteAsync(IReadOnlyList<IPersistentRepresentation> events, CancellationToken cancel)
     {
         journal.Tell(new WriteMessages([.. events.Select(e => new AtomicWrite(e))], listener, 1), listener);
         for (var written = 0; written < events.Count;)
             if (await NextAsync(cancel) is WriteMessageSuccess) written++;
+        if (database is null) return;
+
+        // The SQL plugin signs all that it writes as its own. But by the writers a replay knows what an outdated one wrote, which counts for nothing.
+        foreach (var ofOne in events.GroupBy(e => e.WriterGuid))
+        {
+            await using var sign = database.CreateCommand("UPDATE journal SET writer_uuid = $1 WHERE persistence_id = $2 AND sequence_number = ANY ($3)");
+            foreach (var value in (object[])[ofOne.Key, events[0].PersistenceId, ofOne.Select(e => e.SequenceNr).ToArray()])
+                sign.Parameters.AddWithValue(value);
+            await sign.ExecuteNonQueryAsync(cancel);
+        }
     }
 
     public Task DeleteAsync(string id, long through, CancellationToken cancel) => AskAsync(journal, new DeleteMessagesTo(id, through, listener), cancel);
@@ -84,7 +98,11 @@ internal sealed class TargetJournal : IAsyncDisposable
     public async Task<SelectedSnapshot?> LoadAsync(string id, long number, CancellationToken cancel) =>
         ((LoadSnapshotResult)await AskAsync(snapshots, new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, number), cancel)).Snapshot;
 
-    public async ValueTask DisposeAsync() => await system.Terminate();
+    public async ValueTask DisposeAsync()
+    {
+        await system.Terminate();
+        if (database is not null) await database.DisposeAsync();
+    }
 
     private Task<object> AskAsync(IActorRef plugin, object question, CancellationToken cancel)
     {

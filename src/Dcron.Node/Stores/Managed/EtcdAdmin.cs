@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Authentication;
 using Etcdserverpb;
 using Google.Protobuf;
 using Grpc.Core;
@@ -20,11 +21,15 @@ internal sealed class EtcdAdmin(ManagedEtcdSettings settings) : IDisposable
     // The voter that answered the last look.
     private string serving = settings.ClientUrl;
 
+    /// <summary>Why the last look did not believe a member; null: it had no such trouble.</summary>
+    public string? Distrust { get; private set; }
+
     private Cluster.ClusterClient Cluster => new(To(serving));
 
     /// <summary>The members by name; null: no majority of them answers.</summary>
     public async Task<IReadOnlyList<StoreMember>?> LookAsync(CancellationToken cancel)
     {
+        Distrust = null;
         foreach (var url in settings.Known.Last.Voters.Prepend(serving).Append(settings.ClientUrl).Distinct())
         {
             try
@@ -38,9 +43,11 @@ internal sealed class EtcdAdmin(ManagedEtcdSettings settings) : IDisposable
                 var members = await Task.WhenAll(listed.Members.Select(m => AskAsync(m, notes.GetValueOrDefault(m.PeerURLs[0]), cancel)));
                 return [.. members.OrderBy(m => m.Name, StringComparer.Ordinal)];
             }
-            catch (RpcException)
+            catch (RpcException e)
             {
                 cancel.ThrowIfCancellationRequested();
+                if (e.GetBaseException() is AuthenticationException)
+                    Distrust = $"The certificate of {url} is refused: see that it has the same store/authority.pem as this node, and the same time.";
             }
         }
 

@@ -179,7 +179,7 @@ internal sealed class ManagedEtcd : IAsyncDisposable
         if ((members = await keeper.LookAsync(stopping.Token)) is not { } seen)
         {
             if (clock.GetElapsedTime(unhindered) < Usual) return Haste;
-            Tell(StoreReport.WithoutMajority(settings.Known.Last).And(processTrouble));
+            Tell(StoreReport.WithoutMajority(settings.Known.Last).And(admin.Distrust).And(processTrouble));
             return Pace;
         }
 

@@ -65,10 +65,12 @@ internal sealed class Upkeep(ManagedEtcdSettings settings, long quota, EtcdAdmin
         var (own, options) = (admin.MaintenanceOf(settings.ClientUrl), EtcdAdmin.Within(Patience, cancel));
         var alarmed = status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal));
         var size = status.DbSize;
-        if (size > quota / 2 && status.DbSizeInUse < size / 2 && (alarmed || (voters.TrueForAll(m => m.Answers) && IsTurnOf(place, voters.Count, now))))
+        var isDue = status.DbSizeInUse < size / 2 && voters.TrueForAll(m => m.Answers) && IsTurnOf(place, voters.Count, now);
+        // Without writes etcd does not count anew what is in use.
+        if (size > quota / 2 && (alarmed || isDue))
         {
             await own.DefragmentAsync(new DefragmentRequest(), options);
-            size = status.DbSizeInUse;
+            size = (await own.StatusAsync(new StatusRequest(), options)).DbSize;
             log.Information("The store's file is defragmented: {Free} MiB of it were free", (status.DbSize - size) >> 20);
         }
 

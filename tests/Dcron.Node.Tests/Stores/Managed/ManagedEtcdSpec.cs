@@ -48,6 +48,7 @@ public sealed class ManagedEtcdSpec
         var snapshot = Upkeep.SnapshotsIn(node.Folder)[^1];
         await node.PutAsync("second");
         await node.StopAsync();
+        node.Ahead = TimeSpan.Zero;
         await RefusedAsync(NodeExitCode.Usage, "Nothing is changed", () => node.RecoverAsync(snapshot, agrees: false));
         await RefusedAsync(NodeExitCode.Store, "cannot restore", () => node.RecoverAsync(node.Folder.Log));
         node.MoveToOtherPorts();

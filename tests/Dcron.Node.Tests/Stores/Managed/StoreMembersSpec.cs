@@ -1,4 +1,5 @@
 using Dcron.Node.Stores.Managed;
+using Dcron.Node.Tests.EndToEnd;
 
 namespace Dcron.Node.Tests.Stores.Managed;
 
@@ -79,6 +80,7 @@ public sealed class StoreMembersSpec
 
         // To etcd they are two clusters now, and no client may have both.
         using var former = new EtcdAdmin(b.Settings);
-        Assert.Null(await former.StatusAsync(c.Settings.ClientUrl, default));
+        b.Settings.Known.Keep(c.Settings.Known.Last);
+        await Until.TrueAsync("b refuses c", StoreNode.Patience, async () => await former.LookAsync(default) is null && former.Distrust is not null);
     }
 }
