@@ -48,8 +48,8 @@ internal sealed class GlobalOptions(Terminal terminal)
         var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(Output), ignoreCase: true);
         return new Session(Terminal, form, () =>
         {
-            var (address, token) = endpoint is null ? FindEndpoint(parsed) : (AddressOf(endpoint, "the address"), Terminal.Variable(TokenVariable));
-            return new DcronApi(address, timeout, token is { Length: > 0 } ? token : null);
+            var (address, token) = endpoint is null ? FindEndpoint(parsed) : (AddressOf(endpoint, "the address"), Token);
+            return new DcronApi(address, timeout, token is { Length: > 0 } ? token : null, new ServerTrust(address, token, Terminal));
         });
     }
 
@@ -62,21 +62,25 @@ internal sealed class GlobalOptions(Terminal terminal)
         throw Failure.WrongCall($"{from} '{text}' is not the address of a node, such as {DefaultEndpoint}.");
     }
 
-    // A context has a token of its own: that of the surroundings is for the address that they name.
+    private string? Token => Terminal.Variable(TokenVariable)?.Trim();
+
+    // A context has a token of its own: that of the surroundings is for the address that they name. But whoever sets one of Dcron's means
+    // to act with it, and not with the administrator's that init has left in the context in use.
     private (Uri Endpoint, string? Token) FindEndpoint(ParseResult parsed)
     {
-        var (context, token) = (parsed.GetValue(Context), Terminal.Variable(TokenVariable));
+        var (context, token) = (parsed.GetValue(Context), Token);
         if (parsed.GetValue(Endpoint) is { } given)
             return context is null ? (AddressOf(given, "--endpoint"), token) : throw Failure.WrongCall("--endpoint and --context both name a cluster; leave one out.");
         if (context is not null) return InContext(context);
         if (Terminal.Variable(EndpointVariable)?.Trim() is { Length: > 0 } variable) return (AddressOf(variable, EndpointVariable), token);
-        return ContextFile.Find(Terminal)?.InUse is { } used ? InContext(used) : (new Uri(DefaultEndpoint + "/"), token);
+        if (ContextFile.Find(Terminal)?.InUse is { } used) return ServerTrust.IsOfDcron(token) ? (InContext(used).Endpoint, token) : InContext(used);
+        return (new UriBuilder(DefaultEndpoint) { Scheme = ServerTrust.FingerprintIn(token) is null ? "http" : "https" }.Uri, token);
     }
 
     private (Uri Endpoint, string? Token) InContext(string name)
     {
         var file = ContextCommands.FileWith(Terminal, name);
-        return (AddressOf(file.EndpointOf(name)!, $"context {name}"), file.TokenOf(name));
+        return (AddressOf(file.EndpointOf(name)!, $"context {name}"), file.TokenOf(name) ?? (ServerTrust.IsOfDcron(Token) ? Token : null));
     }
 
     private static Option<string> OutputOption()

@@ -1,9 +1,11 @@
+using System.Collections;
 using System.CommandLine;
+using Dcron.Node.Setup;
 
 namespace Dcron.Node;
 
 /// <summary>What the command line asks for.</summary>
-/// <param name="Ended">Help, version or a complaint has been printed, and there is nothing more to do.</param>
+/// <param name="Ended">A verb has run, or help, version or a complaint has been printed, and there is nothing more to do.</param>
 internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool PrintConfig, NodeExitCode? Ended)
 {
     private const string Description = """
@@ -11,45 +13,59 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
 
         Settings are layered, later over earlier: built-in defaults, each --config FILE, the environment
         (DCRON__HTTP__PORT=8081 sets dcron.http.port: two underscores are a dot, one is a dash), each --set.
+        A node.conf that init or join has left in the data folder goes over the files. Without any file: single.conf.
 
         Examples:
           dcrond                                             one node, SQLite under ./data, HTTP on 127.0.0.1:8080
+          dcrond init --address host1 --store etcd           sets up the first node of a cluster; dcrond then starts it
           dcrond --set dcron.http.port=8081 --set dcron.data-dir=/var/lib/dcron
           dcrond --config executor.conf --config /etc/dcron/node.conf
           dcrond --config node.conf --print-config           shows what would hold, secrets masked
         """;
 
-    private static readonly Option<string[]> Config = new("--config", "-c")
+    /// <param name="console">Where help, complaints and the verbs write.</param>
+    public static async Task<NodeCommandLine> RunAsync(string[] args, IDictionary environment, InvocationConfiguration console, TimeProvider clock)
     {
-        Description = "A configuration file, HOCON; may be repeated, later wins. A bare name is also looked up among the files that come with dcrond. Default: single.conf",
-        HelpName = "FILE",
-    };
-
-    private static readonly Option<string[]> Set = new("--set", "-s")
-    {
-        Description = "One setting; may be repeated. Overrides files and environment",
-        HelpName = "path=value",
-    };
-
-    private static readonly Option<bool> Print = new("--print-config") { Description = "Print the effective configuration and end" };
-
-    public static NodeCommandLine Parse(string[] args)
-    {
-        var result = new RootCommand(Description) { Config, Set, Print }.Parse(args);
-        if (result.Errors.Count > 0)
+        var options = new NodeOptions();
+        var print = new Option<bool>("--print-config") { Description = "Print the effective configuration and end" };
+        var optional = new Option<string?>("--config-if-exists") { Description = "As a first --config, but the file may be missing", HelpName = "FILE" };
+        var setup = new SetupCommands(options, environment, clock);
+        var root = new RootCommand(Description)
         {
-            foreach (var error in result.Errors) Console.Error.WriteLine($"dcrond: {error.Message}");
-            Console.Error.WriteLine("Try dcrond --help.");
+            options.Config, optional, options.Set, options.DataDir, print, setup.Init(), setup.Join(), setup.AdminToken(), StoreInHelp(),
+        };
+        // Without an action of its own it would ask for a verb.
+        root.SetAction(_ => { });
+
+        var result = root.Parse(args);
+        List<string> errors = [.. result.Errors.Select(error => error.Message)];
+        if (result.CommandResult.Command is var verb && verb != root && args[0] != verb.Name) errors.Add($"'{verb.Name}' comes first, then its options.");
+        if (errors.Count > 0)
+        {
+            foreach (var error in errors) await console.Error.WriteLineAsync($"dcrond: {error}");
+            await console.Error.WriteLineAsync(verb == root ? "Try dcrond --help." : $"Try dcrond {verb.Name} --help.");
             return new NodeCommandLine([], [], false, NodeExitCode.Usage);
         }
 
-        // Only --help and --version bring an action of their own.
-        if (result.Action is not null)
-        {
-            result.Invoke();
-            return new NodeCommandLine([], [], false, NodeExitCode.Ok);
-        }
+        if (result.Action != root.Action) return new NodeCommandLine([], [], false, (NodeExitCode)await result.InvokeAsync(console));
+        string[] first = result.GetValue(optional) is { } file && Exists(file) ? [file] : [];
+        return new NodeCommandLine([.. first, .. options.FilesOf(result)], options.SettingsOf(result), result.GetValue(print), null);
+    }
 
-        return new NodeCommandLine(result.GetValue(Config) ?? [], result.GetValue(Set) ?? [], result.GetValue(Print), null);
+    // It has a command line of its own, which is asked before this one.
+    private static Command StoreInHelp() => new("store", "Copies, shows and recovers the node's store");
+
+    // Not File.Exists: a file that this account may not see is to be complained about.
+    private static bool Exists(string file)
+    {
+        try
+        {
+            File.GetAttributes(file);
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return e is not (FileNotFoundException or DirectoryNotFoundException);
+        }
     }
 }

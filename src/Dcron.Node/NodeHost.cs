@@ -22,6 +22,7 @@ using Dcron.Node.Notices;
 using Dcron.Node.Ops;
 using Dcron.Node.Stores;
 using Dcron.Node.Stores.Etcd;
+using Dcron.Node.Trust;
 using Dcron.Node.Ui;
 using Microsoft.Extensions.Hosting.Systemd;
 using Serilog;
@@ -49,17 +50,21 @@ internal static partial class NodeHost
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
-            kestrel.Listen(config.Http);
+            HttpsListener.Listen(kestrel, config);
         });
         builder.Services
             .AddSingleton(ring)
-            .AddDcronApi(new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure) { PublicUrl = config.PublicUrl, RequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client") })
+            .AddDcronApi(new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure || config.ServesHttps)
+            {
+                PublicUrl = config.PublicUrl,
+                RequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client"),
+            })
             .AddDkronApi(new DkronSettings(config.Name, config.HttpOrigins))
             .AddSingleton(services => new JobProjection(services.GetRequiredService<DcronSettings>().ClientTimeout, TimeProvider.System))
             .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) => services.GetRequiredService<JobProjection>())
             .AddDcronMetrics(config.Name)
             .AddDcronUi(Path.Combine(config.DataDir, "keys"));
-        return builder.Build().UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
+        return builder.Build().UseJoinDesk(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
     }
 
     private static IHost BuildPlain(NodeConfig config, ILogger log)
@@ -85,6 +90,7 @@ internal static partial class NodeHost
                 Notifies = config.Webhooks.Any && config.Has(NodeRoles.Scheduler),
                 KeepsList = config.KeepsList,
                 Seeds = config.Seeds,
+                Trust = config.Trust,
             })
             .AddAkka("dcron", (akka, services) =>
             {
@@ -96,6 +102,7 @@ internal static partial class NodeHost
                 services.GetService<JobProjection>()))
             .AddDcronAccess(config, fingerprint: () => config.Trust?.Fingerprint)
             .AddDcronAudit(config)
+            .AddDcronTrust(config)
             .AddSingleton<FirstStart>()
             .AddHostedService<ReadyNotice>();
         if (config.Etcd is not null && config.Has(NodeRoles.Scheduler))

@@ -6,6 +6,7 @@ using Dcron.Node.Ops;
 using Dcron.Node.Stores;
 using Dcron.Node.Stores.Copy;
 using Dcron.Node.Stores.Managed;
+using Dcron.Node.Trust;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
@@ -36,6 +37,7 @@ internal static class NodeProcess
         try
         {
             PortCheck.Run(config);
+            await TrustAgent.PrepareAsync(config, log, signals.Told);
             SqliteFolder.CheckStart(config);
             await using var etcd = await ManagedEtcd.StartAsync(config, Revocations.Of(config), log, TimeProvider.System);
             var check = () => StoreCheck.RunAsync(config, CancellationToken.None);

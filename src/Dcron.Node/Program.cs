@@ -5,7 +5,7 @@ using Dcron.Node.Stores;
 
 if (args is ["store", ..]) return (int)await StoreCommands.RunAsync(args);
 
-var call = NodeCommandLine.Parse(args);
+var call = await NodeCommandLine.RunAsync(args, Environment.GetEnvironmentVariables(), new(), TimeProvider.System);
 if (call.Ended is { } ended) return (int)ended;
 
 NodeConfig config;

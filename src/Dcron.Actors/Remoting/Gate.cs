@@ -1,5 +1,6 @@
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Trust;
 using Dcron.Actors.Wire;
 using Dcron.Actors.Wire.Frames;
 using Dcron.Core.Executions;
@@ -81,6 +82,7 @@ internal sealed class Gate(NodeIdentity peer, NodeProcessId process)
         LedgerReport m => IsOwn(m.From) && m.Entries.All(entry => IsOwn(entry.Id))
             && members.Where(known => m.Predecessors.Contains(known.Process.Incarnation)).All(known => NodeRoles.NameOf(known.Roles) == peer.Name),
         PulseRequest m => IsOwn(m.From) && m.Node == peer.Name,
+        TrustReport m => m.Node == peer.Name,
         OrdersTaken m => IsOwn(m.From),
         DrainNotice m => IsOwn(m.From),
         AskMembership m => IsOwn(m.From),

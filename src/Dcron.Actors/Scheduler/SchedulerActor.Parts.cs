@@ -4,6 +4,7 @@ using Dcron.Actors.Access;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Scheduler.Keepers;
 using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Trust;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
@@ -15,6 +16,7 @@ internal sealed partial class SchedulerActor
     private readonly HashSet<int> partitionsUp = [];
     private IActorRef calendars = ActorRefs.Nobody;
     private IActorRef pauses = ActorRefs.Nobody;
+    private IActorRef trust = ActorRefs.Nobody;
 
     private IActorRef Tokens => field ??= StartTokens();
 
@@ -24,6 +26,7 @@ internal sealed partial class SchedulerActor
         for (var i = 0; i < state.Partitions; i++) partitions.Add(StartPartition(i));
         calendars = Context.ActorOf(Props.Create(() => new CalendarKeeper(term, partitions, time)).Supervised(), "calendars");
         pauses = Context.ActorOf(Props.Create(() => new PauseKeeper(term, self, partitions, time)).Supervised(), "pauses");
+        if (settings.Trust is { } own) trust = Context.ActorOf(Props.Create(() => new TrustKeeper(term, own, time)).Supervised(), "trust");
         Func<IReadOnlyList<ICanTell>> watchdogs = () => new ClusterPeers(system).Watchdogs();
         Context.ActorOf(Props.Create(() => new SchedulerBeats(term, settings.NodeName, self, partitions, watchdogs, time)), "beats");
     }

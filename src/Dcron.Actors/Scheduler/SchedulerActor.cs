@@ -10,6 +10,7 @@ using Dcron.Actors.Projection;
 using Dcron.Actors.Scheduler.Keepers;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Telemetry;
+using Dcron.Actors.Trust;
 using Dcron.Actors.Updates;
 using Dcron.Core.Access;
 using Dcron.Core.Calendars;
@@ -17,6 +18,7 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
+using Dcron.Core.Trust;
 using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Scheduler;
@@ -166,6 +168,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             // From clients, about the cluster.
             case CalendarCommand or FindCalendar or ListCalendars: calendars.Forward(message); break;
             case TokenCommand or FollowTokens or OnBehalf: Tokens.Forward(message); break;
+            case TrustCommand or TrustReport: trust.Forward(message); break;
             case SetPause or LiftPause: pauses.Forward(message); break;
             case DrainNode m: Change(DrainRules.Decide(state.Drains, m, clock.Now())); break;
             case UndrainNode m: Change(DrainRules.Decide(state.Drains, m)); break;

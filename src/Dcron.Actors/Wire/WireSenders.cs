@@ -9,6 +9,7 @@ using Dcron.Actors.Projection;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Keepers;
 using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Trust;
 using Dcron.Actors.Watchdog;
 using Dcron.Core.Access;
 using Dcron.Core.Calendars;
@@ -17,6 +18,7 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Limits;
 using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
 using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Wire;
@@ -27,7 +29,7 @@ namespace Dcron.Actors.Wire;
 /// </summary>
 internal static class WireSenders
 {
-    private static readonly Type[] OfEveryNode = [typeof(PortRefused), typeof(AskMembership), typeof(Departing)];
+    private static readonly Type[] OfEveryNode = [typeof(PortRefused), typeof(AskMembership), typeof(Departing), typeof(TrustReport)];
 
     private static readonly Type[] OfExecutors =
     [
@@ -42,7 +44,7 @@ internal static class WireSenders
         typeof(ListExecutions), typeof(SearchExecutions), typeof(ReadChart), typeof(FindExecution), typeof(ReadRange), typeof(DeleteHistory),
         typeof(AskHistoryHealth), typeof(AskOutput), typeof(WriteAudit), typeof(ReadAudit),
         typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
-        typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand),
+        typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand), typeof(TrustCommand),
     ];
 
     private static readonly Type[] OfSchedulersAlone =
@@ -57,6 +59,9 @@ internal static class WireSenders
         typeof(ExecutionsListed), typeof(ChartRead), typeof(ExecutionFound), typeof(RangeRead), typeof(HistoryDeleted), typeof(HistoryFailed),
         typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid), typeof(AuditAnswer), typeof(TokenAnswer),
         typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
+
+        // Who belongs to the cluster.
+        typeof(ClusterTrust), typeof(TrustCommand.Admit), typeof(TrustCommand.Propose), typeof(TrustAnswer), typeof(TrustBook),
 
         // What is stored.
         typeof(PartitionEvents), typeof(PartitionSnapshot), typeof(KeeperSnapshot), typeof(TermEntered), typeof(TermBegan), typeof(ClusterCreated),

@@ -176,6 +176,9 @@ internal static class WireTable
         Row("kl", Calendars.ToProto, Proto.ListCalendars.Parser, Calendars.ToCore),
         Row("km", Calendars.ToProto, Proto.CalendarsListed.Parser, Calendars.ToCore),
 
+        // Who belongs to the cluster.
+        .. Trust.TrustRows.All,
+
         // The event stream.
         Row("ub", Updates.ToProto, Proto.UpdateBatch.Parser, Updates.ToCore),
     ];
@@ -184,7 +187,7 @@ internal static class WireTable
 
     public static readonly FrozenDictionary<string, WireType> ByManifest = Rows.ToFrozenDictionary(row => row.Manifest);
 
-    private static WireType Row<TCore, TProto>(string manifest, Func<TCore, TProto> write, MessageParser<TProto> parser, Func<TProto, TCore> read)
+    public static WireType Row<TCore, TProto>(string manifest, Func<TCore, TProto> write, MessageParser<TProto> parser, Func<TProto, TCore> read)
         where TCore : class
         where TProto : IMessage<TProto> =>
         new(manifest, typeof(TCore), message => write((TCore)message).ToByteArray(), bytes => read(parser.ParseFrom(bytes)));

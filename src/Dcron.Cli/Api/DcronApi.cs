@@ -18,14 +18,18 @@ internal sealed class DcronApi : IDisposable
 
     private readonly HttpClient http;
     private readonly TimeSpan timeout;
+    private readonly ServerTrust? trust;
 
     /// <param name="endpoint">With name and password where a proxy before the node asks for them.</param>
-    /// <param name="token">For a proxy that asks for one; null: none.</param>
-    public DcronApi(Uri endpoint, TimeSpan timeout, string? token = null)
+    /// <param name="token">For the node, or a proxy before it; null: none.</param>
+    /// <param name="trust">Null: the authorities of the machine alone.</param>
+    public DcronApi(Uri endpoint, TimeSpan timeout, string? token = null, ServerTrust? trust = null)
     {
         // Without the password, which no message is to show.
         (Endpoint, this.timeout) = (endpoint.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/'), timeout);
         var handler = new SocketsHttpHandler { MaxConnectionsPerServer = Parallelism, AllowAutoRedirect = false, UseProxy = !endpoint.IsLoopback, UseCookies = false };
+        this.trust = trust;
+        if (trust is not null) handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, chain, errors) => trust.Accepts(shown, chain, errors);
         http = new HttpClient(handler) { BaseAddress = new Uri(Endpoint + "/"), Timeout = Timeout.InfiniteTimeSpan };
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
         http.DefaultRequestHeaders.Authorization = token is not null ? new AuthenticationHeaderValue("Bearer", token) : Basic(endpoint.UserInfo);
@@ -133,6 +137,10 @@ internal sealed class DcronApi : IDisposable
             if (until == HttpCompletionOption.ResponseHeadersRead) return await read(response);
             using (response) return await read(response);
         }
+        catch (HttpRequestException) when (trust?.Refusal is { } refusal)
+        {
+            throw Failure.Unreachable($"{Endpoint} is not trusted, and nothing was sent to it: {refusal}.");
+        }
         catch (HttpRequestException e)
         {
             throw Failure.Unreachable($"{Endpoint} cannot be reached: {Why(e)}. Is dcrond running there? --endpoint or DCRON_ENDPOINT names another address.");
@@ -193,6 +201,7 @@ internal sealed class DcronApi : IDisposable
         var said = details.Count > 0 ? problem.Text("title") : problem.Text("detail");
         if (said.Length == 0) said = problem.Text("title");
         if (said.Length == 0) said = $"{Endpoint} refused the request without saying why; is it a Dcron node?";
+        if (status == 401 && http.DefaultRequestHeaders.Authorization is null) details.Add("dcron sends the token in DCRON_TOKEN, or that of its context.");
         return new Failure(IsAway(status) ? ExitCode.Unreachable : ExitCode.Refused, $"{said.TrimEnd('.')} ({status})", details) { Status = status };
     }
 
@@ -211,11 +220,13 @@ internal sealed class DcronApi : IDisposable
         }
     }
 
-    private static string Why(HttpRequestException e) => e switch
+    private string Why(HttpRequestException e) => e switch
     {
         { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } => "the connection was refused",
         { HttpRequestError: HttpRequestError.NameResolutionError } => "the name is not known",
         { HttpRequestError: HttpRequestError.SecureConnectionError } => "no secure connection could be made (" + Innermost(e) + ")",
+        { HttpRequestError: HttpRequestError.ResponseEnded } when http.BaseAddress!.Scheme == Uri.UriSchemeHttp =>
+            "it hung up without an answer (a node that was set up by init or join wants https:// and DCRON_TOKEN)",
         _ => Innermost(e),
     };
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using Dcron.Cli.Api;
 using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Contexts;
@@ -31,7 +32,7 @@ internal static class ContextCommands
     {
         var name = NameArgument(options);
         var endpoint = new Argument<string>("URL") { Description = "Address of any of its nodes with the API." };
-        var token = new Option<string?>("--token-file") { Description = "File with the token that a proxy before it asks for; - reads it from standard input.", HelpName = "FILE" };
+        var token = new Option<string?>("--token-file") { Description = "File with the token for it; - is standard input.", HelpName = "FILE" };
         return new Verb(
             "add",
             "Names a cluster, or gives a name another address. The first one is used from then on.",
@@ -103,6 +104,7 @@ internal static class ContextCommands
     private static string TokenIn(string file, Terminal terminal)
     {
         var token = InputFile.ReadText(file, terminal).Trim();
+        if (ServerTrust.IsOfDcron(token)) ServerTrust.FingerprintIn(token);
         return token.Length > 0 && !token.Any(c => char.IsWhiteSpace(c) || char.IsControl(c)) ? token : throw Failure.WrongCall($"{InputFile.NameOf(file)} must hold a token and nothing else.");
     }
 

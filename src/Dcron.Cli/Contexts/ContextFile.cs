@@ -53,7 +53,7 @@ internal sealed class ContextFile
     /// <summary>The address of that name; null: there is no such context.</summary>
     public string? EndpointOf(string name) => Named[name]?[Endpoint]?.ToString();
 
-    /// <summary>What a proxy before that cluster asks for; null: nothing.</summary>
+    /// <summary>What that cluster, or a proxy before it, asks for; null: nothing.</summary>
     public string? TokenOf(string name) => Named[name]?[Token]?.ToString();
 
     /// <param name="token">Null: the one that it has, if any.</param>

@@ -8,7 +8,9 @@ namespace Dcron.Cli.Nodes;
 internal static class NodeCommands
 {
     public static Command Build(GlobalOptions options) => Noun.Of(
-        "node", "Looks at the nodes of the cluster, and takes them out of work.", List(options), NodeShow.Build(options), NodeDrains.Drain(options), NodeDrains.Undrain(options));
+        "node", "Looks at the nodes of the cluster, lets new ones in, and takes them out.",
+        List(options), NodeShow.Build(options), NodeDrains.Drain(options), NodeDrains.Undrain(options),
+        NodeCertificates.Invite(options), NodeCertificates.List(options), NodeCertificates.Revoke(options), NodeCertificates.Rotate(options));
 
     public static Grid GridOf(IEnumerable<JsonElement> nodes)
     {

@@ -33,6 +33,10 @@ public sealed class Authority
 
     public static ECDsa NewKey() => ECDsa.Create(ECCurve.NamedCurves.nistP256);
 
+    /// <summary>Whether a certificate that an authority issued has less than a third of its time left, or was issued by a clock that was ahead.</summary>
+    public static bool IsDue(X509Certificate2 issued, DateTimeOffset now) =>
+        now < Chains.StartOf(issued) || Chains.EndOf(issued) - now < (Chains.EndOf(issued) - Chains.StartOf(issued) - Backdated) / 3;
+
     /// <param name="name">For people who look at a certificate.</param>
     public static Authority Create(string name, DateTimeOffset now)
     {

@@ -51,12 +51,14 @@ public static class Chains
     /// <summary>Its common name, likewise.</summary>
     public static string NameOf(X509Certificate2 certificate) => Printable(certificate.GetNameInfo(X509NameType.SimpleName, forIssuer: false));
 
+    public static DateTimeOffset StartOf(X509Certificate2 certificate) => new(certificate.NotBefore.ToUniversalTime());
+
     public static DateTimeOffset EndOf(X509Certificate2 certificate) => new(certificate.NotAfter.ToUniversalTime());
 
     /// <summary>What is wrong with its own dates, as a clause; null: nothing.</summary>
     public static string? OutOfDate(X509Certificate2 certificate, DateTimeOffset now)
     {
-        var start = new DateTimeOffset(certificate.NotBefore.ToUniversalTime());
+        var start = StartOf(certificate);
         var wrong = now > EndOf(certificate) ? $"expired at {EndOf(certificate):u}" : now < start ? $"is not valid before {start:u}" : null;
         return wrong is null ? null : $"the certificate of {NameOf(certificate)} {wrong}, and this machine's clock says {now:u}";
     }

@@ -16,6 +16,8 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
     /// <summary>A scheduler node is to propose one, as soon as no other is being rolled in.</summary>
     public bool WantsAuthority { get; init; }
 
+    public bool HasAuthority() => Authority.Length > 0;
+
     public bool IsRolling() => WantsAuthority || Next is not null;
 
     /// <summary>The certificate of the authority that signs now, as PEM.</summary>
@@ -27,8 +29,11 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
 
     public TrustedNode? WithKey(string key) => Nodes.FirstOrDefault(node => node.Key == key);
 
+    /// <summary>The nodes that have the authority's key.</summary>
+    public IEnumerable<TrustedNode> Schedulers() => Admitted().Where(node => node.Roles.Contains(NodeRoles.Scheduler));
+
     /// <summary>The nodes that answer joins and renewals.</summary>
-    public IEnumerable<TrustedNode> Signers() => Admitted().Where(node => node.Roles.Contains(NodeRoles.Scheduler) && node.Https.Length > 0);
+    public IEnumerable<TrustedNode> Signers() => Schedulers().Where(node => node.Https.Length > 0);
 }
 
 /// <param name="Key">Its public key, in base64. A renewal keeps it, so that a revocation holds for all certificates that the node ever had.</param>

@@ -38,7 +38,7 @@ public sealed record Credentials(X509Certificate2 Certificate, ImmutableArray<X5
         if (IdentityOf(peer) is not { } identity)
             return Refused(RolesByName is null ? "its certificate is none of a node" : $"dcron.trust.nodes gives the name {Chains.NameOf(peer)} no role");
         if (identity.Cluster != Cluster.Id) return Refused($"its certificate is of another cluster ({identity.Cluster})");
-        if (Cluster.WithKey(NodeKeys.Of(peer)) is { RevokedAt: { } at }) return Refused($"the certificate of {identity.Name} was revoked at {at:u}");
+        if (RevokedAt(peer) is { } at) return Refused($"the certificate of {identity.Name} was revoked at {at:u}");
         // An authority is replaced because its key may be in other hands.
         if (Cluster.IsRolling() && !IsListed(peer)) return Refused($"{identity.Name} is not among the cluster's nodes, and the authority is being replaced");
         return host is null || Names(peer, host) ? new PeerCheck(identity, null) : Refused($"the certificate of {identity.Name} does not name {host}");
@@ -46,7 +46,14 @@ public sealed record Credentials(X509Certificate2 Certificate, ImmutableArray<X5
 
     /// <summary>Whether a connection that was made with it may stay. It keeps its certificate when that is renewed, or its authority goes.</summary>
     public bool Keeps(X509Certificate2 peer) =>
-        RolesByName is not null ? Cluster.WithKey(NodeKeys.Of(peer))?.RevokedAt is null : IsListed(peer) || Check(peer, [], null, null).Identity is not null;
+        RolesByName is not null ? RevokedAt(peer) is null : IsListed(peer) || Check(peer, [], null, null).Identity is not null;
+
+    /// <summary>Null: it is not revoked.</summary>
+    // Somebody else's authority may have given that name certificates with other keys before.
+    public DateTimeOffset? RevokedAt(X509Certificate2 certificate) =>
+        Cluster.WithKey(NodeKeys.Of(certificate))?.RevokedAt
+        ?? Cluster.Nodes.FirstOrDefault(n => RolesByName is not null && n.RevokedAt >= Chains.StartOf(certificate) && n.Name == Chains.NameOf(certificate))
+            ?.RevokedAt;
 
     public static bool Names(X509Certificate2 certificate, string host) =>
         Uri.CheckHostName(host) != UriHostNameType.Unknown && certificate.MatchesHostname(host.Trim('[', ']'), allowWildcards: true, allowCommonName: false);

@@ -25,23 +25,12 @@ public static class NodeKeys
         return read?.ExportParameters(includePrivateParameters: false).Curve.Oid?.Value == ECCurve.NamedCurves.nistP256.Oid.Value && Of(read!) == key;
     });
 
-    public static string Sign(X509Certificate2 withKey, string text)
-    {
-        using var elliptic = withKey.GetECDsaPrivateKey();
-        if (elliptic is not null) return Sign(elliptic, text);
-        using var rsa = withKey.GetRSAPrivateKey() ?? throw new CryptographicException("The key is neither of ECDSA nor of RSA.");
-        return Convert.ToBase64String(rsa.SignData(Encoding.UTF8.GetBytes(text), HashAlgorithmName.SHA256, RSASignaturePadding.Pss));
-    }
-
     public static string Sign(ECDsa key, string text) => Convert.ToBase64String(key.SignData(Encoding.UTF8.GetBytes(text), HashAlgorithmName.SHA256));
 
     public static bool HasSigned(string key, string text, string signature) => UnlessMalformed(() =>
     {
-        var (read, data, signed) = (Read(key), Encoding.UTF8.GetBytes(text), Convert.FromBase64String(signature));
-        using var elliptic = read.GetECDsaPublicKey();
-        using var rsa = read.GetRSAPublicKey();
-        return elliptic?.VerifyData(data, signed, HashAlgorithmName.SHA256)
-            ?? rsa?.VerifyData(data, signed, HashAlgorithmName.SHA256, RSASignaturePadding.Pss) ?? false;
+        using var read = Read(key).GetECDsaPublicKey();
+        return read?.VerifyData(Encoding.UTF8.GetBytes(text), Convert.FromBase64String(signature), HashAlgorithmName.SHA256) == true;
     });
 
     /// <summary>For the holder of that key alone: ECDH with a key made for this, then AES-GCM.</summary>

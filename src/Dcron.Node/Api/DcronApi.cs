@@ -5,6 +5,7 @@ using Dcron.Node.Api.Http;
 using Dcron.Node.Audit;
 using Dcron.Node.Events;
 using Dcron.Node.Ops;
+using Dcron.Node.Trust;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 
@@ -22,6 +23,7 @@ public static class DcronApi
         services.AddScoped<AuditReader>();
         services.TryAddSingleton<LogRing>();
         services.AddScoped(OpsApi.ConsoleOf);
+        services.AddScoped<NodeAdmission>();
         services.AddRouting();
         services.AddClientLimit();
         services.Configure<KestrelServerOptions>(kestrel => kestrel.AddServerHeader = false);
@@ -53,6 +55,7 @@ public static class DcronApi
         PreviewApi.Map(api);
         CalendarsApi.Map(api);
         NodesApi.Map(api);
+        TrustApi.Map(api);
         ClusterApi.Map(api);
         DeparturesApi.Map(api);
         PausesApi.Map(api);

@@ -1,4 +1,5 @@
 using Dcron.Actors.Scheduler;
+using Dcron.Actors.Trust;
 using Dcron.Core.Access;
 using Dcron.Core.Audit;
 using Dcron.Core.Calendars;
@@ -36,6 +37,7 @@ internal static class AuditWords
         CalendarReply.Refused refused => entry.Ended(AuditOutcome.Failed, refused.Reason),
         PauseAnswer pause => Changed(entry, pause.Change),
         DrainAnswer drain => Changed(entry, drain.Change),
+        TrustAnswer { Refusal: { } why } => entry.Ended(AuditOutcome.Failed, why),
         TokenAnswer { Refusal: { } why, Fault: var fault } => entry.Ended(fault == TokenFault.Denied ? AuditOutcome.Denied : AuditOutcome.Failed, why),
         TokenAnswer { Tokens: var tokens } => entry.Ended(AuditOutcome.Done, Parts([.. tokens.Select(Token)])),
         // The node did not answer.

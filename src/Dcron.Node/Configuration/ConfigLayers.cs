@@ -5,6 +5,31 @@ namespace Dcron.Node.Configuration;
 /// <summary>The layers that are always there, below whatever a person writes.</summary>
 internal static class ConfigLayers
 {
+    public const string DataDirKey = "dcron.data-dir";
+
+    private static readonly Lazy<Settings> Below = new(() =>
+    {
+        var settings = new Settings();
+        settings.Set(References());
+        settings.Set(Base());
+        return settings;
+    });
+
+    /// <summary>Both layers in one.</summary>
+    public static IEnumerable<Setting> Defaults => Below.Value.All;
+
+    /// <summary>Those of the settings that say something else.</summary>
+    public static IEnumerable<Setting> BeyondDefaults(Settings settings) =>
+        settings.All.Where(setting => !setting.IsEmptySection && Below.Value.Find(setting.Path)?.ToHocon() != setting.ToHocon());
+
+    /// <summary>The absolute path that the last of these names, or the default.</summary>
+    /// <exception cref="ConfigException">That is no path.</exception>
+    public static string DataDirOf(IEnumerable<Setting> given) => Defaults.Concat(given).Last(setting => setting.Path == DataDirKey) switch
+    {
+        { Text: { Length: > 0 } path } when !path.Contains('\0') => Path.TrimEndingDirectorySeparator(NodeConfigReader.FullPath(path)),
+        var wrong => throw new ConfigException(DataDirKey, $"'{wrong.Show()}' ({wrong.Origin}) is wrong: expected a folder"),
+    };
+
     /// <summary>Every dcron.* key with its default.</summary>
     public static List<Setting> References() =>
     [

@@ -7,12 +7,16 @@ using Dcron.Node.Access;
 using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.Stores.Etcd;
 using Dcron.Node.Stores.Sql;
+using Dcron.Node.Trust;
 
 namespace Dcron.Node.Configuration;
 
 /// <summary>Everything a node is told, read and checked. What the actor system is told is in <see cref="Hocon"/>, whole.</summary>
 internal sealed record NodeConfig
 {
+    private static readonly Lazy<KnownKeys> DcronKeys = new(() => KnownKeys.OfDcron(ConfigLayers.References()));
+    private static readonly Lazy<KnownKeys> AkkaKeys = new(KnownKeys.OfAkka);
+
     /// <summary>Unique in the cluster. Travels as the cluster role <c>name:NAME</c>.</summary>
     public required string Name { get; init; }
 
@@ -52,7 +56,17 @@ internal sealed record NodeConfig
     public required bool AllowInsecure { get; init; }
 
     /// <summary>Its certificate, and whose it believes; null: it is a node of an open cluster.</summary>
-    public NodeTrust? Trust { get; init; }
+    public NodeTrust? Trust => TrustFiles?.Trust;
+
+    public required TrustFiles? TrustFiles { get; init; }
+
+    /// <summary>The certificate for HTTPS; null: the node's own, if it has one.</summary>
+    public required CertificateFiles? HttpsFiles { get; init; }
+
+    public bool ServesHttps => Trust is not null || HttpsFiles is not null;
+
+    /// <summary>All settings before anything was derived from them.</summary>
+    public required Settings Given { get; init; }
 
     public required string RemotingHost { get; init; }
     public required int RemotingPort { get; init; }
@@ -84,23 +98,31 @@ internal sealed record NodeConfig
     public bool Has(string role) => Roles.Contains(role);
 
     /// <summary>Layers the sources, each over the ones before: reference.conf, hocon/dcron.conf, the files, the environment, the options.</summary>
-    /// <param name="files">As given by <c>--config</c>; none: single.conf.</param>
+    /// <param name="files">As given by <c>--config</c>; none: node.conf of the data folder, else single.conf.</param>
     /// <param name="options">As given by <c>--set</c>, each <c>path=value</c>.</param>
     /// <exception cref="ConfigException">With everything that is wrong.</exception>
     public static NodeConfig Load(IReadOnlyCollection<string> files, IEnumerable<string> options, IDictionary environment)
     {
-        var references = ConfigLayers.References();
-        var keys = KnownKeys.OfDcron(references);
-        var akka = KnownKeys.OfAkka();
+        var warnings = new List<string>();
+        var config = Of(GivenSettings.Of(files, OverlaysOf(options, environment), warnings), isDraft: false);
+        return config with { Warnings = [.. config.Warnings, .. warnings] };
+    }
 
+    /// <summary>What the environment and <c>--set</c> say, in this order.</summary>
+    public static List<Setting> OverlaysOf(IEnumerable<string> options, IDictionary environment)
+    {
+        return [.. Overlays.FromEnvironment(environment, Expects), .. Overlays.FromOptions(options, Expects)];
+
+        static Expected? Expects(string path) => DcronKeys.Value.Expects(path) ?? AkkaKeys.Value.Expects(path);
+    }
+
+    /// <param name="given">Over the defaults.</param>
+    /// <param name="isDraft">The node is about to get its certificate.</param>
+    /// <exception cref="ConfigException">With everything that is wrong.</exception>
+    public static NodeConfig Of(IEnumerable<Setting> given, bool isDraft)
+    {
         var settings = new Settings();
-        settings.Set(references);
-        settings.Set(ConfigLayers.Base());
-        foreach (var file in files.DefaultIfEmpty("single.conf")) settings.Set(HoconFile.Load(file));
-        settings.Set(Overlays.FromEnvironment(environment, Expects));
-        settings.Set(Overlays.FromOptions(options, Expects));
-        return new NodeConfigReader(settings, keys, akka).Read();
-
-        Expected? Expects(string path) => keys.Expects(path) ?? akka.Expects(path);
+        settings.Set(ConfigLayers.Defaults.Concat(given));
+        return new NodeConfigReader(settings, DcronKeys.Value, AkkaKeys.Value).Read(secured: isDraft || TrustSettings.IsOn(settings));
     }
 }

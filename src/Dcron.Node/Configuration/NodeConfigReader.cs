@@ -10,6 +10,7 @@ using Dcron.Core.Nodes;
 using Dcron.Node.Access;
 using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.Stores;
+using Dcron.Node.Trust;
 
 namespace Dcron.Node.Configuration;
 
@@ -29,10 +30,15 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     private readonly List<Problem> problems = [];
     private readonly List<string> warnings = [];
 
-    public NodeConfig Read()
+    /// <param name="secured">The node has a certificate of its cluster.</param>
+    public NodeConfig Read(bool secured)
     {
+        var given = new Settings();
+        given.Set(settings.All);
         CheckKeys();
         CheckLimits();
+        var trust = new TrustSettings(settings, problems);
+        var (trustFiles, httpsFiles) = (trust.Open(), trust.Https());
         var remotingPort = Port(RemotingPortKey);
         var name = Name(remotingPort);
         var tags = Tags();
@@ -48,8 +54,8 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         var crontab = Text("dcron.first-start.crontab") is { Length: > 0 } path ? FullPath(path) : null;
         var (publicUrl, origins) = (PublicUrl(), Origins());
         var webhooks = new DkronWebhooks(Webhook("dcron.dkron.pre-webhook-"), Webhook("dcron.dkron.webhook-"));
-        CheckBindings(http);
-        var access = AccessSettings.Read(settings, secured: false, problems, warnings);
+        var access = AccessSettings.Read(settings, secured, problems, warnings);
+        if (!secured) CheckBindings(http, httpIsGuarded: httpsFiles is not null && access.Required);
         CheckCrontab(crontab);
         GiveUpOnProblems();
         CheckTimes();
@@ -71,6 +77,9 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
             PublicUrl = publicUrl,
             HttpOrigins = origins,
             Access = access,
+            TrustFiles = trustFiles,
+            HttpsFiles = httpsFiles,
+            Given = given,
             Webhooks = webhooks,
             AllowInsecure = AllowInsecure,
             RemotingHost = Text(RemotingHostKey),
@@ -237,14 +246,15 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
 
     private bool AllowInsecure => Text("dcron.security.allow-insecure") is "on" or "true";
 
-    private void CheckBindings(IPEndPoint http)
+    private void CheckBindings(IPEndPoint http, bool httpIsGuarded)
     {
         if (AllowInsecure) return;
-        const string remedy = "so only this machine may reach the node. Bind 127.0.0.1, or accept the risk with dcron.security.allow-insecure = on";
-        if (!IPAddress.IsLoopback(http.Address))
-            problems.Add(new Problem("dcron.http.host", $"'{Text("dcron.http.host")}' is refused: HTTP knows no authentication yet, {remedy}"));
+        const string remedy = "so only this machine may reach the node. Give it a certificate by 'dcrond init' or 'dcrond join', "
+            + "bind 127.0.0.1, or accept the risk with dcron.security.allow-insecure = on";
+        if (!httpIsGuarded && !IPAddress.IsLoopback(http.Address))
+            problems.Add(new Problem("dcron.http.host", $"'{Text("dcron.http.host")}' is refused: HTTP lacks encryption or authentication, {remedy}"));
         if (!IsLoopback(Text(RemotingHostKey)))
-            problems.Add(new Problem(RemotingHostKey, $"'{Text(RemotingHostKey)}' is refused: remoting is not encrypted and knows no authentication yet, {remedy}"));
+            problems.Add(new Problem(RemotingHostKey, $"'{Text(RemotingHostKey)}' is refused: remoting has no encryption or authentication, {remedy}"));
     }
 
     private void CheckCrontab(string? path)
@@ -307,7 +317,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     }
 
     // No shell has expanded the '~' of a file, and a folder of that name would be made.
-    private static string FullPath(string path)
+    public static string FullPath(string path)
     {
         var inHome = path == "~" || path.StartsWith("~/", StringComparison.Ordinal);
         return Path.GetFullPath(inHome ? Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + path[1..] : path);

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Akka.Actor.Setup;
 using Akka.Dispatch;
 using Akka.Event;
 using Serilog.Core;
@@ -51,7 +50,7 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
         cause?.GetType().FullName is "Akka.Remote.EndpointDisassociatedException" or "Akka.Remote.EndpointAssociationException";
 
     /// <summary>Where the lines of an actor system go.</summary>
-    internal sealed class Target(ILogger log) : Setup
+    internal sealed class Target(ILogger log) : Akka.Actor.Setup.Setup
     {
         public ILogger Log { get; } = log;
     }

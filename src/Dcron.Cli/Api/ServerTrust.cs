@@ -1,0 +1,79 @@
+using System.Collections.Immutable;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Cli.Output;
+using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
+
+namespace Dcron.Cli.Api;
+
+/// <summary>Whom a token is sent to: an api node of the authority that the token names, or a server that the machine's or a file's authorities know.</summary>
+internal sealed class ServerTrust
+{
+    private const string FileVariable = "DCRON_CA_FILE";
+
+    private readonly string? fingerprint;
+    private readonly ImmutableArray<X509Certificate2> authorities;
+    private readonly TimeProvider clock;
+
+    /// <exception cref="Failure">The token is damaged or would travel in plain text, or the file cannot be used.</exception>
+    public ServerTrust(Uri endpoint, string? token, Terminal terminal)
+    {
+        (fingerprint, clock) = (FingerprintIn(token), terminal.Clock);
+        var isPlain = endpoint.Scheme == Uri.UriSchemeHttp;
+        if (isPlain && fingerprint is not null && !endpoint.IsLoopback)
+            throw Failure.WrongCall($"The token is of a cluster that speaks HTTPS, and is not sent in plain text. Use https://{endpoint.Authority}.");
+        authorities = !isPlain && terminal.Variable(FileVariable) is { Length: > 0 } file ? AuthoritiesIn(file, terminal) : [];
+    }
+
+    /// <summary>Why the last server was not believed, and what to do; null: it was.</summary>
+    public string? Refusal { get; private set; }
+
+    public static bool IsOfDcron(string? token) => token?.StartsWith(Token.Prefix, StringComparison.Ordinal) == true;
+
+    /// <summary>Null: it has none, or is somebody else's token.</summary>
+    /// <exception cref="Failure">It is damaged, or not for the API.</exception>
+    public static string? FingerprintIn(string? text)
+    {
+        if (text?.Any(c => c is < ' ' or > '~') == true) throw Failure.WrongCall("The token has a line break or a foreign letter in it. Copy it again.");
+        if (!IsOfDcron(text)) return null;
+        if (!Token.TryParse(text, out var token, out var problem)) throw Failure.WrongCall(problem);
+        return token.Kind != Token.Join
+            ? token.Fingerprint
+            : throw Failure.WrongCall("This token is an invitation, for 'dcrond join'. dcron needs one of 'dcrond init' or 'dcron token create'.");
+    }
+
+    public bool Accepts(X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
+    {
+        var refusal = errors == SslPolicyErrors.None ? null
+            : shown is X509Certificate2 certificate ? WhyNot(certificate, chain?.ChainPolicy.ExtraStore ?? [], errors)
+            : "it shows no certificate";
+        Refusal = refusal;
+        return refusal is null;
+    }
+
+    private string? WhyNot(X509Certificate2 certificate, X509Certificate2Collection sent, SslPolicyErrors errors)
+    {
+        var (now, isNode) = (clock.GetUtcNow(), NodeIdentity.Of(certificate) is not null);
+        // By whatever name it is reached: any api node of that cluster may have the token.
+        if (isNode && fingerprint is not null) return Chains.Problem(certificate, fingerprint, [NodeRoles.Api], now);
+        if (isNode && authorities.IsEmpty) return "a node is known by a token of its cluster. Set DCRON_TOKEN to one of 'dcrond init' or 'dcron token create'";
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)) return $"its certificate is for another name ({Chains.NameOf(certificate)})";
+        if (!authorities.IsEmpty) return Chains.Problem(certificate, authorities.Where(Chains.IsRoot), authorities.Concat(sent), now);
+        return Chains.OutOfDate(certificate, now)
+            ?? $"this machine does not know its authority ({Chains.IssuerOf(certificate)}). {FileVariable} names a file with its certificate";
+    }
+
+    private static ImmutableArray<X509Certificate2> AuthoritiesIn(string file, Terminal terminal)
+    {
+        try
+        {
+            return Pem.Certificates(InputFile.ReadText(file, terminal)) is { IsEmpty: false } all ? all : throw new CryptographicException();
+        }
+        catch (CryptographicException)
+        {
+            throw Failure.WrongCall($"{file} ({FileVariable}) has no certificates in PEM form.");
+        }
+    }
+}

@@ -1,0 +1,120 @@
+using System.Collections.Immutable;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Trust;
+
+/// <summary>Who is let into a cluster, who is put out, and when a new authority takes its next step. Pure.</summary>
+public static class TrustRules
+{
+    private const int MostInvitations = 1000;
+
+    private const string NoAuthority =
+        "This cluster has no authority of its own: its nodes have certificates by dcron.trust.certificate. Get those from whoever issued them.";
+
+    // So long an invitation is refused as expired, and not as unknown.
+    private static readonly TimeSpan Remembered = TimeSpan.FromDays(7);
+
+    /// <returns>The same book where nothing changes.</returns>
+    public static (TrustBook Book, string? Refusal) Decide(TrustBook book, TrustCommand command, TrustContext context) => command switch
+    {
+        TrustCommand.Show => (book, null),
+        TrustCommand.Revoke revoke => Revoke(book, revoke.Name, context.Now),
+        _ when !book.Cluster.HasAuthority() => (book, NoAuthority),
+        TrustCommand.Invite invite => Invite(book, invite, context),
+        TrustCommand.Admit admit => Admit(book, admit, context),
+        TrustCommand.Rotate when !book.Cluster.IsRolling() => (With(book, book.Cluster with { WantsAuthority = true }, context.Now), null),
+        TrustCommand.Propose offer when book.Cluster is { WantsAuthority: true, Next: null } && offer.Version == book.Cluster.Version =>
+            (With(book, book.Cluster with { WantsAuthority = false, Next = offer.Next }, context.Now), null),
+        _ => (book, null),
+    };
+
+    /// <summary>A node whose certificate has been checked tells of itself.</summary>
+    /// <returns>The same book where that is nothing new.</returns>
+    public static TrustBook Note(TrustBook book, TrustedNode node, SeenCertificate seen, DateTimeOffset now)
+    {
+        var (cluster, named) = (book.Cluster, book.Cluster.Named(node.Name));
+        // Only another's authority gives a name a new key. A node that is not known has its certificate from there, or from before a restore.
+        if (cluster.WithKey(node.Key) is { } holder ? holder != named : named is not null && cluster.HasAuthority()) return book;
+        if (named is null || (named.Key, named.Remoting, named.Https) != (node.Key, node.Remoting, node.Https))
+            book = With(book, cluster with { Nodes = [.. cluster.Nodes.Where(other => other != named), node] }, now);
+        if (book.CertificateOf(node) != seen) book = book with { Certificates = [.. book.Certificates.Where(c => c.Key != named?.Key), seen] };
+        return Advance(book, now);
+    }
+
+    private static (TrustBook, string?) Invite(TrustBook book, TrustCommand.Invite invite, TrustContext context)
+    {
+        var roles = !invite.Roles.IsEmpty ? invite.Roles : context.SharesStore ? NodeRoles.All : NodeRoles.All.Remove(NodeRoles.Scheduler);
+        if (roles.Contains(NodeRoles.Scheduler) && !context.SharesStore)
+        {
+            return (book, "The cluster's store is SQLite, which no second scheduler node can read. "
+                + "Invite with the roles executor and api, or move to etcd or PostgreSQL first: dcron store copy.");
+        }
+
+        var kept = book.Invitations.RemoveAll(old => old.ExpiresAt + Remembered < context.Now);
+        if (kept.Length >= MostInvitations) kept = kept.RemoveAll(old => old.ExpiresAt <= context.Now);
+        if (kept.Length >= MostInvitations) return (book, $"{MostInvitations} invitations have not expired yet. Wait until some have.");
+        return (book with { Invitations = kept.Add(new Invitation(invite.Id, invite.Hash, roles, context.Now + invite.Lasts)) }, null);
+    }
+
+    private static (TrustBook, string?) Admit(TrustBook book, TrustCommand.Admit admit, TrustContext context)
+    {
+        var (node, nodes) = (admit.Node, book.Cluster.Nodes);
+        if (book.WhyNotInvited(admit.Id, admit.Hash, node.Key, context.Now) is { } uninvited) return (book, uninvited);
+        var invitation = book.Invitations.First(i => i.Id == admit.Id);
+        if (node.Roles.Except(invitation.Roles).FirstOrDefault() is { } beyond)
+            return (book, $"The invitation is for the roles {string.Join(", ", invitation.Roles)}, not for {beyond}. Get one by 'dcron node invite --roles'.");
+        if (book.Cluster.WithKey(node.Key) is { } before)
+        {
+            if (before.RevokedAt is not null) return (book, $"This is the key of {before.Name}, which was revoked. Join with an empty data folder.");
+            if (before.Name != node.Name || !before.Roles.ToHashSet().SetEquals(node.Roles))
+                return (book, $"This machine was let in as {before.Name}, with the roles {string.Join(", ", before.Roles)}. Join with the same again.");
+            nodes = nodes.Remove(before);
+        }
+        else if (book.Cluster.Named(node.Name) is { } old)
+        {
+            if (WhyNotReplace(old, admit, invitation, context) is { } taken) return (book, taken);
+            nodes = nodes.Replace(old, old with { RevokedAt = context.Now });
+        }
+
+        var spent = book with { Invitations = book.Invitations.Replace(invitation, invitation with { SpentBy = node.Key }) };
+        return (With(spent, book.Cluster with { Nodes = nodes.Add(node) }, context.Now), null);
+    }
+
+    private static string? WhyNotReplace(TrustedNode old, TrustCommand.Admit admit, Invitation invitation, TrustContext context)
+    {
+        var taken = $"The name {old.Name} is taken, by the node at {old.Remoting}";
+        if (context.Members.Contains(old.Name)) return $"{taken}, which is a member now. Choose another by --name.";
+        if (!admit.Replace) return $"{taken}. Choose another by --name; or add --replace if that node is gone for good, and it is revoked.";
+        return old.Roles.Except(invitation.Roles).FirstOrDefault() is { } role ? $"{taken}. To replace it, get an invitation with its role {role}." : null;
+    }
+
+    private static (TrustBook, string?) Revoke(TrustBook book, string name, DateTimeOffset now)
+    {
+        var cluster = book.Cluster;
+        if (cluster.Named(name) is not { } node) return (book, null);
+        if (cluster.Schedulers().SequenceEqual([node])) return (book, $"{name} is the only node with the role scheduler. Let another one join first.");
+        if (cluster.HasAuthority() && cluster.Signers().SequenceEqual([node]))
+            return (book, $"{name} is the only node with the roles scheduler and api, and so renews the others' certificates. Let another one join first.");
+        var next = cluster with
+        {
+            Nodes = cluster.Nodes.Replace(node, node with { RevokedAt = now }),
+            // It knows the authority's key, and that of one which is being rolled in.
+            WantsAuthority = cluster.WantsAuthority || (cluster.HasAuthority() && node.Roles.Contains(NodeRoles.Scheduler)),
+        };
+        return (Advance(With(book, next, now), now), null);
+    }
+
+    // Each step waits for all nodes, also those that are off: so none is ever locked out.
+    private static TrustBook Advance(TrustBook book, DateTimeOffset now) =>
+        book.Cluster.Next is not { } next || !book.Awaited().IsEmpty ? book
+        : next.Signs ? With(book, book.Cluster with { Authority = next.Certificate, Next = null }, now)
+        : With(book, book.Cluster with { Next = next with { Signs = true } }, now);
+
+    // By the clock, so that a change after a restore from a backup is newer than what the nodes have.
+    private static TrustBook With(TrustBook book, ClusterTrust cluster, DateTimeOffset now) =>
+        book with { Cluster = cluster with { Version = Math.Max(cluster.Version + 1, now.ToUnixTimeMilliseconds()) } };
+}
+
+/// <param name="Members">Names of the nodes that are in the cluster now.</param>
+/// <param name="SharesStore">More than one scheduler node can read the store.</param>
+public sealed record TrustContext(DateTimeOffset Now, ImmutableArray<string> Members, bool SharesStore);

@@ -1,0 +1,26 @@
+using Dcron.Core.Nodes;
+using Dcron.Node.Access;
+using Dcron.Node.Configuration;
+using Dcron.Node.Trust;
+
+namespace Dcron.Node.Setup;
+
+/// <summary><c>dcrond admin-token</c>: whoever can write a scheduler node's data folder gets an administrator's token.</summary>
+internal static class AdminTokenVerb
+{
+    public static async Task RunAsync(SetupCall call, TextWriter notes)
+    {
+        var config = NodeConfig.Load(call.Files, call.Options, call.Environment);
+        if (!config.Has(NodeRoles.Scheduler))
+            throw new StartException(NodeExitCode.Configuration, $"{config.Name} has not the role scheduler. Run this on a node that has.");
+        if (config is { Trust: null, Access.Required: false })
+        {
+            throw new StartException(NodeExitCode.Configuration,
+                $"No node that asks for tokens is set up in {config.DataDir}. Give the --data-dir or --config that the node is started with.");
+        }
+
+        PrivateFile.CreateFolder(config.DataDir);
+        await call.Out.WriteLineAsync(AdminTokenFile.Write(config.DataDir, config.Trust?.Fingerprint));
+        await notes.WriteLineAsync($"It is shown this once. It counts from its first use at {config.Name}, or from that node's next start.");
+    }
+}

@@ -1,0 +1,42 @@
+using System.Collections;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Node.Configuration;
+using Dcron.Node.Trust;
+
+namespace Dcron.Node.Setup;
+
+/// <summary>Gives <c>dcron</c> of whoever ran <c>init</c> a context for the new cluster, so that their next command needs no options.</summary>
+internal static class CliContext
+{
+    /// <returns>What to tell them. It never fails: the cluster is made by then, and its token must be shown.</returns>
+    public static string Add(IDictionary environment, NodeConfig config, string cluster, string token)
+    {
+        var isHere = NodeAddress.IsAny(config.Http.Address) && config.HttpsFiles is null;
+        var endpoint = "https://" + (isHere ? NodeAddress.Of("127.0.0.1", config.Http.Port) : NodeAddress.HttpsOf(config));
+        var otherwise = $"Give it to dcron as DCRON_TOKEN, with DCRON_ENDPOINT={endpoint}";
+        if (FolderOf(environment) is not { } folder) return otherwise;
+        var path = Path.Combine(folder, "dcron", "contexts.json");
+        try
+        {
+            var root = (File.Exists(path) ? JsonNode.Parse(File.ReadAllText(path))?.AsObject() : null) ?? [];
+            var contexts = (root["contexts"] ??= new JsonObject()).AsObject();
+            var before = root["current"] is { } used ? $", in place of {used}" : "";
+            contexts[cluster] = new JsonObject { ["endpoint"] = endpoint, ["token"] = token };
+            root["current"] = cluster;
+            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            PrivateFile.Write(path, root.ToJsonString(JoinProtocol.Json) + "\n");
+            return $"dcron of this account uses it from now on (context {cluster}{before}). Elsewhere, give it as DCRON_TOKEN.";
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or ArgumentException)
+        {
+            return $"It could not be added to {path}: {e.Message.TrimEnd('.')}. {otherwise}";
+        }
+    }
+
+    private static string? FolderOf(IDictionary environment) =>
+        OperatingSystem.IsWindows() ? environment["APPDATA"] as string
+        : environment["XDG_CONFIG_HOME"] is string { Length: > 0 } folder ? folder
+        : environment["HOME"] is string { Length: > 0 } home ? Path.Combine(home, ".config")
+        : null;
+}

@@ -1,0 +1,110 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
+using Dcron.Node.Access;
+using Dcron.Node.Configuration;
+using Dcron.Node.Stores;
+using Dcron.Node.Stores.Managed;
+using Dcron.Node.Trust;
+
+namespace Dcron.Node.Setup;
+
+/// <summary><c>dcrond init</c>: makes this machine the first node of a cluster. It starts nothing, and jobs that the store has stay.</summary>
+internal static class InitVerb
+{
+    /// <param name="store">As <c>--store</c> names it; null: as the settings say.</param>
+    public static async Task RunAsync(SetupCall call, string? store, CancellationToken cancel)
+    {
+        var draft = new NodeDraft(call);
+        if (draft.FindNode() is { } there)
+        {
+            await call.Out.WriteLineAsync($"""
+                {draft.DataDir} is the node {Chains.NameOf(there.Certificate)} of the cluster {there.Cluster.Id} already; nothing was changed.
+                  Start it:                       {draft.StartLine}
+                  Another administrator's token:  dcrond admin-token --data-dir {NodeDraft.Quoted(draft.DataDir)}
+                """);
+            return;
+        }
+
+        var bindsElsewhere = draft.Has(NodeAddress.BoundKey);
+        draft.Place(Dns.GetHostName());
+        if (!bindsElsewhere) await CheckAddressAsync(draft.Hosts[0], cancel);
+        ChooseRoles(draft);
+        ChooseStore(draft, store, call.Files.Length > 0);
+        var config = draft.Read();
+        if (config is { KeepsList: false, Seeds.IsEmpty: true }) draft.Set("dcron.cluster.alone", "on");
+        PortCheck.Run(config);
+        var grant = config.Etcd?.Managed is null ? null : StoreSetup.Found();
+        if (grant is not null) await StoreSetup.CheckAsync(config, grant);
+        else if (config.Journal is not { IsSqlite: true }) await StoreCheck.RunAsync(config, cancel);
+        Found(call, draft, config, grant);
+    }
+
+    private static void Found(SetupCall call, NodeDraft draft, NodeConfig config, string? grant)
+    {
+        var now = call.Clock.GetUtcNow();
+        var authority = Authority.Create(TrustFolder.AuthorityName, now);
+        using var key = Authority.NewKey();
+        var identity = new NodeIdentity(RandomNumberGenerator.GetHexString(12, lowercase: true).Insert(0, "c"), config.Name, config.Roles);
+        var cluster = new ClusterTrust(identity.Cluster, 1, Pem.Of([authority.Certificate]), [NodeDraft.NodeOf(config, key)]);
+        using var certificate = authority.Issue(new PublicKey(key), identity, draft.Hosts, now, config.Hocon.GetTimeSpan(TrustSettings.LifetimeKey));
+        var ofStore = draft.Commit(config, new Issued(Pem.Of([certificate]), cluster, [authority.ToPem()]), key, grant);
+        var token = AdminTokenFile.Write(draft.DataDir, authority.Fingerprint);
+
+        call.Out.WriteLine($"{config.Name} is the first node of the cluster {cluster.Id}. Its settings and keys are in {draft.DataDir}.");
+        if (ofStore is not null) call.Out.WriteLine(ofStore);
+        if (config.Journal is { IsSqlite: true })
+            call.Out.WriteLine("The store is SQLite: other nodes can execute and serve HTTP, but only this one schedules. With --store etcd all can.");
+        draft.TellOfAccount(config);
+        call.Out.WriteLine($"""
+
+            The first administrator's token, shown this once:
+              {token}
+            {CliContext.Add(call.Environment, config, cluster.Id, token)}
+
+            Next:
+              Start the node:           {draft.StartLine}
+              Invite the next machine:  dcron node invite
+              Sign in with the token:   https://{NodeAddress.HttpsOf(config)}
+            """);
+    }
+
+    private static void ChooseRoles(NodeDraft draft)
+    {
+        if (draft.Roles is not { } roles) return;
+        if (!roles.Contains(NodeRoles.Scheduler))
+            throw new StartException(NodeExitCode.Configuration, "The first node needs the role scheduler. Run init on such a node, and let this one join.");
+        // Nobody could join otherwise.
+        draft.Set(TrustSettings.RolesKey, roles.Union([NodeRoles.Api]));
+    }
+
+    private static void ChooseStore(NodeDraft draft, string? store, bool hasFiles)
+    {
+        var ownEtcd = draft.Has("akka.persistence.etcd.endpoints");
+        // Files say their store; the address of one alone would be passed over.
+        store ??= hasFiles ? null : ownEtcd ? "etcd" : draft.Has("dcron.postgresql.connection-string") ? "postgresql" : null;
+        if (store == "etcd" && !ownEtcd) draft.Set(ManagedEtcdSettings.RunKey, "on");
+        else if (store is "etcd" or "postgresql")
+            draft.Take([.. HoconFile.Load(Path.Combine(HoconFile.ShippedFolder, $"{store}.conf")).Where(setting => !draft.Has(setting.Path))]);
+        else if (store == "sqlite" && draft.Read().Journal is not { IsSqlite: true })
+            throw new StartException(NodeExitCode.Configuration, "--store sqlite is given, but the settings name another store. Leave one of the two out.");
+    }
+
+    private static async Task CheckAddressAsync(string host, CancellationToken cancel)
+    {
+        const string remedy = "Name the one by which others reach it with --address. "
+            + $"Where that is forwarded to it (NAT, a container), add --set {NodeAddress.BoundKey}=0.0.0.0.";
+        try
+        {
+            if (!(await Dns.GetHostAddressesAsync(host, cancel)).Any(NodeDraft.IsOfThisMachine))
+                throw new StartException(NodeExitCode.Port, $"{host} is no address of this machine. {remedy}");
+        }
+        catch (SocketException e)
+        {
+            throw new StartException(NodeExitCode.Port, $"{host} is no address of this machine: the name is not known. {remedy}", e);
+        }
+    }
+}

@@ -1,0 +1,134 @@
+using System.Net;
+using System.Security.Cryptography;
+using Dcron.Core.Nodes;
+using Dcron.Core.Schedules;
+using Dcron.Core.Trust;
+using Dcron.Node.Configuration;
+using Dcron.Node.Stores.Managed;
+using Dcron.Node.Trust;
+
+namespace Dcron.Node.Setup;
+
+/// <summary><c>dcrond join</c>: gets this machine its certificate and settings. All that can be checked is, before the invitation is spent.</summary>
+internal static class JoinVerb
+{
+    private const string KeyFile = "join.key";
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan ClocksWithin = TimeSpan.FromMinutes(5);
+
+    public static async Task RunAsync(SetupCall call, string address, string text, bool replace, CancellationToken cancel)
+    {
+        var (token, fingerprint) = InvitationIn(text);
+        var draft = new NodeDraft(call);
+        if (draft.FindNode() is { } there)
+        {
+            TellOf(there, draft, fingerprint, call.Out);
+            return;
+        }
+
+        // Whatever the dates: a wrong clock is told as such.
+        using var signer = new SignerClient(
+            AddressIn(address), shown => Chains.Problem(shown, fingerprint, [NodeRoles.Scheduler, NodeRoles.Api], now: null), Patience);
+        var keyFile = Path.Combine(draft.DataDir, KeyFile);
+        using var key = File.Exists(keyFile) ? TrustException.Reading(keyFile, Pem.Key) : Authority.NewKey();
+        var offer = await signer.PostAsync<Offer>(JoinProtocol.Offer, new OfferRequest(token, NodeKeys.Of(key)), cancel);
+        CheckClock(call.Clock.GetUtcNow(), offer.Clock);
+        draft.Place(signer.LocalAddress!.ToString());
+        var config = await PrepareAsync(draft, offer);
+
+        using var callBack = new CallBack(new IPEndPoint(PortCheck.RemotingAddress(config.RemotingHost), config.RemotingPort));
+        var request = new JoinRequest(token, NodeDraft.NodeOf(config, key), draft.Hosts, replace, callBack.Nonce, NodeKeys.Sign(key, token));
+        var answer = await KeepingAsync(key, keyFile, () => signer.PostAsync<JoinAnswer>(JoinProtocol.Join, request, cancel));
+        draft.Take(HoconFile.Read(answer.Settings, $"the settings of {address}"));
+        config = draft.Read();
+        if (answer.StoreGrant is { } grant) await StoreSetup.CheckAsync(config, grant);
+        var ofStore = draft.Commit(config, answer.Issued, key, answer.StoreGrant);
+        File.Delete(keyFile);
+        TellJoined(call.Out, draft, config, answer.Issued.Cluster, ofStore);
+    }
+
+    private static async Task<NodeConfig> PrepareAsync(NodeDraft draft, Offer offer)
+    {
+        var roles = draft.Roles ?? offer.Roles;
+        draft.Set(TrustSettings.RolesKey, roles);
+        if (draft.Has("dcron.cluster.alone")) draft.Set("dcron.cluster.alone", "off");
+        var runsEtcd = offer.RunsEtcd && roles.Contains(NodeRoles.Scheduler);
+        if (runsEtcd) draft.Set(ManagedEtcdSettings.RunKey, "on");
+        var config = draft.Read();
+        PortCheck.Run(config);
+        // The real grant is secret, and comes with the certificate.
+        if (runsEtcd) await StoreSetup.CheckAsync(config, StoreSetup.Found());
+        return config;
+    }
+
+    // An answer that is lost can be had again with the same key. After a refusal nothing stays.
+    private static async Task<JoinAnswer> KeepingAsync(ECDsa key, string file, Func<Task<JoinAnswer>> ask)
+    {
+        var folder = Path.GetDirectoryName(file)!;
+        var (hadFolder, hadKey) = (Directory.Exists(folder), File.Exists(file));
+        PrivateFile.CreateFolder(folder);
+        PrivateFile.Write(file, key.ExportPkcs8PrivateKeyPem());
+        try
+        {
+            return await ask();
+        }
+        catch (StartException e) when (e.Code == NodeExitCode.Refused)
+        {
+            if (!hadKey) File.Delete(file);
+            if (!hadFolder) Directory.Delete(folder);
+            throw;
+        }
+        catch (StartException e)
+        {
+            throw new StartException(e.Code, $"{e.Message} Run the same command again: the invitation stays good for this data folder.", e);
+        }
+    }
+
+    private static (string Token, string Fingerprint) InvitationIn(string text)
+    {
+        if (!Token.TryParse(text, out var token, out var problem)) throw new StartException(NodeExitCode.Usage, problem);
+        return token is { Kind: Token.Join, Fingerprint: { } fingerprint }
+            ? (token.Text, fingerprint)
+            : throw new StartException(NodeExitCode.Usage, "This token is no invitation: those begin with dcron_join_. Get one by 'dcron node invite'.");
+    }
+
+    private static string AddressIn(string text)
+    {
+        var bare = (text.StartsWith("https://", StringComparison.Ordinal) ? text["https://".Length..] : text).TrimEnd('/');
+        return NodeAddress.Parse(bare) is not null ? bare : throw new StartException(
+            NodeExitCode.Usage, $"'{text}' is not the address of a node, such as host1:8080. Take the line that 'dcron node invite' prints.");
+    }
+
+    private static void CheckClock(DateTimeOffset own, DateTimeOffset theirs)
+    {
+        var apart = (own - theirs).Duration();
+        if (apart <= ClocksWithin) return;
+        var much = $"{DurationText.Format(TimeSpan.FromMinutes(Math.Round(apart.TotalMinutes)))} {(own > theirs ? "ahead of" : "behind")}";
+        throw new StartException(NodeExitCode.Refused, $"This machine's clock is {much} the cluster's: {own:u} here, {theirs:u} there. "
+            + "Jobs would start at wrong times. Set the one that is wrong, best by NTP, and join again: the invitation is still good.");
+    }
+
+    private static void TellOf(Credentials there, NodeDraft draft, string fingerprint, TextWriter output)
+    {
+        var name = Chains.NameOf(there.Certificate);
+        if (there.RevokedAt(there.Certificate) is { } at) throw new StartException(NodeExitCode.Refused, TrustFolder.Revoked(name, at) + ".");
+        if (Chains.Problem(there.Certificate, fingerprint, [], now: null) is not null)
+        {
+            throw new StartException(NodeExitCode.Refused,
+                $"{draft.DataDir} is the node {name} of another cluster ({there.Cluster.Id}); nothing was changed. Name another folder by --data-dir.");
+        }
+
+        output.WriteLine($"{draft.DataDir} is the node {name} of this cluster already; nothing was changed.");
+        output.WriteLine($"  Start it:  {draft.StartLine}");
+    }
+
+    private static void TellJoined(TextWriter output, NodeDraft draft, NodeConfig config, ClusterTrust cluster, string? ofStore)
+    {
+        output.WriteLine($"{config.Name} has joined the cluster {cluster.Id} as {string.Join(", ", config.Roles)}, at {NodeAddress.RemotingOf(config)}.");
+        output.WriteLine($"Its settings and keys are in {draft.DataDir}.");
+        if (ofStore is not null) output.WriteLine(ofStore);
+        draft.TellOfAccount(config);
+        output.WriteLine($"\nNext:\n  Start the node:  {draft.StartLine}");
+    }
+}

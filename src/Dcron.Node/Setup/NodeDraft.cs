@@ -1,0 +1,144 @@
+using System.Collections;
+using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
+using Dcron.Node.Configuration;
+using Dcron.Node.Stores.Managed;
+using Dcron.Node.Trust;
+
+namespace Dcron.Node.Setup;
+
+/// <summary>What <c>init</c>, <c>join</c> and <c>admin-token</c> are called with.</summary>
+/// <param name="Options">Each <c>path=value</c>.</param>
+internal sealed record SetupCall(string[] Files, string[] Options, string[] Addresses, IDictionary Environment, TextWriter Out, TimeProvider Clock);
+
+/// <summary>The settings of a node that is being set up. Nothing is written before <see cref="Commit"/>.</summary>
+internal sealed class NodeDraft
+{
+    private const string Origin = "setup";
+    private const string InsecureKey = "dcron.security.allow-insecure";
+    private const string ServiceFolder = "/var/lib/dcron";
+
+    private readonly SetupCall call;
+    private readonly Settings settings = new();
+    private readonly List<Setting> overlays;
+
+    /// <exception cref="ConfigException">A file or an option cannot be read.</exception>
+    public NodeDraft(SetupCall call)
+    {
+        this.call = call;
+        var ofFiles = new Settings();
+        ofFiles.Set(call.Files.SelectMany(HoconFile.Load));
+        overlays = NodeConfig.OverlaysOf(call.Options, call.Environment);
+        Take(ConfigLayers.BeyondDefaults(ofFiles).Where(setting => setting.Path != InsecureKey));
+        DataDir = ConfigLayers.DataDirOf(settings.All);
+    }
+
+    public string DataDir { get; }
+
+    /// <summary>What its certificate is to name; the first is told to others.</summary>
+    public ImmutableArray<string> Hosts { get; private set; } = [];
+
+    /// <summary>Null: nobody has chosen any.</summary>
+    public ImmutableArray<string>? Roles => settings.Find(TrustSettings.RolesKey)?.List;
+
+    /// <summary>How to start the node, for people.</summary>
+    public string StartLine => DataDir == ServiceFolder ? "systemctl start dcrond" : $"dcrond --config {Quoted(NodeFile.In(DataDir))}";
+
+    public static string Quoted(string path) => path.Contains(' ') ? $"\"{path}\"" : path;
+
+    public static bool IsOfThisMachine(IPAddress address)
+    {
+        try
+        {
+            using var socket = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
+            socket.Bind(new IPEndPoint(address, 0));
+            return true;
+        }
+        catch (SocketException)
+        {
+            return false;
+        }
+    }
+
+    /// <summary>The credentials of the node that is set up in this folder; null: there is none.</summary>
+    public Credentials? FindNode()
+    {
+        if (NodeFile.IsIn(DataDir)) return TrustFolder.Read(TrustFiles.FolderIn(DataDir));
+        if (TrustSettings.IsOn(settings))
+            throw new StartException(NodeExitCode.Configuration, "These settings are of a node that has a certificate (dcron.trust). Start it as it is.");
+        var file = NodeFile.In(DataDir);
+        return !File.Exists(file) || call.Files.Select(Path.GetFullPath).Contains(file) ? null : throw new StartException(
+            NodeExitCode.Configuration, $"{file} is there, and was not written by init or join. Take its settings along by --config, or move it away.");
+    }
+
+    public bool Has(string key) => settings.Find(key) is not null;
+
+    public void Set(string key, string text) => settings.Set(key, text, Origin);
+
+    public void Set(string key, IEnumerable<string> list) => settings.Set(new Setting(key, null, [.. list], Origin));
+
+    /// <summary>Over the files, and under the environment and the options.</summary>
+    public void Take(IEnumerable<Setting> more) => settings.Set(more.Concat(overlays));
+
+    /// <summary>Sets where it listens and is reached.</summary>
+    /// <param name="otherwise">Its address where neither the call nor the settings name one.</param>
+    public void Place(string otherwise)
+    {
+        string[] named = call.Addresses.Length > 0 ? call.Addresses : [NodeAddress.HostOf(settings) is var set && NodeAddress.IsHost(set) ? set : otherwise];
+        Hosts = [.. named.Concat(settings.Find(TrustSettings.AddressesKey)?.List ?? []).Select(host => host.Trim('[', ']').ToLowerInvariant()).Distinct()];
+        if (Hosts.FirstOrDefault(host => !NodeAddress.IsHost(host)) is { } wrong)
+        {
+            throw new StartException(NodeExitCode.Usage, $"'{wrong}' is no address of one machine. Give --address a host name or an IP address, "
+                + $"without a port: those are set by --set dcron.http.port=... and --set {NodeAddress.Remoting}.port=...");
+        }
+
+        var address = Hosts[0] == "localhost" ? IPAddress.Loopback : IPAddress.TryParse(Hosts[0], out var parsed) ? parsed : null;
+        var all = address?.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Any : IPAddress.Any;
+        // A name may mean loopback on its own machine, and the network elsewhere.
+        if (!Has(NodeAddress.BoundKey)) Set(NodeAddress.BoundKey, (address is not null && IsOfThisMachine(address) ? address : all).ToString());
+        if (!Has("dcron.http.host")) Set("dcron.http.host", (address is not null && IPAddress.IsLoopback(address) ? address : all).ToString());
+        if (NodeAddress.HostOf(settings) != Hosts[0]) Set(NodeAddress.PublicKey, Hosts[0]);
+        if (Hosts.Length > 1) Set(TrustSettings.AddressesKey, Hosts.Skip(1));
+    }
+
+    /// <summary>The node that these settings make, but for its certificate and its seeds.</summary>
+    /// <exception cref="ConfigException">They are wrong.</exception>
+    public NodeConfig Read()
+    {
+        var config = NodeConfig.Of([.. settings.All, new Setting("dcron.cluster.alone", "on", null, Origin)], isDraft: true);
+        return config.RemotingPort != 0 && !NodeAddress.HttpsOf(config).EndsWith(":0", StringComparison.Ordinal) ? config : throw new StartException(
+            NodeExitCode.Configuration, $"Other nodes must find this one again: dcron.http.port and {NodeAddress.Remoting}.port cannot be 0.");
+    }
+
+    public static TrustedNode NodeOf(NodeConfig config, ECDsa key) =>
+        new(config.Name, NodeKeys.Of(key), config.Roles, NodeAddress.RemotingOf(config), NodeAddress.HttpsOf(config));
+
+    /// <summary>Writes all. What an attempt leaves that is cut short counts for nothing without node.conf, and the next one sets it aside.</summary>
+    /// <returns>What to tell about the store; null: nothing.</returns>
+    public string? Commit(NodeConfig config, Issued issued, ECDsa key, string? storeGrant)
+    {
+        var (folder, file, aside) = (TrustFiles.FolderIn(DataDir), NodeFile.In(DataDir), $".before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
+        PrivateFile.CreateFolder(DataDir);
+        if (Directory.Exists(folder)) Directory.Move(folder, folder + aside);
+        if (File.Exists(file)) File.Copy(file, file + aside);
+        TrustFolder.Write(folder, issued, key);
+        var said = storeGrant is null ? null : StoreSetup.Write(config, storeGrant);
+        Set(ConfigLayers.DataDirKey, DataDir);
+        Set(TrustSettings.NameKey, config.Name);
+        Set(TrustSettings.RolesKey, config.Roles);
+        Set(TrustSettings.ClusterKey, issued.Cluster.Id);
+        NodeFile.Write(DataDir, settings);
+        return said;
+    }
+
+    /// <summary>What whoever sets up a node should know of the account that they do it with.</summary>
+    public void TellOfAccount(NodeConfig config)
+    {
+        if (!config.Has(NodeRoles.Scheduler) || !config.Has(NodeRoles.Executor) || Has("dcron.executor.allow.users")) return;
+        call.Out.WriteLine($"A job that runs here as {Environment.UserName} can read the cluster's keys; dcron.executor.allow.users can forbid such jobs.");
+    }
+}

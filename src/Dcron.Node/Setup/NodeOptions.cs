@@ -1,0 +1,33 @@
+using System.CommandLine;
+using Dcron.Node.Configuration;
+
+namespace Dcron.Node.Setup;
+
+/// <summary>The options by which <c>dcrond</c> and its verbs are told a node's settings.</summary>
+internal sealed class NodeOptions
+{
+    public Option<string[]> Config { get; } = new("--config", "-c")
+    {
+        Description = "A configuration file, HOCON; may be repeated, later wins. A bare name is also looked up among the files that come with dcrond",
+        HelpName = "FILE",
+    };
+
+    public Option<string[]> Set { get; } = new("--set", "-s")
+    {
+        Description = "One setting; may be repeated. Overrides files and environment",
+        HelpName = "path=value",
+    };
+
+    public Option<string?> DataDir { get; } = new("--data-dir")
+    {
+        Description = "The node's folder, dcron.data-dir. Default: ./data; that of the systemd unit is /var/lib/dcron",
+        HelpName = "FOLDER",
+    };
+
+    /// <summary>An option that stands for a setting, as <c>--set</c> would have it.</summary>
+    public static string[] AsSetting(string key, string? value) => value is null ? [] : [$"{key}={HoconPath.QuoteText(value)}"];
+
+    public string[] FilesOf(ParseResult parsed) => parsed.GetValue(Config) ?? [];
+
+    public string[] SettingsOf(ParseResult parsed) => [.. parsed.GetValue(Set) ?? [], .. AsSetting(ConfigLayers.DataDirKey, parsed.GetValue(DataDir))];
+}

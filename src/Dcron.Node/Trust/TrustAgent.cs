@@ -1,0 +1,101 @@
+using System.Security.Cryptography;
+using Akka.Actor;
+using Akka.Cluster;
+using Dcron.Actors.Client;
+using Dcron.Actors.Trust;
+using Dcron.Core.Trust;
+using Dcron.Node.Configuration;
+
+namespace Dcron.Node.Trust;
+
+/// <summary>Keeps a running node's credentials present: tells the keeper what it has, writes down what it is told, renews. No actor, for its files.</summary>
+internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClient keeper, ActorSystem system, TimeProvider clock, ILogger<TrustAgent> log)
+    : BackgroundService
+{
+    private static readonly TimeSpan WarnEvery = TimeSpan.FromMinutes(10);
+
+    private long? warned;
+
+    /// <summary>Before anything listens: renews a certificate that others would refuse, however long that takes.</summary>
+    /// <exception cref="StartException">Waiting does not help.</exception>
+    public static async Task PrepareAsync(NodeConfig config, Serilog.ILogger log, CancellationToken stop)
+    {
+        if (config.TrustFiles is not { Trust: var trust } files) return;
+        if (trust.Present.RevokedAt(trust.Certificate) is { } at)
+            throw new StartException(NodeExitCode.Configuration, TrustFolder.Revoked(config.Name, at) + ".");
+        for (var round = 0; trust.Check(trust.Certificate, host: NodeAddress.HostOf(config.Given)).Refusal is { } unfit; round++)
+        {
+            try
+            {
+                if (round > 0) await Task.Delay(TimeSpan.FromSeconds(Math.Min(round, 10)), TimeProvider.System, stop);
+                if (!await files.RefreshAsync(stop)) throw new TrustException($"Other nodes would refuse this one: {unfit}");
+                log.Information("This node has renewed its certificate, since {Reason:l}", unfit);
+            }
+            catch (Exception e) when (IsExpected(e))
+            {
+                if (files is not TrustFolder { Signs: false }) throw new StartException(NodeExitCode.Configuration, e.Message, e);
+                if (round % 10 == 0) log.Warning("dcrond waits for a new certificate, since {Reason:l}. {Problem:l}", unfit, e.Message);
+            }
+        }
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // Beside the reports: a signer that does not answer must not hold up a revocation.
+        var refreshing = Task.CompletedTask;
+        while (files.Trust.Present.RevokedAt(files.Trust.Certificate) is null)
+        {
+            if (refreshing.IsCompleted)
+            {
+                await refreshing;
+                refreshing = TryAsync(RefreshAsync, stoppingToken);
+            }
+
+            await TryAsync(ReportAsync, stoppingToken);
+            if (Cluster.Get(system).IsTerminated) return;
+        }
+
+        log.LogError("This node was revoked, and ends");
+        var cluster = Cluster.Get(system);
+        cluster.Down(cluster.SelfAddress);
+    }
+
+    private async Task RefreshAsync(CancellationToken cancel)
+    {
+        if (await files.RefreshAsync(cancel)) log.LogInformation("This node has a new certificate, good until {End:u}", Chains.EndOf(files.Trust.Certificate));
+        if ((files as TrustFolder)?.Proposal() is { } proposal) await keeper.AskAsync(proposal, cancel);
+    }
+
+    private async Task ReportAsync(CancellationToken cancel)
+    {
+        var own = files.Trust.Present;
+        var report = new TrustReport(
+            config.Name, Pem.Of([own.Certificate, .. own.Intermediates]), own.Cluster.Version, Chains.NameOf(own.Roots[^1]),
+            NodeAddress.RemotingOf(config), NodeAddress.HttpsOf(config));
+        if (await keeper.ReportAsync(report, cancel) is { } told) files.Follow(told);
+    }
+
+    private async Task TryAsync(Func<CancellationToken, Task> step, CancellationToken cancel)
+    {
+        try
+        {
+            await step(cancel);
+        }
+        catch (Exception e) when (!cancel.IsCancellationRequested)
+        {
+            // Whatever it is, it is no reason to end a node whose certificate is good.
+            if (!Cluster.Get(system).IsTerminated && (warned is not { } last || clock.GetElapsedTime(last) > WarnEvery))
+            {
+                warned = clock.GetTimestamp();
+                log.LogWarning(
+                    IsExpected(e) ? null : e, "This node keeps the certificate that it has, good until {End:u}, and tries again: {Problem}",
+                    Chains.EndOf(files.Trust.Certificate), e.Message);
+            }
+
+            await Task.Delay(TrustClient.ReportEvery, clock, cancel);
+        }
+    }
+
+    private static bool IsExpected(Exception e) =>
+        e is TrustException or IOException or UnauthorizedAccessException or CryptographicException or SchedulerUnavailableException;
+}

@@ -1,0 +1,53 @@
+using System.Text.Json;
+using Dcron.Actors.Trust;
+using Dcron.Core.Trust;
+
+namespace Dcron.Node.Trust;
+
+/// <summary>Where a node's credentials come from, and the one that changes them: first in the files, then in <see cref="Trust"/>.</summary>
+/// <param name="folder"><c>trust</c> in the data folder.</param>
+internal abstract class TrustFiles(string folder, Credentials first, TimeProvider clock)
+{
+    protected const string ClusterFile = "cluster.json";
+
+    public NodeTrust Trust { get; } = new(first, clock);
+
+    protected string Folder { get; } = folder;
+
+    protected TimeProvider Clock { get; } = clock;
+
+    /// <summary>Held for every change.</summary>
+    protected Lock Gate { get; } = new();
+
+    public static string FolderIn(string dataDir) => Path.Combine(dataDir, "trust");
+
+    /// <summary>Takes what the keeper has told, unless something later is here.</summary>
+    public void Follow(ClusterTrust told)
+    {
+        lock (Gate)
+        {
+            if (told.Id != Trust.Present.Cluster.Id || told.Version <= Trust.Present.Cluster.Version) return;
+            var next = Prepare(told);
+            WriteCluster(Folder, told);
+            Trust.Replace(next);
+        }
+    }
+
+    /// <summary>Takes a new certificate where one is due, or there.</summary>
+    /// <returns>False: all is as it was.</returns>
+    /// <exception cref="TrustException">The old one stays.</exception>
+    public abstract Task<bool> RefreshAsync(CancellationToken cancel);
+
+    /// <summary>Writes what else follows from it, and gives the credentials with it.</summary>
+    protected abstract Credentials Prepare(ClusterTrust told);
+
+    protected static ClusterTrust ReadCluster(string folder) => TrustException.Reading(
+        Path.Combine(folder, ClusterFile),
+        text => JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.Json) ?? throw new JsonException("It is empty."));
+
+    protected static void WriteCluster(string folder, ClusterTrust cluster)
+    {
+        PrivateFile.CreateFolder(folder);
+        PrivateFile.Write(Path.Combine(folder, ClusterFile), JsonSerializer.Serialize(cluster, JoinProtocol.Json));
+    }
+}

@@ -1,0 +1,156 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
+
+namespace Dcron.Node.Trust;
+
+/// <summary>The credentials that <c>init</c> or <c>join</c> has left, of the cluster's own authority. A scheduler node has its key here, and signs.</summary>
+/// <param name="hosts">What this node's certificate is to name.</param>
+/// <param name="lifetime">Of the certificates that this node signs.</param>
+/// <exception cref="TrustException">The files cannot be used.</exception>
+internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, TimeSpan lifetime, TimeProvider clock) : TrustFiles(folder, Read(folder), clock)
+{
+    public const string AuthorityName = "Dcron authority";
+
+    /// <summary>For browsers and curl; the node itself goes by cluster.json.</summary>
+    public const string AuthoritiesFile = "authorities.pem";
+
+    private const string NodeFile = "node.pem";
+    private const string KeyFile = "authority.pem";
+    private const string NextKeyFile = "authority-next.pem";
+
+    private static readonly TimeSpan RenewWithin = TimeSpan.FromSeconds(10);
+
+    public bool Signs => Trust.Identity.Has(NodeRoles.Scheduler);
+
+    /// <exception cref="TrustException">The files cannot be used.</exception>
+    public static Credentials Read(string folder)
+    {
+        var certificate = TrustException.Reading(Path.Combine(folder, NodeFile), text => Pem.WithKey(text));
+        var read = Credentials.Of(certificate, ReadCluster(folder));
+        return read.RevokedAt(certificate) is null && read.Check(certificate, [], host: null, now: null).Refusal is { } wrong
+            ? throw new TrustException($"{Path.Combine(folder, NodeFile)} does not fit the files beside it: {wrong}")
+            : read;
+    }
+
+    public static void Write(string folder, Issued issued, ECDsa key)
+    {
+        WriteCluster(folder, issued.Cluster);
+        WriteAuthorities(folder, issued.Cluster);
+        PrivateFile.Write(Path.Combine(folder, NodeFile), Pem.Of(Pem.Certificates(issued.Certificate)[0], key));
+        foreach (var (text, name) in issued.Authorities.Zip([KeyFile, NextKeyFile])) PrivateFile.Write(Path.Combine(folder, name), text);
+    }
+
+    /// <summary>A certificate for a node of the cluster, with the name and roles that the keeper has for its key.</summary>
+    /// <param name="withKeys">A scheduler node gets the authorities' keys as well.</param>
+    /// <exception cref="TrustException">It is no such node, or this one cannot sign.</exception>
+    public Issued Issue(string key, IEnumerable<string> names, bool withKeys = false)
+    {
+        lock (Gate)
+        {
+            var cluster = Trust.Present.Cluster;
+            var node = cluster.WithKey(key) ?? throw new TrustException("The cluster knows no node with this key");
+            if (node.RevokedAt is { } at) throw new TrustException(Revoked(node.Name, at));
+            var identity = new NodeIdentity(cluster.Id, node.Name, node.Roles);
+            using var certificate = AuthorityOf(cluster.Signing()).Issue(NodeKeys.Read(key), identity, names, Clock.GetUtcNow(), lifetime);
+            string?[] given = withKeys && identity.Has(NodeRoles.Scheduler) ? [cluster.Authority, cluster.Next?.Certificate] : [];
+            return new Issued(Pem.Of([certificate]), cluster, [.. given.OfType<string>().Select(one => AuthorityOf(one).ToPem())]);
+        }
+    }
+
+    public static string Revoked(string node, DateTimeOffset at) =>
+        $"The node {node} was revoked at {at:u}. To bring the machine back, move its data folder away and join by a new invitation";
+
+    /// <summary>The new authority that the cluster asks for; null: it asks for none, or not this node.</summary>
+    public TrustCommand.Propose? Proposal()
+    {
+        lock (Gate)
+        {
+            if (!Signs || Trust.Present.Cluster is not { WantsAuthority: true, Next: null } cluster) return null;
+            var next = AuthorityOf(cluster.Authority).Successor(AuthorityName, Clock.GetUtcNow());
+            var keys = cluster.Schedulers().ToImmutableSortedDictionary(node => node.Key, node => NodeKeys.Seal(next.ToPem(), node.Key));
+            return new TrustCommand.Propose(new NextAuthority(Pem.Of([next.Certificate]), keys, Signs: false), cluster.Version);
+        }
+    }
+
+    public override async Task<bool> RefreshAsync(CancellationToken cancel)
+    {
+        if (!IsDue(Trust.Certificate)) return false;
+        using var key = OwnKey();
+        var issued = Signs ? Issue(NodeKeys.Of(key), hosts) : await AskSignersAsync(RenewRequest.Of(key, hosts), cancel);
+        Follow(issued.Cluster);
+        var text = Pem.Of(Pem.Certificates(issued.Certificate)[0], key);
+        var renewed = Pem.WithKey(text);
+        lock (Gate)
+        {
+            if (Trust.Check(renewed).Refusal is { } wrong) throw new TrustException($"The renewed certificate is of no use: {wrong}");
+            PrivateFile.Write(Path.Combine(Folder, NodeFile), text);
+            Trust.Replace(Trust.Present with { Certificate = renewed });
+        }
+
+        return true;
+    }
+
+    protected override Credentials Prepare(ClusterTrust told)
+    {
+        var nextKey = Path.Combine(Folder, NextKeyFile);
+        if (Signs && told.Authority != Trust.Present.Cluster.Authority)
+        {
+            PrivateFile.Write(Path.Combine(Folder, KeyFile), AuthorityOf(told.Authority).ToPem());
+            File.Delete(nextKey);
+        }
+
+        if (told.Next?.Sealed.GetValueOrDefault(NodeKeys.Of(Trust.Certificate)) is { } sealedKey)
+        {
+            using var key = OwnKey();
+            PrivateFile.Write(nextKey, NodeKeys.Open(sealedKey, key));
+        }
+
+        WriteAuthorities(Folder, told);
+        return Credentials.Of(Trust.Certificate, told);
+    }
+
+    private static void WriteAuthorities(string folder, ClusterTrust cluster) =>
+        PrivateFile.Write(Path.Combine(folder, AuthoritiesFile), cluster.Authority + cluster.Next?.Certificate);
+
+    private bool IsDue(X509Certificate2 own) =>
+        Authority.IsDue(own, Clock.GetUtcNow())
+        || !hosts.All(host => Credentials.Names(own, host))
+        || (Trust.Present is { Cluster.Next.Signs: true, Roots: [.., var newest] } && own.Issuer != newest.Subject);
+
+    // Over HTTPS, since remoting takes no certificate that has expired.
+    private async Task<Issued> AskSignersAsync(RenewRequest request, CancellationToken cancel)
+    {
+        var failures = new List<string>();
+        foreach (var signer in Trust.Present.Cluster.Signers())
+        {
+            using var client = new SignerClient(signer.Https, WhyNoSigner, RenewWithin);
+            try
+            {
+                return await client.PostAsync<Issued>(JoinProtocol.Renew, request, cancel);
+            }
+            catch (StartException e)
+            {
+                failures.Add(e.Message);
+            }
+        }
+
+        throw new TrustException($"No node with the roles scheduler and api renews this node's certificate. {string.Join(' ', failures).TrimEnd('.')}");
+    }
+
+    private string? WhyNoSigner(X509Certificate2 shown) => Trust.Check(shown) switch
+    {
+        { Identity: { } identity } => identity.Has(NodeRoles.Scheduler) ? null : "it is a node without the role scheduler",
+        var check => check.Refusal,
+    };
+
+    private ECDsa OwnKey() => TrustException.Reading(Path.Combine(Folder, NodeFile), Pem.Key);
+
+    private Authority AuthorityOf(string certificate) =>
+        new[] { KeyFile, NextKeyFile }.Select(name => Path.Combine(Folder, name)).Where(File.Exists)
+            .Select(path => TrustException.Reading(path, Authority.FromPem))
+            .FirstOrDefault(authority => Pem.Of([authority.Certificate]) == certificate)
+        ?? throw new TrustException($"{Path.Combine(Folder, KeyFile)} is missing, or not of the cluster's authority. Copy it from another scheduler node");
+}
