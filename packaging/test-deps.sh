@@ -3,6 +3,7 @@
 
 missing_packages() {
   command -v etcd >/dev/null || echo etcd-server
+  command -v etcdutl >/dev/null || command -v etcdctl >/dev/null || echo etcd-client
   compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || echo postgresql
   command -v chromium >/dev/null || echo chromium
   # The letters of the UI in its screenshots.
