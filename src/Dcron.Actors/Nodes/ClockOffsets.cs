@@ -31,7 +31,9 @@ internal sealed class ClockOffsets
             return false;
         }
 
-        return measured[node].Count == Kept && warned.Add(node);
+        // Pulses that have waited for a node which stood still arrive together, each a second less late than the one before.
+        var last = measured[node];
+        return last.Count == Kept && last.Max() - last.Min() <= NodeView.WorstClock && warned.Add(node);
     }
 
     public void Forget(Incarnation node)

@@ -83,11 +83,15 @@ internal sealed class CrashWatch : UntypedActor
         probing.Remove(probed.Member);
         if (probed.RefusedSince is not { } since) return;
         var of = new Incarnation(probed.Member.Uid);
-        var stoppedBy = since + (clocks.TryGetValue(of, out var measured) ? measured.Offset + (measured.RoundTrip ?? UnknownWay) + Drift : Unmeasured);
+        var stoppedBy = since + (clocks.TryGetValue(of, out var measured) ? MostAhead(measured) + Drift : Unmeasured);
         if (listRules && IsScheduler(of)) Context.System.EventStream.Publish(new Refuses(of, IsCertain: false, stoppedBy));
         foreach (var scheduler in Schedulers().Where(m => m.UniqueAddress != probed.Member))
             Context.ActorSelection(new RootActorPath(scheduler.Address) / "user" / ClusterPeers.CrashWatchName).Tell(new PortRefused(of, self, stoppedBy));
     }
+
+    // Pulses without an answer may have been on their way for any time. Taken for a slow clock, that would date the death before the last starts.
+    private static TimeSpan MostAhead(NodeClock measured) =>
+        measured.Offset + measured.RoundTrip ?? (measured.Offset > TimeSpan.Zero ? measured.Offset : TimeSpan.Zero) + UnknownWay;
 
     private void Count(PortRefused vote)
     {

@@ -37,6 +37,18 @@ public sealed class CrashWatchSpec(ITestOutputHelper output) : TestKit(StrictNod
     }
 
     [Fact]
+    public async Task Does_not_date_a_death_back_by_pulses_that_were_long_on_their_way()
+    {
+        await StartAsync(new Answer(refused: true));
+        Sys.EventStream.Subscribe(TestActor, typeof(NodeDied));
+
+        Sys.EventStream.Publish(new NodeClock(Other, TimeSpan.FromSeconds(-9), RoundTrip: null));
+        Break();
+
+        Assert.Equal(Noon + TimeSpan.FromMilliseconds(105), (await ExpectMsgAsync<NodeDied>(Patience)).StoppedBy);
+    }
+
+    [Fact]
     public async Task Leaves_a_node_alone_whose_port_does_not_refuse()
     {
         var probe = new Answer(refused: false);

@@ -1,0 +1,18 @@
+using Dcron.Actors.Nodes;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Tests.Nodes;
+
+public sealed class ClockOffsetsSpec
+{
+    [Theory]
+    [InlineData(1, -2000, -2010, -2003, -2100, -2001, -2002)]
+    [InlineData(0, -2000, -2010, -2003, -2100)]
+    [InlineData(0, 0, 0, -9000, -8000, -7000, -6000, -5000, -4000, -3000, -2000, -1000, 0)] // pulses that waited for a node which stood still
+    public void Warns_once_of_a_clock_that_is_off_steadily(int warnings, params int[] milliseconds)
+    {
+        var (clocks, node) = (new ClockOffsets(), new Incarnation(1));
+
+        Assert.Equal(warnings, milliseconds.Count(offset => clocks.IsNewsOf(node, clocks.Add(node, TimeSpan.FromMilliseconds(offset)))));
+    }
+}
