@@ -8,14 +8,16 @@ using Dcron.Core.Nodes;
 namespace Dcron.Actors.Membership;
 
 /// <summary>
-/// Ends a node without role scheduler that does not belong any more, so that it can join anew: scheduler nodes answer it, and none knows it as
+/// Ends a node without role scheduler that does not belong any more, so that it can join anew: scheduler nodes answer or refuse it, and none knows it as
 /// a member. It was cut off and taken out, or has outlived all scheduler nodes that there were.
 /// </summary>
 /// <param name="seeds">Where scheduler nodes may be besides those that gossip names, each as host:port.</param>
 internal sealed class OutsiderWatch : UntypedActor
 {
+    /// <summary>So many times in a row it has to find itself outside.</summary>
+    public const int Patience = 3;
+
     private static readonly TimeSpan Apart = TimeSpan.FromSeconds(1);
-    private const int Patience = 5;
 
     private readonly IReadOnlyCollection<string> seeds;
     private readonly TimeProvider clock;
@@ -24,6 +26,7 @@ internal sealed class OutsiderWatch : UntypedActor
     private readonly WakeTimer timer;
     private bool isKnown;
     private bool isUnknown;
+    private bool isRefused;
     private int roundsOutside;
 
     public OutsiderWatch(IReadOnlyCollection<string> seeds, TimeProvider clock)
@@ -49,7 +52,7 @@ internal sealed class OutsiderWatch : UntypedActor
         switch (message)
         {
             case Wake: Ask(); break;
-            case MembershipSaid { IsMember: true }: isKnown = true; break;
+            case MembershipSaid { IsMember: true }: (isKnown, isRefused) = (true, false); break;
             case MembershipSaid: isUnknown = true; break;
             case ThisActorSystemQuarantinedEvent m: OnRefused(m.RemoteAddress); break;
             default: Unhandled(message); break;
@@ -58,10 +61,12 @@ internal sealed class OutsiderWatch : UntypedActor
 
     private bool IsMember => cluster.State.Members.Any(m => m.UniqueAddress == cluster.SelfUniqueAddress);
 
-    // It was taken out before its welcome arrived: as this process it will never be one.
     private void OnRefused(Address by)
     {
+        // Whoever has taken it out answers none of its questions any more.
+        isRefused |= cluster.State.Members.Any(m => m.Address == by && m.HasRole(NodeRoles.Scheduler));
         if (IsMember) return;
+        // It was taken out before its welcome arrived: as this process it will never be a member.
         log.Error("This node ends: {0} counts it as dead since it was cut off while it joined. Started again it joins anew.", by);
         _ = CoordinatedShutdown.Get(Context.System).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
     }
@@ -70,7 +75,7 @@ internal sealed class OutsiderWatch : UntypedActor
     {
         var members = cluster.State.Members;
         var isMember = IsMember;
-        roundsOutside = isMember && isUnknown && !isKnown ? roundsOutside + 1 : 0;
+        roundsOutside = isMember && (isUnknown || isRefused) && !isKnown ? roundsOutside + 1 : 0;
         (isKnown, isUnknown) = (false, false);
         if (roundsOutside == Patience)
         {

@@ -1,0 +1,45 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Configuration;
+using Akka.Remote;
+using Akka.TestKit.Xunit;
+using Dcron.Actors.Membership;
+using Dcron.Actors.Tests.Wire;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Actors.Tests.Membership;
+
+/// <summary>An executor node in a cluster with one scheduler node, which is this spec's own system.</summary>
+public sealed class OutsiderWatchSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "outsider", output)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    private readonly ActorSystem executor = ActorSystem.Create(
+        "outsider", ConfigurationFactory.ParseString("akka.cluster.roles = [executor]\nakka.loglevel = OFF").WithFallback(StrictNode.Settings("cluster")));
+
+    [Fact]
+    public async Task Ends_a_member_that_the_scheduler_nodes_do_not_talk_to_any_more()
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        var (scheduler, cluster, clock) = (Cluster.Get(Sys).SelfAddress, Cluster.Get(executor), new FakeTimeProvider());
+        await Cluster.Get(Sys).JoinAsync(scheduler, patience.Token);
+        await cluster.JoinAsync(scheduler, patience.Token);
+        await AwaitAssertAsync(() => Assert.Equal(2, cluster.State.Members.Count), Patience);
+        var watch = executor.ActorOf(Props.Create(() => new OutsiderWatch(Array.Empty<string>(), clock)));
+        await watch.Ask<ActorIdentity>(new Identify(null), Patience);
+
+        executor.EventStream.Publish(new ThisActorSystemQuarantinedEvent(cluster.SelfAddress, scheduler));
+
+        await AwaitAssertAsync(() =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(1));
+            Assert.True(cluster.IsTerminated);
+        }, Patience);
+    }
+
+    protected override void AfterAll()
+    {
+        Shutdown(executor);
+        base.AfterAll();
+    }
+}
