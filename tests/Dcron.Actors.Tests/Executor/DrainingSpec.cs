@@ -72,7 +72,7 @@ public sealed class DrainingSpec : TestKit
     public async Task Ends_what_still_runs_at_once_on_a_node_that_the_cluster_has_downed()
     {
         var ending = EndAsync(CoordinatedShutdown.ClusterDowningReason.Instance);
-        await executor.ExpectMsgAsync<StopWork>();
+        Assert.Same(StopWork.Unheard, await executor.ExpectMsgAsync<StopWork>());
         var asker = executor.LastSender;
 
         await executor.ExpectMsgAsync<EndAll>();

@@ -94,6 +94,21 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Fact]
+    public async Task On_a_downed_node_it_waits_for_the_end_of_its_work_and_for_nobodys_word()
+    {
+        var executor = await StartObeyingAsync();
+        var run = await RunningAsync(executor, Attempt("a", Noon));
+        await OrderAsync(executor, new Order.Arm(Attempt("b", Due)));
+        executor.Tell(StopWork.Unheard, TestActor);
+        await Scheduler.ExpectMsgAsync<DrainNotice>();
+        await NothingCameAsync();
+
+        run.End(RunEnd.Succeeded(0));
+
+        await ExpectMsgAsync<WorkStopped>();
+    }
+
+    [Fact]
     public async Task What_it_cuts_off_when_it_is_told_to_is_lost_as_after_a_crash()
     {
         var executor = await StartObeyingAsync();

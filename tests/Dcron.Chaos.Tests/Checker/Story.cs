@@ -160,7 +160,7 @@ internal sealed class Story
     /// <summary>The rules that were broken, each named once.</summary>
     public IReadOnlyList<string> Broken() => [.. Verdict.Of(Evidence()).Select(v => v.Rule).Distinct().Order(StringComparer.Ordinal)];
 
-    private Evidence Evidence() => new()
+    public Evidence Evidence() => new()
     {
         Jobs = jobs, StartTimes = startTimes, Present = present, Ledger = [.. ledger.OrderBy(l => l.Born)], History = history, Accounting = accounting,
         Calls = calls, Deaths = deaths, Shifts = shifts, StillOpen = open, End = At(35),

@@ -1,0 +1,40 @@
+using Dcron.Chaos.Checker;
+using Dcron.Chaos.Nemesis;
+using Dcron.Chaos.Topology;
+using static Dcron.Chaos.Tests.Checker.Story;
+
+namespace Dcron.Chaos.Tests.Checker;
+
+public sealed class StormFiguresSpec
+{
+    [Theory]
+    [InlineData("a", "b", nameof(Way.OnLiving))]
+    [InlineData("b", "b", nameof(Way.Moved))]
+    [InlineData("a", "a", nameof(Way.OnStruck))]
+    public void Tells_a_nodes_own_work_from_what_it_took_over(string handedTo, string struck, string way)
+    {
+        var evidence = Clean().Forget(30).Ran(30, 34, 35).Evidence() with
+        {
+            Handouts = new[] { handedTo }.ToLookup(_ => Id(30)),
+            Faults = [new FaultSpan("stop", struck, At(25), At(33))],
+        };
+
+        var last = Lateness.Launches(evidence)[^1];
+
+        Assert.Equal((4000, way), ((int)last.MillisecondsLate, last.Way.ToString()));
+    }
+
+    [Theory]
+    [InlineData("kill", "a", true, nameof(LossCause.Killed))]
+    [InlineData("cut", "a", true, nameof(LossCause.TakenOut))]
+    [InlineData("kill", "a", false, nameof(LossCause.InDoubt))]
+    [InlineData("kill", "b", true, nameof(LossCause.NoFault))]
+    public void Tells_why_work_was_lost(string fault, string struck, bool hadStarted, string cause)
+    {
+        var story = Clean().Forget(30).Recorded(30, "Lost", from: null, to: 34);
+        if (hadStarted) story.Started(30, 30, to: null);
+        var evidence = story.Evidence() with { Faults = [new FaultSpan(fault, struck, At(31), At(31))], Deaths = [new NodeDeath(struck, At(31), "")] };
+
+        Assert.Equal(cause, Assert.Single(Losses.Of(evidence)).Cause.ToString());
+    }
+}
