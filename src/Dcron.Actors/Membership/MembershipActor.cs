@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
@@ -7,6 +6,7 @@ using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using static Dcron.Actors.Membership.GossipReader;
 
 namespace Dcron.Actors.Membership;
 
@@ -35,12 +35,10 @@ internal sealed class MembershipActor : UntypedActor
     private readonly ListedNode self;
     private readonly ListKeeper keeper;
     private readonly IMemberStore store;
-    private readonly TimeSpan stableAfter;
     private readonly TimeProvider clock;
     private readonly IBootClock boot;
     private readonly WakeTimer timer;
-    private readonly Hearing hearing = new();
-    private readonly Dictionary<UniqueAddress, TimeSpan> metAt = [];
+    private readonly GossipReader gossip;
     private readonly Dictionary<Incarnation, (TimeSpan Since, DateTimeOffset? StoppedBy)> refusing = [];
     private readonly HashSet<Incarnation> takenOut = [];
     private readonly List<(IActorRef Asker, TimeSpan At)> askers = [];
@@ -59,7 +57,8 @@ internal sealed class MembershipActor : UntypedActor
     /// <param name="stableAfter">Silence that has lasted for so long counts.</param>
     public MembershipActor(ListedNode self, ListKeeper keeper, IMemberStore store, TimeSpan stableAfter, TimeProvider clock, IBootClock boot)
     {
-        (this.self, this.keeper, this.store, this.stableAfter, this.clock, this.boot) = (self, keeper, store, stableAfter, clock, boot);
+        (this.self, this.keeper, this.store, this.clock, this.boot) = (self, keeper, store, clock, boot);
+        gossip = new GossipReader(cluster, stableAfter);
         timer = new WakeTimer(clock, Self);
         saidAt = Now;
     }
@@ -88,7 +87,7 @@ internal sealed class MembershipActor : UntypedActor
             case Looked m: OnLooked(m); break;
             case Written m: OnWritten(m); break;
             case ClusterEvent.IMemberEvent: Step(); break;
-            case ClusterEvent.IClusterDomainEvent m: if (Reachability.ReadFrom(m) is { } unheard) hearing.Note(unheard, Now); break;
+            case ClusterEvent.IClusterDomainEvent m: gossip.Note(m, Now); break;
             case Refuses m: OnRefusal(m); break;
             case Confirming m: Sender.Tell(m.Pulse with { Word = keeper.WordOn(m.Pulse.To, Now) }); break;
             case AskMembership m: Answer(m); break;
@@ -149,7 +148,7 @@ internal sealed class MembershipActor : UntypedActor
         }
 
         if (lookAgain) Look();
-        else timer.At(clock.Now() + (keeper.IsBusy || refusing.Count > 0 ? WhenBusy : Apart));
+        else timer.At(clock.Now() + (keeper.IsBusy || refusing.Count > 0 || cluster.State.Unreachable.Count > 0 ? WhenBusy : Apart));
     }
 
     private void Write(ListStep.Write step)
@@ -182,7 +181,7 @@ internal sealed class MembershipActor : UntypedActor
     private void Step()
     {
         if (hasEnded) return;
-        keeper.Note(See(), Now);
+        keeper.Note(leaver is null ? gossip.Read(Now) : GossipView.None, Now);
         foreach (var step in keeper.Decide(Now, clock.Now()))
         {
             switch (step)
@@ -290,46 +289,6 @@ internal sealed class MembershipActor : UntypedActor
         var listed = string.Join(", ", (keeper.List?.Members ?? []).Select(m => m.Name));
         log.Info("This node looks for its cluster by the list in {0}, which names {1}.", store.Where, listed.Length == 0 ? "nobody" : listed);
     }
-
-    // ---- Gossip
-
-    private GossipView See()
-    {
-        if (leaver is not null) return GossipView.None;
-        var members = cluster.State.Members;
-        if (!members.Any(m => m.UniqueAddress == cluster.SelfUniqueAddress)) return GossipView.None;
-        // Those who were there before this node have listened for longer.
-        var metOthers = metAt.Count == 0 ? TimeSpan.MinValue / 2 : Now;
-        foreach (var member in members) metAt.TryAdd(member.UniqueAddress, member.UniqueAddress == cluster.SelfUniqueAddress ? Now : metOthers);
-        return new GossipView([.. members.Select(Seen)], Silent());
-    }
-
-    private ImmutableHashSet<Incarnation>? Silent()
-    {
-        if (hearing.IsGood) return [];
-        var voters = Hearing.Concerned(cluster).ConvertAll(m => Hearing.Voter(m) with { Listens = Now - MetAt(m) > 2 * stableAfter });
-        var lasting = hearing.Lasting(stableAfter, Now);
-        var silent = Survivors.SilentTo(cluster.SelfUniqueAddress, voters, lasting, hearing.All, cluster.Settings.MonitoredByNrOfMembers);
-        return silent?.Select(s => new Incarnation(s.Uid)).ToImmutableHashSet();
-    }
-
-    private TimeSpan MetAt(Member member) => metAt.GetValueOrDefault(member.UniqueAddress, Now);
-
-    private static SeenNode Seen(Member member) => new(
-        new ListedNode(Process(member), NameOf(member), NodeDirectoryActor.AddressOf(member.Address)),
-        member.HasRole(NodeRoles.Scheduler),
-        NodeRoles.KeepsList(member.Roles),
-        member.Status switch
-        {
-            MemberStatus.Joining or MemberStatus.WeaklyUp => SeenStatus.Joining,
-            MemberStatus.Up => SeenStatus.Up,
-            MemberStatus.Leaving or MemberStatus.Exiting => SeenStatus.Leaving,
-            _ => SeenStatus.Down,
-        });
-
-    private static Incarnation Process(Member member) => new(member.UniqueAddress.Uid);
-
-    private static string NameOf(Member member) => NodeRoles.NameOf(member.Roles) ?? NodeDirectoryActor.AddressOf(member.Address);
 
     private static IRemoteActorRefProvider Remoting => (IRemoteActorRefProvider)((ExtendedActorSystem)Context.System).Provider;
 

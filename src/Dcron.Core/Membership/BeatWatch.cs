@@ -9,6 +9,10 @@ internal sealed class BeatWatch
 
     private readonly Dictionary<Incarnation, (ListBeat Beat, TimeSpan? MovedAt)> seen = [];
     private readonly List<TimeSpan> looks = [];
+    private TimeSpan? answeredAt;
+
+    /// <summary>The first look after this node last went without any for a while; null: it never has.</summary>
+    public TimeSpan? BackAt { get; private set; }
 
     public IEnumerable<ListBeat> All => seen.Values.Select(s => s.Beat);
 
@@ -26,6 +30,8 @@ internal sealed class BeatWatch
             seen[beat.Node.Process] = (beat, hasMoved ? look.StartedAt : isKnown ? known.MovedAt : null);
         }
 
+        if (look.StartedAt - answeredAt > ListKeeper.LookCounts) BackAt = look.StartedAt;
+        answeredAt = look.StartedAt + look.Took;
         looks.Add(look.StartedAt);
         if (looks.Count > MaxLooks) looks.RemoveAt(0);
     }

@@ -12,6 +12,9 @@ public sealed record GossipView(ImmutableArray<SeenNode> Nodes, ImmutableHashSet
 {
     public static readonly GossipView None = new([], []);
 
+    /// <summary>Whom this node itself does not hear now, for however short a time.</summary>
+    public ImmutableHashSet<Incarnation> Unheard { get; init; } = [];
+
     /// <summary>No scheduler node is a member that does not know the list.</summary>
     public bool AllKeepList
     {

@@ -116,7 +116,8 @@ public sealed class ListKeeper(ListedNode self, string clusterName, ImmutableArr
     {
         if (List is not { } list || !Rules) return ListWord.NoList;
         var isIn = gossip.Find(executor) is { Status: not SeenStatus.Down } && list.TakingOut(executor) is null && pending?.TakingOut(executor) is null;
-        var isSure = isIn && wentBack is null && list.Has(self.Process) && gossip.Find(self.Process) is { Status: SeenStatus.Up or SeenStatus.Leaving };
+        // On the list is enough: gossip calls nobody Up while any member is silent, which is when this word is needed.
+        var isSure = isIn && wentBack is null && list.Has(self.Process) && gossip.Find(self.Process) is { Status: not SeenStatus.Down };
         return new ListWord(true, isIn, isSure ? now - look!.StartedAt : null);
     }
 

@@ -51,7 +51,11 @@ internal sealed class Removals
         var there = gossip.Nodes.Where(n => n.Status != SeenStatus.Down && list.TakingOut(n.Node.Process) is null).Select(n => n.Node);
         ImmutableArray<ListedNode> gone = [.. there.Where(n => IsOut(n.Process, beats))];
         if (gone.IsEmpty) return null;
+        // One that heard neither most others nor the store was cut off itself, and its connections take a moment to come back.
+        if (2 * gone.Count(g => !refusals.ContainsKey(g.Process)) >= there.Count() && now - beats.BackAt < Patience) return null;
         var lost = gone.Select(g => g.Process).ToHashSet();
+        // Silences do not come of age together. Counted as its own meanwhile, the others would let a smaller part take them out one by one.
+        if (lost.Any(silentSince.ContainsKey)) lost.UnionWith(gossip.Unheard);
         ImmutableArray<ListedNode> here = [.. list.Members.Where(m => gossip.Find(m.Process) is not null && !lost.Contains(m.Process))];
         if (!here.Any(m => m.Process == self)) return null;
         if (!HasMost(here, list) && !list.Members.Except(here).All(m => MayGoWithout(m.Process, beats, look, now))) return null;

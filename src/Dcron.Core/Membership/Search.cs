@@ -18,6 +18,10 @@ internal sealed class Search(ListedNode self, string clusterName, ImmutableArray
 
     private static readonly TimeSpan JoinAgain = TimeSpan.FromSeconds(5);
 
+    /// <summary>The same where one has shown itself that was not asked.</summary>
+    private static readonly TimeSpan JoinOthers = TimeSpan.FromSeconds(1);
+
+    private ImmutableArray<string> asked = [];
     private TimeSpan? since;
     private long? listed;
     private TimeSpan? joinedAt;
@@ -29,6 +33,8 @@ internal sealed class Search(ListedNode self, string clusterName, ImmutableArray
         if (list is { Members.IsEmpty: false } && list.Name != clusterName) return new SearchStep.GiveUp(MemberList.OfAnother(list.Name, clusterName));
         var lately = now - ListKeeper.LookCounts - look.Took;
         var living = beats.All.Where(b => b.Belongs && b.Node.Process != self.Process && beats.MovedAt(b.Node.Process) > lately).ToList();
+        // One that was taken out lives until it has read that.
+        living.RemoveAll(b => list?.TakingOut(b.Node.Process) is not null);
         if (living.Find(b => b.Node.Address == self.Address) is { } twin)
             return new SearchStep.GiveUp(
                 $"node {twin.Node.Name} is a member of this cluster already and has the same address, {self.Address}. Set "
@@ -60,8 +66,8 @@ internal sealed class Search(ListedNode self, string clusterName, ImmutableArray
 
     private SearchStep.Join? Join(ImmutableArray<string> addresses, TimeSpan now)
     {
-        if (now - joinedAt < JoinAgain) return null;
-        joinedAt = now;
+        if (now - joinedAt < (addresses.All(asked.Contains) ? JoinAgain : JoinOthers)) return null;
+        (joinedAt, asked) = (now, addresses);
         return new SearchStep.Join(addresses);
     }
 }

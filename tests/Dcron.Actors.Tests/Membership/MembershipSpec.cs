@@ -25,7 +25,7 @@ public sealed class MembershipSpec
             var scenario = Scenarios.Generate(new PCG((uint)number, (ulong)number), null, out _);
             try
             {
-                Run(scenario);
+                Run(scenario, faultsCountAnew: false);
             }
             catch (BrokenPromise e)
             {
@@ -41,17 +41,22 @@ public sealed class MembershipSpec
 
     /// <summary>New scenarios each time, for as long as CsCheck_Time says in seconds.</summary>
     [Fact(Explicit = true)]
-    public void Keeps_its_promises_whatever_happens() => Scenarios.Sample(Run, iter: 300, print: Describe);
+    public void Keeps_its_promises_whatever_happens() => Scenarios.Sample(scenario => Run(scenario, faultsCountAnew: true), iter: 300, print: Describe);
 
     private static string Describe(Fault[] scenario) => string.Join(' ', scenario.Select(f => f.ToString()));
 
-    private static void Run(Fault[] scenario)
+    /// <param name="faultsCountAnew">
+    /// The 15 s without a scheduler count from the last fault. Each silence takes its time to be noticed, so among all scenarios are some that
+    /// strike each successor just before it takes over.
+    /// </param>
+    private static void Run(Fault[] scenario, bool faultsCountAnew)
     {
         var world = new SimulatedWorld(schedulers: 1 + scenario.Length % 5, executors: scenario.Length % 3, seed: scenario[0].Time);
         world.Pass(TimeSpan.FromSeconds(20));
         foreach (var fault in scenario)
         {
             Strike(world, fault);
+            if (faultsCountAnew) world.CountGapAnew();
             world.Pass(TimeSpan.FromMilliseconds(100 * fault.Wait));
         }
 

@@ -15,13 +15,15 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
     private readonly Warrant warrant = new(SimulatedWorld.Warrant, world);
     private readonly Dictionary<Incarnation, TimeSpan> heard = [];
     private readonly Dictionary<Incarnation, TimeSpan> metAt = [];
-    private readonly Dictionary<(Incarnation By, Incarnation Of), TimeSpan> unheardSince = [];
+    private readonly Hearing hearing = new();
     private readonly SortedDictionary<long, Standing> members = [];
     private Dictionary<Incarnation, Standing>? view;
     private TimeSpan nextLook;
     private TimeSpan nextAsk;
     private long beat;
     private TimeSpan? strangerSince;
+    private Silence? silence;
+    private bool isLooking;
     private int ids;
 
     public ListedNode Self { get; } = new(process, name, $"host{host}:4053");
@@ -82,7 +84,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         if (schedules)
         {
             Keeper!.Note(Gossip(), world.Now);
-            if (world.Now >= nextLook) Look();
+            if (world.Now >= nextLook && !isLooking) Look();
             world.Carry(this, Keeper.Decide(world.Now, world.Clock));
         }
         else if (!IsMember)
@@ -97,9 +99,14 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
 
     private void Look()
     {
-        nextLook = world.Now + (Keeper!.IsBusy ? MembershipActor.WhenBusy : MembershipActor.Apart);
+        nextLook = world.Now + (Keeper!.IsBusy || !hearing.IsGood ? MembershipActor.WhenBusy : MembershipActor.Apart);
         var (asked, own) = (world.Now, new ListBeat(Self, ++beat, IsMember));
-        world.AskStore(this, store => store.Look(own), (answer, took) => Keeper!.Note(new Look(answer.List, answer.Beats, asked, took, !world.Store.HasTerms)));
+        isLooking = true;
+        world.AskStore(this, store => store.Look(own), (answer, took) =>
+        {
+            isLooking = false;
+            Keeper!.Note(new Look(answer.List, answer.Beats, asked, took, !world.Store.HasTerms));
+        }, () => isLooking = false);
     }
 
     private void AskForWarrant()
@@ -130,15 +137,10 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         // Whoever has taken the place of its schedulers does not know it.
         if (!schedules) isStranger = world.IsStranger(this);
         strangerSince = isStranger ? strangerSince ?? world.Now : null;
-        if (strangerSince is { } since && world.Now - since > TimeSpan.FromSeconds(5)) world.End(this, "a stranger here");
+        if (strangerSince is { } since && world.Now - since > OutsiderWatch.Patience * SimulatedWorld.Second) world.End(this, "a stranger here");
     }
 
-    private void NoteComplaints()
-    {
-        var now = world.ComplaintsKnownTo(this).ToHashSet();
-        foreach (var gone in unheardSince.Keys.Except(now).ToList()) unheardSince.Remove(gone);
-        foreach (var complaint in now) unheardSince.TryAdd(complaint, world.Now);
-    }
+    private void NoteComplaints() => hearing.Note([.. world.ComplaintsKnownTo(this).Select(Complaint)], world.Now);
 
     private GossipView Gossip()
     {
@@ -151,9 +153,9 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
             _ => SeenStatus.Down,
         }))];
         var voters = view.Where(m => m.Value != Standing.Down).Select(m => new Voter(UniqueOf(m.Key), world.SchedulesOf(m.Key), m.Value == Standing.Up) { Listens = Listens(m.Key) }).OrderBy(v => v.Id.Address.Host, StringComparer.Ordinal).ToList();
-        var lasting = unheardSince.Where(u => world.Now - u.Value >= SimulatedWorld.StableAfter).Select(u => Complaint(u.Key));
-        var silent = Survivors.SilentTo(UniqueOf(process), voters, lasting, [.. unheardSince.Keys.Select(Complaint)], watchers: 9);
-        return new GossipView(nodes, silent?.Select(s => new Incarnation(s.Uid)).ToImmutableHashSet());
+        var oldest = view.Where(m => m.Value != Standing.Joining && world.SchedulesOf(m.Key)).OrderBy(m => m.Key.Value).Select(m => UniqueOf(m.Key));
+        silence ??= new Silence(UniqueOf(process), hearing, SimulatedWorld.StableAfter, watchers: 9);
+        return new GossipView(nodes, silence.Of(voters, oldest.FirstOrDefault(), world.Now)) { Unheard = silence.Unheard };
     }
 
     private Unheard Complaint((Incarnation By, Incarnation Of) unheard) => new(UniqueOf(unheard.By), UniqueOf(unheard.Of));

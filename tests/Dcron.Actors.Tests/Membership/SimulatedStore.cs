@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Actors.Tests.Simulation;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 
@@ -26,6 +27,9 @@ internal sealed class SimulatedStore
     {
         if (next.Number != (List?.Number ?? 0) + 1) return false;
         if (List is not null && List.Cluster != next.Cluster) return false;
+        var change = next.Changes[^1];
+        if (change.Kind != ListChangeKind.Founded && List?.Has(by) != true) throw new BrokenPromise($"{change.By} wrote list {next.Number} from outside");
+        if (Written.Exists(w => w.List.Changes[^1].Id == change.Id)) throw new BrokenPromise($"change {change.Id} happened twice");
         List = next;
         Written.Add((next, by, at));
         return true;

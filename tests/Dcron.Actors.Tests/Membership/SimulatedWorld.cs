@@ -10,7 +10,7 @@ namespace Dcron.Actors.Tests.Membership;
 /// Scheduler and executor nodes, the network between them, their store, and a service manager that starts whatever ends. Gossip, the singleton
 /// and the failure detector are drawn as far as the list depends on them; the rules of the list and the warrants are the real ones.
 /// </summary>
-internal sealed class SimulatedWorld : IBootClock
+internal sealed partial class SimulatedWorld : IBootClock
 {
     public static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     public static readonly TimeSpan Warrant = TimeSpan.FromSeconds(3);
@@ -48,8 +48,11 @@ internal sealed class SimulatedWorld : IBootClock
     public IEnumerable<SimulatedNode> Alive => processes.Where(p => p.IsAlive);
     public string Story => string.Join('\n', story);
 
-    /// <summary>The longest time in which nobody scheduled though one node could have.</summary>
-    public TimeSpan LongestGap { get; private set; }
+    /// <summary>Of the latest term; null: it is gone.</summary>
+    public SimulatedNode? Scheduler => processes.Find(p => p.Term?.Number == term);
+
+    /// <summary>Lists are stored, and their writers do not hear of it.</summary>
+    public bool LosesAnswers { get; set; }
 
     long IBootClock.Milliseconds => (long)Now.TotalMilliseconds;
 
@@ -66,6 +69,16 @@ internal sealed class SimulatedWorld : IBootClock
             Check();
         }
     }
+
+    public void PassUntil(Func<bool> isSo)
+    {
+        for (var end = Now + TimeSpan.FromMinutes(1); !isSo(); Pass(Tick)) Require(Now < end, "what the story waits for has not happened");
+    }
+
+    public void CountGapAnew() => unscheduledSince = Now;
+
+    /// <summary>Whether what was armed on it runs elsewhere.</summary>
+    public bool IsGivenUp(SimulatedNode node) => givenUp.Contains((node.Self.Name, node.Self.Process));
 
     // ---- What may happen
 
@@ -167,7 +180,7 @@ internal sealed class SimulatedWorld : IBootClock
             var answer = isDone ? ask(Store) : default;
             After(delay / 2 + (isLost ? Second : TimeSpan.Zero), () => WhenRunning(node, () =>
             {
-                if (isLost) failed?.Invoke();
+                if (isLost || (mayArrive && LosesAnswers)) failed?.Invoke();
                 else answered(answer!, Now - asked);
             }));
         });
@@ -269,138 +282,6 @@ internal sealed class SimulatedWorld : IBootClock
         });
     }
 
-    // ---- Gossip, as far as it matters
-
-    private void Gossip()
-    {
-        var running = processes.Where(p => p is { IsRunning: true, IsMember: true }).ToList();
-        foreach (var a in running)
-        {
-            foreach (var b in running)
-            {
-                if (a == b || !Hears(a.Host, b.Host) || !a.View.ContainsKey(b.Self.Process)) continue;
-                if (!b.View.ContainsKey(a.Self.Process)) continue;
-                a.Hear(b);
-                if (!Hears(b.Host, a.Host)) continue;
-                foreach (var (member, standing) in b.Members)
-                {
-                    if (a.Members.GetValueOrDefault(member) >= standing) continue;
-                    a.Set(member, standing);
-                    a.Meet(new Incarnation(member));
-                }
-            }
-        }
-
-        foreach (var node in running)
-        {
-            if (node.View.GetValueOrDefault(node.Self.Process) == Standing.Down)
-            {
-                End(node, "gossip says that it is down");
-                continue;
-            }
-
-            // All who are not down have to be heard before anybody moves on.
-            if (node.Unheard().Any()) continue;
-            foreach (var (member, standing) in node.Members.ToList())
-            {
-                if (standing == Standing.Down) node.Set(member, Standing.Removed);
-                if (standing == Standing.Joining && node.View.Where(m => m.Value == Standing.Up).All(m => byProcess[m.Key].Members.ContainsKey(member))) node.Set(member, Standing.Up);
-            }
-        }
-    }
-
-    private bool Hears(int host, int other) => host == other || !cut.Contains((other, host));
-
-    private void FindRefused(SimulatedNode dead)
-    {
-        After(TimeSpan.FromMilliseconds(300), () =>
-        {
-            var finders = processes.Where(p => p.IsRunning && p != dead && p.IsMember && p.View.ContainsKey(dead.Self.Process) && Hears(p.Host, dead.Host)).ToList();
-            foreach (var node in finders.Where(p => p.Schedules))
-            {
-                var voters = finders.Where(f => Hears(node.Host, f.Host) && node.View.GetValueOrDefault(f.Self.Process) == Standing.Up).ToList();
-                var schedulers = node.View.Keys.Count(SchedulesOf);
-                var isCertain = 2 * voters.Count(v => v.Schedules) > schedulers || 2 * voters.Count > node.View.Count;
-                if (!dead.Schedules && isCertain && !dead.IsAlive) node.Set(dead.Self.Process.Value, Standing.Down);
-                if (dead.Schedules)
-                {
-                    node.Keeper!.NoteRefusal(dead.Self.Process, isCertain, Now);
-                    node.LookAgain();
-                }
-            }
-
-            // Each further attempt to reach it is refused as well.
-            if (!dead.IsAlive && finders.Count > 0) After(Second, () => FindRefused(dead));
-        });
-    }
-
-    // ---- The scheduler
-
-    private void Schedule()
-    {
-        foreach (var node in processes.Where(p => p.Schedules && p.IsRunning))
-        {
-            var oldest = node.View.Where(m => m.Value == Standing.Up && SchedulesOf(m.Key)).Select(m => m.Key).OrderBy(m => m.Value).FirstOrDefault();
-            if (oldest != node.Self.Process) node.Term = null;
-            else if (node.Term is null) BeginTerm(node);
-            else GiveUp(node, node.Term);
-        }
-    }
-
-    // It recovers from the journal, looks whether it is on the list, and only then writes that its term has begun.
-    private void BeginTerm(SimulatedNode node)
-    {
-        if (!node.IsBeginning) node.IsBeginning = true;
-        else return;
-        AskStore(node, store => store.List, (list, _) =>
-        {
-            node.IsBeginning = false;
-            if (list?.Has(node.Self.Process) != true) return;
-            AskStore(node, store =>
-            {
-                store.HasTerms = true;
-                return ++term;
-            }, (number, _) =>
-            {
-                if (number < term) return;
-                node.Term = new Term(number, Now);
-                foreach (var executor in processes.Where(p => p.HadWarrant && !node.View.ContainsKey(p.Self.Process)))
-                    if (list.IsFree(executor.Self.Process)) node.Term.GivesUp[executor.Self.Process] = Now + Warrant;
-            });
-        }, () => node.IsBeginning = false);
-    }
-
-    private void GiveUp(SimulatedNode node, Term reign)
-    {
-        // What an earlier scheduler writes is refused.
-        if (reign.Number < term || withoutStore.Contains(node.Host)) return;
-        foreach (var member in node.Members.Where(m => m.Value == Standing.Removed).Select(m => new Incarnation(m.Key)))
-        {
-            if (reign.GivesUp.ContainsKey(member) || node.Keeper!.List?.TakingOut(member) is not { Free: true }) continue;
-            reign.GivesUp[member] = Now + Warrant;
-        }
-
-        foreach (var (member, at) in reign.GivesUp)
-            if (at <= Now) givenUp.Add((byProcess[member].Self.Name, member));
-    }
-
-    private void Check()
-    {
-        foreach (var (name, process) in givenUp)
-        {
-            var node = byProcess[process];
-            Require(!node.IsRunning || !node.HasWarrant, $"{name}{process} may still start what runs elsewhere by now");
-        }
-
-        var able = processes.Where(p => p.Schedules && p.IsAlive).ToList();
-        foreach (var node in able.Where(p => !p.IsRunning || withoutStore.Contains(p.Host) || delays.ContainsKey(p.Host))) node.AbleSince = Now;
-        if (processes.Exists(p => p.Term is { } reign && reign.Number == term && p.IsRunning && !withoutStore.Contains(p.Host))) unscheduledSince = Now;
-        var since = able.Select(p => p.AbleSince).Append(Now).Min();
-        var gap = Now - (since > unscheduledSince ? since : unscheduledSince);
-        if (gap > LongestGap) LongestGap = gap;
-        Require(gap <= WithoutScheduler, $"nobody has scheduled for {gap.TotalSeconds:0.0} s though a node could");
-    }
-
     // ---- Processes
 
     private void StartNode(int host)
@@ -420,7 +301,7 @@ internal sealed class SimulatedWorld : IBootClock
         After(backAfter, () => StartNode(node.Host));
     }
 
-    private SimulatedNode? On(int host) => processes.Find(p => p.IsAlive && p.Host == host);
+    public SimulatedNode? On(int host) => processes.Find(p => p.IsAlive && p.Host == host);
 
     private void After(TimeSpan time, Action what) => later.Enqueue(what, (Now + time, ++order));
 
@@ -429,7 +310,7 @@ internal sealed class SimulatedWorld : IBootClock
     {
         if (!node.IsAlive) return;
         if (node.IsRunning) what();
-        else After(node.StoppedUntil - Now + Tick, () => WhenRunning(node, what));
+        else After(Tick, () => WhenRunning(node, what));
     }
 
     private void Tell(string what) => story.Add($"{(Now - TimeSpan.FromHours(1)).TotalSeconds,6:0.0} {what}");

@@ -26,6 +26,53 @@ public sealed class ListKeeperSpec
         Assert.Equal([B.Address], Assert.IsType<ListStep.Join>(story.Until(2)?.Step).Addresses);
     }
 
+    [Fact]
+    public void Soon_asks_one_more_that_shows_signs_of_life()
+    {
+        var story = new ListStory(A) { List = ListOf(B, C) }.Beats(B, moves: true).Beats(C, moves: false);
+        Assert.NotNull(story.Until(2));
+
+        story.Beats(C, moves: true);
+
+        Assert.Equal([B.Address, C.Address], Assert.IsType<ListStep.Join>(story.Until(1.5)?.Step).Addresses);
+    }
+
+    [Fact]
+    public void Does_not_join_one_that_has_not_read_yet_that_it_was_taken_out()
+    {
+        var list = ListOf(B, C).With(new ListChange("out", ListChangeKind.TakenOut, B.Name, "", default, [C]));
+        var story = new ListStory(A) { List = list }.Beats(B, moves: true).Beats(C, moves: true);
+
+        Assert.Equal([B.Address], Assert.IsType<ListStep.Join>(story.Until(2)?.Step).Addresses);
+    }
+
+    [Fact]
+    public void Gives_leave_as_soon_as_it_is_on_the_list()
+    {
+        var joining = new SeenNode(A, Schedules: true, KeepsList: true, SeenStatus.Joining);
+        var story = new ListStory(A) { List = ListOf(B), Gossip = new GossipView([joining, .. Sees(B).Nodes], []) };
+        story.Until(1);
+        Assert.Null(story.WordOn(B).LookAge);
+
+        story.List = story.List.With(new ListChange("in", ListChangeKind.Joined, B.Name, "", default, [A]));
+        story.Until(1);
+
+        Assert.NotNull(story.WordOn(B).LookAge);
+    }
+
+    [Fact]
+    public void Lets_its_connections_come_back_when_it_was_cut_off_from_everything_itself()
+    {
+        var story = new ListStory(A) { List = ListOf(A, B), Gossip = Sees(A, B) };
+        story.Until(1);
+
+        story.WithoutStore(10);
+        story.Gossip = story.Gossip with { Silent = [B.Process] };
+
+        Assert.Null(story.Until(3.5));
+        Assert.IsType<ListStep.Write>(story.Until(1)?.Step);
+    }
+
     [Theory]
     [InlineData(false, 10)]
     [InlineData(true, 3)] // they look for a cluster, too: whoever had their ports is gone

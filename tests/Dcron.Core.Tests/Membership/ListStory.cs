@@ -50,6 +50,11 @@ internal sealed class ListStory
 
     public void Refuses(ListedNode node, bool isCertain = false) => Keeper.NoteRefusal(node.Process, isCertain, now);
 
+    /// <summary>Lets time pass in which it does not reach the store.</summary>
+    public void WithoutStore(double seconds) => now += TimeSpan.FromSeconds(seconds);
+
+    public ListWord WordOn(ListedNode executor) => Keeper.WordOn(executor.Process, now);
+
     /// <summary>Lets time pass until it does something; null: it does nothing for that long.</summary>
     public (double Seconds, ListStep Step)? Until(double seconds)
     {

@@ -1,0 +1,58 @@
+using Akka.Cluster;
+using Dcron.Actors.Nodes;
+using Dcron.Core.Membership;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Membership;
+
+/// <summary>What Akka's gossip says, in the words of the list's rules.</summary>
+internal sealed class GossipReader
+{
+    private readonly Cluster cluster;
+    private readonly TimeSpan stableAfter;
+    private readonly Hearing hearing = new();
+    private readonly Silence silence;
+    private readonly Dictionary<UniqueAddress, TimeSpan> metAt = [];
+
+    /// <param name="stableAfter">Silence that has lasted for so long counts.</param>
+    public GossipReader(Cluster cluster, TimeSpan stableAfter)
+    {
+        (this.cluster, this.stableAfter) = (cluster, stableAfter);
+        silence = new Silence(cluster.SelfUniqueAddress, hearing, stableAfter, cluster.Settings.MonitoredByNrOfMembers);
+    }
+
+    public static Incarnation Process(Member member) => new(member.UniqueAddress.Uid);
+
+    public static string NameOf(Member member) => NodeRoles.NameOf(member.Roles) ?? NodeDirectoryActor.AddressOf(member.Address);
+
+    public void Note(ClusterEvent.IClusterDomainEvent happened, TimeSpan now)
+    {
+        if (Reachability.ReadFrom(happened) is { } unheard) hearing.Note(unheard, now);
+    }
+
+    public GossipView Read(TimeSpan now)
+    {
+        var members = cluster.State.Members;
+        if (!members.Any(m => m.UniqueAddress == cluster.SelfUniqueAddress)) return GossipView.None;
+        // Those who were there before this node have listened for longer.
+        var metOthers = metAt.Count == 0 ? TimeSpan.MinValue / 2 : now;
+        foreach (var member in members) metAt.TryAdd(member.UniqueAddress, member.UniqueAddress == cluster.SelfUniqueAddress ? now : metOthers);
+        var voters = Hearing.Concerned(cluster).ConvertAll(m => Hearing.Voter(m) with { Listens = Listens(m, now) });
+        var oldest = members.Where(m => m.HasRole(NodeRoles.Scheduler)).Min(Member.AgeOrdering);
+        return new GossipView([.. members.Select(Seen)], silence.Of(voters, oldest?.UniqueAddress, now)) { Unheard = silence.Unheard };
+    }
+
+    private bool Listens(Member member, TimeSpan now) => now - metAt.GetValueOrDefault(member.UniqueAddress, now) > 2 * stableAfter;
+
+    private static SeenNode Seen(Member member) => new(
+        new ListedNode(Process(member), NameOf(member), NodeDirectoryActor.AddressOf(member.Address)),
+        member.HasRole(NodeRoles.Scheduler),
+        NodeRoles.KeepsList(member.Roles),
+        member.Status switch
+        {
+            MemberStatus.Joining or MemberStatus.WeaklyUp => SeenStatus.Joining,
+            MemberStatus.Up => SeenStatus.Up,
+            MemberStatus.Leaving or MemberStatus.Exiting => SeenStatus.Leaving,
+            _ => SeenStatus.Down,
+        });
+}

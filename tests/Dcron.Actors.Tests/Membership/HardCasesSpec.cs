@@ -1,0 +1,203 @@
+using Dcron.Core.Membership;
+
+namespace Dcron.Actors.Tests.Membership;
+
+/// <summary>
+/// Faults at just the wrong moment, which chance seldom finds. Scheduler nodes a, b and c, of which a schedules, and an executor; the world
+/// checks its promises at each step, and that all are one cluster in the end.
+/// </summary>
+public sealed class HardCasesSpec : IDisposable
+{
+    private static readonly TimeSpan Long = TimeSpan.FromSeconds(25);
+
+    private readonly SimulatedWorld world = new(schedulers: 3, executors: 1, seed: 1);
+    private readonly SimulatedNode a;
+    private readonly SimulatedNode b;
+    private readonly SimulatedNode c;
+    private readonly SimulatedNode executor;
+
+    public HardCasesSpec()
+    {
+        Pass(15);
+        (a, b, c, executor) = (world.On(0)!, world.On(1)!, world.On(2)!, world.On(3)!);
+        Assert.Same(a, world.Scheduler);
+    }
+
+    public void Dispose()
+    {
+        world.Heal();
+        Pass(45);
+        world.CheckHealed();
+    }
+
+    [Fact]
+    public void Most_scheduler_nodes_give_no_leave_where_only_the_third_reaches_the_store()
+    {
+        Cut(withStore: false, b, c, executor);
+
+        world.PassUntil(() => world.IsGivenUp(executor));
+
+        Assert.Same(a, world.Scheduler);
+        Assert.True(b.IsAlive && c.IsAlive && executor.IsAlive);
+        Assert.False(executor.HasWarrant);
+    }
+
+    [Fact]
+    public void A_scheduler_that_wakes_after_it_was_taken_out_begins_no_term()
+    {
+        world.Stop(a.Host, Long);
+        Pass(20);
+        var reign = b.Term;
+        // Its journal has failed meanwhile, so that it starts again.
+        a.Term = null;
+
+        world.PassUntil(() => !a.IsAlive);
+        Pass(2);
+
+        Assert.Same(reign, world.Scheduler!.Term);
+    }
+
+    [Fact]
+    public void A_node_that_keeps_starting_behind_a_cut_leaves_the_cluster_alone()
+    {
+        world.Cut([c.Host], isOneWay: false, withStore: true, 2 * Long);
+
+        foreach (var seconds in (int[])[5, 5, 5, 5, 20])
+        {
+            world.Kill(c.Host, isMachine: false, SimulatedWorld.Second);
+            Pass(seconds);
+        }
+
+        Assert.Single(Changes(ListChangeKind.Founded));
+        Assert.Same(a, world.Scheduler);
+    }
+
+    [Fact]
+    public void A_change_whose_answer_was_lost_holds_when_the_cut_heals()
+    {
+        world.LosesAnswers = true;
+        Cut(withStore: false, c);
+        UntilTakenOut(c);
+
+        world.Heal();
+        Pass(5);
+
+        Assert.False(c.IsAlive);
+        Assert.Single(Changes(ListChangeKind.TakenOut));
+    }
+
+    [Fact]
+    public void Two_that_were_taken_out_one_after_the_other_and_know_of_neither_give_no_leave()
+    {
+        world.Cut([c.Host], isOneWay: false, withStore: false, TimeSpan.FromSeconds(7));
+        Pass(7);
+        Cut(withStore: false, b, c, executor);
+
+        UntilTakenOut(b);
+        world.PassUntil(() => world.IsGivenUp(executor));
+
+        Assert.Equal([a.Self], world.Store.List!.Members);
+        Assert.True(b.IsAlive && c.IsAlive);
+    }
+
+    [Fact]
+    public void A_newcomer_goes_on_alone_when_all_others_lose_the_store()
+    {
+        world.Kill(c.Host, isMachine: false, SimulatedWorld.Second);
+        world.PassUntil(() => world.On(c.Host) is { IsMember: true } next && world.Store.List!.Has(next.Self.Process));
+        var newcomer = world.On(c.Host);
+
+        Cut(withStore: false, a, b, executor);
+        Pass(20);
+
+        Assert.Same(newcomer, world.Scheduler);
+    }
+
+    [Fact]
+    public void A_founder_that_sleeps_right_after_its_write_joins_the_next_one_when_it_wakes()
+    {
+        foreach (var node in new[] { a, b, c }) world.Kill(node.Host, isMachine: false, SimulatedWorld.Second);
+        world.PassUntil(() => Changes(ListChangeKind.Founded).Count == 2);
+        var founder = LastWriter;
+
+        world.Stop(founder.Host, Long);
+        Pass(30);
+
+        Assert.Equal(3, Changes(ListChangeKind.Founded).Count);
+        Assert.Contains(world.Scheduler!.Self.Process, founder.View.Keys);
+    }
+
+    [Fact]
+    public void A_firewall_that_refuses_one_node_makes_it_take_out_nobody_whose_beat_moves()
+    {
+        foreach (var other in new[] { a, b }) c.Keeper!.NoteRefusal(other.Self.Process, isCertain: false, world.Now);
+        c.LookAgain();
+
+        Pass(10);
+
+        Assert.Empty(Changes(ListChangeKind.TakenOut));
+    }
+
+    [Fact]
+    public void A_scheduler_that_takes_over_right_after_a_change_waits_a_whole_warrant()
+    {
+        Cut(withStore: true, c, executor);
+        UntilTakenOut(executor);
+
+        world.Kill(a.Host, isMachine: false, SimulatedWorld.Second);
+        world.PassUntil(() => world.IsGivenUp(executor));
+
+        Assert.InRange(world.Now - b.Term!.Since, SimulatedWorld.Warrant, Long);
+    }
+
+    [Fact]
+    public void A_change_is_carried_out_by_another_when_store_and_writer_go_right_after_it()
+    {
+        Cut(withStore: true, c);
+        UntilTakenOut(c);
+        var (writer, other) = LastWriter == a ? (a, b) : (b, a);
+
+        world.Outage(TimeSpan.FromSeconds(10));
+        world.Kill(writer.Host, isMachine: false, Long);
+        Pass(20);
+
+        Assert.False(c.IsAlive);
+        Assert.Same(other, world.Scheduler);
+    }
+
+    [Fact]
+    public void A_second_silence_does_not_double_the_time_without_a_scheduler()
+    {
+        world.Kill(a.Host, isMachine: true, Long);
+        Pass(4.5);
+
+        world.Stop(b.Host, Long);
+        Pass(7);
+
+        Assert.Same(c, world.Scheduler);
+    }
+
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    public void The_larger_part_lives_on_where_both_reach_the_store(int alone)
+    {
+        var one = world.On(alone)!;
+
+        Cut(withStore: true, one);
+        Pass(20);
+
+        Assert.Equal([one], new[] { a, b, c, executor }.Where(node => !node.IsAlive));
+    }
+
+    private SimulatedNode LastWriter => world.On(world.HostOf(world.Store.Written[^1].By))!;
+
+    private void Pass(double seconds) => world.Pass(TimeSpan.FromSeconds(seconds));
+
+    private void Cut(bool withStore, params SimulatedNode[] part) => world.Cut([.. part.Select(n => n.Host)], isOneWay: false, withStore, Long);
+
+    private void UntilTakenOut(SimulatedNode node) => world.PassUntil(() => world.Store.List!.TakingOut(node.Self.Process) is not null);
+
+    private List<ListChange> Changes(ListChangeKind kind) => [.. world.Store.Written.Select(w => w.List.Changes[^1]).Where(change => change.Kind == kind)];
+}
