@@ -8,10 +8,17 @@ namespace Dcron.Actors.Executor;
 /// <summary>What a node decides by itself about all that it runs.</summary>
 internal sealed record NodeRules(Allowance Allow, SecretSources Secrets, AttemptLimits Limits)
 {
-    private const string TrustFolder = "trust";
+    private const string TrustFolder = "trust", OwnCertificate = "dcron.trust.certificate";
 
     // Not the whole data folder: under systemd jobs start in it.
     private static readonly string[] WithKeys = [TrustFolder, "keys", "store", "node.conf"];
+
+    // A certificate's file may hold its key, too.
+    private static readonly string[] KeySettings =
+    [
+        OwnCertificate, "dcron.trust.key", "dcron.http.tls.certificate", "dcron.http.tls.key",
+        "akka.persistence.etcd.tls.certificate-file", "akka.persistence.etcd.tls.key-file",
+    ];
 
     public static NodeRules Default { get; } = Of(DcronSettings.Reference, _ => null, _ => { });
 
@@ -19,8 +26,9 @@ internal sealed record NodeRules(Allowance Allow, SecretSources Secrets, Attempt
     {
         var secrets = new SecretSources(config, environment);
         var data = config.GetString("dcron.data-dir", "");
-        var hasKeys = data.Length > 0 && Directory.Exists(Path.Combine(data, TrustFolder));
-        var allow = new Allowance(config, hasKeys ? [.. WithKeys.Select(name => Path.Combine(data, name)), secrets.Folders[0]] : []);
+        var hasKeys = config.GetString(OwnCertificate, "").Length > 0 || (data.Length > 0 && Directory.Exists(Path.Combine(data, TrustFolder)));
+        var named = KeySettings.Select(key => config.GetString(key, "")).Where(file => file.Length > 0);
+        var allow = new Allowance(config, hasKeys ? [.. WithKeys.Select(name => Path.Combine(data, name)), .. named, secrets.Folders[0]] : []);
         return new NodeRules(allow, secrets, AttemptLimits.Open(config, warn));
     }
 }

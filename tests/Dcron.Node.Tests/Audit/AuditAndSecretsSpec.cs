@@ -115,7 +115,8 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
     private string Stored(string pattern)
     {
         var files = Directory.GetFiles(node.Data, pattern, SearchOption.AllDirectories).Except([Path.Combine(node.Data, "secrets", "db")]);
-        using var cat = System.Diagnostics.Process.Start(new ProcessStartInfo("cat", ["/dev/null", .. files]) { RedirectStandardOutput = true })!;
+        var start = new ProcessStartInfo("cat", ["/dev/null", .. files]) { RedirectStandardOutput = true, UseShellExecute = false };
+        using var cat = System.Diagnostics.Process.Start(start)!;
         return cat.StandardOutput.ReadToEnd();
     }
 }

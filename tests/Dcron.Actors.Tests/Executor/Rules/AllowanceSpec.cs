@@ -1,3 +1,4 @@
+using Akka.Configuration;
 using Akka.Event;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Executor.Allow;
@@ -118,6 +119,16 @@ public sealed class AllowanceSpec : IDisposable
 
         Assert.Contains("no job may use the client certificate 'DATA/trust/node.pem'", (await node.RunAsync("", work)).Reason, StringComparison.Ordinal);
         Assert.Equal(("", "ran\n"), await node.RunAsync("", Echo with { WorkingDirectory = node.Data }));
+    }
+
+    [Fact]
+    public void Lends_no_job_a_key_that_the_settings_name()
+    {
+        var key = node.Write("own.key", "");
+        var config = ConfigurationFactory.ParseString($"dcron.trust {{ certificate = own.pem, key = \"{key}\" }}").WithFallback(DcronSettings.Reference);
+        var run = Runs.Of(new HttpWork { Url = "https://example.test", Tls = new HttpTls(false, null, "copy.pem", key) });
+
+        Assert.Throws<NotAllowedException>(() => NodeRules.Of(config, _ => null, node.Warnings.Add).Allow.CheckWork(run.Attempt));
     }
 
     [Theory]
