@@ -57,7 +57,8 @@ internal static class WireSenders
         typeof(JobReply), typeof(JobFound), typeof(JobsListed), typeof(OpenFound), typeof(EarlierFound), typeof(QueueShown), typeof(PauseAnswer),
         typeof(CalendarReply), typeof(CalendarFound), typeof(CalendarsListed), typeof(AttemptsRecorded), typeof(SchedulerRecorded),
         typeof(ExecutionsListed), typeof(ChartRead), typeof(ExecutionFound), typeof(RangeRead), typeof(HistoryDeleted), typeof(HistoryFailed),
-        typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid), typeof(AuditAnswer), typeof(TokenAnswer),
+        typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid),
+        typeof(AuditAnswer), typeof(TokenAnswer),
         typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
 
         // Who belongs to the cluster.
