@@ -20,6 +20,7 @@ using Dcron.Node.Logging;
 using Dcron.Node.Metrics;
 using Dcron.Node.Notices;
 using Dcron.Node.Ops;
+using Dcron.Node.SignIn;
 using Dcron.Node.Stores;
 using Dcron.Node.Stores.Etcd;
 using Dcron.Node.Trust;
@@ -63,8 +64,9 @@ internal static partial class NodeHost
             .AddSingleton(services => new JobProjection(services.GetRequiredService<DcronSettings>().ClientTimeout, TimeProvider.System))
             .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) => services.GetRequiredService<JobProjection>())
             .AddDcronMetrics(config.Name)
+            .AddDcronSignIn(config.SignIn, config.Trust?.Identity.Cluster ?? "local")
             .AddDcronUi(Path.Combine(config.DataDir, "keys"));
-        return builder.Build().UseJoinDesk(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
+        return builder.Build().UseJoinDesk(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronSignIn().MapDcronUi();
     }
 
     private static IHost BuildPlain(NodeConfig config, ILogger log)

@@ -5,6 +5,7 @@ using Akka.Configuration;
 using Dcron.Actors.Trust;
 using Dcron.Node.Access;
 using Dcron.Node.Dkron.Webhooks;
+using Dcron.Node.SignIn;
 using Dcron.Node.Stores.Etcd;
 using Dcron.Node.Stores.Sql;
 using Dcron.Node.Trust;
@@ -49,6 +50,8 @@ internal sealed record NodeConfig
     public required ImmutableArray<string> HttpOrigins { get; init; }
 
     public required AccessSettings Access { get; init; }
+
+    public required SignInSettings SignIn { get; init; }
 
     public required DkronWebhooks Webhooks { get; init; }
 

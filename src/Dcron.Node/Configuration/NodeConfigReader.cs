@@ -9,6 +9,7 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Node.Access;
 using Dcron.Node.Dkron.Webhooks;
+using Dcron.Node.SignIn;
 using Dcron.Node.Stores;
 using Dcron.Node.Trust;
 
@@ -55,6 +56,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         var (publicUrl, origins) = (PublicUrl(), Origins());
         var webhooks = new DkronWebhooks(Webhook("dcron.dkron.pre-webhook-"), Webhook("dcron.dkron.webhook-"));
         var access = AccessSettings.Read(settings, secured, problems, warnings);
+        var signIn = new SignInSettingsReader(settings, problems).Read(access.Required, https: secured || httpsFiles is not null);
         if (!secured) CheckBindings(http, httpIsGuarded: httpsFiles is not null && access.Required);
         CheckCrontab(crontab);
         GiveUpOnProblems();
@@ -77,6 +79,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
             PublicUrl = publicUrl,
             HttpOrigins = origins,
             Access = access,
+            SignIn = signIn,
             TrustFiles = trustFiles,
             HttpsFiles = httpsFiles,
             Given = given,

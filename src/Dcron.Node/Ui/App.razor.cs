@@ -11,7 +11,5 @@ public sealed partial class App
     [CascadingParameter]
     private HttpContext? Http { get; set; }
 
-    private string BaseAddress => $"{Http?.Request.PathBase}/";
-
     protected override void OnInitialized() => viewer = Viewer.Of(Http);
 }

@@ -1,6 +1,8 @@
-using Dcron.Node.Ui.Charts;
+using Dcron.Core.Access;
+using Dcron.Node.Access;
+using Dcron.Node.Ui.Access;
 using Dcron.Node.Ui.Layout;
-using Dcron.Node.Ui.Now;
+using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.StaticAssets;
 using MudBlazor;
@@ -23,7 +25,14 @@ public static class DcronUi
             mud.SnackbarConfiguration.VisibleStateDuration = 6000;
             mud.SnackbarConfiguration.PreventDuplicates = false;
         });
-        return services.AddSingleton<Ticker>().AddSingleton<ClusterWatch>().AddSingleton<NowWatch>().AddSingleton<SharedTimeline>();
+        return services
+            .AddSingleton<Ticker>()
+            .AddSingleton<SharedViews>()
+            .AddScoped<CircuitHandler, CircuitCaller>()
+            .AddScoped(SharedViews.Of)
+            .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Cluster)
+            .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Now)
+            .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Timelines);
     }
 
     /// <summary>Puts the path of the public address before every link, whether the proxy has kept it or taken it away. To be called before anything that answers.</summary>
@@ -43,6 +52,7 @@ public static class DcronUi
 
     public static WebApplication MapDcronUi(this WebApplication app)
     {
+        app.Use(CircuitCaller.CarryAsync);
         app.UseAntiforgery();
         app.Use((http, next) =>
         {
@@ -50,8 +60,9 @@ public static class DcronUi
             if (http.GetEndpoint()?.Metadata.GetMetadata<StaticAssetDescriptor>() is not null) http.Response.Headers.CacheControl = default;
             return next(http);
         });
-        app.MapStaticAssets().ExcludeFromDescription();
-        app.MapRazorComponents<App>().AddInteractiveServerRenderMode().ExcludeFromDescription();
+        app.MapStaticAssets().Open().ExcludeFromDescription();
+        // What a page needs beyond this, Routes asks for.
+        app.MapRazorComponents<App>().AddInteractiveServerRenderMode().Needs(Right.See).ExcludeFromDescription();
         return app;
     }
 

@@ -15,7 +15,11 @@
               // False: the node answers and knows nothing of this page any more, since it was started anew.
               if (await Blazor.reconnect() === false) return again();
               return;
-            } catch { /* not there yet */ }
+            } catch {
+              // Not there yet; or it is, and wants a sign-in since the session has ended meanwhile.
+              const page = await fetch(location.href, { cache: 'no-store', redirect: 'manual' }).catch(() => null);
+              if (page?.type === 'opaqueredirect') return dcron.reload();
+            }
           }
         },
         onConnectionUp: () => { away = false; note.classList.remove('shown'); },

@@ -19,7 +19,7 @@
   const told = tell();
   const loop = sessionStorage.getItem('dcron-told');
   const wanted = told.dark + told.zone;
-  if (told.kept && loop !== wanted && (html.dataset.dark !== told.dark || html.dataset.zone !== told.zone)) {
+  if (told.kept && !('once' in html.dataset) && loop !== wanted && (html.dataset.dark !== told.dark || html.dataset.zone !== told.zone)) {
     sessionStorage.setItem('dcron-told', wanted);
     location.reload();
   }
@@ -30,10 +30,18 @@
 
   // What somebody is writing is not in the address: the page asks for it when it is there again, whoever loads it anew.
   const keptAs = what => what + location.pathname + location.search;
-  addEventListener('pagehide', () => {
+  function keep() {
     for (const written of document.querySelectorAll('[data-kept]'))
       if (written.value !== (written.dataset.begun || '')) sessionStorage.setItem(keptAs(written.dataset.kept), JSON.stringify({ revision: Number(written.dataset.revision) || null, text: written.value }));
     sessionStorage.setItem('dcron-places', JSON.stringify(places));
+  }
+  addEventListener('pagehide', keep);
+
+  // Who signs out leaves no draft to the next one, and is on the way to the sign-in already when the page is told.
+  let leaving = false;
+  document.addEventListener('submit', e => {
+    leaving = e.target.matches('[action=sign-out]');
+    if (leaving) for (const key of Object.keys(sessionStorage)) if (key.startsWith('dcron-')) sessionStorage.removeItem(key);
   });
 
   function reload() {
@@ -63,6 +71,8 @@
 
   window.dcron = {
     reload,
+    // The sign-in is over, and the page is about to be emptied.
+    ended() { if (!leaving) { keep(); reload(); } },
     // What the theme comes to now.
     theme(choice) { set('dcron-theme', choice); return tell().dark === '1'; },
     zone(choice) { set('dcron-zone-chosen', choice); sessionStorage.removeItem('dcron-told'); tell(); reload(); },

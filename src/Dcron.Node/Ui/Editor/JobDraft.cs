@@ -39,10 +39,11 @@ public sealed class JobDraft
     }
 
     /// <param name="timeZone">Of whoever writes it: what they call 3 o'clock is so there.</param>
-    public static JobDraft New(string timeZone = "UTC", Func<JobId, bool>? isTaken = null)
+    public static JobDraft New(string timeZone = "UTC", Func<JobId, bool>? isTaken = null, params IEnumerable<JobLabel> labels)
     {
         var document = new JsonObject { ["work"] = new JsonObject { ["kind"] = "shell" } };
         if (timeZone != "UTC") document.Insert(0, "timezone", timeZone);
+        foreach (var label in labels) (document["labels"] ??= new JsonObject())[label.Name] = label.Value;
         return new JobDraft(document, null, isTaken);
     }
 

@@ -3,6 +3,7 @@ using Dcron.Actors.Projection;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Ui.Jobs;
 using Dcron.Node.Ui.Layout;
 using Microsoft.AspNetCore.Components;
@@ -26,6 +27,9 @@ public sealed partial class CrontabImport
 
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Unknown;
+
+    [Inject]
+    private Visit Visit { get; set; } = null!;
 
     [Inject]
     private IDcronClient Client { get; set; } = null!;
@@ -88,7 +92,12 @@ public sealed partial class CrontabImport
         Read(text);
     }
 
-    private bool Overwrites(JobDefinition job) => Projection.Current.Find(job.Name) is { } known && JobDocument.ToJson(known.Definition) != JobDocument.ToJson(job);
+    private bool Overwrites(JobDefinition job) =>
+        Projection.Current.Find(job.Name) is { } known && JobDocument.ToJson(known.Definition) != JobDocument.ToJson(Own(job));
+
+    // A crontab knows no labels, and who is limited to some can put no job without them.
+    private JobDefinition Own(JobDefinition job) =>
+        job with { Labels = job.Labels.SetItems(Visit.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value))) };
 
     private void ReadWithUsers(bool names)
     {
@@ -98,7 +107,8 @@ public sealed partial class CrontabImport
 
     private async Task ImportAsync()
     {
-        var commands = new ManyCommands([.. read!.Jobs.Select(job => new ManyCommands.One(job.Definition.Name, cancel => Client.SendAsync(new JobCommand.Put(job.Definition), cancel)))]);
+        var puts = read!.Jobs.Select(job => new JobCommand.Put(Own(job.Definition)));
+        var commands = new ManyCommands([.. puts.Select(put => new ManyCommands.One(put.Job, cancel => Client.SendAsync(put, cancel)))]);
         // The dialog stays when the page below it has turned into a list of jobs.
         var dialog = await Dialogs.ShowAsync<ImportDialog>("Import the crontab", new DialogParameters<ImportDialog> { { d => d.Commands, commands } });
         await dialog.Result;

@@ -2,6 +2,7 @@ using Dcron.Actors.Projection;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Node.Ui.Layout;
 
 namespace Dcron.Node.Ui.Jobs;
 
@@ -14,8 +15,8 @@ internal sealed class Hindrances(IReadOnlyCollection<NodeView> nodes, Func<JobId
 
     public static readonly Hindrances None = new([], _ => true);
 
-    public static Hindrances Of(JobPicture picture, ClusterView? cluster) =>
-        picture.Complete ? new Hindrances(cluster?.Members ?? [], job => picture.Find(job) is not null) : None;
+    public static Hindrances Of(JobPicture picture, ClusterWatch cluster) =>
+        picture.Complete ? new Hindrances(cluster.Current?.Members ?? [], job => !cluster.SeesAllJobs || picture.Find(job) is not null) : None;
 
     /// <summary>As a sentence without a full stop; null: nothing is known that keeps it from running, or it is off.</summary>
     public string? Why(JobView job)

@@ -27,6 +27,9 @@ public sealed partial class JobLine
     public bool Picked { get; set; }
 
     [Parameter]
+    public bool MayPick { get; set; }
+
+    [Parameter]
     public EventCallback<bool> PickedChanged { get; set; }
 
     private string Words => ScheduleWords.Of(Job.Definition.Schedule).Capital();

@@ -1,12 +1,8 @@
 using System.Collections.Immutable;
 using System.Text;
-using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
-using Dcron.Yaml;
-using DiffPlex.DiffBuilder;
-using DiffPlex.DiffBuilder.Model;
 using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Node.Ui.Jobs;
@@ -30,7 +26,7 @@ public sealed partial class JobSource
 
     private EarlierDefinition? Compared => earlier.FirstOrDefault(one => one.Revision == Revision);
 
-    private ReadOnlyMemory<byte> Source => Encoding.UTF8.GetBytes(JobDocument.ToJson(Job.Definition));
+    private string Source => JobDocument.ToJson(Job.Definition);
 
     private string Page => "jobs/" + Uri.EscapeDataString(Job.Definition.Name.Value);
 
@@ -52,17 +48,5 @@ public sealed partial class JobSource
 
     private string Address(EarlierDefinition? one) => $"{Page}?tab=definition{(one is null ? "" : $"&revision={one.Revision}")}";
 
-    private IEnumerable<(string Kind, string Text)> Lines(EarlierDefinition before) =>
-        InlineDiffBuilder.Diff(Yaml(before.Document.AsMemory()), Yaml(Source), ignoreWhiteSpace: false).Lines.Select(line => line.Type switch
-        {
-            ChangeType.Deleted => ("gone", "- " + line.Text),
-            ChangeType.Inserted => ("new", "+ " + line.Text),
-            _ => ("", "  " + line.Text),
-        });
-
-    private static string Yaml(ReadOnlyMemory<byte> json)
-    {
-        using var document = JsonDocument.Parse(json);
-        return YamlWriter.Write(document.RootElement).TrimEnd('\n');
-    }
+    private static string SourceOf(EarlierDefinition one) => Encoding.UTF8.GetString(one.Document.AsSpan());
 }

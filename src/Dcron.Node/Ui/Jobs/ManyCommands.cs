@@ -1,5 +1,6 @@
 using Dcron.Actors.Client;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Ui.Parts;
 
 namespace Dcron.Node.Ui.Jobs;
@@ -83,6 +84,10 @@ public sealed class ManyCommands(IReadOnlyList<ManyCommands.One> commands, int a
         {
             var reply = await one.Send(CancellationToken.None);
             return new Result(one.Job, Replies.WhyNot(reply), Replies.Note(reply));
+        }
+        catch (AccessDeniedException e)
+        {
+            return new Result(one.Job, e.Message, "");
         }
         catch (SchedulerUnavailableException e)
         {

@@ -5,13 +5,16 @@ using Dcron.Node.Events;
 
 namespace Dcron.Node.Ui.Layout;
 
-/// <summary>The cluster as all pages of this node show it. Asked for again when an update tells that it has changed, once for all who look.</summary>
+/// <summary>The cluster as the pages of this node show it. Asked for again when an update tells that it has changed, once for all who look.</summary>
 internal sealed class ClusterWatch(IDcronClient client, UpdateRing ring, TimeProvider clock, ILogger<ClusterWatch> log) : SharedWatch(clock, log)
 {
     private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
 
     // Of pauses, and of how the journal does, no update tells.
     private static readonly TimeSpan Anew = TimeSpan.FromSeconds(10);
+
+    /// <summary>False: who look are limited to labels, so a job that they do not see may well be there.</summary>
+    public required bool SeesAllJobs { get; init; }
 
     /// <summary>As last heard; null: not heard yet.</summary>
     public ClusterView? Current { get; private set; }

@@ -1,3 +1,4 @@
+using Dcron.Node.Access;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
 using Microsoft.JSInterop;
@@ -19,6 +20,9 @@ public sealed partial class MainLayout : IDisposable
 
     [CascadingParameter]
     private Viewer Viewer { get; set; } = Viewer.Unknown;
+
+    [Inject]
+    private Visit Visit { get; set; } = null!;
 
     [Inject]
     private NavigationManager Navigation { get; set; } = null!;
@@ -54,7 +58,7 @@ public sealed partial class MainLayout : IDisposable
     {
         if (chord == "/") await Script.InvokeVoidAsync("dcron.focus", "#find");
         else if (chord == "?") await HelpAsync();
-        else if (Place.All.FirstOrDefault(p => chord[^1] == p.Key) is { } place) Navigation.NavigateTo(place.Address);
+        else if (Place.Of(Visit.Caller).FirstOrDefault(p => chord[^1] == p.Key) is { } place) Navigation.NavigateTo(place.Address);
     }
 
     private void Search()

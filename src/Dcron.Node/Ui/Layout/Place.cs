@@ -1,17 +1,24 @@
+using Dcron.Core.Access;
 using MudBlazor;
 
 namespace Dcron.Node.Ui.Layout;
 
 /// <summary>A page that the rail leads to.</summary>
 /// <param name="Key">What to press after <c>g</c>.</param>
-internal sealed record Place(string Name, string Address, string Icon, char Key)
+/// <param name="Needs">Of a page that there is only where callers are known; null: it is for all.</param>
+internal sealed record Place(string Name, string Address, string Icon, char Key, Right? Needs = null)
 {
-    public static readonly IReadOnlyList<Place> All =
+    private static readonly IReadOnlyList<Place> All =
     [
         new("Now", "", Icons.Material.Rounded.Bolt, 'n'),
         new("Jobs", "jobs", Icons.Material.Rounded.Checklist, 'j'),
         new("Timeline", "timeline", Icons.Material.Rounded.CalendarViewWeek, 't'),
         new("Nodes", "nodes", Icons.Material.Rounded.Dns, 'o'),
         new("Cluster", "cluster", Icons.Material.Rounded.Hub, 'c'),
+        new("Tokens", "tokens", Icons.Material.Rounded.Key, 'k', Right.OwnTokens),
+        new("Audit", "audit", Icons.Material.Rounded.HistoryEdu, 'a', Right.Administer),
     ];
+
+    public static IEnumerable<Place> Of(Caller? caller) =>
+        All.Where(place => place.Needs is not { } right || (caller is { Kind: not CallerKind.Anonymous } && caller.May(right)));
 }

@@ -13,7 +13,7 @@ public sealed record Viewer(string Theme, bool Dark, string Zone)
 {
     public const int LongestName = 100;
 
-    /// <summary>As they call themselves, for what they run, end, pause or take out of work; nobody checks it. Empty: not said.</summary>
+    /// <summary>For what they run, end, pause or take out of work: as they have signed in, else as they call themselves. Empty: not said.</summary>
     public string Name { get; init; } = "";
 
     public static readonly Viewer Unknown = new("system", Dark: false, "UTC");

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Core.Executions;
+using Dcron.Node.Access;
 using Dcron.Node.Events;
 using Dcron.Node.Ui.Jobs;
 using Dcron.Node.Ui.Layout;
@@ -68,7 +69,7 @@ internal sealed class NowWatch(IJobProjection jobs, ClusterWatch cluster, IDcron
     }
 
     private void Look(JobPicture picture) =>
-        (Jobs, Stuck) = (NowView.Of(picture, Clock.GetUtcNow()), StuckJobs.Of(picture.Jobs, Hindrances.Of(picture, cluster.Current)));
+        (Jobs, Stuck) = (NowView.Of(picture, Clock.GetUtcNow()), StuckJobs.Of(picture.Jobs, Hindrances.Of(picture, cluster)));
 
     private async Task FollowHistoryAsync(CancellationToken ended)
     {
@@ -90,7 +91,7 @@ internal sealed class NowWatch(IJobProjection jobs, ClusterWatch cluster, IDcron
             Minutes = await timeline.ReadAsync(minute - Hour, minute + Hour, Minute, null, ended);
             (Problem, readAt) = (null, Clock.GetUtcNow());
         }
-        catch (SchedulerUnavailableException e)
+        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
         {
             Problem = e.Message;
         }

@@ -4,6 +4,7 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Ui.Editor;
 using Dcron.Node.Ui.Layout;
 using Dcron.Node.Ui.Parts;
@@ -39,6 +40,9 @@ public sealed partial class EditorPage
     /// <summary>The earlier revision of the job to begin with.</summary>
     [SupplyParameterFromQuery]
     private long? Revision { get; set; }
+
+    [Inject]
+    private Visit Visit { get; set; } = null!;
 
     [Inject]
     private IDcronClient Client { get; set; } = null!;
@@ -81,7 +85,7 @@ public sealed partial class EditorPage
         if (draft is not null) return;
         if ((Name ?? From) is not { Length: > 0 } wanted)
         {
-            Begin(JobDraft.New(Viewer.Zone, IsTaken));
+            Begin(JobDraft.New(Viewer.Zone, IsTaken, Visit.Caller!.Labels));
             return;
         }
 
@@ -176,6 +180,10 @@ public sealed partial class EditorPage
             var reply = await Client.SendAsync(new JobCommand.Put(job) { Expected = expected }, CancellationToken.None);
             if (reply is JobReply.Accepted) Leave(job, reply);
             else Refuse(reply is JobReply.Changed && present is null ? $"There is a job {job.Name} already. Give this one another name, or edit that one." : $"{Replies.WhyNot(reply)}.");
+        }
+        catch (AccessDeniedException e)
+        {
+            Refuse(e.Message);
         }
         catch (SchedulerUnavailableException e)
         {

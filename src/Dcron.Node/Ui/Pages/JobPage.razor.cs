@@ -2,6 +2,7 @@ using System.Globalization;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Core.Jobs;
+using Dcron.Node.Audit;
 using Dcron.Node.Ui.Jobs;
 using Dcron.Node.Ui.Layout;
 using Dcron.Node.Ui.Parts;
@@ -29,6 +30,9 @@ public sealed partial class JobPage
     private DateTimeOffset changedAt;
     private bool recorded;
     private int beats;
+
+    [Inject]
+    private AuditReader Audit { get; set; } = null!;
 
     [Inject]
     private IDcronClient Client { get; set; } = null!;
@@ -109,7 +113,7 @@ public sealed partial class JobPage
 
     private void NoteChange()
     {
-        hindrance = job is null ? null : Hindrances.Of(Jobs.Current, Cluster.Current).Why(job);
+        hindrance = job is null ? null : Hindrances.Of(Jobs.Current, Cluster).Why(job);
         if (Known != known) (known, changedAt, recorded) = (Known, Clock.GetUtcNow(), false);
         else recorded |= Clock.GetUtcNow() - changedAt > RecordWithin;
     }
@@ -123,6 +127,9 @@ public sealed partial class JobPage
         NoteChange();
         return Task.CompletedTask;
     }
+
+    // How a change has ended is recorded a moment after it can be seen.
+    private bool HasSettled => Clock.GetUtcNow() - job?.UpdatedAt > RecordWithin;
 
     private string TabAddress(string key) => $"jobs/{Segment}{(key.Length == 0 ? "" : "?tab=" + key)}";
 

@@ -1,6 +1,8 @@
 using System.Globalization;
 using Dcron.Actors.Projection;
+using Dcron.Core.Access;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Ui.Jobs;
 using Dcron.Node.Ui.Layout;
 using Microsoft.AspNetCore.Components;
@@ -19,6 +21,9 @@ public sealed partial class JobsPage
     private DateTimeOffset now;
     private bool reaching;
     private Hindrances hindrances = Hindrances.None;
+
+    [Inject]
+    private Visit Visit { get; set; } = null!;
 
     [Inject]
     private IJobProjection Jobs { get; set; } = null!;
@@ -60,6 +65,10 @@ public sealed partial class JobsPage
     [SupplyParameterFromQuery]
     private string? Order { get; set; }
 
+    private bool MayPick => Visit.May(Right.Operate);
+
+    private IEnumerable<BulkKind> Orders => Enum.GetValues<BulkKind>().Where(kind => kind is not (BulkKind.Label or BulkKind.Delete) || Visit.May(Right.Edit));
+
     private bool IsEmpty => Jobs.Current is { Complete: true, Count: 0 };
 
     private string Counted => Jobs.Current.Complete ? $"{BulkWords.Jobs(Jobs.Current.Count)}, {Number(Jobs.Current.Running.Count)} running" : "";
@@ -69,7 +78,7 @@ public sealed partial class JobsPage
     protected override void OnInitialized()
     {
         shown = new ShownJobs(Jobs, Clock);
-        hindrances = Hindrances.Of(Jobs.Current, Cluster.Current);
+        hindrances = Hindrances.Of(Jobs.Current, Cluster);
         now = ThisSecond();
     }
 
@@ -91,7 +100,7 @@ public sealed partial class JobsPage
     protected override async Task RefreshAsync()
     {
         now = ThisSecond();
-        hindrances = Hindrances.Of(Jobs.Current, Cluster.Current);
+        hindrances = Hindrances.Of(Jobs.Current, Cluster);
         shown.Held = reaching || picked.Count > 0;
         if (shown.Follow() && rest is not null) await rest.RefreshDataAsync();
     }

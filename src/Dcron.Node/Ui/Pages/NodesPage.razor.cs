@@ -1,5 +1,6 @@
 using Dcron.Actors.Client;
 using Dcron.Core.Nodes;
+using Dcron.Node.Trust;
 using Dcron.Node.Ui.Layout;
 using Dcron.Node.Ui.Nodes;
 using Microsoft.AspNetCore.Components;
@@ -14,6 +15,9 @@ public sealed partial class NodesPage
 
     private IReadOnlyList<NodeView>? heard;
     private int beats;
+
+    [Inject]
+    private NodeAdmission Admission { get; set; } = null!;
 
     [Inject]
     private ClusterWatch Cluster { get; set; } = null!;

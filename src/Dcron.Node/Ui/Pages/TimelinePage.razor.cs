@@ -5,6 +5,7 @@ using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Schedules;
+using Dcron.Node.Access;
 using Dcron.Node.Ui.Charts;
 using Dcron.Node.Ui.Layout;
 using Dcron.Node.Ui.Parts;
@@ -99,7 +100,7 @@ public sealed partial class TimelinePage
             running = asked.RunningIn(Jobs.Current, of);
             bars = asked.Date is null ? read.Steps : read.Steps.Joined((int)(BarWidth / read.Step));
         }
-        catch (SchedulerUnavailableException e)
+        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
         {
             if (asked != Window || of != job) return;
             problem = e.Message;

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Dcron.Actors.Client;
+using Dcron.Core.Access;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Node.Access;
 using Dcron.Node.Ui.Layout;
 using Dcron.Node.Ui.Parts;
 using Microsoft.AspNetCore.Components;
@@ -31,6 +33,9 @@ public sealed partial class RunDialog
     private Viewer Viewer { get; set; } = Viewer.Unknown;
 
     [Inject]
+    private Visit Visit { get; set; } = null!;
+
+    [Inject]
     private IDcronClient Client { get; set; } = null!;
 
     [Inject]
@@ -49,6 +54,7 @@ public sealed partial class RunDialog
 
     protected override void OnInitialized()
     {
+        if (!Visit.May(Right.Edit)) return;
         environment = string.Join('\n', Given.Environment.Where(v => v.Value != SecretNames.Mask).Select(v => $"{v.Key}={v.Value}"));
         secrets = [.. Given.Environment.Where(v => v.Value == SecretNames.Mask).Select(v => v.Key)];
         arguments = string.Join('\n', Given.Arguments);

@@ -1,0 +1,42 @@
+using System.Security.Claims;
+using Dcron.Core.Access;
+using Dcron.Node.Access;
+using Microsoft.AspNetCore.Components.Authorization;
+using Microsoft.AspNetCore.Components.Server.Circuits;
+
+namespace Dcron.Node.Ui.Access;
+
+/// <summary>Binds a circuit, before anything of it is drawn, to the caller of the connection that has opened it.</summary>
+internal sealed class CircuitCaller(Visit visit, AuthenticationStateProvider connection) : CircuitHandler
+{
+    /// <summary>A circuit has services of its own, and of a request it is given the user alone.</summary>
+    public static Task CarryAsync(HttpContext http, RequestDelegate next)
+    {
+        if (http.Request.Path.StartsWithSegments("/_blazor", StringComparison.OrdinalIgnoreCase)
+            && http.RequestServices.GetRequiredService<Visit>() is { Caller: { } caller, From: var from })
+            http.User = new ClaimsPrincipal(new Carried(caller, from));
+        return next(http);
+    }
+
+    public override async Task OnCircuitOpenedAsync(Circuit circuit, CancellationToken cancellationToken)
+    {
+        if (await CarriedAsync() is { } carried) visit.Enter(carried.Caller, carried.From, "ui");
+    }
+
+    // Blazor ends a circuit whose handler throws, and the page then begins anew as who is there now.
+    public override async Task OnConnectionUpAsync(Circuit circuit, CancellationToken cancellationToken)
+    {
+        var now = (await CarriedAsync())?.Caller ?? Caller.Anybody;
+        if ((now.Subject, now.TokenId) != (visit.Caller?.Subject, visit.Caller?.TokenId))
+            throw new InvalidOperationException($"A page of '{visit.Caller?.Name}' was taken up again by another sign-in, of '{now.Name}'. It is ended.");
+    }
+
+    private async Task<Carried?> CarriedAsync() => (await connection.GetAuthenticationStateAsync()).User.Identity as Carried;
+
+    private sealed class Carried(Caller caller, string from) : ClaimsIdentity
+    {
+        public Caller Caller => caller;
+
+        public string From => from;
+    }
+}

@@ -1,0 +1,60 @@
+using System.Reflection;
+using Dcron.Core.Access;
+using Dcron.Node.Access;
+using Dcron.Node.Ui.Layout;
+using Microsoft.AspNetCore.Components;
+using Microsoft.JSInterop;
+
+namespace Dcron.Node.Ui;
+
+/// <summary>
+/// The page of the address, for who has its right and for as long as their sign-in lasts. Within a circuit one goes from page to page without a
+/// request, so this is the only place that can ask.
+/// </summary>
+public sealed partial class Routes : IDisposable
+{
+    private CancellationTokenRegistration watching;
+    private bool hasEnded;
+
+    [Inject]
+    private Visit Visit { get; set; } = null!;
+
+    [Inject]
+    private IJSRuntime Script { get; set; } = null!;
+
+    [Parameter, EditorRequired]
+    public Viewer Viewer { get; set; } = Viewer.Unknown;
+
+    private Viewer Named => Visit.Caller is { Kind: not CallerKind.Anonymous, Name: var name } ? Viewer with { Name = name } : Viewer;
+
+    // Not after the first rendering: that is when the browser says so, and it might never.
+    protected override void OnInitialized()
+    {
+        if (RendererInfo.IsInteractive) watching = Visit.Ended.Register(() => _ = Task.Run(() => InvokeAsync(EndAsync), CancellationToken.None));
+    }
+
+    private string? WhyNot(Type page)
+    {
+        var right = page.GetCustomAttribute<NeedsAttribute>()?.Right ?? throw new InvalidOperationException($"{page.Name} names no right.");
+        try
+        {
+            Visit.Demand(right, new Change("request", $"page/{page.Name[..^"Page".Length].ToLowerInvariant()}"));
+            return null;
+        }
+        catch (AccessDeniedException e)
+        {
+            return e.Message;
+        }
+    }
+
+    // The browser is told first, to keep what was being written. Whatever it does, every component ends here, and with it what it watches.
+    private async Task EndAsync()
+    {
+        var told = Script.InvokeVoidAsync("dcron.ended", CancellationToken.None).AsTask();
+        hasEnded = true;
+        StateHasChanged();
+        await told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    public void Dispose() => watching.Dispose();
+}
