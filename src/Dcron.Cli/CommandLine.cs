@@ -12,6 +12,7 @@ using Dcron.Cli.Doctor;
 using Dcron.Cli.Events;
 using Dcron.Cli.Executions;
 using Dcron.Cli.Jobs;
+using Dcron.Cli.Login;
 using Dcron.Cli.Migration;
 using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
@@ -85,6 +86,8 @@ internal static class CommandLine
             StoreCommands.Build(options),
             PbmVerb.Build(options),
             DoctorVerb.Build(options),
+            LoginCommands.Login(options),
+            LoginCommands.Logout(options),
             ContextCommands.Build(options),
             CompletionVerb.Build(options),
         };

@@ -10,7 +10,7 @@ namespace Dcron.Cli;
 internal sealed class GlobalOptions(Terminal terminal)
 {
     public const string EndpointVariable = "DCRON_ENDPOINT";
-    private const string TokenVariable = "DCRON_TOKEN";
+    public const string TokenVariable = "DCRON_TOKEN";
     private const string DefaultEndpoint = "http://127.0.0.1:8080";
 
     public Terminal Terminal { get; } = terminal;
@@ -40,15 +40,16 @@ internal sealed class GlobalOptions(Terminal terminal)
     };
 
     /// <param name="endpoint">The address to talk to; null: that which the options or the surroundings name.</param>
+    /// <param name="itsToken">For that address; null: that of the surroundings.</param>
     /// <exception cref="Failure">An option has a wrong value.</exception>
-    public Session Open(ParseResult parsed, string? endpoint = null)
+    public Session Open(ParseResult parsed, string? endpoint = null, string? itsToken = null)
     {
         if (!DurationText.TryParse(parsed.GetValue(Timeout), out var timeout) || timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
             throw Failure.WrongCall($"--timeout '{parsed.GetValue(Timeout)}' is not a duration of at most a day, such as 30s.");
         var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(Output), ignoreCase: true);
         return new Session(Terminal, form, () =>
         {
-            var (address, token) = endpoint is null ? FindEndpoint(parsed) : (AddressOf(endpoint, "the address"), Token);
+            var (address, token) = endpoint is null ? FindEndpoint(parsed) : (AddressOf(endpoint, "the address"), itsToken ?? Token);
             return new DcronApi(address, timeout, token is { Length: > 0 } ? token : null, new ServerTrust(address, token, Terminal));
         });
     }

@@ -126,7 +126,7 @@ internal static class ContextCommands
         throw Failure.WrongCall($"There is no context '{name}'{(others.Length > 0 ? $"; there are {others}" : "")}. 'dcron context add {name} URL' makes it.");
     }
 
-    private static ContextFile Open(Terminal terminal) =>
+    public static ContextFile Open(Terminal terminal) =>
         ContextFile.Find(terminal) ?? throw Failure.WrongCall("No folder for contexts: neither XDG_CONFIG_HOME nor HOME is set (on Windows: APPDATA).");
 
     private static void Write(Utf8JsonWriter json, ContextFile file)

@@ -1,0 +1,95 @@
+using System.CommandLine;
+using Dcron.Cli.Api;
+using Dcron.Cli.Contexts;
+using Dcron.Cli.Output;
+using Dcron.Core.Trust;
+
+namespace Dcron.Cli.Login;
+
+/// <summary>
+/// A person's session on the command line. The token goes from the browser to the terminal, and no code the other way: so it brings the
+/// fingerprint by which the node is checked, and nobody can be talked into approving a stranger's terminal.
+/// </summary>
+internal static class LoginCommands
+{
+    public static Verb Login(GlobalOptions options)
+    {
+        var url = new Argument<string?>("URL") { Description = "Address of the web UI; without it, the one in use.", Arity = ArgumentArity.ZeroOrOne };
+        return new Verb(
+            "login",
+            "Signs you in for up to 12 hours, by a token that the web UI shows you. It is kept in a context, which is used from then on.",
+            "dcron login https://dcron.example.org",
+            options,
+            (parsed, session, cancel) => LoginAsync(options, parsed, parsed.GetValue(url) ?? parsed.GetValue(options.Endpoint), session, cancel))
+        { url };
+    }
+
+    public static Verb Logout(GlobalOptions options) => new(
+        "logout",
+        "Ends the session that 'dcron login' has begun.",
+        "dcron logout",
+        options,
+        async (parsed, session, cancel) =>
+        {
+            if (parsed.GetValue(options.Endpoint) is not null) throw Failure.WrongCall("A login is kept in a context: name that by --context.");
+            var file = ContextCommands.Open(session.Terminal);
+            if ((parsed.GetValue(options.Context) ?? file.InUse) is not { } name || LoginIn(file.TokenOf(name)) is not { } token)
+                throw Failure.WrongCall("This context has no login. 'dcron context list' shows the others; an API token ends by 'dcron token revoke'.");
+            using var mine = options.Open(parsed, file.EndpointOf(name), token.Text);
+            try
+            {
+                await mine.Api.SendAsync(HttpMethod.Delete, $"api/tokens/{token.Id}", null, cancel);
+            }
+            catch (Failure refused) when (refused.Status == 401)
+            {
+                // It has ended already.
+            }
+
+            session.Terminal.Note($"signed out of {name}");
+        });
+
+    private static async Task LoginAsync(GlobalOptions options, ParseResult parsed, string? url, Session session, CancellationToken cancel)
+    {
+        var (terminal, file) = (session.Terminal, ContextCommands.Open(session.Terminal));
+        var address = GlobalOptions.AddressOf(url ?? session.Api.Endpoint, "the address");
+        var endpoint = address.AbsoluteUri.TrimEnd('/');
+        var name = parsed.GetValue(options.Context) ?? NameFor(file, address);
+        if (!IsFree(file, name)) throw Failure.WrongCall($"The context '{name}' has a token that a login would replace. Leave --context out, or name another.");
+
+        terminal.Note($"Open {endpoint}/me in a browser, on any machine, and choose 'Show a login token'.");
+        var token = Ask(terminal);
+        using var mine = options.Open(parsed, endpoint, token.Text);
+        var me = await mine.Api.GetAsync("api/whoami", cancel);
+        // Others may have changed it while somebody was at the browser.
+        file = ContextCommands.Open(terminal);
+        file.Set(name, endpoint, token.Text);
+        file.Use(name);
+        file.Save();
+
+        var role = me.Text("role") + (me.Pairs("labels") is { Length: > 0 } labels ? $" of jobs with {labels}" : "");
+        var said = $"signed in as {me.Text("name")}, {role}, until {me.Time("expiresAt"):u}; context {name} is in use";
+        session.Print(me, [name], () => terminal.Out.WriteLine(said));
+        foreach (var variable in new[] { GlobalOptions.EndpointVariable, GlobalOptions.TokenVariable }.Where(v => terminal.Variable(v) is { Length: > 0 }))
+            terminal.Note($"{variable} is set: unset it, or give --context {name}.");
+    }
+
+    private static Token Ask(Terminal terminal)
+    {
+        var text = terminal.CanAsk ? HiddenLine.Ask(terminal, "Paste it here (it is not shown):") : InputFile.ReadText("-", terminal);
+        if (!Token.TryParse(text, out _, out var problem)) throw Failure.WrongCall(problem);
+        return LoginIn(text) ?? throw Failure.WrongCall("This is no login token. An API token is kept by 'dcron context add NAME URL --token-file FILE'.");
+    }
+
+    private static string NameFor(ContextFile file, Uri address)
+    {
+        var host = address.Host.Trim('[', ']').Replace(':', '-');
+        var known = file.All.Where(one => one.Endpoint.TrimEnd('/') + "/" == address.AbsoluteUri && IsFree(file, one.Name)).Select(one => one.Name);
+        var fresh = Enumerable.Range(1, file.All.Count + 1).Select(n => n == 1 ? host : $"{host}-{n}").Where(name => file.EndpointOf(name) is null);
+        return known.OrderBy(name => name != file.InUse).Concat(fresh).First();
+    }
+
+    // The context that 'dcrond init' has made may hold the only copy of an administrator's token.
+    private static bool IsFree(ContextFile file, string name) => file.TokenOf(name) is not { } text || LoginIn(text) is not null;
+
+    private static Token? LoginIn(string? text) => Token.TryParse(text, out var token, out _) && token.Kind == "cli" ? token : null;
+}
