@@ -1,6 +1,7 @@
 using System.Collections;
 using System.CommandLine;
 using Dcron.Node.Setup;
+using Dcron.Node.Stores;
 
 namespace Dcron.Node;
 
@@ -32,14 +33,16 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         var setup = new SetupCommands(options, environment, clock);
         var root = new RootCommand(Description)
         {
-            options.Config, optional, options.Set, options.DataDir, print, setup.Init(), setup.Join(), setup.AdminToken(), StoreInHelp(),
+            options.Config, optional, options.Set, options.DataDir, print, setup.Init(), setup.Join(), setup.AdminToken(),
+            new StoreCommands(options, environment, clock).Create(),
         };
         // Without an action of its own it would ask for a verb.
         root.SetAction(_ => { });
 
         var result = root.Parse(args);
         List<string> errors = [.. result.Errors.Select(error => error.Message)];
-        if (result.CommandResult.Command is var verb && verb != root && args[0] != verb.Name) errors.Add($"'{verb.Name}' comes first, then its options.");
+        var verb = root.Subcommands.FirstOrDefault(command => result.GetResult(command) is not null) ?? root;
+        if (verb != root && args[0] != verb.Name) errors.Add($"'{verb.Name}' comes first, then its options.");
         if (errors.Count > 0)
         {
             foreach (var error in errors) await console.Error.WriteLineAsync($"dcrond: {error}");
@@ -51,9 +54,6 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         string[] first = result.GetValue(optional) is { } file && Exists(file) ? [file] : [];
         return new NodeCommandLine([.. first, .. options.FilesOf(result)], options.SettingsOf(result), result.GetValue(print), null);
     }
-
-    // It has a command line of its own, which is asked before this one.
-    private static Command StoreInHelp() => new("store", "Copies, shows and recovers the node's store");
 
     // Not File.Exists: a file that this account may not see is to be complained about.
     private static bool Exists(string file)

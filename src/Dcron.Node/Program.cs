@@ -1,9 +1,6 @@
 using Dcron.Actors.Executor.Shell;
 using Dcron.Node;
 using Dcron.Node.Configuration;
-using Dcron.Node.Stores;
-
-if (args is ["store", ..]) return (int)await StoreCommands.RunAsync(args);
 
 var call = await NodeCommandLine.RunAsync(args, Environment.GetEnvironmentVariables(), new(), TimeProvider.System);
 if (call.Ended is { } ended) return (int)ended;

@@ -141,9 +141,12 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         Assert.Equal(60, (await audit.ReadAsync("job/moved", null, 100, default)).Count);
     }
 
+    // What is hard to copy, in place of the bulk that another test copies.
     private async Task AddAsync()
     {
         Change("journal.db", """
+            DELETE FROM journal WHERE persistence_id LIKE 'partition-%';
+            DELETE FROM snapshot WHERE persistence_id LIKE 'partition-%';
             WITH RECURSIVE numbers(n) AS (SELECT 50 UNION SELECT n + 1 FROM numbers WHERE n < 500)
             INSERT INTO journal (created, deleted, persistence_id, sequence_number, message, manifest, identifier, writer_uuid)
             SELECT 1, n = 50, 'of/a later release', n, x'00ff', 'unknown', 4707, 'writer' || (n % 2) FROM numbers
@@ -154,7 +157,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         await history.InitializeAsync(default);
         var skip = Records.Skip(Records.Noon, Records.Noon.AddHours(1), job: Moved);
         await history.WriteAsync([Records.Attempt(Records.Noon, Moved, output: LongOutput)], [skip], default);
-        Change("history.db", "INSERT INTO dcron_trimmed VALUES ('moved', 1000)");
+        Change("history.db", "INSERT INTO dcron_trimmed VALUES ('moved', 1000); DELETE FROM dcron_attempts WHERE job <> 'moved'");
 
         await using var audit = AuditStore.Of(On(old));
         var entry = new AuditEntry(new AuditCaller("token", "admin", "", "", "api"), "job.put", "job/moved") { At = Records.Noon }.Done();

@@ -195,7 +195,7 @@ internal sealed class ManagedEtcd : IAsyncDisposable
             ? $"{trouble} Unless this node was revoked: stop dcrond, delete {settings.Folder.Data} and start it, and it gets a new copy from the others."
             : processTrouble;
         Tell(StoreReport.Of(seen).And(upkeepTrouble).And(hindrance).And(broken));
-        return step is null or MemberStep.Wait ? Pace : Haste;
+        return step is null ? 2 * Pace : step is MemberStep.Wait ? Pace : Haste;
     }
 
     private async Task<TimeSpan> KeepUpAsync()

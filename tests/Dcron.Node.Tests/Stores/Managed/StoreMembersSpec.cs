@@ -26,12 +26,19 @@ public sealed class StoreMembersSpec
         Assert.Contains("needs no recovery", (await Assert.ThrowsAsync<StartException>(() => a.RecoverAsync())).Message, StringComparison.Ordinal);
 
         await Task.WhenAll(b.StopAsync(), c.StopAsync());
+        Assert.Equal(NodeExitCode.Store, (await b.RunAsync("status")).Code);
+
+        // A cold start, with a new authority.
+        Assert.Equal(NodeExitCode.Ok, (await b.RunAsync("new-authority", "--yes")).Code);
+        File.Copy(b.Folder.Authority, c.Folder.Authority, overwrite: true);
         await b.StartAsync();
         var waiting = b.GetAsync();
         await b.SaysAsync("The store does not answer: it needs 2 of");
         Assert.False(waiting.IsCompleted);
         await c.StartAsync();
         Assert.Equal("of three", await waiting);
+        Assert.Equal(NodeExitCode.Store, (await a.RunAsync("status")).Code);
+        await Until.TrueAsync("b tells", StoreNode.Patience, async () => (await b.RunAsync("status")).Said.Contains("no answer", StringComparison.Ordinal));
 
         await b.SaysAsync("if it is gone for good, 'dcron node revoke a'");
         await d.JoinAsync(b);
@@ -46,7 +53,7 @@ public sealed class StoreMembersSpec
         await c.SaysAsync("3 voting members (b, c, d) and survives the loss of 1.");
 
         await Task.WhenAll(b.StopAsync(), c.StopAsync(), d.StopAsync());
-        await c.RecoverAsync();
+        Assert.Equal(NodeExitCode.Ok, (await c.RunAsync("recover", "--yes")).Code);
         await c.StartAsync();
         await c.SaysAsync("1 voting member (c)");
         Assert.Equal("of three", await c.GetAsync());

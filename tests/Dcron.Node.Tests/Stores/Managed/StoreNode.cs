@@ -1,5 +1,6 @@
 using System.Collections;
 using System.Collections.Concurrent;
+using System.CommandLine;
 using System.Diagnostics;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Etcd.Tests.Servers;
@@ -109,6 +110,15 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 
     public Task RecoverAsync(string? snapshot = null, bool agrees = true) =>
         new Recovery(Config, TextWriter.Null, this).RunAsync(snapshot, _ => agrees, default).WaitAsync(Patience, System);
+
+    /// <summary>Runs <c>dcrond store ...</c>.</summary>
+    public async Task<(NodeExitCode? Code, string Said)> RunAsync(params string[] words)
+    {
+        await using var said = new StringWriter();
+        string[] call = ["store", .. words, .. Options.Select(o => $"--set={o}")];
+        var console = new InvocationConfiguration { Output = said, Error = said, ProcessTerminationTimeout = null };
+        return ((await NodeCommandLine.RunAsync(call, new Hashtable(), console, this)).Ended, said.ToString());
+    }
 
     public async ValueTask DisposeAsync()
     {
