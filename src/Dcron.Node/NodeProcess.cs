@@ -46,6 +46,12 @@ internal static class NodeProcess
             while (true)
             {
                 var reason = await RunHostAsync(config, log, ring, signals.Told);
+                if (TrustAgent.RevocationOf(config) is { } revoked)
+                {
+                    log.Error("dcrond ends: {Reason:l}", revoked);
+                    return NodeExitCode.Configuration;
+                }
+
                 if (reason is not Rejoining || signals.Told.IsCancellationRequested) return ExitCodeOf(reason, log);
                 log.Information("dcrond joins its cluster again");
             }

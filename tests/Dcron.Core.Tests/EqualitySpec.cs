@@ -8,6 +8,7 @@ using Dcron.Core.Limits;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
 using Dcron.Core.Tests.Jobs;
+using Dcron.Core.Trust;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests;
@@ -30,6 +31,7 @@ public sealed class EqualitySpec
         RunOverrides.None,
         new CalendarDefinition { Name = CalendarId.Of("holidays") },
         Blackout.OfAll,
+        new NodeIdentity("c1", "n1", []),
         new JobSlots(JobId.Of("j"), [], 0, 0, []),
         new Candidates([], 0, [], 0),
     }.ToDictionary(sample => sample.GetType().Name);

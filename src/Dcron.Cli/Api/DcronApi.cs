@@ -137,7 +137,7 @@ internal sealed class DcronApi : IDisposable
             if (until == HttpCompletionOption.ResponseHeadersRead) return await read(response);
             using (response) return await read(response);
         }
-        catch (HttpRequestException) when (trust?.Refusal is { } refusal)
+        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError && trust?.Refusal is { } refusal)
         {
             throw Failure.Unreachable($"{Endpoint} is not trusted, and nothing was sent to it: {refusal}.");
         }

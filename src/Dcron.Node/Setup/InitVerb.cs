@@ -7,6 +7,7 @@ using Dcron.Core.Trust;
 using Dcron.Node.Access;
 using Dcron.Node.Configuration;
 using Dcron.Node.Stores;
+using Dcron.Node.Stores.Copy;
 using Dcron.Node.Stores.Managed;
 using Dcron.Node.Trust;
 
@@ -39,7 +40,7 @@ internal static class InitVerb
         PortCheck.Run(config);
         var grant = config.Etcd?.Managed is null ? null : StoreSetup.Found();
         if (grant is not null) await StoreSetup.CheckAsync(config, grant);
-        else if (config.Journal is not { IsSqlite: true }) await StoreCheck.RunAsync(config, cancel);
+        else if (config.Journal is not { IsSqlite: true }) await StoreCheck.ReachAsync(config, cancel);
         Found(call, draft, config, grant);
     }
 
@@ -58,6 +59,7 @@ internal static class InitVerb
         if (ofStore is not null) call.Out.WriteLine(ofStore);
         if (config.Journal is { IsSqlite: true })
             call.Out.WriteLine("The store is SQLite: other nodes can execute and serve HTTP, but only this one schedules. With --store etcd all can.");
+        else if (ofStore is null && new SqliteFolder(draft.DataDir).LeftBehind is { } left) call.Out.WriteLine(left);
         draft.TellOfAccount(config);
         call.Out.WriteLine($"""
 

@@ -4,6 +4,7 @@ using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
 using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
+using Dcron.Node.Stores.Copy;
 using Dcron.Node.Stores.Managed;
 using Dcron.Node.Trust;
 
@@ -128,6 +129,8 @@ internal static class JoinVerb
         output.WriteLine($"{config.Name} has joined the cluster {cluster.Id} as {string.Join(", ", config.Roles)}, at {NodeAddress.RemotingOf(config)}.");
         output.WriteLine($"Its settings and keys are in {draft.DataDir}.");
         if (ofStore is not null) output.WriteLine(ofStore);
+        else if (new SqliteFolder(draft.DataDir).LeftBehind is not null)
+            output.WriteLine("The jobs in journal.db of that folder are not the cluster's: the file stays, but they do not run any more.");
         draft.TellOfAccount(config);
         output.WriteLine($"\nNext:\n  Start the node:  {draft.StartLine}");
     }

@@ -43,7 +43,7 @@ internal sealed class NodeAdmission(Visit visit, [FromKeyedServices(Unguarded.Ke
         var made = book.Invitations.First(invitation => invitation.Id == token.Id);
         var text = (token with { Fingerprint = CertificateList.Of(book, clock.GetUtcNow()).Authority }).Text;
         ImmutableArray<string> notes = roles.IsEmpty && !made.Roles.Contains(NodeRoles.Scheduler)
-            ? ["It is not for the role scheduler: the store is SQLite, which no second node can read."]
+            ? ["It is not for the role scheduler: the store is SQLite, which no second node can read. 'dcron store copy' moves it."]
             : [];
         return new NodeInvitation(signer.Https, text, made.Roles, made.ExpiresAt, notes);
     }
@@ -63,7 +63,8 @@ internal sealed class NodeAdmission(Visit visit, [FromKeyedServices(Unguarded.Ke
         if (node.Roles.Contains(NodeRoles.Scheduler))
         {
             if (known.HasAuthority()) notes.Add($"{name} knows the authority's key, so a new one is rolled in: 'dcron node certificates' shows how far.");
-            notes.Add($"{name} can still open the store. If it is in other hands, change the store's password, or close the store's ports to it.");
+            notes.Add($"{name} can still open the store. If it is in other hands, change the store's password; "
+                + "for an etcd that the nodes run, see 'dcrond store new-authority --help'.");
         }
 
         return new NodeRevocation(name, unconfirmed, [.. notes]);

@@ -16,13 +16,18 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
 
     private long? warned;
 
+    /// <summary>That the node knows itself revoked, and what to do; null: it does not.</summary>
+    public static string? RevocationOf(NodeConfig config) =>
+        config.Trust?.Present is not { } own || own.RevokedAt(own.Certificate) is not { } at ? null
+        : own.Cluster.HasAuthority() ? TrustFolder.Revoked(config.Name, at) + "."
+        : $"The node {config.Name} was revoked at {at:u}. To bring it back, give it a new key, and a certificate whose validity begins after that.";
+
     /// <summary>Before anything listens: renews a certificate that others would refuse, however long that takes.</summary>
     /// <exception cref="StartException">Waiting does not help.</exception>
     public static async Task PrepareAsync(NodeConfig config, Serilog.ILogger log, CancellationToken stop)
     {
         if (config.TrustFiles is not { Trust: var trust } files) return;
-        if (trust.Present.RevokedAt(trust.Certificate) is { } at)
-            throw new StartException(NodeExitCode.Configuration, TrustFolder.Revoked(config.Name, at) + ".");
+        if (RevocationOf(config) is { } revoked) throw new StartException(NodeExitCode.Configuration, revoked);
         for (var round = 0; trust.Check(trust.Certificate, host: NodeAddress.HostOf(config.Given)).Refusal is { } unfit; round++)
         {
             try
@@ -43,7 +48,7 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
     {
         // Beside the reports: a signer that does not answer must not hold up a revocation.
         var refreshing = Task.CompletedTask;
-        while (files.Trust.Present.RevokedAt(files.Trust.Certificate) is null)
+        while (RevocationOf(config) is null)
         {
             if (refreshing.IsCompleted)
             {

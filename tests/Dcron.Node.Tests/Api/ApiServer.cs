@@ -3,11 +3,13 @@ using Dcron.Actors.Access;
 using Dcron.Actors.Audit;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Actors.Trust;
 using Dcron.Node.Access;
 using Dcron.Node.Api;
 using Dcron.Node.Dkron;
 using Dcron.Node.Stores;
 using Dcron.Node.Tests.Audit;
+using Dcron.Node.Tests.Trust;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;
@@ -101,6 +103,7 @@ internal sealed class ApiServer : IAsyncDisposable
         .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
         .AddSingleton(new StoreHealth(() => client.Store))
         .AddSingleton<IAudit, FakeAudit>()
+        .AddSingleton<ITrustClient, FakeTrust>()
         .AddDcronApi(this.settings)
         .AddDkronApi(new DkronSettings("a", [.. this.origins]));
 }
