@@ -18,7 +18,7 @@ internal sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.K
         Task<T>? begun = null;
         try
         {
-            return await audit.RecordAsync(asked, () => begun = act(), (entry, answer) => AuditWords.Ended(entry, answer), cancel);
+            return await audit.RecordAsync(asked, () => begun = act(), (entry, answer) => AuditWords.Ended(entry, answer, visit.Caller), cancel);
         }
         catch (SchedulerUnavailableException) when (begun is null && change.Action is "node.down" or "node.leave")
         {

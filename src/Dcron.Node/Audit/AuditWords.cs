@@ -26,7 +26,7 @@ internal static class AuditWords
         _ => "",
     };
 
-    public static AuditEntry Ended(AuditEntry entry, object? answer) => answer switch
+    public static AuditEntry Ended(AuditEntry entry, object? answer, Caller? caller) => answer switch
     {
         JobReply.Accepted accepted => Revised(Changed(entry, accepted.Change), accepted),
         JobReply.RunAccepted run => entry.Ended(AuditOutcome.Done, run.Execution.ToString()),
@@ -43,7 +43,7 @@ internal static class AuditWords
         // The node did not answer.
         false when entry.Action.StartsWith("node.", StringComparison.Ordinal) => entry,
         // What was recorded of a job that is gone is deleted all the same, unless the caller is limited to labels.
-        false => entry.Ended(entry.RevisionBefore is null ? AuditOutcome.Done : AuditOutcome.Failed, "no such job, or not the caller's"),
+        false when caller is { IsLimited: true } => entry.Ended(AuditOutcome.Failed, "not found, or not the caller's"),
         _ => entry.Done(),
     };
 

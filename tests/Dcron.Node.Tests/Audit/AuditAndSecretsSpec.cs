@@ -67,15 +67,17 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
         Assert.Equal(403, await node.SendAsync(web, "GET", "/api/audit"));
         Assert.Equal(401, await node.SendAsync("nonsense", "GET", "/api/queue"));
         var own = await node.DcronAsync(web, "audit", "--job", "site");
-        Assert.Equal(200, await node.SendAsync(web, "DELETE", "/v1/jobs/site"));
+        Assert.Equal(200, await node.SendAsync(web, "POST", "/v1/jobs/site/toggle"));
 
         var all = await node.AuditAsync("--who", "web");
         Assert.Equal(
             [
                 "api job.put job/site Done", "api job.put job/site Done", "api job.pause job/site Done", "api job.put job/site Denied",
-                "api request GET /api/audit Denied", "dkron job.delete job/site Done",
+                "api request GET /api/audit Denied",
             ],
-            all.Select(entry => Of(entry, "door", "action", "thing", "outcome")));
+            all[..5].Select(entry => Of(entry, "door", "action", "thing", "outcome")));
+        // Dkron's toggle takes several steps.
+        Assert.Contains("dkron job.resume Done", all[5..].Select(entry => Of(entry, "door", "action", "outcome")));
         Assert.Equal("token 127.0.0.1 only changes work.stdin", Of(all[1], "kind", "address", "node", "detail"));
         Assert.Equal(Of(all[0], "revisionAfter", "after"), Of(all[1], "revisionBefore", "before"));
         Assert.DoesNotContain("typed-in", Stored("audit.db*"));
@@ -85,7 +87,7 @@ public sealed class AuditAndSecretsSpec(AuditedNode node) : IClassFixture<Audite
         Assert.DoesNotContain("127.0.0.1", own);
         Assert.Contains(",\"'=1+1, \"\"really\"\"\",", await node.DcronAsync(node.Admin, "audit", "--job", "site", "--export", "csv"));
 
-        var first = await Process.GetAsync("/api/audit?who=web&limit=5");
+        var first = await Process.GetAsync($"/api/audit?who=web&limit={all.Count - 1}");
         var rest = await Process.GetAsync("/api/audit?who=web&cursor=" + Of(first, "next"));
         Assert.Equal(Of(all[0], "id"), Of(Assert.Single(rest.GetProperty("items").EnumerateArray()), "id"));
     }
