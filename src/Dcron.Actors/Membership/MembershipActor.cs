@@ -120,7 +120,7 @@ internal sealed class MembershipActor : UntypedActor
             {
                 using var patience = new CancellationTokenSource(StoreAnswersWithin, clock);
                 var stored = await store.LookAsync(beat, patience.Token).WaitAsync(StoreAnswersWithin, clock);
-                return new Looked(new Look(stored.List, stored.Beats, asked, Now - asked, stored.IsNew), null);
+                return new Looked(new Look(stored.List, stored.Beats, asked, Now - asked, stored.IsNew, stored.OwnBeats), null);
             }
             catch (Exception e)
             {

@@ -22,4 +22,5 @@ public interface IMemberStore : IAsyncDisposable
 }
 
 /// <param name="IsNew">Nothing has ever been scheduled from this store. Only said where there is no list.</param>
-public sealed record StoredMembers(MemberList? List, ImmutableArray<ListBeat> Beats, bool IsNew);
+/// <param name="OwnBeats">How many signs of life it has taken of the asking node's name, by its own count.</param>
+public sealed record StoredMembers(MemberList? List, ImmutableArray<ListBeat> Beats, bool IsNew, long OwnBeats = 0);

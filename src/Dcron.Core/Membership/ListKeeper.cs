@@ -21,6 +21,9 @@ public sealed class ListKeeper(ListedNode self, string clusterName, ImmutableArr
     // Each further member of the list waits so much longer before it writes what the first should have written.
     private static readonly TimeSpan Turn = TimeSpan.FromSeconds(1);
 
+    // So many a store may lose in a crash of its own, since they are written without waiting for its disk.
+    private const int UnflushedBeats = 3;
+
     private readonly BeatWatch beats = new();
     private readonly Removals removals = new();
     private readonly Search search = new(self, clusterName, seeds);
@@ -59,6 +62,9 @@ public sealed class ListKeeper(ListedNode self, string clusterName, ImmutableArr
 
     public void Note(Look seen)
     {
+        // The list may have been the same for months; only the beats of those who are not on it are ever removed.
+        var missing = List?.Has(self.Process) == true && seen.List?.Number == List.Number ? look!.OwnBeats - seen.OwnBeats : 0;
+        if (missing > UnflushedBeats) wentBack ??= $"the store holds an older state than before, as after a restore: about {missing} s of it are missing";
         look = seen;
         beats.Note(seen);
         if (List is { } known && (seen.List is null || seen.List.Cluster != known.Cluster || seen.List.Number < known.Number))

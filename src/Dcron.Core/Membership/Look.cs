@@ -7,7 +7,8 @@ namespace Dcron.Core.Membership;
 /// <param name="Beats">One for each node that has ever looked.</param>
 /// <param name="StartedAt">When it asked: what it read is no older.</param>
 /// <param name="StoreIsNew">Nothing has ever been scheduled from this store.</param>
-public sealed record Look(MemberList? List, ImmutableArray<ListBeat> Beats, TimeSpan StartedAt, TimeSpan Took, bool StoreIsNew);
+/// <param name="OwnBeats">How many signs of life the store has taken of this node, by its own count.</param>
+public sealed record Look(MemberList? List, ImmutableArray<ListBeat> Beats, TimeSpan StartedAt, TimeSpan Took, bool StoreIsNew, long OwnBeats = 0);
 
 /// <summary>A sign of life that a scheduler node leaves in the store with each look.</summary>
 /// <param name="Count">Grows by one each time: others see whether it moves, and compare no clocks.</param>

@@ -144,14 +144,26 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public bool HasStarted(AttemptId id) => Started.ContainsKey(id);
 
     /// <summary>Applies one journal entry during recovery, and notes what the history may not have been told.</summary>
-    public void Recover(PartitionEvents entry)
+    /// <param name="followsGap">The journal lacks entries before this one: what builds on them is left out, so that all else goes on.</param>
+    public void Recover(PartitionEvents entry, bool followsGap = false)
     {
         Roster.Recover(entry.Roster);
         Ends.Apply(entry);
         foreach (var e in entry.Events)
         {
             var before = Jobs.Find(e.Job);
-            Jobs.Apply(e);
+            try
+            {
+                Jobs.Apply(e);
+            }
+            catch (InvalidOperationException misfit) when (followsGap)
+            {
+                Log.Warning(
+                    "Job {0}: {1} of {2:u} is left out, since the journal lacks entries before it, as after a restore under running nodes. {3}",
+                    e.Job, e.GetType().Name, e.At, misfit.Message);
+                continue;
+            }
+
             if (before is not null) Closed.Note(before, e);
             Deleted.Note(before, e);
             if (before is not null) Effects.Record(this, e, before, byExecutor: e is JobEvent.AttemptFinished { Result.StartedAt: not null });

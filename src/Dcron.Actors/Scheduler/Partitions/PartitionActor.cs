@@ -55,6 +55,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private DateTimeOffset? repeatRevocationsAt;
     private int entriesSinceSnapshot;
     private int eventsSinceSnapshot;
+    private (long Through, bool HasGap) replayed;
     private long previousSnapshot;
     private bool loadsAsked;
 
@@ -83,6 +84,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
     protected override void OnRecover(object message)
     {
+        // A new writer begins with its term, after whatever the journal has discarded of an old one.
+        replayed = (LastSequenceNr, replayed.HasGap || (message is not (SnapshotOffer or TermEntered) && LastSequenceNr > replayed.Through + 1));
         switch (message)
         {
             // Where it begins with a snapshot of the next term it never comes to see that term's first entry.
@@ -92,7 +95,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
                 previousSnapshot = offer.Metadata.SequenceNr;
                 break;
             case PartitionEvents entry:
-                partition.Recover(entry);
+                partition.Recover(entry, replayed.HasGap);
                 Count(entry);
                 break;
             case CalendarEntry entry:

@@ -43,7 +43,9 @@ internal sealed class EtcdMemberStore : IMemberStore
         var found = answers[0].Kvs.SingleOrDefault();
         var read = found is null ? null : StoredList.Read(found.Value.ToStringUtf8());
         last = new Read(read?.Number ?? 0, found?.ModRevision ?? 0);
-        return new StoredMembers(read, [.. answers[1].Kvs.Select(b => StoredList.ReadBeat(b.Value.ToStringUtf8()))], read is null && answers[2].Count == 0);
+        var taken = own is null ? 0 : answers[1].Kvs.Single(b => b.Key == Beat(own.Node.Name)).Version;
+        var isNew = read is null && answers[2].Count == 0;
+        return new StoredMembers(read, [.. answers[1].Kvs.Select(b => StoredList.ReadBeat(b.Value.ToStringUtf8()))], isNew, taken);
     }
 
     public async Task<bool> TryReplaceAsync(MemberList next, ImmutableArray<string> forgotten, CancellationToken cancel)

@@ -14,6 +14,13 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         """
         CREATE TABLE IF NOT EXISTS dcron_cluster (id integer PRIMARY KEY CHECK (id = 1), cluster text NOT NULL, number bigint NOT NULL, list text NOT NULL);
         CREATE TABLE IF NOT EXISTS dcron_beats (node text PRIMARY KEY, beat text NOT NULL);
+        ALTER TABLE dcron_beats ADD COLUMN IF NOT EXISTS taken bigint NOT NULL DEFAULT 1;
+        """;
+
+    private const string PutBeat =
+        """
+        INSERT INTO dcron_beats (node, beat) VALUES ($1, $2)
+        ON CONFLICT (node) DO UPDATE SET beat = excluded.beat, taken = dcron_beats.taken + 1 RETURNING taken
         """;
 
     // A sign of life that is lost with the server's power is no loss: the next one comes in a second.
@@ -39,7 +46,7 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         {
             return await ReadAsync(own, cancel);
         }
-        catch (PostgresException e) when (e.SqlState == PostgresErrorCodes.UndefinedTable)
+        catch (PostgresException e) when (e.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn)
         {
             await CreateTablesAsync(cancel);
             return await ReadAsync(own, cancel);
@@ -64,21 +71,29 @@ internal sealed class PostgreSqlMemberStore : IMemberStore
         if (own is not null)
         {
             batch.BatchCommands.Add(Command(WithoutFlush));
-            batch.BatchCommands.Add(Command(
-                "INSERT INTO dcron_beats (node, beat) VALUES ($1, $2) ON CONFLICT (node) DO UPDATE SET beat = excluded.beat", own.Node.Name, StoredList.WriteBeat(own)));
+            batch.BatchCommands.Add(Command(PutBeat, own.Node.Name, StoredList.WriteBeat(own)));
         }
 
         batch.BatchCommands.Add(Command("SELECT list FROM dcron_cluster"));
         batch.BatchCommands.Add(Command("SELECT beat FROM dcron_beats"));
         batch.BatchCommands.Add(Command(NothingButThese));
         await using var rows = await batch.ExecuteReaderAsync(cancel);
-        // What the setting answers.
-        if (own is not null) await rows.NextResultAsync(cancel);
+        var taken = own is null ? 0 : await TakenAsync(rows, cancel);
         var lists = await TextsAsync(rows, cancel);
         var beats = await TextsAsync(rows, cancel);
         await rows.ReadAsync(cancel);
-        var isNew = rows.GetBoolean(0);
-        return new StoredMembers(lists is [var list] ? StoredList.Read(list) : null, [.. beats.Select(StoredList.ReadBeat)], lists.Count == 0 && isNew);
+        var isNew = lists.Count == 0 && rows.GetBoolean(0);
+        return new StoredMembers(lists is [var list] ? StoredList.Read(list) : null, [.. beats.Select(StoredList.ReadBeat)], isNew, taken);
+    }
+
+    private static async Task<long> TakenAsync(NpgsqlDataReader rows, CancellationToken cancel)
+    {
+        // Past what the setting answers.
+        await rows.NextResultAsync(cancel);
+        await rows.ReadAsync(cancel);
+        var taken = rows.GetInt64(0);
+        await rows.NextResultAsync(cancel);
+        return taken;
     }
 
     private static async Task<List<string>> TextsAsync(NpgsqlDataReader rows, CancellationToken cancel)
