@@ -175,6 +175,7 @@ internal static partial class Samples
         .. Calendars,
         .. Followed,
         .. OfAudit(),
+        .. OfTrust(),
         .. Accesses,
         .. Operations,
         .. Memberships,
