@@ -34,12 +34,12 @@ internal static class TrustApi
                 the node that is asked, and for the last one with the roles scheduler and api.
                 """)
             .Answers(200, "Revocation")
-            .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused, ProblemKind.InvalidDocument);
+            .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
         api.MapPost("/authority/rotate", RotateAsync)
             .Needs(Right.Administer)
             .Describe("rotateAuthority", "Begins to roll in a new authority, without a stop. It is done when `rotation` of `/api/certificates` is null.")
             .Answers(202, "Certificates")
-            .Refuses(ProblemKind.ClusterRefused, ProblemKind.InvalidDocument);
+            .Refuses(ProblemKind.ClusterRefused);
     }
 
     private static async Task<IResult> InviteAsync(HttpContext http, NodeAdmission admission)
