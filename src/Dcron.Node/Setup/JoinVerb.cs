@@ -122,6 +122,7 @@ internal static class JoinVerb
 
         output.WriteLine($"{draft.DataDir} is the node {name} of this cluster already; nothing was changed.");
         output.WriteLine($"  Start it:  {draft.StartLine}");
+        output.WriteLine("If it was revoked while it was off, move that folder away and join again: the invitation is still good.");
     }
 
     private static void TellJoined(TextWriter output, NodeDraft draft, NodeConfig config, ClusterTrust cluster, string? ofStore)

@@ -1,5 +1,6 @@
 using Dcron.Core.Trust;
 using Dcron.Node.Tests.EndToEnd;
+using Dcron.Node.Trust;
 using static Dcron.Node.Tests.Trust.TestMachine;
 
 namespace Dcron.Node.Tests.Trust;
@@ -63,7 +64,7 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
         Assert.Matches("another authority", worker.Config.Trust!.Check(minted).Refusal);
         // By the token of the old authority.
         Assert.Matches($"a .*revoked.*\nb .*valid.*{b.Config.Trust.Fingerprint}", Done(await b.DcronAsync("node certificates")));
-        await a.UntilLoggedAsync("This node was revoked");
+        await a.UntilAsync("knows itself revoked", () => Task.FromResult(TrustAgent.RevocationOf(a.Config) is not null));
         await a.StopAsync();
         Assert.Matches("was revoked", (await Assert.ThrowsAsync<StartException>(() => a.StartAsync())).Message);
     }
