@@ -3,6 +3,7 @@ using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Tests.Wire;
+using Dcron.Actors.Trust;
 using Dcron.Actors.Wire;
 using Dcron.Actors.Wire.Frames;
 using Dcron.Core.Executions;
@@ -52,6 +53,7 @@ public sealed class SendersSpec
         new Func<string, object>[]
         {
             node => new PulseRequest(node, Web.Incarnation, 0, DateTimeOffset.UnixEpoch, 0, 0, 0),
+            node => new TrustReport(node, "", 1, "", "", ""),
             node => new ReportBatch(1, Web.Incarnation, [new Report.Disarmed(On("web")), new Report.Disarmed(On(node))]),
             node => new LedgerReport(1, Web.Incarnation, 0, [new LedgerEntry(On(node), LedgerPhase.Armed, null)]),
             node => new RecordAttempts(Web.Incarnation, 1, [Sample<AttemptRecord>() with { Id = On(node) }]),
