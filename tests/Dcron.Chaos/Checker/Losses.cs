@@ -20,9 +20,9 @@ internal static class Losses
 
     private static LossCause CauseOf(Evidence evidence, string execution, RecordedAttempt attempt, LedgerLine? start)
     {
-        var from = start?.Born - Moment ?? ExecutionName.Due(execution) - Lateness.ArmedAhead;
+        var from = (start?.Born ?? ExecutionName.Due(execution)) - Lateness.ArmedAhead;
         var to = attempt.FinishedAt + Moment ?? evidence.End;
-        if (!evidence.WasStruck(attempt.Node, from, to) && !evidence.HasDied(attempt.Node, from, to)) return LossCause.NoFault;
+        if (!evidence.WasStruck(attempt.Node, from, to)) return LossCause.NoFault;
         if (start is null) return LossCause.InDoubt;
         var death = evidence.Deaths.Where(d => d.Node == attempt.Node && d.At >= start.Born).MinBy(d => d.At);
         var wasKilled = death is not null && death.At <= to
@@ -44,6 +44,6 @@ internal enum LossCause
     /// <summary>It never started, and its node could not say so in time.</summary>
     InDoubt,
 
-    /// <summary>Nothing had happened to its node.</summary>
+    /// <summary>The nemesis had not struck its node.</summary>
     NoFault,
 }

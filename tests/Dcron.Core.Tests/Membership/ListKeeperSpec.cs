@@ -206,6 +206,19 @@ public sealed class ListKeeperSpec
         Assert.StartsWith("the store holds an older state than before", Assert.IsType<ListStep.End>(story.Until(0)?.Step).Why, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData(3, false)] // a crash of the store
+    [InlineData(20, true)]
+    public void Ends_when_the_store_was_restored_though_the_list_is_the_same(int lostBeats, bool ends)
+    {
+        var story = new ListStory(A) { List = ListOf(A), Gossip = Sees(A) };
+        Assert.Null(story.Until(10));
+
+        story.OwnBeats -= lostBeats;
+
+        Assert.Equal(ends, story.Until(1)?.Step is ListStep.End);
+    }
+
     [Fact]
     public void Refuses_the_store_of_a_cluster_with_another_name()
     {

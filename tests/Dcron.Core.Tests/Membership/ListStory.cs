@@ -28,6 +28,8 @@ internal sealed class ListStory
 
     public MemberList? List { get; set; }
 
+    public long OwnBeats { get; set; }
+
     public GossipView Gossip { get; set; } = GossipView.None;
 
     /// <summary>A store without any list from which something has been scheduled before.</summary>
@@ -79,7 +81,8 @@ internal sealed class ListStory
         foreach (var (node, beat) in beats.ToList())
             if (beat.Moves) beats[node] = beat with { Count = beat.Count + 1 };
         Keeper.Note(Gossip, now);
-        Keeper.Note(new Look(List, [.. beats.Select(b => new ListBeat(b.Key, b.Value.Count, b.Value.Belongs))], now, TimeSpan.Zero, List is null && !HasTerms));
+        var stored = beats.Select(b => new ListBeat(b.Key, b.Value.Count, b.Value.Belongs));
+        Keeper.Note(new Look(List, [.. stored], now, TimeSpan.Zero, List is null && !HasTerms, ++OwnBeats));
         var steps = Keeper.Decide(now, Noon + (now - beginning));
         foreach (var write in steps.OfType<ListStep.Write>())
         {

@@ -60,6 +60,7 @@ public abstract class MemberStoreSpec
 
         var seen = await store.LookAsync(new ListBeat(A, 2, Belongs: true), Cancel);
         Assert.Equal([new ListBeat(A, 2, true), new ListBeat(B, 7, true)], seen.Beats.OrderBy(b => b.Node.Name, StringComparer.Ordinal));
+        Assert.Equal(2, seen.OwnBeats);
 
         Assert.True(await store.TryReplaceAsync(Founded, [B.Name], Cancel));
         Assert.Equal([new ListBeat(A, 2, true)], (await store.LookAsync(null, Cancel)).Beats);
@@ -104,6 +105,19 @@ public sealed class EtcdMemberStoreSpec(EtcdExecutionStoreSpec.Shared shared) : 
 public sealed class PostgreSqlMemberStoreSpec(SharedPostgres postgres) : MemberStoreSpec
 {
     private string database = "";
+
+    [Fact]
+    public async Task Takes_over_a_table_of_beats_that_does_not_count_them()
+    {
+        var (own, cancel) = (new ListBeat(new ListedNode(new Incarnation(1), "a", "a:4053"), 1, Belongs: true), TestContext.Current.CancellationToken);
+        await using var store = await OpenAsync();
+        await store.LookAsync(own, cancel);
+        await using var source = Npgsql.NpgsqlDataSource.Create(database);
+        await using var command = source.CreateCommand("ALTER TABLE dcron_beats DROP COLUMN taken");
+        await command.ExecuteNonQueryAsync(cancel);
+
+        Assert.Equal(2, (await store.LookAsync(own, cancel)).OwnBeats);
+    }
 
     protected override async Task<IMemberStore> OpenAsync()
     {

@@ -1,0 +1,35 @@
+using Akka.Event;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+
+namespace Dcron.Actors.Tests.Scheduler;
+
+/// <summary>An entry that speaks of a job which the journal does not have: a scheduler wrote on after its store was restored.</summary>
+public sealed class JournalGapSpec
+{
+    private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
+    private static readonly JobId Kept = JobId.Of("kept");
+
+    private static readonly PartitionEvents Entry = new([
+        new JobEvent.Paused(JobId.Of("missing"), Noon, ""),
+        new JobEvent.Put(Kept, Noon, Job(Kept), 1)]);
+
+    private readonly Partition partition = new(DcronSettings.From(DcronSettings.Reference), NoLogger.Instance);
+
+    [Fact]
+    public void Leaves_out_what_builds_on_missing_entries_and_keeps_the_rest()
+    {
+        partition.Recover(Entry, followsGap: true);
+
+        Assert.Equal(Kept, Assert.Single(partition.Jobs.All).Name);
+    }
+
+    [Fact]
+    public void Refuses_it_in_a_journal_that_lacks_nothing() => Assert.Throws<InvalidOperationException>(() => partition.Recover(Entry));
+
+    private static JobDefinition Job(JobId name) => new() { Name = name, Schedule = ScheduleParser.Parse("* * * * *", null, name), Work = new NoopWork() };
+}
+}
