@@ -20,9 +20,9 @@ internal sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.K
         {
             return await audit.RecordAsync(asked, () => begun = act(), (entry, answer) => AuditWords.Ended(entry, answer, visit.Caller), cancel);
         }
-        catch (SchedulerUnavailableException) when (begun is null && change.Action is "node.down" or "node.leave")
+        catch (SchedulerUnavailableException) when (begun is null && change.Action is "node.down" or "node.leave" or "node.revoke" or "token.revoke")
         {
-            // These are how a cluster without a scheduler is mended, so they cannot wait for one.
+            // These are how a cluster without a scheduler is mended, and how an intruder is locked out: neither can wait.
             audit.Note(asked.Ended(AuditOutcome.Unknown, "passed on although the audit was out of reach"));
             return await act();
         }

@@ -15,6 +15,7 @@ public sealed class AuditObserverSpec
         using var visit = new Visit(client.Access, client.Tokens.Copy, TimeProvider.System, new AuditObserver(audit, client));
 
         await Assert.ThrowsAsync<SchedulerUnavailableException>(() => AskAsync("node.drain"));
+        Assert.True(await AskAsync("token.revoke"));
         Assert.True(await AskAsync("node.down"));
         Assert.Equal("node.down", audit.Noted?.Action);
 
