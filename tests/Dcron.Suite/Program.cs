@@ -9,6 +9,11 @@ string[] wanted = [.. args.Where(a => a != "--chaos")];
 if (Directory.Exists(TestProject.Results)) Directory.Delete(TestProject.Results, recursive: true);
 Directory.CreateDirectory(TestProject.Results);
 
+// Tests and their nodes live for seconds: what the runtime spends on making code faster for later never pays.
+Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");
+Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "0x1000");
+Environment.SetEnvironmentVariable("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0");
+
 var results = new List<Result>();
 var projects = Directory.GetDirectories("tests", "*.Tests").Select(folder => new TestProject(Path.GetFileName(folder)))
     .Where(project => wanted.Length == 0 || wanted.Any(project.Name.Contains))
