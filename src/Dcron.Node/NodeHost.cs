@@ -66,7 +66,7 @@ internal static partial class NodeHost
             .AddDcronMetrics(config.Name)
             .AddDcronSignIn(config.SignIn, config.Trust?.Identity.Cluster ?? "local")
             .AddDcronUi(Path.Combine(config.DataDir, "keys"));
-        return builder.Build().UseJoinDesk(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronSignIn().MapDcronUi();
+        return builder.Build().UseJoinDesk(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
     }
 
     private static IHost BuildPlain(NodeConfig config, ILogger log)

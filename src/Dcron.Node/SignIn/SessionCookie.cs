@@ -1,6 +1,5 @@
 using Dcron.Core.Access;
 using Dcron.Node.Access;
-using Microsoft.AspNetCore.Components.Endpoints;
 
 namespace Dcron.Node.SignIn;
 
@@ -8,6 +7,9 @@ namespace Dcron.Node.SignIn;
 /// <param name="cluster">Part of its name, since cookies know no ports: two clusters on one host would sign each other out.</param>
 internal sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts failed, TimeProvider clock) : IAuthenticator
 {
+    public const string SignInPath = "/sign-in";
+    public const string SignOutPath = "/sign-out";
+
     private readonly string name = "dcron-session-" + cluster;
 
     public async ValueTask<Proof?> AuthenticateAsync(HttpContext http)
@@ -24,10 +26,10 @@ internal sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts
     public bool Challenge(HttpContext http)
     {
         var request = http.Request;
-        if (!HttpMethods.IsGet(request.Method) || http.GetEndpoint()?.Metadata.GetMetadata<ComponentTypeMetadata>() is null) return false;
+        if (!HttpMethods.IsGet(request.Method) || http.GetEndpoint()?.Metadata.GetMetadata<LeadsToSignIn>() is null) return false;
         var to = OwnSite.Page(request.Path + request.QueryString);
         var query = to == "/" ? QueryString.Empty : QueryString.Create("to", to);
-        http.Response.Redirect(request.PathBase.Add(SignInRoutes.SignInPath) + (request.Cookies.ContainsKey(name) ? query.Add("session", "ended") : query));
+        http.Response.Redirect(request.PathBase.Add(SignInPath) + (request.Cookies.ContainsKey(name) ? query.Add("session", "ended") : query));
         return true;
     }
 
@@ -41,7 +43,7 @@ internal sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts
         if (HttpMethods.IsGet(request.Method) || HttpMethods.IsHead(request.Method)) return !site.IsForeign(request);
         var path = request.Path;
         return site.HasMade(request)
-            && (path.StartsWithSegments("/_blazor", StringComparison.Ordinal) || path == SignInRoutes.SignInPath || path == SignInRoutes.SignOutPath);
+            && (path.StartsWithSegments("/_blazor", StringComparison.Ordinal) || path == SignInPath || path == SignOutPath);
     }
 
     private CookieOptions Options(HttpRequest request, TimeSpan? lasts) => new()
@@ -53,3 +55,6 @@ internal sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts
         MaxAge = lasts,
     };
 }
+
+/// <summary>Marks the endpoint of a page: a stranger is sent to the sign-in, where a program would be refused.</summary>
+internal sealed class LeadsToSignIn;

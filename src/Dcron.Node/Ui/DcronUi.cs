@@ -1,7 +1,9 @@
 using Dcron.Core.Access;
 using Dcron.Node.Access;
+using Dcron.Node.SignIn;
 using Dcron.Node.Ui.Access;
 using Dcron.Node.Ui.Layout;
+using Microsoft.AspNetCore.Components.Endpoints;
 using Microsoft.AspNetCore.Components.Server.Circuits;
 using Microsoft.AspNetCore.DataProtection;
 using Microsoft.AspNetCore.StaticAssets;
@@ -28,7 +30,9 @@ public static class DcronUi
         return services
             .AddSingleton<Ticker>()
             .AddSingleton<SharedViews>()
-            .AddScoped<CircuitHandler, CircuitCaller>()
+            .AddSingleton<SignInRoutes>()
+            .AddScoped<CircuitCaller>()
+            .AddScoped<CircuitHandler>(page => page.GetRequiredService<CircuitCaller>())
             .AddScoped(SharedViews.Of)
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Cluster)
             .AddScoped(page => page.GetRequiredService<SharedViews.Views>().Now)
@@ -62,7 +66,11 @@ public static class DcronUi
         });
         app.MapStaticAssets().Open().ExcludeFromDescription();
         // What a page needs beyond this, Routes asks for.
-        app.MapRazorComponents<App>().AddInteractiveServerRenderMode().Needs(Right.See).ExcludeFromDescription();
+        app.MapRazorComponents<App>().AddInteractiveServerRenderMode().Needs(Right.See).ExcludeFromDescription().Add(endpoint =>
+        {
+            if (endpoint.Metadata.OfType<ComponentTypeMetadata>().Any()) endpoint.Metadata.Add(new LeadsToSignIn());
+        });
+        SignInRoutes.Map(app);
         return app;
     }
 

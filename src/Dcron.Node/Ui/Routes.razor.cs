@@ -1,6 +1,7 @@
 using System.Reflection;
 using Dcron.Core.Access;
 using Dcron.Node.Access;
+using Dcron.Node.Ui.Access;
 using Dcron.Node.Ui.Layout;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
@@ -17,6 +18,9 @@ public sealed partial class Routes : IDisposable
     private bool hasEnded;
 
     [Inject]
+    private CircuitCaller Circuit { get; set; } = null!;
+
+    [Inject]
     private Visit Visit { get; set; } = null!;
 
     [Inject]
@@ -30,7 +34,9 @@ public sealed partial class Routes : IDisposable
     // Not after the first rendering: that is when the browser says so, and it might never.
     protected override void OnInitialized()
     {
-        if (RendererInfo.IsInteractive) watching = Visit.Ended.Register(() => _ = Task.Run(() => InvokeAsync(EndAsync), CancellationToken.None));
+        if (!RendererInfo.IsInteractive) return;
+        Circuit.Replaced = () => _ = InvokeAsync(EndAsync);
+        watching = Visit.Ended.Register(() => _ = Task.Run(() => InvokeAsync(EndAsync), CancellationToken.None));
     }
 
     private string? WhyNot(Type page)
@@ -50,10 +56,13 @@ public sealed partial class Routes : IDisposable
     // The browser is told first, to keep what was being written. Whatever it does, every component ends here, and with it what it watches.
     private async Task EndAsync()
     {
-        var told = Script.InvokeVoidAsync("dcron.ended", CancellationToken.None).AsTask();
+        var told = TellAsync();
         hasEnded = true;
         StateHasChanged();
         await told.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+        // It fails where the browser is away.
+        async Task TellAsync() => await Script.InvokeVoidAsync("dcron.ended", CancellationToken.None);
     }
 
     public void Dispose() => watching.Dispose();

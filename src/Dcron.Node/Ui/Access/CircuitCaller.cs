@@ -9,6 +9,9 @@ namespace Dcron.Node.Ui.Access;
 /// <summary>Binds a circuit, before anything of it is drawn, to the caller of the connection that has opened it.</summary>
 internal sealed class CircuitCaller(Visit visit, AuthenticationStateProvider connection) : CircuitHandler
 {
+    /// <summary>Called when a lost connection comes back with another sign-in: the page has to begin anew.</summary>
+    public Action? Replaced { get; set; }
+
     /// <summary>A circuit has services of its own, and of a request it is given the user alone.</summary>
     public static Task CarryAsync(HttpContext http, RequestDelegate next)
     {
@@ -23,12 +26,10 @@ internal sealed class CircuitCaller(Visit visit, AuthenticationStateProvider con
         if (await CarriedAsync() is { } carried) visit.Enter(carried.Caller, carried.From, "ui");
     }
 
-    // Blazor ends a circuit whose handler throws, and the page then begins anew as who is there now.
     public override async Task OnConnectionUpAsync(Circuit circuit, CancellationToken cancellationToken)
     {
         var now = (await CarriedAsync())?.Caller ?? Caller.Anybody;
-        if ((now.Subject, now.TokenId) != (visit.Caller?.Subject, visit.Caller?.TokenId))
-            throw new InvalidOperationException($"A page of '{visit.Caller?.Name}' was taken up again by another sign-in, of '{now.Name}'. It is ended.");
+        if ((now.Subject, now.TokenId) != (visit.Caller?.Subject, visit.Caller?.TokenId)) Replaced?.Invoke();
     }
 
     private async Task<Carried?> CarriedAsync() => (await connection.GetAuthenticationStateAsync()).User.Identity as Carried;

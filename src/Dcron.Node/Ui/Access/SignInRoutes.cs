@@ -4,27 +4,39 @@ using Dcron.Core.Access;
 using Dcron.Core.Audit;
 using Dcron.Core.Trust;
 using Dcron.Node.Access;
-using Dcron.Node.Ui.Access;
+using Dcron.Node.SignIn;
 using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
 using static Microsoft.AspNetCore.Http.StatusCodes;
 
-namespace Dcron.Node.SignIn;
+namespace Dcron.Node.Ui.Access;
 
 /// <summary>Signing in and out. These are plain pages and forms: a stranger gets no circuit, and any api node can take any step.</summary>
 internal sealed class SignInRoutes(
     SignInSettings settings, Authentication authentication, Sessions sessions, SessionCookie cookie, OwnSite site, IAudit audit, TimeProvider clock)
 {
-    public const string SignInPath = "/sign-in";
-    public const string SignOutPath = "/sign-out";
-    public const string ProviderPath = "/sign-in/oidc";
-
+    private const int MaxFormBytes = 64 << 10;
     private const string SignInAction = "session.sign-in";
     private const string NotOurForm = "This request was not sent by a form of this node. Use the one on this page.";
 
     // Not the API's count: a script with an old token is not to keep the people at its address out.
     private readonly FailedAttempts failed = new(clock);
 
-    public Task<IResult> ShowAsync(HttpContext http, string? to, string? session) => OrLaterAsync(http, to, async () =>
+    public static void Map(WebApplication app)
+    {
+        var open = app.MapGroup("").Open().ExcludeFromDescription().WithMetadata(new RequestSizeLimitAttribute(MaxFormBytes));
+        open.MapGet(SessionCookie.SignInPath, (SignInRoutes routes, HttpContext http, string? to, string? session) => routes.ShowAsync(http, to, session));
+        if (!app.Services.GetRequiredService<AccessSettings>().Required) return;
+        open.MapPost(SessionCookie.SignInPath, (SignInRoutes routes, HttpContext http, string? to) => routes.ByTokenAsync(http, to));
+        open.MapPost(SessionCookie.SignOutPath, (SignInRoutes routes, HttpContext http) => routes.SignOutAsync(http));
+        if (app.Services.GetRequiredService<SignInSettings>().People is null) return;
+        open.MapGet(
+            "/sign-in/oidc",
+            (SignInRoutes routes, OidcFlow flow, HttpContext http, string? to, string? group) => routes.ToProviderAsync(http, flow, to, group));
+        open.MapGet(OidcFlow.CallbackPath, (SignInRoutes routes, HttpContext http) => routes.FromProviderAsync(http));
+    }
+
+    private Task<IResult> ShowAsync(HttpContext http, string? to, string? session) => OrLaterAsync(http, to, async () =>
     {
         var proof = await authentication.IdentifyAsync(http);
         if (proof?.Caller is not null) return GoOn(http, to);
@@ -32,7 +44,7 @@ internal sealed class SignInRoutes(
         return Page(http, Status200OK, Form(to) with { Note = note, Problem = http.Connection.ClientCertificate is null ? null : proof?.Refusal });
     });
 
-    public async Task<IResult> ByTokenAsync(HttpContext http, string? to)
+    private async Task<IResult> ByTokenAsync(HttpContext http, string? to)
     {
         if (!site.HasMade(http.Request) || await TokenOfAsync(http.Request) is not { } text) return Problem(http, Status403Forbidden, to, NotOurForm);
         return await AttemptAsync(http, to, async () =>
@@ -45,24 +57,24 @@ internal sealed class SignInRoutes(
         });
     }
 
-    public Task<IResult> ToProviderAsync(HttpContext http, OidcFlow flow, string? to, string? group) => AttemptAsync(http, to, async () =>
+    private Task<IResult> ToProviderAsync(HttpContext http, OidcFlow flow, string? to, string? group) => AttemptAsync(http, to, async () =>
         await flow.BeginAsync(http, OwnSite.Page(to), group) is { } problem ? Problem(http, Status503ServiceUnavailable, to, problem) : Results.Empty);
 
-    public Task<IResult> FromProviderAsync(HttpContext http) => AttemptAsync(http, null, async () => await OidcFlow.FinishAsync(http) switch
+    private Task<IResult> FromProviderAsync(HttpContext http) => AttemptAsync(http, null, async () => await OidcFlow.FinishAsync(http) switch
     {
         { Refusal: { } why, To: var to } => Refuse(http, to, why),
         { Roles: [var only], To: var to } => await BeginAsync(http, only.Caller, to),
         var several => Page(http, Status200OK, Form(several.To) with { Roles = several.Roles }),
     });
 
-    public async Task<IResult> SignOutAsync(HttpContext http)
+    private async Task<IResult> SignOutAsync(HttpContext http)
     {
         if (!site.HasMade(http.Request)) return Problem(http, Status403Forbidden, null, NotOurForm);
         cookie.Remove(http);
         try
         {
             await EndAsync(http);
-            return Results.Redirect($"{http.Request.PathBase}{SignInPath}?session=left");
+            return Results.Redirect($"{http.Request.PathBase}{SessionCookie.SignInPath}?session=left");
         }
         catch (SchedulerUnavailableException)
         {
