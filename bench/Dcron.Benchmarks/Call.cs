@@ -20,6 +20,7 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
           watchers  1,000 watchers of the event stream: what they cost the node that schedules
           lists     100,000 jobs: a page by filter and order; 50,000 jobs: 200 readers at once
           feed      1,000 fires a second: what an api node costs the scheduler's node
+          tls       1,000 fires a second between two nodes: what certificates cost
 
         Only by name, since they need more than .NET: Chromium, or an etcd of their own (./build.sh deps)
 
@@ -31,13 +32,13 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
           --short         small numbers, to see that the program works; the figures mean little
           --jobs N        this many jobs; with one name only
           --events N      this many events (etcd, etcd-bounded)
-          --seconds S     measure for this long (fires, idle, watchers, lists, feed, pages); with one name only
+          --seconds S     measure for this long (fires, idle, watchers, lists, feed, tls, pages); with one name only
           --set P=V       a setting of the node, as dcrond takes it: to see what it changes
 
         Exit code: 0 all was measured, whatever the figures; 1 something could not be measured; 64 a wrong call.
         """;
 
-    private static readonly string[] Names = ["fires", "import", "many", "idle", "apply", "watchers", "lists", "feed"];
+    private static readonly string[] Names = ["fires", "import", "many", "idle", "apply", "watchers", "lists", "feed", "tls"];
     private static readonly string[] OnlyByName = ["pages", "apply-etcd", "etcd", "etcd-bounded"];
     private static readonly string[] WithoutNode = ["etcd", "etcd-bounded"];
 
@@ -81,7 +82,7 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
         }
 
         if ((size.Jobs ?? size.Seconds) is not null && names.Count != 1) return Refuse("--jobs and --seconds go with one name");
-        if (size.Seconds is not null && names[0] is not ("fires" or "idle" or "watchers" or "lists" or "feed" or "pages")) return Refuse($"{names[0]} takes as long as it takes; --seconds goes with fires, idle, watchers, lists, feed and pages");
+        if (size.Seconds is not null && names[0] is not ("fires" or "idle" or "watchers" or "lists" or "feed" or "tls" or "pages")) return Refuse($"{names[0]} takes as long as it takes; --seconds goes with fires, idle, watchers, lists, feed, tls and pages");
         if (size.Events is not null && (names.Count != 1 || !WithoutNode.Contains(names[0]))) return Refuse("--events goes with etcd or etcd-bounded, one of them");
         if (size.Jobs is not null && (WithoutNode.Contains(names[0]) || names[0] == "watchers")) return Refuse($"{names[0]} takes no --jobs");
         if (names.Count == 0) names.AddRange(Names);
@@ -99,6 +100,7 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
         "watchers" => [new Watchers(size.Short ? 50 : 1000, size.Of(5, 60))],
         "lists" => [new Lists(size.Jobs ?? (size.Short ? 2000 : 100_000)), new Readers(size.Jobs ?? (size.Short ? 2000 : 50_000), size.Of(3, 15))],
         "feed" => [new Feed(size.Jobs ?? (size.Short ? 100 : 1000), size.Of(5, 30))],
+        "tls" => [new Tls(size.Jobs ?? (size.Short ? 100 : 1000), size.Of(5, 30))],
         "pages" => [new Pages(size.Jobs ?? (size.Short ? 2000 : 100_000), size.Short ? 20 : 1000, size.Short ? 5 : 50, size.Of(5, 30))],
         "etcd" => [new EtcdSpeed((int)(size.Events ?? (size.Short ? 20_000 : 300_000)))],
         "etcd-bounded" => [new EtcdBounded(size.Events ?? (size.Short ? 200_000 : 10_000_000))],

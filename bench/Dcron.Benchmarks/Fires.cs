@@ -80,7 +80,7 @@ internal sealed class Fires(int jobs, int seconds) : Scenario
         report.Add("lateness max", lateness[^1], "ms");
     }
 
-    private static Task UntilAsync(long second)
+    public static Task UntilAsync(long second)
     {
         var wait = DateTimeOffset.FromUnixTimeSeconds(second) - TimeProvider.System.GetUtcNow();
         return wait > TimeSpan.Zero ? Task.Delay(wait, TimeProvider.System) : Task.CompletedTask;

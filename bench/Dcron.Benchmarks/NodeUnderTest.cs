@@ -5,7 +5,7 @@ using System.Net.Sockets;
 namespace Dcron.Benchmarks;
 
 /// <summary>One real dcrond on loopback with SQLite in a folder of its own, as single.conf has it.</summary>
-internal sealed class NodeUnderTest : IAsyncDisposable
+internal sealed partial class NodeUnderTest : IAsyncDisposable
 {
     private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(120);
     private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(120);
@@ -23,10 +23,12 @@ internal sealed class NodeUnderTest : IAsyncDisposable
     public NodeUnderTest(IReadOnlyList<string> settings)
     {
         this.settings = settings;
-        Http = new HttpClient(new SocketsHttpHandler { MaxConnectionsPerServer = MaxConnections }) { BaseAddress = Endpoint, Timeout = TimeSpan.FromMinutes(5) };
+        var handler = new SocketsHttpHandler { MaxConnectionsPerServer = MaxConnections };
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => IsOwn(shown);
+        Http = new HttpClient(handler) { BaseAddress = Endpoint, Timeout = TimeSpan.FromMinutes(5) };
     }
 
-    public Uri Endpoint => new($"http://127.0.0.1:{ports[0]}/");
+    public Uri Endpoint => new($"{(token is null ? "http" : "https")}://127.0.0.1:{ports[0]}/");
 
     /// <summary>Where other nodes reach it.</summary>
     public string Address => $"akka.tcp://dcron@127.0.0.1:{ports[1]}";
@@ -56,17 +58,21 @@ internal sealed class NodeUnderTest : IAsyncDisposable
     public async Task<TimeSpan> StartAsync(params IReadOnlyList<string> more)
     {
         var since = TimeProvider.System.GetTimestamp();
-        process = Launch("dcrond.dll",
-        [
-            "--config", Path.Combine(AppContext.BaseDirectory, "hocon", "single.conf"), "--set", $"dcron.data-dir={folder}",
-            "--set", $"dcron.http.port={ports[0]}", "--set", $"akka.remote.dot-netty.tcp.port={ports[1]}",
-            "--set", "dcron.node.name=bench", "--set", "dcron.log.level=warning", "--set", "dcron.log.format=text",
-            .. more.Concat(settings).SelectMany(s => new[] { "--set", s }),
-        ]);
-        Listen(process, Note);
+        Begin(more);
         await UntilAsync("the node is ready", StartWithin, async () => (await Http.GetAsync("health/ready")).IsSuccessStatusCode);
         return TimeProvider.System.GetElapsedTime(since);
     }
+
+    /// <summary>The same without waiting, for a node that has no HTTP to ask.</summary>
+    public void Begin(IReadOnlyList<string> more)
+    {
+        var config = FileFor("node.conf") is var own && File.Exists(own) ? own : Path.Combine(AppContext.BaseDirectory, "hocon", "single.conf");
+        process = Launch("dcrond.dll", ["--config", config, .. Options(more)]);
+        Listen(process, Note);
+    }
+
+    /// <summary>With the settings of this one, and a folder and ports of its own.</summary>
+    public NodeUnderTest Another() => new(settings);
 
     /// <summary>SIGTERM, and waits for the end.</summary>
     public async Task<TimeSpan> StopAsync()
@@ -130,6 +136,16 @@ internal sealed class NodeUnderTest : IAsyncDisposable
         process?.Dispose();
         Http.Dispose();
         Directory.Delete(folder, recursive: true);
+    }
+
+    private IEnumerable<string> Options(IReadOnlyList<string> more)
+    {
+        string[] all =
+        [
+            $"dcron.data-dir={folder}", $"dcron.http.port={ports[0]}", $"akka.remote.dot-netty.tcp.port={ports[1]}",
+            "dcron.node.name=bench", "dcron.log.level=warning", "dcron.log.format=text", .. more, .. settings,
+        ];
+        return all.SelectMany(s => new[] { "--set", s });
     }
 
     private void Note(string line)

@@ -1,0 +1,45 @@
+using System.Diagnostics;
+using System.Net.Http.Headers;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Trust;
+
+namespace Dcron.Benchmarks;
+
+// A node with a certificate, set up by the programs as a person would.
+internal sealed partial class NodeUnderTest
+{
+    private Token? token;
+
+    /// <summary>Before its first start; <see cref="Http"/> is an administrator from then on.</summary>
+    public async Task InitAsync(IReadOnlyList<string> more)
+    {
+        var said = await RunAsync("dcrond.dll", ["init", "--address", "127.0.0.1", .. Options(more)]);
+        if (!said.Any(word => Token.TryParse(word, out token, out _))) throw new BenchException("dcrond init printed no token");
+        Http.BaseAddress = Endpoint;
+        Http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token!.Text);
+    }
+
+    /// <summary>As an executor, before its first start.</summary>
+    public async Task JoinAsync(NodeUnderTest first, IReadOnlyList<string> more)
+    {
+        var line = await first.RunAsync("dcron.dll", ["node", "invite", "--roles", "executor"]);
+        await RunAsync("dcrond.dll", [.. line.SkipWhile(word => word != "dcrond").Skip(1).Take(3), .. Options(more)]);
+    }
+
+    private bool IsOwn(X509Certificate? shown) => shown is X509Certificate2 own && Chains.Problem(own, token!.Fingerprint!, [], now: null) is null;
+
+    // The words that it prints. The contexts and the cluster of whoever measures are left alone.
+    private async Task<string[]> RunAsync(string program, string[] arguments)
+    {
+        using var run = Process.Start(new ProcessStartInfo("dotnet", [Executable(program), .. arguments])
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+            RedirectStandardError = true,
+            Environment = { ["XDG_CONFIG_HOME"] = folder, ["DCRON_ENDPOINT"] = $"{Endpoint}", ["DCRON_TOKEN"] = token?.Text },
+        })!;
+        var said = await Task.WhenAll(run.StandardOutput.ReadToEndAsync(), run.StandardError.ReadToEndAsync());
+        await run.WaitForExitAsync();
+        return run.ExitCode == 0 ? said[0].Split(' ', '\n') : throw new BenchException($"{program} {arguments[0]} ended with {run.ExitCode}: {said[1]}");
+    }
+}
