@@ -71,7 +71,6 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
         if (members is not null) output.WriteLine(StoreReport.Of(members).Text);
         foreach (var m in members ?? [])
             output.WriteLine($"  {m.Name,-20} {(m.Votes ? "voter" : "learner"),-8} {(m.Answers ? $"etcd {m.Version}" : "no answer"),-10} {m.ClientUrl}");
-        if (File.Exists(settings.Folder.Database)) output.WriteLine($"Data here last written: {File.GetLastWriteTimeUtc(settings.Folder.Database):u}");
         output.WriteLine($"Last snapshot here: {Upkeep.SnapshotsIn(settings.Folder).LastOrDefault() ?? "none"}");
         if (members is null) throw new StartException(NodeExitCode.Store, StoreReport.WithoutMajority(settings.Known.Last).And(admin.Distrust).Text);
     }

@@ -24,7 +24,7 @@ internal sealed class Recovery(NodeConfig config, TextWriter output, TimeProvide
             throw new StartException(NodeExitCode.Store, $"There is no {source}. Name a snapshot with --snapshot; this node keeps them in {Folder.Snapshots}.");
         await RefuseIfItServesAsync(cancel);
         var question = $"""
-            {config.Name} becomes the only member of the store, with {source}, last written {File.GetLastWriteTimeUtc(source):u}.
+            {config.Name} becomes the only member of the store, with {snapshot ?? "the data that it had when it last heard the others"}.
             What was stored later is lost: jobs may run again, and tokens that were revoked since work again.
             All other scheduler nodes must be stopped or gone. If they are only cut off from here, every job will run twice.
             """;
