@@ -1,10 +1,13 @@
 using Dcron.Node.Configuration;
+using Grpc.Core;
 
 namespace Dcron.Node.Stores.Managed;
 
 /// <summary>Makes a stopped node the only member of its store, where the majority is gone for good. It works on a copy, and keeps what was there.</summary>
 internal sealed class Recovery(NodeConfig config, TextWriter output, TimeProvider clock)
 {
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+
     private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.Of(config);
 
     private StoreFolder Folder => settings.Folder;
@@ -85,9 +88,10 @@ internal sealed class Recovery(NodeConfig config, TextWriter output, TimeProvide
         try
         {
             using var admin = new EtcdAdmin(settings);
-            while (await admin.StatusAsync(settings.ClientUrl, cancel) is null || await admin.LookAsync(cancel) is not [{ Answers: true }])
+            var began = clock.GetTimestamp();
+            while (!await IsAloneAsync(admin, cancel))
             {
-                if (process.Pid is null)
+                if (process.Pid is null || clock.GetElapsedTime(began) > Patience)
                 {
                     throw new StartException(
                         NodeExitCode.Store,
@@ -100,6 +104,22 @@ internal sealed class Recovery(NodeConfig config, TextWriter output, TimeProvide
         finally
         {
             await process.StopAsync();
+        }
+    }
+
+    private async Task<bool> IsAloneAsync(EtcdAdmin admin, CancellationToken cancel)
+    {
+        if (await admin.StatusAsync(settings.ClientUrl, cancel) is not { } own || await admin.LookAsync(cancel) is not { } members) return false;
+        if (members.Any(m => m.Votes && m.Id != own.Header.MemberId)) return false;
+        try
+        {
+            // etcd forces out the other voters, but leaves a learner that has been there for long.
+            foreach (var learner in members.Where(m => !m.Votes)) await admin.RemoveAsync(learner, cancel);
+            return members is [{ Answers: true }];
+        }
+        catch (RpcException)
+        {
+            return false;
         }
     }
 

@@ -69,6 +69,7 @@ public sealed class StoreMembersSpec
         await using StoreNode a = new("a"), b = new("b"), c = new("c");
         await a.JoinAsync(null);
         await a.PutAsync("kept");
+        b.AgeFast();
         await b.JoinAsync(a);
         await b.SaysAsync("b is a learner");
         await b.UntilAllAreNotedAsync();
@@ -80,6 +81,7 @@ public sealed class StoreMembersSpec
         await c.JoinAsync(b);
         await c.SaysAsync("c is a learner");
         await c.UntilAllAreNotedAsync();
+        for (var i = 0; i < 5; i++) await b.PutAsync("kept");
         await Task.WhenAll(b.StopAsync(), c.StopAsync());
         await c.RecoverAsync();
         await c.StartAsync();
@@ -89,5 +91,9 @@ public sealed class StoreMembersSpec
         using var former = new EtcdAdmin(b.Settings);
         b.Settings.Known.Keep(c.Settings.Known.Last);
         await Until.TrueAsync("b refuses c", StoreNode.Patience, async () => await former.LookAsync(default) is null && former.Distrust is not null);
+
+        // Had the learner been lost instead.
+        await b.RecoverAsync();
+        Assert.Equal([b.Settings.ClientUrl], b.Settings.Known.Last.Voters);
     }
 }

@@ -61,6 +61,15 @@ internal sealed class StoreNode : TimeProvider, ILogEventSink, IAsyncDisposable
 
     public void MoveToOtherPorts() => Options = [.. Options, .. NewPorts()];
 
+    /// <summary>Its etcd is after a few writes as another is after ten thousand: what it knows of members comes from a snapshot.</summary>
+    public void AgeFast()
+    {
+        var program = Path.Combine(DataDir, "etcd");
+        File.WriteAllText(program, "#!/bin/sh\nexec etcd \"$@\" --snapshot-count=2\n");
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(program, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+        Options = [.. Options, $"dcron.store.etcd.program={program}"];
+    }
+
     /// <param name="other">Null: it founds the store.</param>
     public async Task<string> JoinAsync(StoreNode? other)
     {
