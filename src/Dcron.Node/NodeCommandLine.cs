@@ -1,5 +1,6 @@
 using System.Collections;
 using System.CommandLine;
+using Dcron.Node.Configuration;
 using Dcron.Node.Setup;
 using Dcron.Node.Stores;
 
@@ -29,7 +30,7 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
     {
         var options = new NodeOptions();
         var print = new Option<bool>("--print-config") { Description = "Print the effective configuration and end" };
-        var optional = new Option<string?>("--config-if-exists") { Description = "As a first --config, but the file may be missing", HelpName = "FILE" };
+        var optional = new Option<string?>("--config-if-exists") { Description = "As --config; may be missing after init or join", HelpName = "FILE" };
         var setup = new SetupCommands(options, environment, clock);
         var root = new RootCommand(Description)
         {
@@ -52,7 +53,28 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
 
         if (result.Action != root.Action) return new NodeCommandLine([], [], false, (NodeExitCode)await result.InvokeAsync(console));
         string[] first = result.GetValue(optional) is { } file && Exists(file) ? [file] : [];
+        if (result.GetValue(optional) is { } missing && first is [] && WhyNotWithout(missing, options.SettingsOf(result), environment) is { } unset)
+        {
+            await console.Error.WriteLineAsync($"dcrond: {unset}");
+            return new NodeCommandLine([], [], false, NodeExitCode.Configuration);
+        }
+
         return new NodeCommandLine([.. first, .. options.FilesOf(result)], options.SettingsOf(result), result.GetValue(print), null);
+    }
+
+    // A service must not come up empty and open because init was run in another folder.
+    private static string? WhyNotWithout(string file, string[] settings, IDictionary environment)
+    {
+        try
+        {
+            var dataDir = ConfigLayers.DataDirOf(NodeConfig.OverlaysOf(settings, environment));
+            return NodeFile.IsIn(dataDir) ? null : $"{file} is not there, and no node is set up in {dataDir}. Run 'dcrond init' or 'dcrond join' "
+                + $"with --data-dir {NodeDraft.Quoted(dataDir)}; if that was done without, move all that is in its folder ./data there.";
+        }
+        catch (ConfigException e)
+        {
+            return e.Message;
+        }
     }
 
     // Not File.Exists: a file that this account may not see is to be complained about.

@@ -46,8 +46,8 @@ internal sealed class ServerTrust
 
     public bool Accepts(X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
     {
-        var refusal = errors == SslPolicyErrors.None ? null
-            : shown is X509Certificate2 certificate ? WhyNot(certificate, chain?.ChainPolicy.ExtraStore ?? [], errors)
+        var refusal = shown is X509Certificate2 certificate
+            ? WhyNot(certificate, chain?.ChainPolicy.ExtraStore ?? [], errors)
             : "it shows no certificate";
         Refusal = refusal;
         return refusal is null;
@@ -58,6 +58,8 @@ internal sealed class ServerTrust
         var (now, isNode) = (clock.GetUtcNow(), NodeIdentity.Of(certificate) is not null);
         // By whatever name it is reached: any api node of that cluster may have the token.
         if (isNode && fingerprint is not null) return Chains.Problem(certificate, fingerprint, [NodeRoles.Api], now);
+        if (NodeIdentity.Of(certificate)?.Has(NodeRoles.Api) == false) return "it is a node without the role api";
+        if (errors == SslPolicyErrors.None) return null;
         if (isNode && authorities.IsEmpty) return "a node is known by a token of its cluster. Set DCRON_TOKEN to one of 'dcrond init' or 'dcron token create'";
         if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)) return $"its certificate is for another name ({Chains.NameOf(certificate)})";
         if (!authorities.IsEmpty) return Chains.Problem(certificate, authorities.Where(Chains.IsRoot), authorities.Concat(sent), now);

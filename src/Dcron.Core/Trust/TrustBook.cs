@@ -21,7 +21,8 @@ public sealed record TrustBook(ClusterTrust Cluster, ImmutableArray<Invitation> 
     public string? WhyNotInvited(string id, string hash, string key, DateTimeOffset now)
     {
         const string remedy = "Get a new one by 'dcron node invite'.";
-        if (Invitations.FirstOrDefault(i => i.Id == id && i.Hash == hash) is not { } invitation) return $"The cluster knows no such invitation. {remedy}";
+        if (Invitations.FirstOrDefault(i => i.Id == id && i.Hash == hash) is not { } invitation)
+            return $"The cluster knows no such invitation; a revocation or a new authority may have withdrawn it. {remedy}";
         if (invitation.SpentBy is { } spender && spender != key)
             return $"The invitation has been used, by the node {Cluster.WithKey(spender)?.Name}: each lets one node in. {remedy}";
         return now >= invitation.ExpiresAt ? $"The invitation expired at {invitation.ExpiresAt:u}. {remedy}" : null;

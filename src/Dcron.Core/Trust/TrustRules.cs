@@ -6,6 +6,8 @@ namespace Dcron.Core.Trust;
 /// <summary>Who is let into a cluster, who is put out, and when a new authority takes its next step. Pure.</summary>
 public static class TrustRules
 {
+    public static readonly TimeSpan LongestInvitation = TimeSpan.FromDays(30);
+
     private const int MostInvitations = 1000;
 
     private const string NoAuthority =
@@ -22,7 +24,7 @@ public static class TrustRules
         _ when !book.Cluster.HasAuthority() => (book, NoAuthority),
         TrustCommand.Invite invite => Invite(book, invite, context),
         TrustCommand.Admit admit => Admit(book, admit, context),
-        TrustCommand.Rotate when !book.Cluster.IsRolling() => (With(book, book.Cluster with { WantsAuthority = true }, context.Now), null),
+        TrustCommand.Rotate when !book.Cluster.IsRolling() => (With(Uninvited(book), book.Cluster with { WantsAuthority = true }, context.Now), null),
         TrustCommand.Propose offer when book.Cluster is { WantsAuthority: true, Next: null } && offer.Version == book.Cluster.Version =>
             (With(book, book.Cluster with { WantsAuthority = false, Next = offer.Next }, context.Now), null),
         _ => (book, null),
@@ -43,6 +45,7 @@ public static class TrustRules
 
     private static (TrustBook, string?) Invite(TrustBook book, TrustCommand.Invite invite, TrustContext context)
     {
+        if (invite.Lasts > LongestInvitation) return (book, $"An invitation lasts {LongestInvitation.Days} days at most.");
         var roles = !invite.Roles.IsEmpty ? invite.Roles : context.SharesStore ? NodeRoles.All : NodeRoles.All.Remove(NodeRoles.Scheduler);
         if (roles.Contains(NodeRoles.Scheduler) && !context.SharesStore)
         {
@@ -58,26 +61,25 @@ public static class TrustRules
 
     private static (TrustBook, string?) Admit(TrustBook book, TrustCommand.Admit admit, TrustContext context)
     {
-        var (node, nodes) = (admit.Node, book.Cluster.Nodes);
+        var node = admit.Node;
         if (book.WhyNotInvited(admit.Id, admit.Hash, node.Key, context.Now) is { } uninvited) return (book, uninvited);
         var invitation = book.Invitations.First(i => i.Id == admit.Id);
         if (node.Roles.Except(invitation.Roles).FirstOrDefault() is { } beyond)
             return (book, $"The invitation is for the roles {string.Join(", ", invitation.Roles)}, not for {beyond}. Get one by 'dcron node invite --roles'.");
+        var spent = book with { Invitations = book.Invitations.Replace(invitation, invitation with { SpentBy = node.Key }) };
         if (book.Cluster.WithKey(node.Key) is { } before)
         {
             if (before.RevokedAt is not null) return (book, $"This is the key of {before.Name}, which was revoked. Join with an empty data folder.");
             if (before.Name != node.Name || !before.Roles.ToHashSet().SetEquals(node.Roles))
                 return (book, $"This machine was let in as {before.Name}, with the roles {string.Join(", ", before.Roles)}. Join with the same again.");
-            nodes = nodes.Remove(before);
         }
         else if (book.Cluster.Named(node.Name) is { } old)
         {
             if (WhyNotReplace(old, admit, invitation, context) is { } taken) return (book, taken);
-            nodes = nodes.Replace(old, old with { RevokedAt = context.Now });
+            spent = Revoked(spent, old, context.Now);
         }
 
-        var spent = book with { Invitations = book.Invitations.Replace(invitation, invitation with { SpentBy = node.Key }) };
-        return (With(spent, book.Cluster with { Nodes = nodes.Add(node) }, context.Now), null);
+        return (With(spent, spent.Cluster with { Nodes = [.. spent.Cluster.Nodes.Where(other => other.Key != node.Key), node] }, context.Now), null);
     }
 
     private static string? WhyNotReplace(TrustedNode old, TrustCommand.Admit admit, Invitation invitation, TrustContext context)
@@ -95,14 +97,23 @@ public static class TrustRules
         if (cluster.Schedulers().SequenceEqual([node])) return (book, $"{name} is the only node with the role scheduler. Let another one join first.");
         if (cluster.HasAuthority() && cluster.Signers().SequenceEqual([node]))
             return (book, $"{name} is the only node with the roles scheduler and api, and so renews the others' certificates. Let another one join first.");
+        return (Advance(Revoked(book, node, now), now), null);
+    }
+
+    private static TrustBook Revoked(TrustBook book, TrustedNode node, DateTimeOffset now)
+    {
+        var cluster = book.Cluster;
         var next = cluster with
         {
             Nodes = cluster.Nodes.Replace(node, node with { RevokedAt = now }),
             // It knows the authority's key, and that of one which is being rolled in.
             WantsAuthority = cluster.WantsAuthority || (cluster.HasAuthority() && node.Roles.Contains(NodeRoles.Scheduler)),
         };
-        return (Advance(With(book, next, now), now), null);
+        // Any other node could have made an invitation to come back by.
+        return With(node.Roles is [NodeRoles.Executor] ? book : Uninvited(book), next, now);
     }
+
+    private static TrustBook Uninvited(TrustBook book) => book with { Invitations = book.Invitations.RemoveAll(open => open.SpentBy is null) };
 
     // Each step waits for all nodes, also those that are off: so none is ever locked out.
     private static TrustBook Advance(TrustBook book, DateTimeOffset now) =>

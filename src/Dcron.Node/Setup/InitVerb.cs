@@ -36,7 +36,7 @@ internal static class InitVerb
         ChooseRoles(draft);
         ChooseStore(draft, store, call.Files.Length > 0);
         var config = draft.Read();
-        if (config is { KeepsList: false, Seeds.IsEmpty: true }) draft.Set("dcron.cluster.alone", "on");
+        if (!config.KeepsList) ChooseSeeds(draft, config);
         PortCheck.Run(config);
         var grant = config.Etcd?.Managed is null ? null : StoreSetup.Found();
         if (grant is not null) await StoreSetup.CheckAsync(config, grant);
@@ -81,6 +81,15 @@ internal static class InitVerb
             throw new StartException(NodeExitCode.Configuration, "The first node needs the role scheduler. Run init on such a node, and let this one join.");
         // Nobody could join otherwise.
         draft.Set(TrustSettings.RolesKey, roles.Union([NodeRoles.Api]));
+    }
+
+    // Only the first of the seeds begins a cluster, and no other node can start before this one has let it in.
+    private static void ChooseSeeds(NodeDraft draft, NodeConfig config)
+    {
+        var isAlone = config.Seeds.IsEmpty || config.Journal is { IsSqlite: true };
+        if (isAlone) draft.Set("dcron.cluster.alone", "on");
+        var seeds = isAlone ? [] : config.Seeds.Prepend(NodeAddress.RemotingOf(config)).Distinct();
+        if (!config.Seeds.IsEmpty) draft.Set(TrustSettings.SeedsKey, seeds.Select(seed => $"akka.tcp://dcron@{seed}"));
     }
 
     private static void ChooseStore(NodeDraft draft, string? store, bool hasFiles)

@@ -52,6 +52,12 @@ internal static class JoinVerb
     private static async Task<NodeConfig> PrepareAsync(NodeDraft draft, Offer offer)
     {
         var roles = draft.Roles ?? offer.Roles;
+        if (roles.Contains(NodeRoles.Scheduler) && offer.LocalKeys.FirstOrDefault(key => !draft.Has(key)) is { } local)
+        {
+            throw new StartException(NodeExitCode.Configuration, "The node that was asked reaches the store by loopback or a socket, which means another "
+                + $"store here. Say how this machine reaches the same one: --set {local}=... The invitation is still good.");
+        }
+
         draft.Set(TrustSettings.RolesKey, roles);
         if (draft.Has("dcron.cluster.alone")) draft.Set("dcron.cluster.alone", "off");
         var runsEtcd = offer.RunsEtcd && roles.Contains(NodeRoles.Scheduler);

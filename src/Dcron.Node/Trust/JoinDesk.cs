@@ -57,7 +57,8 @@ internal sealed class JoinDesk(NodeConfig config, TrustFolder folder, ITrustClie
     };
 
     private async Task<Offer> OfferAsync(HttpContext http, OfferRequest request) =>
-        new((await InvitationAsync(http, request.Token, request.Key)).Roles, config.Etcd?.Managed is not null, clock.GetUtcNow());
+        new((await InvitationAsync(http, request.Token, request.Key)).Roles, config.Etcd?.Managed is not null, clock.GetUtcNow(),
+            SharedSettings.LocalOf(config));
 
     private async Task<JoinAnswer> JoinAsync(HttpContext http, JoinRequest request)
     {

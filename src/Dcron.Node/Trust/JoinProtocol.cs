@@ -27,7 +27,8 @@ internal static class JoinProtocol
 internal sealed record OfferRequest(string Token, string Key);
 
 /// <param name="Clock">Of the node that answers.</param>
-internal sealed record Offer(ImmutableArray<string> Roles, bool RunsEtcd, DateTimeOffset Clock);
+/// <param name="LocalKeys">Settings of the store that a scheduler node does not get, since they hold for that machine alone.</param>
+internal sealed record Offer(ImmutableArray<string> Roles, bool RunsEtcd, DateTimeOffset Clock, string[] LocalKeys);
 
 /// <param name="Nonce">What the machine says meanwhile to whoever connects to its remoting address.</param>
 /// <param name="Signature">Of the token, by the node's key.</param>

@@ -13,8 +13,6 @@ namespace Dcron.Node.Trust;
 /// <param name="keeper">Null: the cluster is open.</param>
 internal sealed class NodeAdmission(Visit visit, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock, ITrustClient? keeper = null)
 {
-    public static readonly TimeSpan LongestInvitation = TimeSpan.FromDays(30);
-
     private static readonly TimeSpan ConfirmWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
 
@@ -32,7 +30,7 @@ internal sealed class NodeAdmission(Visit visit, [FromKeyedServices(Unguarded.Ke
     /// <param name="roles">Empty: all that the store allows.</param>
     public async Task<NodeInvitation> InviteAsync(ImmutableArray<string> roles, TimeSpan lasts, CancellationToken cancel)
     {
-        if (!roles.All(NodeRoles.All.Contains) || lasts <= TimeSpan.Zero || lasts > LongestInvitation)
+        if (!roles.All(NodeRoles.All.Contains) || lasts <= TimeSpan.Zero || lasts > TrustRules.LongestInvitation)
             throw new AdmissionRefusedException("An invitation is for some of scheduler, executor and api, and 30 days at most.", ProblemKind.InvalidDocument);
         var token = Token.New(Token.Join, fingerprint: null);
         var invite = new TrustCommand.Invite(token.Id, token.Hash, [.. roles.Distinct()], lasts);

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
@@ -22,8 +23,25 @@ internal static class SharedSettings
         var schedules = node.Roles.Contains(NodeRoles.Scheduler);
         string[] sections = schedules ? [.. OfAll, .. OfSchedulers] : OfAll;
         var shared = new Settings();
-        shared.Set(ConfigLayers.BeyondDefaults(own.Given).Where(s => sections.Any(section => s.Path == section || HoconPath.IsUnder(s.Path, section))));
+        shared.Set(ConfigLayers.BeyondDefaults(own.Given).ExceptBy(LocalOf(own), s => s.Path)
+            .Where(s => sections.Any(section => s.Path == section || HoconPath.IsUnder(s.Path, section))));
         if (schedules && !own.KeepsList) shared.Set(new Setting(TrustSettings.SeedsKey, null, [.. TrustSettings.SeedsOf(cluster)], own.Name));
         return shared;
     }
+
+    /// <summary>Keys that name the store by loopback or a socket, which is another store on another machine. None where the cluster is on one.</summary>
+    public static string[] LocalOf(NodeConfig own) => IsLocal(NodeAddress.Of(NodeAddress.HostOf(own.Given), own.RemotingPort))
+        ? []
+        : [.. own.Given.All.Where(setting => ServersIn(setting).Any(IsLocal)).Select(setting => setting.Path)];
+
+    private static IEnumerable<string> ServersIn(Setting setting)
+    {
+        if (setting.Path == "akka.persistence.etcd.endpoints") return setting.List ?? [];
+        if (!setting.Path.EndsWith(".connection-string", StringComparison.Ordinal)) return [];
+        var parts = new DbConnectionStringBuilder { ConnectionString = setting.Text };
+        return parts.TryGetValue("Host", out var hosts) || parts.TryGetValue("Server", out hosts) ? $"{hosts}".Split(',', StringSplitOptions.TrimEntries) : [];
+    }
+
+    private static bool IsLocal(string server) =>
+        server is ['/' or '@', ..] or "::1" || (Uri.TryCreate("http://" + server.Split("://")[^1], UriKind.Absolute, out var url) && url.IsLoopback);
 }

@@ -4,6 +4,7 @@ using Dcron.Core.Access;
 using Dcron.Core.Documents;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
+using Dcron.Core.Trust;
 using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
@@ -49,7 +50,7 @@ internal static class TrustApi
         var problems = new List<Problem>();
         ImmutableArray<string> roles = [.. body["roles"]?.Split(',', StringSplitOptions.TrimEntries) ?? []];
         if (!roles.All(NodeRoles.All.Contains)) problems.Add(new Problem("roles", "must be some of scheduler, executor and api, with commas", "executor,api"));
-        if (!DurationText.TryParse(body["for"] ?? "1h", out var lasts) || lasts < TimeSpan.FromSeconds(1) || lasts > NodeAdmission.LongestInvitation)
+        if (!DurationText.TryParse(body["for"] ?? "1h", out var lasts) || lasts < TimeSpan.FromSeconds(1) || lasts > TrustRules.LongestInvitation)
             problems.Add(new Problem("for", "must be a duration from 1s to 30d", "1h"));
         return problems.Count > 0 ? ApiProblem.InvalidDocument(problems) : await AnswerAsync(http, 201, c => admission.InviteAsync(roles, lasts, c), Write);
     }

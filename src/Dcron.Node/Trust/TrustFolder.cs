@@ -22,6 +22,9 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     private const string NextKeyFile = "authority-next.pem";
 
     private static readonly TimeSpan RenewWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan CatchUpAfter = TimeSpan.FromMinutes(1);
+
+    private (long Version, long Since) unchanged;
 
     public bool Signs => Trust.Identity.Has(NodeRoles.Scheduler);
 
@@ -77,6 +80,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
 
     public override async Task<bool> RefreshAsync(CancellationToken cancel)
     {
+        await CatchUpAsync(cancel);
         if (!IsDue(Trust.Certificate)) return false;
         using var key = OwnKey();
         var issued = Signs ? Issue(NodeKeys.Of(key), hosts) : await AskSignersAsync(RenewRequest.Of(key, hosts), cancel);
@@ -120,11 +124,22 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         || !hosts.All(host => Credentials.Names(own, host))
         || (Trust.Present is { Cluster.Next.Signs: true, Roots: [.., var newest] } && own.Issuer != newest.Subject);
 
+    // While an authority is rolled in only listed nodes are believed, and the keeper may be on one that joined when this one was off.
+    private async Task CatchUpAsync(CancellationToken cancel)
+    {
+        var cluster = Trust.Present.Cluster;
+        if (cluster.Version != unchanged.Version) unchanged = (cluster.Version, Clock.GetTimestamp());
+        if (!cluster.IsRolling() || Clock.GetElapsedTime(unchanged.Since) < CatchUpAfter) return;
+        unchanged.Since = Clock.GetTimestamp();
+        using var key = OwnKey();
+        if (cluster.Signers().Any(node => node.Name != Trust.Identity.Name)) Follow((await AskSignersAsync(RenewRequest.Of(key, hosts), cancel)).Cluster);
+    }
+
     // Over HTTPS, since remoting takes no certificate that has expired.
     private async Task<Issued> AskSignersAsync(RenewRequest request, CancellationToken cancel)
     {
         var failures = new List<string>();
-        foreach (var signer in Trust.Present.Cluster.Signers())
+        foreach (var signer in Trust.Present.Cluster.Signers().Where(node => node.Name != Trust.Identity.Name))
         {
             using var client = new SignerClient(signer.Https, WhyNoSigner, RenewWithin);
             try

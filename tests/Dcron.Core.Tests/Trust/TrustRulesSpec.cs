@@ -89,6 +89,27 @@ public sealed class TrustRulesSpec
         Assert.Null(book.Cluster.Next);
     }
 
+    [Theory]
+    [InlineData("c", 1)]
+    [InlineData("b", 0)]
+    [InlineData(null, 0)]
+    public void Unused_invitations_go_with_a_node_that_could_make_them_and_with_the_authority(string? revoked, int left)
+    {
+        Assert.Matches("30 days at most", Ask(new TrustCommand.Invite("long", "hash", [], TimeSpan.MaxValue)));
+        Ask(revoked is null ? new TrustCommand.Rotate() : new TrustCommand.Revoke(revoked));
+
+        Assert.Equal(left, book.Invitations.Length);
+    }
+
+    [Fact]
+    public void A_scheduler_node_that_is_replaced_takes_the_authority_along()
+    {
+        Ask(new TrustCommand.Invite("all", "hash", [], TimeSpan.FromHours(1)));
+
+        Assert.Null(Ask(new TrustCommand.Admit("all", "hash", B with { Key = "another" }, Replace: true)));
+        Assert.Equal((true, "all"), (book.Cluster.WantsAuthority, book.Invitations.Single().Id));
+    }
+
     private string? Admit(TrustedNode node, bool replace = false) => Ask(new TrustCommand.Admit("id", "hash", node, replace));
 
     private void Propose(long version) =>

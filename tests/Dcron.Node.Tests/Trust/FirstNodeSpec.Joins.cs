@@ -100,6 +100,23 @@ public sealed partial class FirstNodeSpec
         Assert.Matches("was revoked", (await Assert.ThrowsAsync<TrustException>(() => RenewAsync(old, "other.example"))).Message);
     }
 
+    [Fact]
+    public async Task Tells_of_later_nodes_to_one_that_was_off_while_an_authority_was_rolled_in()
+    {
+        await using var later = new TestMachine("later");
+        Done(await JoinAsync(await first.InviteAsync()));
+        var clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        var folder = new TrustFolder(next.TrustFile(""), [], Authority.Lifetime, clock);
+        folder.Follow(folder.Trust.Present.Cluster with { WantsAuthority = true, Version = folder.Trust.Present.Cluster.Version + 1 });
+        Done(await later.JoinAsync(first.Address, await first.InviteAsync()));
+
+        await folder.RefreshAsync(CancellationToken.None);
+        clock.Advance(TimeSpan.FromMinutes(1));
+        await folder.RefreshAsync(CancellationToken.None);
+
+        Assert.NotNull(folder.Trust.Present.Cluster.Named("later"));
+    }
+
     private static async Task<NodeTrust> RenewAsync(TestMachine machine, string address)
     {
         var files = (await machine.LoadAsync("--data-dir", machine.Data, "--set", $"dcron.trust.addresses={address}")).TrustFiles!;

@@ -1,7 +1,9 @@
 using System.Net;
 using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
+using Dcron.Node.Tests.Configuration;
 using Dcron.Node.Tests.Manual;
+using Dcron.Node.Trust;
 using static Dcron.Node.Tests.Trust.TestMachine;
 
 namespace Dcron.Node.Tests.Trust;
@@ -46,10 +48,11 @@ public sealed class InitSpec : IAsyncDisposable
     [Fact]
     public async Task Makes_a_node_that_the_unit_for_systemd_starts_and_that_may_leave_loopback()
     {
-        Done(await machine.InitAsync());
         var unit = await File.ReadAllLinesAsync(Path.Combine(Page.Root, "packaging", "dcrond.service"));
         var args = unit.Single(line => line.StartsWith("ExecStart=", StringComparison.Ordinal)).Split(' ').Skip(1)
             .Select(word => word.Replace("/var/lib/dcron", machine.Data, StringComparison.Ordinal).Replace("/etc", machine.Home, StringComparison.Ordinal));
+        Assert.Equal((int)NodeExitCode.Configuration, (await machine.DcrondAsync([.. args])).ExitCode);
+        Done(await machine.InitAsync());
 
         var config = await machine.LoadAsync([.. args, "--set", "dcron.http.host=0.0.0.0"]);
 
@@ -71,6 +74,30 @@ public sealed class InitSpec : IAsyncDisposable
         Assert.Matches("cluster.json cannot be used", await ProblemAsync());
         Directory.Delete(machine.TrustFile(""), recursive: true);
         Assert.Matches("node.pem is missing", await ProblemAsync("--data-dir", machine.Data));
+    }
+
+    [Fact]
+    public async Task Makes_a_node_on_SQLite_that_waits_for_none_of_its_old_seeds()
+    {
+        Done(await machine.InitAsync("--set", "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.2:4053"));
+
+        Assert.True((await machine.LoadAsync()).StandsAlone);
+    }
+
+    [Theory]
+    [InlineData("host1", "dcron.postgresql.connection-string=Host=localhost:5433;Database=dcron", false)]
+    [InlineData("host1", "dcron.postgresql.connection-string=server=/var/run/postgresql", false)]
+    [InlineData("host1", "akka.persistence.etcd.endpoints=http://127.0.0.1:2379", false)]
+    [InlineData("host1", "dcron.postgresql.connection-string=Host=db", true)]
+    [InlineData("127.0.0.1", "dcron.postgresql.connection-string=Host=localhost", true)]
+    public void Hands_a_store_on_loopback_to_no_other_machine(string host, string setting, bool handedOn)
+    {
+        using var loading = new Loading();
+        var (own, key) = (loading.Set($"{NodeAddress.PublicKey}={host}", setting).Load(), setting.Split('=')[0]);
+
+        var shared = SharedSettings.For(new TrustedNode("b", "key", ["scheduler"], "", ""), own, new ClusterTrust("c1", 1, "", []));
+
+        Assert.Equal((handedOn, !handedOn), (shared.Find(key) is not null, SharedSettings.LocalOf(own).Contains(key)));
     }
 
     public ValueTask DisposeAsync() => machine.DisposeAsync();
