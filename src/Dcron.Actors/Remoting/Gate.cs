@@ -29,9 +29,9 @@ internal sealed class Gate(NodeIdentity peer, NodeProcessId process)
     {
         foreach (var (known, roles) in members)
         {
-            if (known == process && RefuseRoles(roles) is { } why) return why;
             if (known.Address != process.Address && known.Incarnation != process.Incarnation) continue;
             if (NodeRoles.NameOf(roles) is var name && name != peer.Name) return $"it takes the place of node {name}, which is still a member";
+            if (RefuseRoles(roles) is { } why) return why;
         }
 
         return null;

@@ -77,6 +77,15 @@ public sealed class SendersSpec
         Assert.NotNull(GateOf("executor", Web with { Incarnation = Payroll.Incarnation }).RefuseAmong(Members));
     }
 
+    [Fact]
+    public void Nobody_gains_a_role_as_a_member_of_its_own_name_with_another_incarnation_or_address() => Assert.All(
+        new[] { Web, Web with { Incarnation = Payroll.Incarnation }, Web with { Address = Payroll.Address } },
+        gossiped =>
+        {
+            Assert.Null(GateOf("executor", Web).RefuseAmong([new(gossiped, ["executor", "name:web"])]));
+            Assert.NotNull(GateOf("executor", Web).RefuseAmong([new(gossiped, ["scheduler", "name:web"])]));
+        });
+
     private static T Sample<T>() => Samples.All.Select(sample => sample.Value).OfType<T>().First();
 
     private static AttemptId On(string node) => new(ExecutionId.Scheduled(JobId.Of("wages"), DateTimeOffset.UnixEpoch), node, 1);
