@@ -2,6 +2,7 @@ using Dcron.Actors.Client;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Files;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Node.Access;
 using Dcron.Node.Configuration;
 
@@ -22,6 +23,12 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
     public async Task LoadAsync(CancellationToken cancel)
     {
         if (config.FirstStartCrontab is not { } file) return;
+        if (config.Trust?.Identity.Roles is [NodeRoles.Executor])
+        {
+            log.LogWarning("{File} is not loaded: the certificate of an executor may not put jobs. Load it with 'dcron crontab import'", file);
+            return;
+        }
+
         try
         {
             await LoadAsync(file, cancel);

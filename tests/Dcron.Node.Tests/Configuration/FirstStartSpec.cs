@@ -1,6 +1,9 @@
+using System.Security.Cryptography.X509Certificates;
 using Dcron.Core.Jobs;
+using Dcron.Core.Trust;
 using Dcron.Node.Tests.Api;
 using Dcron.Node.Tests.EndToEnd;
+using Dcron.Node.Trust;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 
@@ -67,11 +70,27 @@ public sealed class FirstStartSpec : IDisposable
         Assert.Equal(0, await CountAsync());
     }
 
-    private FirstStart Of(string crontab)
+    [Theory]
+    [InlineData("executor", 0)]
+    [InlineData("api", 2)]
+    public async Task Loads_only_where_its_certificate_may_put_jobs(string role, int loaded)
+    {
+        var (clock, folder) = (TimeProvider.System, Directory.CreateDirectory(Path.Combine(loading.Folder, "issued")).FullName);
+        var authority = Authority.Create("test", clock.GetUtcNow());
+        using var key = Authority.NewKey();
+        using var own = authority.Issue(new PublicKey(key), new NodeIdentity("c1", "web", [role]), [], clock.GetUtcNow(), Authority.Lifetime);
+        TrustFolder.Write(folder, new Issued(Pem.Of([own]), new ClusterTrust("c1", 1, Pem.Of([authority.Certificate]), []), []), key);
+
+        await Of(Two, new TrustFolder(folder, [], Authority.Lifetime, clock)).LoadAsync(TestContext.Current.CancellationToken);
+
+        Assert.Equal(loaded, await CountAsync());
+    }
+
+    private FirstStart Of(string crontab, TrustFiles? trust = null)
     {
         var file = Path.Combine(loading.Write("crontab", crontab).Folder, "crontab");
         var config = loading.Set($"dcron.data-dir={loading.Folder}", $"dcron.first-start.crontab={file}").Load();
-        return new FirstStart(config, client, new FakeTimeProvider(), NullLogger<FirstStart>.Instance);
+        return new FirstStart(config with { TrustFiles = trust }, client, new FakeTimeProvider(), NullLogger<FirstStart>.Instance);
     }
 
     private async Task<int> CountAsync() => (await client.ListJobsAsync(null, 10, TestContext.Current.CancellationToken)).Items.Length;
