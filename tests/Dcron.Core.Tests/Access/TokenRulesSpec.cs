@@ -1,0 +1,117 @@
+using System.Text.Json;
+using Dcron.Core.Access;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Tests.Access;
+
+public sealed class TokenRulesSpec
+{
+    private static readonly JobLabel Web = new("team", "web");
+    private static readonly Caller Root = new(CallerKind.Person, "root", Role.Administrator, []);
+    private static readonly Caller Ada = new(CallerKind.Person, "ada", Role.Operator, [Web]);
+
+    private TokenBook book = TokenBook.Empty;
+    private DateTimeOffset now = new(2026, 11, 24, 7, 0, 0, TimeSpan.Zero);
+    private int made;
+
+    [Theory]
+    [InlineData(Role.Operator, "web", 90, TokenFault.None)]
+    [InlineData(Role.Editor, "web", 1, TokenFault.Denied)]
+    [InlineData(Role.Viewer, "db", 1, TokenFault.Denied)]
+    [InlineData(Role.Viewer, null, 1, TokenFault.Denied)]
+    [InlineData(Role.Viewer, "web", 91, TokenFault.Denied)]
+    [InlineData(Role.Viewer, "web", null, TokenFault.Denied)]
+    public void Nobody_makes_more_than_they_have(Role role, string? team, int? days, TokenFault fault)
+    {
+        var wish = new TokenWish("ci", role, team is null ? [] : [new("team", team)], days * TimeSpan.FromDays(1));
+
+        Assert.Equal((fault, fault == TokenFault.None ? 1 : 0), (Do(new TokenCommand.Create(Ada, "t", "hash", wish)).Fault, book.Count));
+    }
+
+    [Fact]
+    public void What_is_made_with_a_token_ends_with_it_also_by_way_of_a_session()
+    {
+        var found = Make(Root, "found").Tokens[0];
+        now += TimeSpan.FromDays(29.75);
+        var session = Begin(found.Caller);
+        var child = Make(session.Caller, "child").Tokens[0];
+        var grandchild = Make(child.Caller, "grandchild").Tokens[0];
+
+        Assert.All([session, child, grandchild], token => Assert.Equal(found.ExpiresAt, token.ExpiresAt));
+        Assert.Equal(4, Do(new TokenCommand.Revoke(Root, "found")).Tokens.Length);
+        Assert.Contains("was revoked", Make(grandchild.Caller, "next").Refusal);
+    }
+
+    [Fact]
+    public void What_an_administrator_makes_outlives_their_token()
+    {
+        var first = Do(new TokenCommand.Adopt("first", "hash")).Tokens[0];
+        var next = Make(first.Caller, "next").Tokens[0];
+
+        Do(new TokenCommand.Revoke(first.Caller, "admin"));
+
+        Assert.Null(book.WhyNot(next.Caller, now));
+    }
+
+    [Fact]
+    public void Only_own_tokens_are_listed_and_revoked_and_none_that_may_do_more()
+    {
+        Make(Root, "ada");
+        Make(Ada, "runner", Role.Operator);
+        var reader = Make(Ada, "reader").Tokens[0];
+
+        Assert.Equal(["runner", "reader"], Do(new TokenCommand.List(Ada)).Tokens.Select(token => token.Holder.Name));
+        Assert.Equal(TokenFault.NotFound, Do(new TokenCommand.Revoke(Ada, "ada")).Fault);
+        Assert.Equal(TokenFault.NotFound, Do(new TokenCommand.Revoke(reader.Caller, "runner")).Fault);
+    }
+
+    [Fact]
+    public void What_has_ended_is_forgotten_but_a_file_brings_no_token_back()
+    {
+        Do(new TokenCommand.Adopt("first", "hash"));
+        Do(new TokenCommand.Revoke(Root, "first"));
+        var old = Make(Root, "ci").Tokens[0];
+        now += TimeSpan.FromDays(38);
+
+        Assert.Null(Make(Root, "ci").Refusal);
+
+        Assert.Null(book.Find(old.Id));
+        Assert.NotNull(Do(new TokenCommand.Adopt("first", "hash")).Tokens[0].RevokedAt);
+    }
+
+    [Fact]
+    public void Nobody_uses_up_the_room_of_all()
+    {
+        var by = Ada;
+        for (var i = 0; i < TokenRules.MaxOfOne; i++) by = Make(by, $"ci{i}").Tokens[0].Caller;
+        var sessions = Enumerable.Range(0, TokenRules.MaxOfOne + 1).Select(_ => Begin(Ada)).ToList();
+
+        Assert.Equal(TokenFault.Conflict, Make(by, "more").Fault);
+        Assert.Equal(sessions[0].Id, Assert.Single(book.All, token => !token.CountsAt(now)).Id);
+    }
+
+    [Theory]
+    [InlineData("""{"name": "ci", "role": "viewer", "for": "ever", "labels": {}}""", "")]
+    [InlineData("{}", "name role")]
+    [InlineData("""{"name": "a b", "role": "admin", "for": "0s", "label": {}}""", "for label name role")]
+    [InlineData("""{"name": "ci", "role": "4", "labels": ["team=web"]}""", "labels role")]
+    [InlineData("""{"name": "ci", "role": "viewer", "labels": {"team": null}}""", "labels.team")]
+    public void A_wish_is_read_with_all_its_problems(string json, string fields)
+    {
+        var wish = TokenWish.Read(JsonElement.Parse(json), out var problems);
+
+        Assert.Equal((fields, fields.Length > 0), (string.Join(' ', problems.Select(problem => problem.Field).Order(StringComparer.Ordinal)), wish is null));
+    }
+
+    private TokenAnswer Make(Caller by, string name, Role role = Role.Viewer) =>
+        Do(new TokenCommand.Create(by, $"t{++made:000}", "hash", new TokenWish(name, role, [Web], TimeSpan.FromDays(30))));
+
+    private AccessToken Begin(Caller by) => Do(new TokenCommand.Begin(by, $"t{++made:000}", "hash", TokenUse.Web)).Tokens[0];
+
+    private TokenAnswer Do(TokenCommand command)
+    {
+        var (answer, entry) = TokenRules.Decide(book, command, now);
+        if (entry is not null) book = book.Apply(entry);
+        return answer;
+    }
+}
