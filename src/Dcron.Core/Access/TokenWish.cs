@@ -45,6 +45,8 @@ public sealed record TokenWish(string Name, Role Role, ImmutableArray<JobLabel> 
         var name = document.Text("name", new JobDocumentText(LongestName, "deploy")) ?? "";
         var role = RoleWords.Read(document.Text("role", new JobDocumentText(LongestName, "viewer")) ?? "");
         var labels = document.Map("labels", MaxLabels, JobDocumentReader.LabelValue, LabelsExample, key => key.Contains('=') ? "must not hold '='" : null);
+        // Elsewhere null means absent; here that would widen the token.
+        if (labels is not null && labels.Count < document.Take("labels")?.GetPropertyCount()) document.Wrong("labels", "must all have a value", LabelsExample);
         var endless = document.Take("for") is { } given && JobDocumentObject.IsWord(given, "ever");
         TimeSpan? lasts = endless ? null : document.Duration("for", Shortest, Longest, "90d") ?? TokenRules.Lifetime;
         document.Close();

@@ -11,6 +11,7 @@ namespace Dcron.Node.Access;
 internal static class AdminTokenFile
 {
     private const string Prefix = "admin-token.";
+    private const int IdLength = 12;
 
     /// <summary>Makes a token and leaves its hash. The text that is returned is the only one there is.</summary>
     /// <param name="fingerprint">Of the cluster's authority; null: it has none.</param>
@@ -33,9 +34,13 @@ internal static class AdminTokenFile
 
     public static string PathOf(string dataDir, string id) => Path.Combine(dataDir, Prefix + id);
 
-    /// <summary>The ids of those that wait.</summary>
+    /// <summary>The ids of those that wait. The file of a job's output, which ends in <c>.log</c>, is never taken for one.</summary>
     public static IReadOnlyList<string> Waiting(string dataDir) =>
-        [.. Directory.GetFiles(dataDir, Prefix + "*", new EnumerationOptions()).Select(path => Path.GetFileName(path)[Prefix.Length..])];
+    [
+        .. Directory.GetFiles(dataDir, Prefix + "*", new EnumerationOptions())
+            .Select(path => Path.GetFileName(path)[Prefix.Length..])
+            .Where(id => id.Length == IdLength && id.All(char.IsAsciiLetterOrDigit)),
+    ];
 
     /// <exception cref="InvalidDataException">It holds no hash.</exception>
     public static async Task<TokenCommand.Adopt> ReadAsync(string dataDir, string id, CancellationToken cancel) =>

@@ -89,8 +89,15 @@ internal sealed class DkronJobs(IDcronClient client, IJobProjection projection, 
         var editor = client is GuardedClient guarded ? new DkronJobs(guarded.As(Role.Editor), projection, clock) : this;
         MisfirePolicy? own = null;
         await editor.ChangeAsync(name, job => job with { Misfire = Skipping(own = job.Misfire) }, cancel);
-        await SendAsync(new JobCommand.Resume(name), cancel);
-        await editor.ChangeAsync(name, job => own is not null && job.Misfire == Skipping(own) ? job with { Misfire = own } : job, cancel);
+        try
+        {
+            await SendAsync(new JobCommand.Resume(name), cancel);
+        }
+        finally
+        {
+            // Also where the client has left or the resume is refused: nobody has asked for another policy.
+            await editor.ChangeAsync(name, job => own is not null && job.Misfire == Skipping(own) ? job with { Misfire = own } : job, CancellationToken.None);
+        }
     }
 
     // A Dkron job that is enabled makes up for nothing, whatever its policy for outages is: so it has this one while it is resumed.

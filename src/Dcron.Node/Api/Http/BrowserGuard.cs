@@ -3,7 +3,7 @@ using System.Net;
 namespace Dcron.Node.Api.Http;
 
 /// <summary>
-/// Keeps web pages away from a node that has no authentication yet. A page of another site can make a browser on this machine send
+/// Keeps web pages away from a node that asks nobody who they are. A page of another site can make a browser on this machine send
 /// requests to loopback: as itself, which its <c>Origin</c> gives away, or after pointing its own name at 127.0.0.1 (DNS rebinding), which
 /// the <c>Host</c> gives away. Programs send no <c>Origin</c> and are not affected. Bodies must be declared as JSON besides, which a plain
 /// HTML form cannot do.
