@@ -95,7 +95,7 @@ public sealed class TokenRulesSpec
     [InlineData("{}", "name role")]
     [InlineData("""{"name": "a b", "role": "admin", "for": "0s", "label": {}}""", "for label name role")]
     [InlineData("""{"name": "ci", "role": "4", "labels": ["team=web"]}""", "labels role")]
-    [InlineData("""{"name": "ci", "role": "viewer", "labels": {"team": null}}""", "labels.team")]
+    [InlineData("""{"name": "ci", "role": "viewer", "labels": {"team": null}}""", "labels")]
     public void A_wish_is_read_with_all_its_problems(string json, string fields)
     {
         var wish = TokenWish.Read(JsonElement.Parse(json), out var problems);

@@ -84,7 +84,8 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
         Assert.Contains("\"job\":\"digest\",\"change\":\"created\"", seen);
         Assert.DoesNotContain("payroll", seen);
         await Until.TrueAsync("the team's one run is counted", AskingCluster.Patience, async () =>
-            (await cluster.SendAsync(token, "GET /v1/stats")).Json.GetProperty("stats").EnumerateArray().Sum(d => d.GetProperty("success_count").GetInt32()) == 1);
+            (await cluster.SendAsync(token, "GET /v1/stats")).Json.GetProperty("stats").EnumerateArray()
+                .Sum(day => day.GetProperty("success_count").GetInt32()) == 1);
     }
 
     [Fact]
@@ -120,7 +121,8 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
 
         Assert.DoesNotContain(AskingCluster.Value, exported + shown);
         Assert.Contains("The hook", shown);
-        foreach (var (request, body) in new[] { ("PUT /api/jobs/hook", exported), ("POST /api/jobs:apply?dryRun=true", $"[{exported}]"), ("POST /v1/jobs", shown) })
+        (string, string)[] imports = [("PUT /api/jobs/hook", exported), ("POST /api/jobs:apply?dryRun=true", $"[{exported}]"), ("POST /v1/jobs", shown)];
+        foreach (var (request, body) in imports)
             Assert.Contains("has '***' for work.headers.Authorization, work.body", (await cluster.SendAsync(cluster.Admin, request, body)).Text);
         Assert.Contains(AskingCluster.Value, (await cluster.DoAsync("GET /api/jobs/hook")).GetRawText());
     }
@@ -142,7 +144,8 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
         Assert.Equal(("127.0.0.1", "192.0.2.7"), (await FromAsync(cluster.Endpoint), await FromAsync(cluster.OtherEndpoint)));
 
         async Task<string?> FromAsync(string node) =>
-            (await cluster.SendAsync(cluster.Admin, $"GET {node}/api/whoami", null, ("X-Forwarded-For", "192.0.2.1, 192.0.2.7"))).Json.GetProperty("from").GetString();
+            (await cluster.SendAsync(cluster.Admin, $"GET {node}/api/whoami", null, ("X-Forwarded-For", "192.0.2.1, 192.0.2.7")))
+                .Json.GetProperty("from").GetString();
     }
 
     [Fact]

@@ -24,7 +24,8 @@ public sealed class BadTokensSpec : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         host = await ApiHost.OverAsync(new FakeClient { Access = new AccessSettings(Required: true) });
-        await Keeper.SendAsync(new TokenCommand.Create(Caller.Anybody, good.Id, good.Hash, new TokenWish("ci", Role.Viewer, [], TimeSpan.FromHours(1))), default);
+        var wish = new TokenWish("ci", Role.Viewer, [], TimeSpan.FromHours(1));
+        await Keeper.SendAsync(new TokenCommand.Create(Caller.Anybody, good.Id, good.Hash, wish), default);
     }
 
     public ValueTask DisposeAsync() => host.DisposeAsync();

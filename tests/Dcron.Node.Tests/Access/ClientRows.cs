@@ -32,8 +32,8 @@ internal static class ClientRows
         Row(Viewers, (c, _) => c.FindExecutionsAsync(ExecutionQuery.All, null, 1000, None), (page, run) => page.Items.Any(one => one.Id == run)),
         Row(Viewers, (c, run) => c.FindExecutionAsync(run, None), (found, _) => found is not null),
         Row(Viewers, (c, run) => c.ChartAsync(run.Due, run.Due + Hour, Hour, run.Job, None), (chart, _) => chart.Steps[0].Total > 0),
-        Row(Viewers, (c, run) => c.ReadOutputAsync(new AttemptId(run, "a", 1), 0, None).AnyAsync().AsTask(), (any, _) => any),
-        Row(Viewers, (c, run) => c.FollowOutputAsync(new AttemptId(run, "a", 1), 0, None).AnyAsync().AsTask(), (any, _) => any),
+        Row(Viewers, (c, run) => AnyAsync(c.ReadOutputAsync(new AttemptId(run, "a", 1), 0, None)), (any, _) => any),
+        Row(Viewers, (c, run) => AnyAsync(c.FollowOutputAsync(new AttemptId(run, "a", 1), 0, None)), (any, _) => any),
         Row(Viewers, (c, run) => c.AccountAsync(run.Job, run.Due - Hour, run.Due, None), (entries, _) => entries is not null),
         Row(Viewers, (c, run) => c.WhyAsync(run.Job, new WhyQuestion(null, null, null), None), (why, _) => why is not null),
         Row(Viewers, (c, run) => c.PlanBackfillAsync(run.Job, run.Due - Hour, run.Due, None), (plan, _) => plan is not null),
@@ -73,6 +73,12 @@ internal static class ClientRows
     public static JobId Deleted(JobId job) => JobId.Of($"{job}-old");
 
     private static bool IsFound(JobReply reply, ExecutionId run) => reply != new JobReply.NotFound(run.Job);
+
+    private static async Task<bool> AnyAsync(IAsyncEnumerable<OutputPart> output)
+    {
+        await using var parts = output.GetAsyncEnumerator();
+        return await parts.MoveNextAsync();
+    }
 
     private static JobDefinition OfWeb(JobId job)
     {

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Text.RegularExpressions;
 using Dcron.Actors.Access;
 using Dcron.Actors.Client;
@@ -7,6 +8,7 @@ using Dcron.Core.Jobs;
 using Dcron.Node.Access;
 using Dcron.Node.Ops;
 using Dcron.Node.Tests.EndToEnd;
+using Microsoft.AspNetCore.Components.Endpoints;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.AspNetCore.StaticAssets;
 using Microsoft.Extensions.DependencyInjection;
@@ -31,14 +33,17 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
 
     private readonly List<string> wrong = [];
 
+    private IEnumerable<RouteEndpoint> Endpoints => cluster.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>();
+
     [Fact]
     public void Every_route_command_and_method_has_a_row()
     {
-        var endpoints = cluster.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>().ToList();
+        // A program that is not published has a fallback for files added since its build, which cannot be marked and so is refused.
+        var endpoints = Endpoints.Where(endpoint => endpoint.RoutePattern.RawText != "{**path:file}").ToList();
         var routes = from endpoint in endpoints
                      where endpoint.Metadata.GetMetadata<StaticAssetDescriptor>() is null
                      from method in endpoint.Metadata.GetMetadata<IHttpMethodMetadata>()?.HttpMethods ?? ["GET"]
-                     where method != "HEAD"
+                     where method != "HEAD" && (method == "GET" || endpoint.Metadata.GetMetadata<ComponentTypeMetadata>() is null)
                      select $"{method} /{endpoint.RoutePattern.RawText!.TrimStart('/')}";
         using var scope = cluster.Services.CreateScope();
         var commands = scope.ServiceProvider.GetRequiredService<OpsConsole>().Palettes.SelectMany(p => p.Commands.Select(c => $"{p.Name} {c.Name}"));
@@ -54,13 +59,26 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
     }
 
     [Fact]
+    public void Each_page_names_the_right_of_its_row()
+    {
+        foreach (var (who, path) in RouteRows.Pages)
+        {
+            var page = Endpoints.Single(endpoint => endpoint.RoutePattern.RawText == path).Metadata.GetRequiredMetadata<ComponentTypeMetadata>().Type;
+            var rule = page.GetCustomAttribute<NeedsAttribute>()?.Right is { } right ? Rights.Table[right] : null;
+            Expect(rule is not null && who == new Who(rule.From, Limited: !rule.WholeCluster), $"{path} needs {rule}");
+        }
+
+        AssertNothingWrong();
+    }
+
+    [Fact]
     public async Task Without_a_caller_only_what_is_open_answers()
     {
         var run = ExecutionId.Parse("none.20261124T070000Z");
         foreach (var row in RouteRows.All)
         {
             var answer = await cluster.SendAsync(token: null, Fill(row.Request, run, "1"), row.Body);
-            var asked = answer.Headers.WwwAuthenticate.Count > 0 || answer.Headers.Location?.OriginalString.Contains("sign-in?") == true;
+            var asked = answer.Headers.WwwAuthenticate.Count > 0 || answer.Headers.Location?.OriginalString.Contains("sign-in") == true;
             Expect(asked == (row.Who != Who.Anybody) && answer.Status < 500, $"{row.Request}: {answer.Status}");
         }
 

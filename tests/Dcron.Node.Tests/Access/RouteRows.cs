@@ -9,7 +9,7 @@ internal sealed record RouteRow(Who Who, string Request, string? Body = null)
     /// <summary>It would end the node, so it is sent only for those who are to be refused.</summary>
     public bool IsFinal { get; init; }
 
-    public string Route => Request.Split('?')[0];
+    public string Route => Request.EndsWith('}') ? Request : Request.Split('?')[0];
 }
 
 /// <summary>Every route of a node, and who may use it. <see cref="RightsMatrixSpec"/> sends them in this order.</summary>
@@ -17,6 +17,14 @@ internal static class RouteRows
 {
     private const string Job = """{"name": "JOB", "labels": {"team": "web"}, "schedule": "@manually", "work": {"kind": "noop"}}""";
     private const string DkronJob = """{"name": "JOB", "metadata": {"team": "web"}, "schedule": "@manually", "executor": "noop"}""";
+
+    public static readonly (Who Who, string Path)[] Pages =
+    [
+        (Viewers, "/"), (Viewers, "/jobs"), (Viewers, "/jobs/{Name}"), (Viewers, "/executions/{Name}"), (Viewers, "/timeline"), (Viewers, "/deleted"),
+        (Viewers, "/nodes"), (Viewers, "/cluster"), (Viewers, "/me"), (Viewers, "/tokens"), (Viewers, "/not-found"),
+        (Editors, "/new"), (Editors, "/jobs/{Name}/edit"), (Editors, "/import"),
+        (Administrators, "/audit"),
+    ];
 
     public static readonly RouteRow[] All =
     [
@@ -26,6 +34,18 @@ internal static class RouteRows
         new(Anybody, "GET /health"),
         new(Anybody, "GET /ui/{**page}"),
         new(Anybody, "GET /openapi/v1.json"),
+        new(Anybody, "GET /docs/scalar.js"),
+        new(Anybody, "GET /docs/scalar.aspnetcore.js"),
+        new(Anybody, "GET /docs/favicon.svg"),
+        new(Anybody, "GET /docs/{documentName?}"),
+
+        // The web UI. Whoever may see anything gets its frame, and in it the page or what that would take.
+        .. Pages.Select(page => new RouteRow(Viewers, $"GET {page.Path}")),
+        new(Viewers, "GET /_blazor"),
+        new(Viewers, "GET /_blazor/negotiate"),
+        new(Viewers, "GET /_blazor/disconnect/"),
+        new(Viewers, "GET /_blazor/initializers/"),
+        new(Viewers, "GET /_framework/opaque-redirect"),
 
         // Reading.
         new(Viewers, "GET /api/whoami"),
@@ -58,6 +78,9 @@ internal static class RouteRows
         new(Viewers, "GET /api/cluster"),
         new(Viewers, "GET /api/ops"),
         new(Viewers, "POST /api/ops", """{"line": "help"}"""),
+        new(Viewers, "GET /api/jobs/{name}/audit"),
+        new(Administrators, "GET /api/audit"),
+        new(Administrators, "GET /api/audit:export"),
         new(ViewersOfAll, "GET /metrics"),
         new(Viewers, "GET /debug/vars"),
         new(Viewers, "GET /v1/"),
