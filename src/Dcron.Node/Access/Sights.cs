@@ -9,7 +9,7 @@ namespace Dcron.Node.Access;
 
 /// <summary>The cluster as all callers see it who have the same labels, and may see values or not. It asks nobody who they are, and changes nothing.</summary>
 /// <param name="Client">That of a viewer.</param>
-internal sealed record Sight(IDcronClient Client, IJobProjection Jobs, Timeline Timeline, ExecutionList Executions, JobWarner Warner);
+internal sealed record Sight(IDcronClient Client, IJobProjection Jobs, Timeline Timeline, JobWarner Warner);
 
 /// <summary>Keeps one <see cref="Sight"/> for all who see the same, so that what is filtered or gathered for one serves all.</summary>
 internal sealed class Sights(
@@ -35,6 +35,6 @@ internal sealed class Sights(
         var visit = new Visit(AccessSettings.Open, tokens, clock);
         visit.Enter(Caller.Anybody with { Role = Role.Viewer, Labels = caller.Labels }, from: "", door: "");
         var reader = new GuardedClient(client, seen, visit);
-        return new Sight(reader, seen, new Timeline(reader, seen, clock), new ExecutionList(reader, seen), new JobWarner(reader, seen, clock));
+        return new Sight(reader, seen, new Timeline(reader, seen, clock), new JobWarner(reader, seen, clock));
     }
 }

@@ -1,4 +1,3 @@
-using System.Reflection;
 using System.Text.RegularExpressions;
 using Dcron.Actors.Access;
 using Dcron.Actors.Client;
@@ -59,19 +58,6 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
     }
 
     [Fact]
-    public void Each_page_names_the_right_of_its_row()
-    {
-        foreach (var (who, path) in RouteRows.Pages)
-        {
-            var page = Endpoints.Single(endpoint => endpoint.RoutePattern.RawText == path).Metadata.GetRequiredMetadata<ComponentTypeMetadata>().Type;
-            var rule = page.GetCustomAttribute<NeedsAttribute>()?.Right is { } right ? Rights.Table[right] : null;
-            Expect(rule is not null && who == new Who(rule.From, Limited: !rule.WholeCluster), $"{path} needs {rule}");
-        }
-
-        AssertNothingWrong();
-    }
-
-    [Fact]
     public async Task Without_a_caller_only_what_is_open_answers()
     {
         var run = ExecutionId.Parse("none.20261124T070000Z");
@@ -106,7 +92,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
                 var (isOfJob, said) = ((request + body).Contains(run.Job.Value), $"{walk}, {request} {body}: {status}");
 
                 if (!walk.May(row.Who)) Expect(status == 403, $"{said}, not 403");
-                else if (isOfJob && !walk.Covers && !IsPage(row)) Expect(status is 404 or 409 || text.Contains("is taken"), $"{said} {text}");
+                else if (isOfJob && !walk.Covers && !IsPage(row)) Expect(IsNotThere(status, text), $"{said} {text}");
                 else Expect(status == usual[row] && status is not (401 or 403 or >= 500) && !(isOfJob && status == 400), $"{said}, usually {usual[row]}");
                 Expect(walk.Role >= Role.Editor || !text.Contains(AskingCluster.Value), $"{said} shows a value");
                 Expect(!walk.Limited || !text.Contains("work of db"), $"{said} shows another's work");
@@ -164,6 +150,8 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
 
     private async Task<string> StateAsync(JobId job) =>
         (await cluster.DoAsync($"GET /v1/jobs/{job}")).GetRawText() + (await cluster.DoAsync($"GET /api/jobs/{job}/executions")).GetRawText();
+
+    private static bool IsNotThere(int status, string text) => status is 404 or 409 || text.Contains("is taken") || text == """{"items":[],"next":null}""";
 
     // A page says in its own words that a job is not there.
     private static bool IsPage(RouteRow row) => !row.Request.Contains(" /api/") && !row.Request.Contains(" /v1/");

@@ -18,7 +18,7 @@ internal static class RouteRows
     private const string Job = """{"name": "JOB", "labels": {"team": "web"}, "schedule": "@manually", "work": {"kind": "noop"}}""";
     private const string DkronJob = """{"name": "JOB", "metadata": {"team": "web"}, "schedule": "@manually", "executor": "noop"}""";
 
-    public static readonly (Who Who, string Path)[] Pages =
+    private static readonly (Who Who, string Path)[] Pages =
     [
         (Viewers, "/"), (Viewers, "/jobs"), (Viewers, "/jobs/{Name}"), (Viewers, "/executions/{Name}"), (Viewers, "/timeline"), (Viewers, "/deleted"),
         (Viewers, "/nodes"), (Viewers, "/cluster"), (Viewers, "/me"), (Viewers, "/tokens"), (Viewers, "/not-found"),
@@ -39,8 +39,11 @@ internal static class RouteRows
         new(Anybody, "GET /docs/favicon.svg"),
         new(Anybody, "GET /docs/{documentName?}"),
 
-        // The web UI. Whoever may see anything gets its frame, and in it the page or what that would take.
-        .. Pages.Select(page => new RouteRow(Viewers, $"GET {page.Path}")),
+        // The web UI.
+        new(Anybody, "GET /sign-in"),
+        new(Anybody, "POST /sign-in"),
+        new(Anybody, "POST /sign-out"),
+        .. Pages.Select(page => new RouteRow(page.Who, $"GET {page.Path}")),
         new(Viewers, "GET /_blazor"),
         new(Viewers, "GET /_blazor/negotiate"),
         new(Viewers, "GET /_blazor/disconnect/"),
@@ -76,6 +79,7 @@ internal static class RouteRows
         new(Viewers, "GET /api/nodes"),
         new(Viewers, "GET /api/nodes/{name}"),
         new(Viewers, "GET /api/cluster"),
+        new(Viewers, "GET /api/certificates"),
         new(Viewers, "GET /api/ops"),
         new(Viewers, "POST /api/ops", """{"line": "help"}"""),
         new(Viewers, "GET /api/jobs/{name}/audit"),
@@ -139,13 +143,16 @@ internal static class RouteRows
         new(EditorsOfAll, "POST /v1/pause"),
         new(EditorsOfAll, "POST /v1/unpause"),
 
-        // Nodes. What would end one names none that there is.
+        // Nodes. None ends by these: they name no node that there is, and the cluster has no authority.
         new(Administrators, "POST /api/nodes/{name}/drain"),
         new(Administrators, "POST /api/nodes/{name}/undrain"),
         new(Administrators, "POST /api/cluster/leave", """{"node": "none"}"""),
         new(Administrators, "POST /api/cluster/down", """{"node": "none"}"""),
         new(Administrators, "POST /api/cluster/down-unreachable"),
         new(Administrators, "POST /api/cluster/handover"),
+        new(Administrators, "POST /api/invitations"),
+        new(Administrators, "POST /api/nodes/{name}/revoke"),
+        new(Administrators, "POST /api/authority/rotate"),
         new(Administrators, "POST /v1/leave") { IsFinal = true },
     ];
 
