@@ -35,10 +35,18 @@ internal sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] I
     {
         return visit.ChangeAsync(Right.Edit, new Change("job.delete-history", $"job/{job}"), DeleteAsync, cancel);
 
-        // The history knows no labels, so the partition is asked first.
-        async Task<bool> DeleteAsync() =>
-            (visit.Caller is not { IsLimited: true } by || await whole.SendAsync(Signed(new JobCommand.RestartTally(job), by), cancel) is JobReply.Accepted)
-            && await whole.DeleteHistoryAsync(job, cancel);
+        async Task<bool> DeleteAsync()
+        {
+            if (visit.Caller is not { IsLimited: true } by) return await whole.DeleteHistoryAsync(job, cancel);
+            if (!await IsOwnAsync(by)) return false;
+            await whole.DeleteHistoryAsync(job, cancel);
+            return true;
+        }
+
+        // The history knows no labels, so the partition is asked first. Dkron's API deletes it right after the job.
+        async Task<bool> IsOwnAsync(Caller by) =>
+            await whole.SendAsync(Signed(new JobCommand.RestartTally(job), by), cancel) is JobReply.Accepted
+            || (await FindDeletedAsync(job, cancel) is not null && await whole.FindJobAsync(job, cancel) is null);
     }
 
     public async Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 using Dcron.Core.Access;
 using Dcron.Core.Trust;
 using Dcron.Node.Access;
@@ -108,6 +107,17 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
     }
 
     [Fact]
+    public async Task A_job_that_its_team_deletes_as_in_Dkron_takes_its_history_along()
+    {
+        await cluster.JobWithRunAsync("sitemap", "seo");
+
+        await cluster.SendAsync(await cluster.TokenAsync("seo-team", Role.Editor, "seo"), "DELETE /v1/jobs/sitemap");
+
+        await Until.TrueAsync("its run is gone", AskingCluster.Patience, async () =>
+            (await cluster.DoAsync("GET /api/executions?job=sitemap")).GetProperty("items").GetArrayLength() == 0);
+    }
+
+    [Fact]
     public async Task What_a_viewer_exports_has_no_values_and_is_not_imported()
     {
         const string dkron = $$$"""
@@ -157,7 +167,7 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
     // Read by another process: to close a file here would drop the locks that SQLite holds on it.
     private async Task<string> StoredAsync()
     {
-        var files = new ProcessStartInfo("cat", Directory.GetFiles(cluster.Data)) { RedirectStandardOutput = true, StandardOutputEncoding = Encoding.Latin1 };
+        var files = new ProcessStartInfo("cat", Directory.GetFiles(cluster.Data)) { RedirectStandardOutput = true, UseShellExecute = false };
         using var cat = Process.Start(files)!;
         return await cat.StandardOutput.ReadToEndAsync();
     }

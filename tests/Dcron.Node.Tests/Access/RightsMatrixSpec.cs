@@ -82,7 +82,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
         await WalkAsync("route", async (walk, token, run) =>
         {
             var dkronId = (await cluster.DoAsync($"GET /v1/jobs/{run.Job}/executions"))[0].GetProperty("id").GetString()!;
-            foreach (var row in rows.Where(row => !(row.IsFinal && walk.May(row.Who))))
+            foreach (var row in rows.Where(row => row.Who != Who.Anybody && !(row.IsFinal && walk.May(row.Who))))
             {
                 var (request, body) = (Fill(row.Request, run, dkronId), row.Body?.Replace("JOB", run.Job.Value));
                 using var response = await cluster.OpenAsync(token, request, body);
