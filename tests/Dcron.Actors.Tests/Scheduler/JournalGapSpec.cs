@@ -32,4 +32,3 @@ public sealed class JournalGapSpec
 
     private static JobDefinition Job(JobId name) => new() { Name = name, Schedule = ScheduleParser.Parse("* * * * *", null, name), Work = new NoopWork() };
 }
-}
