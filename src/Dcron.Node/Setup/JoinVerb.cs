@@ -65,7 +65,7 @@ internal static class JoinVerb
         var config = draft.Read();
         PortCheck.Run(config);
         // The real grant is secret, and comes with the certificate.
-        if (runsEtcd) await StoreSetup.CheckAsync(config, StoreSetup.Found());
+        if (runsEtcd) await StoreSetup.CheckAsync(config, joins: true, offer.EtcdVersion);
         return config;
     }
 

@@ -58,7 +58,10 @@ internal sealed class JoinDesk(NodeConfig config, TrustFolder folder, ITrustClie
 
     private async Task<Offer> OfferAsync(HttpContext http, OfferRequest request) =>
         new((await InvitationAsync(http, request.Token, request.Key)).Roles, config.Etcd?.Managed is not null, clock.GetUtcNow(),
-            SharedSettings.LocalOf(config));
+            SharedSettings.LocalOf(config))
+        {
+            EtcdVersion = config.Etcd?.Managed?.Known.Last.Version,
+        };
 
     private async Task<JoinAnswer> JoinAsync(HttpContext http, JoinRequest request)
     {

@@ -28,7 +28,11 @@ internal sealed record OfferRequest(string Token, string Key);
 
 /// <param name="Clock">Of the node that answers.</param>
 /// <param name="LocalKeys">Settings of the store that a scheduler node does not get, since they hold for that machine alone.</param>
-internal sealed record Offer(ImmutableArray<string> Roles, bool RunsEtcd, DateTimeOffset Clock, string[] LocalKeys);
+internal sealed record Offer(ImmutableArray<string> Roles, bool RunsEtcd, DateTimeOffset Clock, string[] LocalKeys)
+{
+    /// <summary>Of the etcd that the cluster runs; null: none, or not known.</summary>
+    public Version? EtcdVersion { get; init; }
+}
 
 /// <param name="Nonce">What the machine says meanwhile to whoever connects to its remoting address.</param>
 /// <param name="Signature">Of the token, by the node's key.</param>

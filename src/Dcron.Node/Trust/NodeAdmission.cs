@@ -6,12 +6,15 @@ using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 using Dcron.Node.Access;
 using Dcron.Node.Api.Http;
+using Dcron.Node.Configuration;
+using Dcron.Node.Stores.Managed;
 
 namespace Dcron.Node.Trust;
 
 /// <summary>Invitations, revocations and certificates for one caller. What cannot be done is an <see cref="AdmissionRefusedException"/>.</summary>
 /// <param name="keeper">Null: the cluster is open.</param>
-internal sealed class NodeAdmission(Visit visit, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock, ITrustClient? keeper = null)
+internal sealed class NodeAdmission(
+    Visit visit, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock, ITrustClient? keeper = null, NodeConfig? config = null)
 {
     private static readonly TimeSpan ConfirmWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
@@ -54,6 +57,7 @@ internal sealed class NodeAdmission(Visit visit, [FromKeyedServices(Unguarded.Ke
         var known = (await Keeper.AskAsync(new TrustCommand.Show(), cancel)).Book.Cluster;
         var node = known.Nodes.LastOrDefault(n => n.Name == name) ?? throw new AdmissionRefusedException(
             $"No node named '{ApiProblem.Shown(name)}' has a certificate; 'dcron node certificates' lists those that have.", ProblemKind.NodeNotFound);
+        if (await Revocations.ObjectionAsync(config, name, cancel) is { } objection) throw new AdmissionRefusedException(objection);
         var answer = await ChangeAsync("node.revoke", $"node/{name}", new TrustCommand.Revoke(name), cancel);
         var unconfirmed = await PutOutAsync(name, answer.Behind, cancel);
         List<string> notes = [];

@@ -12,6 +12,16 @@ internal sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRev
     public static Revocations Of(NodeConfig config) => config.Trust is { } trust
         ? new(() => NodeKeys.Of(trust.Certificate), key => trust.Present.Cluster.WithKey(key)?.RevokedAt is not null)
         : new(() => "", _ => false);
+
+    /// <summary>Why the store cannot do without a node now; null: it can, or the asked node runs no member and cannot tell.</summary>
+    public static async Task<string?> ObjectionAsync(NodeConfig? asked, string name, CancellationToken cancel)
+    {
+        if (asked?.Etcd?.Managed is not { } settings) return null;
+        using var admin = new EtcdAdmin(settings);
+        return await admin.LookAsync(cancel) is { } members
+            ? MemberRules.AgainstRevoking(members, name)
+            : StoreReport.WithoutMajority(settings.Known.Last).Text;
+    }
 }
 
 /// <summary>

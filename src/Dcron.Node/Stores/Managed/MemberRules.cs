@@ -47,6 +47,18 @@ internal static class MemberRules
         return wanted && members.FirstOrDefault(m => m is { Votes: false, Answers: true }) is { } learner ? new MemberStep.Promote(learner) : null;
     }
 
+    /// <summary>Why a node must not be revoked now; null: it may. Its member ends with it, whether or not etcd has let it go.</summary>
+    public static string? AgainstRevoking(IReadOnlyList<StoreMember> members, string name)
+    {
+        if (!members.Any(m => m.Name == name && m is { Votes: true, Answers: true })) return null;
+        var isOnlyVoter = members.Count(m => m.Votes) == 1;
+        var left = members.Where(m => m.Name != name && (m.Votes || isOnlyVoter)).ToList();
+        if (left.Count(m => m.Answers) > left.Count / 2) return null;
+        var away = string.Join(", ", left.Where(m => !m.Answers).Select(m => m.Name));
+        return $"Without {name} the store would have no majority, and nothing would be scheduled. "
+            + (isOnlyVoter ? "Another scheduler node must run first, to take it over." : $"Start or revoke {away} first.");
+    }
+
     /// <summary>The next step of a node that has no data of etcd.</summary>
     public static MemberStep Enter(IReadOnlyList<StoreMember> members, string name, string peerUrl)
     {

@@ -19,11 +19,15 @@ internal static class StoreSetup
         : null;
 
     /// <exception cref="StartException">This machine cannot run the member.</exception>
-    public static async Task CheckAsync(NodeConfig toBe, string grant)
+    public static Task CheckAsync(NodeConfig toBe, string grant) => CheckAsync(toBe, joins: Read(grant).Store is not null, Read(grant).Store?.Version);
+
+    /// <summary>The same before an invitation is spent, and so without the grant.</summary>
+    /// <param name="store">Of the etcd that is joined; null: not known.</param>
+    public static async Task CheckAsync(NodeConfig toBe, bool joins, Version? store)
     {
         var settings = ManagedEtcdSettings.Of(toBe);
-        (await EtcdProgram.FindAsync(settings.Program)).CheckFits(Read(grant).Store?.Version);
-        if (settings.Folder.HasData && Read(grant).Store is not null)
+        (await EtcdProgram.FindAsync(settings.Program)).CheckFits(store);
+        if (settings.Folder.HasData && joins)
             throw new StartException(NodeExitCode.Store, $"{settings.Folder.Root} holds the data of an earlier member. Move that folder away, and join again.");
         EtcdProcess.CheckPorts(toBe);
     }

@@ -130,6 +130,8 @@ public sealed class ManagedEtcdSpec
         await RefusedAsync(NodeExitCode.Store, "Copy it from another scheduler node", node.StartAsync);
         await File.WriteAllTextAsync(node.Folder.Members, "{}");
         await RefusedAsync(NodeExitCode.Store, "members.json is damaged", node.StartAsync);
+        Directory.CreateDirectory(Path.Combine(node.Folder.Data, "member", "wal"));
+        await RefusedAsync(NodeExitCode.Store, "data of an earlier member", () => StoreSetup.CheckAsync(node.Config, joins: true, null));
     }
 
     [Theory]

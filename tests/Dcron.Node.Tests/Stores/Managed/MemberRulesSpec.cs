@@ -34,6 +34,18 @@ public sealed class MemberRulesSpec
     public void A_node_without_data_enters_as_a_learner(string members, string at, string expected) =>
         Assert.Contains(expected, Said(MemberRules.Enter(Of(members), "n", at)), StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("A B C", "may")]
+    [InlineData("A B", "may")]
+    [InlineData("A B- C", "may")]
+    [InlineData("A b C D-", "may")]
+    [InlineData("a B", "may")]
+    [InlineData("a- B", "Another scheduler node must run first")]
+    [InlineData("A B C-", "Start or revoke c first")]
+    [InlineData("A B C- d", "Start or revoke c first")]
+    public void A_voter_is_revoked_only_where_a_majority_stays(string members, string expected) =>
+        Assert.Contains(expected, MemberRules.AgainstRevoking(Of(members), "b") ?? "may", StringComparison.Ordinal);
+
     [Fact]
     public void Members_defragment_in_turn()
     {

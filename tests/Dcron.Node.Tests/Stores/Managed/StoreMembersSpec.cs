@@ -41,6 +41,8 @@ public sealed class StoreMembersSpec
         await Until.TrueAsync("b tells", StoreNode.Patience, async () => (await b.RunAsync("status")).Said.Contains("no answer", StringComparison.Ordinal));
 
         await b.SaysAsync("if it is gone for good, 'dcron node revoke a'");
+        await Until.TrueAsync("c cannot be spared", StoreNode.Patience, async () =>
+            (await Revocations.ObjectionAsync(b.Config, "c", default))?.Contains("Start or revoke a first", StringComparison.Ordinal) == true);
         await d.JoinAsync(b);
         Assert.Equal("of three", await d.GetAsync());
         a.Revoke();
