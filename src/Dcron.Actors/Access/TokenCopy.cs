@@ -34,7 +34,8 @@ public sealed class TokenCopy(TimeProvider clock)
     {
         lock (gate)
         {
-            if (told.Version < heard?.Version || (told.All is null && told.Version != heard?.Version)) return false;
+            // Where nothing but older ones come for long, the journal was restored.
+            if ((told.Version < heard?.Version && IsGood) || (told.All is null && told.Version != heard?.Version)) return false;
             heard = new Heard(told.Version, told.All is null ? Book : TokenBook.Empty.Apply(told.All), told.SharedKey, clock.GetTimestamp());
         }
         if (told.All is not null) Changed?.Invoke(this, EventArgs.Empty);

@@ -102,7 +102,9 @@ internal sealed class TokenKeeper : ClusterKeeper
     private void Follow(FollowTokens follow)
     {
         Sender.Tell(new TokensTold(version, follow.Version == version ? null : book.Whole, sharedKey));
-        foreach (var one in waiting.Where(one => one.Version <= follow.Version)) one.Missing.RemoveAll(node => node.Address == Sender.Path.Address);
+        // A copy that is ahead is from before the journal was restored, and has taken nothing.
+        foreach (var one in waiting.Where(one => one.Version <= follow.Version && follow.Version <= version))
+            one.Missing.RemoveAll(node => node.Address == Sender.Path.Address);
         AnswerConfirmed();
 
         var now = clock.Now();

@@ -22,7 +22,7 @@ public enum TokenUse
 /// <param name="ExpiresAt">Null: never.</param>
 public sealed record AccessToken(string Id, TokenUse Use, string Hash, Caller Holder, string Maker, DateTimeOffset CreatedAt, DateTimeOffset? ExpiresAt)
 {
-    /// <summary>The API token with which it is revoked; null: it stands alone.</summary>
+    /// <summary>The token with which it is revoked; null: it stands alone.</summary>
     public string? Parent { get; init; }
 
     public DateTimeOffset? LastUsedAt { get; init; }

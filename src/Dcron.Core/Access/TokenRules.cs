@@ -38,8 +38,15 @@ public static class TokenRules
     private static TokenDecision? Ended(TokenBook book, Caller by, DateTimeOffset now) =>
         book.WhyNot(by, now) is { } why ? Refuse(TokenFault.Denied, why) : null;
 
-    private static IEnumerable<AccessToken> Of(TokenBook book, Caller by) =>
-        book.All.Where(token => by.May(Right.Administer) || (token.Holder.Subject == by.Subject && by.Covers(token.Holder)));
+    // A token owns itself and what was made with it, not its maker's others.
+    private static IEnumerable<AccessToken> Of(TokenBook book, Caller by)
+    {
+        if (by.May(Right.Administer)) return book.All;
+        var root = by.Kind == CallerKind.Token ? ParentFor(book, by) : null;
+        return book.All.Where(token => token.Holder.Subject == by.Subject && by.Covers(token.Holder) && (root is null || Descends(token)));
+
+        bool Descends(AccessToken? token) => token is not null && (token.Id == root.Id || Descends(book.Find(token.Parent)));
+    }
 
     private static TokenDecision Create(TokenBook book, TokenCommand.Create asked, DateTimeOffset now)
     {
@@ -55,9 +62,9 @@ public static class TokenRules
         if (!(wish.Lasts <= Lifetime)) return Refuse(TokenFault.Denied, $"Only an administrator makes tokens that last longer than {Lifetime.Days}d.");
         if (Counting(book, by, now).Count(own => own.Use == TokenUse.Api) >= MaxOfOne)
             return Refuse(TokenFault.Conflict, $"'{by.Name}' has {MaxOfOne} tokens, the most that one may have. Revoke one first.");
-        // Else whoever finds a token would make the next one with it, for ever. A JWT cannot be revoked, so its end is all there is.
-        var parent = ApiTokenOf(book, by);
-        var end = Instants.Earliest(token.ExpiresAt, parent?.ExpiresAt, by.Kind == CallerKind.Machine ? by.ExpiresAt : null);
+        // Else whoever finds a token would make the next one with it, for ever. Of a JWT or a certificate only the end is known.
+        var parent = ParentFor(book, by);
+        var end = Instants.Earliest(token.ExpiresAt, parent?.ExpiresAt, by.Kind is CallerKind.Machine or CallerKind.Certificate ? by.ExpiresAt : null);
         return Add(book, token with { Holder = holder with { Subject = by.Subject }, Parent = parent?.Id, ExpiresAt = end }, [], now);
     }
 
@@ -66,8 +73,11 @@ public static class TokenRules
         var by = asked.By;
         var end = Instants.Earliest(now + SessionLifetime, by.ExpiresAt);
         var session = new AccessToken(asked.Id, asked.Use, asked.Hash, by with { TokenId = null, ExpiresAt = null }, by.Name, now, end);
-        var oldest = Counting(book, by, now).Where(own => own.Use != TokenUse.Api).SkipLast(MaxOfOne - 1);
-        return Add(book, session with { Parent = ApiTokenOf(book, by)?.Id }, [.. oldest], now);
+        var open = Counting(book, by, now).Where(own => own.Use != TokenUse.Api).ToList();
+        var parents = book.All.Where(token => token.CountsAt(now)).Select(token => token.Parent).Append(by.TokenId).ToHashSet();
+        var oldest = open.Intersect(Of(book, by)).Where(own => !parents.Contains(own.Id)).Take(open.Count + 1 - MaxOfOne).ToList();
+        if (open.Count - oldest.Count >= MaxOfOne) return Refuse(TokenFault.Conflict, $"'{by.Name}' has too many sessions. Revoke one first.");
+        return Add(book, session with { Parent = ParentFor(book, by)?.Id }, [.. oldest], now);
     }
 
     // It is the way back in, so it is never refused for want of room or of a name.
@@ -114,9 +124,9 @@ public static class TokenRules
     private static IEnumerable<AccessToken> Counting(TokenBook book, Caller by, DateTimeOffset now) =>
         book.All.Where(token => token.Holder.Subject == by.Subject && token.CountsAt(now));
 
-    // The one that the caller has shown, or has signed in with.
-    private static AccessToken? ApiTokenOf(TokenBook book, Caller by) =>
-        book.Find(by.TokenId) is { Use: not TokenUse.Api } session ? book.Find(session.Parent) : book.Find(by.TokenId);
+    // The one that the caller has shown; for a browser, the one that it has signed in with.
+    private static AccessToken? ParentFor(TokenBook book, Caller by) =>
+        book.Find(by.TokenId) is { Use: TokenUse.Web } session ? book.Find(session.Parent) : book.Find(by.TokenId);
 
     private static TokenDecision Refuse(TokenFault fault, string why) => new(new TokenAnswer([]) { Fault = fault, Refusal = why });
 }

@@ -32,6 +32,7 @@ public sealed class TokenKeeperSpec(ITestOutputHelper output) : TestKit(Store.Se
         Store.Of(Sys).LetGo();
 
         await FollowAsync(keeper, (await Api.ExpectMsgAsync<TokensTold>()).Version - 1);
+        await FollowAsync(keeper, long.MaxValue);
         await ListedAsync(keeper);
         clock.Advance(TokenKeeper.ConfirmWithin);
 
@@ -69,6 +70,8 @@ public sealed class TokenKeeperSpec(ITestOutputHelper output) : TestKit(Store.Se
 
         Assert.False(copy.Take(old));
         Assert.Equal((first, clock.GetUtcNow()), (copy.Book.Find("t1")!.LastUsedAt, copy.Book.Find("t1")!.RevokedAt));
+        clock.Advance(TokenCopy.GoodFor);
+        Assert.True(copy.Take(old));
     }
 
     private IActorRef Start(long term)

@@ -43,6 +43,28 @@ public sealed class TokenRulesSpec
     }
 
     [Fact]
+    public void What_is_made_after_a_login_or_by_a_certificate_ends_with_that()
+    {
+        var login = Do(new TokenCommand.Begin(Ada, "login", "hash", TokenUse.Cli)).Tokens[0];
+        var (child, end) = (Make(login.Caller, "child").Tokens[0], now.AddDays(1));
+
+        Assert.Equal((login.Id, login.ExpiresAt), (child.Parent, child.ExpiresAt));
+        Assert.Equal(end, Make(Ada with { Kind = CallerKind.Certificate, ExpiresAt = end }, "other").Tokens[0].ExpiresAt);
+    }
+
+    [Fact]
+    public void A_token_ends_nothing_of_its_maker()
+    {
+        var (session, parent) = (Begin(Ada), Make(Ada, "parent").Tokens[0]);
+        var (child, sibling) = (Make(parent.Caller, "child").Tokens[0], Make(parent.Caller, "sibling").Tokens[0]);
+
+        for (var i = 0; i <= TokenRules.MaxOfOne; i++) Begin(child.Caller);
+        foreach (var other in new[] { session, parent, sibling }) Do(new TokenCommand.Revoke(child.Caller, other.Id));
+
+        Assert.All([session, parent, sibling], other => Assert.Null(book.WhyNot(other.Caller, now)));
+    }
+
+    [Fact]
     public void What_an_administrator_makes_outlives_their_token()
     {
         var first = Do(new TokenCommand.Adopt("first", "hash")).Tokens[0];
