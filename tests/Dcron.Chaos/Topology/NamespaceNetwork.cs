@@ -76,7 +76,19 @@ internal sealed class NamespaceNetwork : INetwork
 
     public IEnumerable<string> On(Machine machine, IEnumerable<string> command) => ["ip", "netns", "exec", Space(machine), .. command];
 
-    public async Task<IReadOnlyList<int>> ProcessesAsync(Machine machine) => await ProcessesAsync(Space(machine));
+    // Not while rules change: nft runs on the machine then, and would be struck with all else.
+    public async Task<IReadOnlyList<int>> ProcessesAsync(Machine machine)
+    {
+        await changing.WaitAsync();
+        try
+        {
+            return await ProcessesAsync(Space(machine));
+        }
+        finally
+        {
+            changing.Release();
+        }
+    }
 
     public Task<IAsyncDisposable> CutAsync(IReadOnlyCollection<(Machine From, Machine To)> pairs) => ChangeAsync(
         () => cuts.AddRange(pairs),
