@@ -5,6 +5,7 @@ using Dcron.Node.Ui.Access;
 using Dcron.Node.Ui.Layout;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
+using RouteData = Microsoft.AspNetCore.Components.RouteData;
 
 namespace Dcron.Node.Ui;
 
@@ -39,17 +40,18 @@ public sealed partial class Routes : IDisposable
         watching = Visit.Ended.Register(() => _ = Task.Run(() => InvokeAsync(EndAsync), CancellationToken.None));
     }
 
-    private string? WhyNot(Type page)
+    private RouteData Allowed(RouteData route)
     {
+        var page = route.PageType;
         var right = page.GetCustomAttribute<NeedsAttribute>()?.Right ?? throw new InvalidOperationException($"{page.Name} names no right.");
         try
         {
             Visit.Demand(right, new Change("request", $"page/{page.Name[..^"Page".Length].ToLowerInvariant()}"));
-            return null;
+            return route;
         }
         catch (AccessDeniedException e)
         {
-            return e.Message;
+            return new RouteData(typeof(NotAllowed), new Dictionary<string, object?> { [nameof(NotAllowed.Why)] = e.Message });
         }
     }
 

@@ -24,9 +24,11 @@ internal sealed class CircuitCaller(Visit visit, AuthenticationStateProvider con
     public override async Task OnCircuitOpenedAsync(Circuit circuit, CancellationToken cancellationToken)
     {
         if (await CarriedAsync() is { } carried) visit.Enter(carried.Caller, carried.From, "ui");
+        // OnConnectionUpAsync is too early: Blazor tells who the new connection is of only after it.
+        connection.AuthenticationStateChanged += state => _ = CompareAsync();
     }
 
-    public override async Task OnConnectionUpAsync(Circuit circuit, CancellationToken cancellationToken)
+    private async Task CompareAsync()
     {
         var now = (await CarriedAsync())?.Caller ?? Caller.Anybody;
         if ((now.Subject, now.TokenId) != (visit.Caller?.Subject, visit.Caller?.TokenId)) Replaced?.Invoke();
