@@ -1,17 +1,12 @@
 using Dcron.Node.Tests.EndToEnd;
-using Microsoft.Playwright;
 
 namespace Dcron.Node.Tests.Ui;
 
 /// <summary>Three nodes with a night's worth of jobs on them, and Debian's Chromium.</summary>
 public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
 {
-    private static readonly string[] Arguments =
-        ["--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"];
-
     private ThreeNodes? cluster;
-    private IPlaywright? playwright;
-    private IBrowser? browser;
+    private UiBrowser? browser;
 
     public ThreeNodes Cluster => cluster ?? throw new InvalidOperationException("The nodes have not been started.");
 
@@ -22,10 +17,7 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
     {
         cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync());
         await DemoJobs.PutAsync(cluster.Nodes[0]);
-        // As long as a busy machine may take; whoever waits for something goes on as soon as it is there.
-        Assertions.SetDefaultExpectTimeout(30_000);
-        playwright = await Playwright.CreateAsync();
-        browser = await playwright.Chromium.LaunchAsync(new BrowserTypeLaunchOptions { ExecutablePath = Chromium(), Args = Arguments });
+        browser = await UiBrowser.StartAsync();
     }
 
     /// <summary>Opens a page of a node in a browser of its own.</summary>
@@ -34,26 +26,16 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
     public async Task<UiPage> OpenAsync(string address, int width = 1440, bool dark = false, EndToEnd.NodeProcess? node = null)
     {
         var asked = node ?? Cluster.Nodes[0];
-        var context = await browser!.NewContextAsync(new BrowserNewContextOptions
-        {
-            BaseURL = asked.Http.BaseAddress!.ToString(),
-            ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light,
-            TimezoneId = "Europe/Berlin",
-            ViewportSize = new ViewportSize { Width = width, Height = width < 600 ? 844 : 900 },
-        });
-        return await UiPage.OpenAsync(context, address, () => asked.Log);
+        var page = await browser!.OpenAsync(asked.Http.BaseAddress!.ToString(), () => asked.Log, width, dark);
+        await page.GoAsync(address);
+        return page;
     }
 
     public async ValueTask DisposeAsync()
     {
         if (browser is not null) await browser.DisposeAsync();
-        playwright?.Dispose();
         if (cluster is not null) await cluster.DisposeAsync();
     }
-
-    private static string Chromium() =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Select(folder => Path.Combine(folder, "chromium")).FirstOrDefault(File.Exists)
-        ?? throw new InvalidOperationException("There is no chromium on the PATH; ./build.sh deps installs it.");
 
     private static string Root()
     {

@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.Text;
 using System.Text.RegularExpressions;
 using Deque.AxeCore.Commons;
 using Deque.AxeCore.Playwright;
@@ -16,7 +18,7 @@ public sealed class UiPage : IAsyncDisposable
     private readonly Func<string> log;
     private readonly List<string> complaints = [];
 
-    private UiPage(IBrowserContext context, IPage page, Func<string> log)
+    internal UiPage(IBrowserContext context, IPage page, Func<string> log)
     {
         (this.context, Page, this.log) = (context, page, log);
         page.Console += (_, message) =>
@@ -31,12 +33,22 @@ public sealed class UiPage : IAsyncDisposable
     /// <summary>Set by tests that take the node away from under the page: then its console has a right to complain.</summary>
     public bool MayComplain { get; set; }
 
-    internal static async Task<UiPage> OpenAsync(IBrowserContext context, string address, Func<string> log)
+    /// <summary>All that the node sends over the circuits that are opened from now on.</summary>
+    public ConcurrentQueue<string> Record()
     {
-        var page = new UiPage(context, await context.NewPageAsync(), log);
-        await page.GoAsync(address);
-        return page;
+        var sent = new ConcurrentQueue<string>();
+        Page.WebSocket += (_, socket) => socket.FrameReceived += (_, frame) => sent.Enqueue(frame.Text ?? Encoding.UTF8.GetString(frame.Binary!));
+        return sent;
     }
+
+    /// <summary>Goes there within the circuit, as a link does, and waits for a text that the page before did not have.</summary>
+    public async Task MoveAsync(string address, string text)
+    {
+        await Page.EvaluateAsync("address => Blazor.navigateTo(address)", address);
+        await UntilSaysAsync(text);
+    }
+
+    public Task UntilSaysAsync(string text) => Assertions.Expect(Page.Locator("body")).ToContainTextAsync(text);
 
     /// <summary>Goes there, and waits until the page answers to clicks.</summary>
     public async Task GoAsync(string address)
