@@ -25,7 +25,8 @@ internal sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] I
         if (command is JobCommand.Put { Definition: var job })
         {
             if ((LabelLimits.WhyNot(caller, job) ?? await WhyNotAfterAsync(caller, job, cancel)) is { } why) throw visit.Refuse(change, why);
-            if (command is JobCommand.Put { Restores: null } && await WhyMaskedAsync(job, cancel) is { } masked) return new JobReply.Refused(masked);
+            if (command is JobCommand.Put { Restores: null } && await WhyMaskedAsync(caller, job, cancel) is { } masked)
+                return new JobReply.Refused(masked);
         }
 
         return await visit.ChangeAsync(right, change, () => whole.SendAsync(Signed(command, caller), cancel), cancel);
@@ -109,8 +110,10 @@ internal sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] I
         _ => command with { Caller = caller },
     };
 
-    private async Task<string?> WhyMaskedAsync(JobDefinition job, CancellationToken cancel) =>
-        Masking.WhyNot(job, stored: null) is null ? null : Masking.WhyNot(job, (await FindJobAsync(job.Name, cancel))?.Definition);
+    private async Task<string?> WhyMaskedAsync(Caller caller, JobDefinition job, CancellationToken cancel) =>
+        Masking.WhyNot(caller, job, stored: null) is null
+            ? null
+            : Masking.WhyNot(caller, job, (await FindJobAsync(job.Name, cancel))?.Definition);
 
     // A job hears how those ended that it runs after. What somebody with wider rights has joined stays so.
     private async Task<string?> WhyNotAfterAsync(Caller caller, JobDefinition job, CancellationToken cancel)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using Dcron.Core.Access;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
@@ -33,8 +34,10 @@ internal static class Masking
     }
 
     /// <summary>Why a job is not to be put; null: it has no mask in place of a value, or only where the stored job has these very letters.</summary>
-    public static string? WhyNot(JobDefinition job, JobDefinition? stored) =>
-        Values(job).Where(one => one.Value == Mask).Except(stored is null ? [] : Values(stored)).Select(one => one.Field).ToList() is { Count: > 0 } fields
+    /// <param name="caller">Where nobody is asked nothing is masked, and these letters are a value like any other.</param>
+    public static string? WhyNot(Caller caller, JobDefinition job, JobDefinition? stored) =>
+        caller.Kind != CallerKind.Anonymous
+        && Values(job).Where(one => one.Value == Mask).Except(stored is null ? [] : Values(stored)).Select(one => one.Field).ToList() is { Count: > 0 } fields
             ? $"job '{job.Name}' has '{Mask}' for {string.Join(", ", fields)}, as viewers and operators see it; write the values, or export it as an editor"
             : null;
 

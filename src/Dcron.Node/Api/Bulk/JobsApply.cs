@@ -205,7 +205,7 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
 
             if (dryRun)
             {
-                if ((LabelLimits.WhyNot(caller, definition) ?? Masking.WhyNot(definition, present?.Definition)) is { } why)
+                if ((LabelLimits.WhyNot(caller, definition) ?? Masking.WhyNot(caller, definition, present?.Definition)) is { } why)
                     return Refuse(item, definition.Name.Value, new Problem("", why.TrimEnd('.')));
                 var same = present?.Definition.Equals(definition) == true && (pause is null || present.Pause is not null);
                 var change = present is null ? JobChange.Created : same ? JobChange.None : JobChange.Updated;

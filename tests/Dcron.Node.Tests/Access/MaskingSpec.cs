@@ -1,0 +1,20 @@
+using Dcron.Core.Access;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+using Dcron.Node.Access;
+
+namespace Dcron.Node.Tests.Access;
+
+public sealed class MaskingSpec
+{
+    [Fact]
+    public void Takes_three_stars_for_a_value_only_where_nobody_is_asked()
+    {
+        var (name, work) = (JobId.Of("stars"), new HttpWork { Url = "https://example.org", Body = "***" });
+        var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work };
+
+        Assert.Null(Masking.WhyNot(Caller.Anybody, job, stored: null));
+        Assert.Contains("work.body", Masking.WhyNot(Caller.Anybody with { Kind = CallerKind.Certificate }, job, stored: null));
+    }
+}
