@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Dcron.Node.Configuration;
 using Grpc.Core;
 
@@ -7,6 +8,7 @@ namespace Dcron.Node.Stores.Managed;
 internal sealed class Recovery(NodeConfig config, TextWriter output, TimeProvider clock)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(10);
 
     private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.Of(config);
 
@@ -56,11 +58,34 @@ internal sealed class Recovery(NodeConfig config, TextWriter output, TimeProvide
     private async Task RefuseIfItServesAsync(CancellationToken cancel)
     {
         using var admin = new EtcdAdmin(settings);
-        if (await admin.LookAsync(cancel) is not { } members || members.All(m => m.Name == config.Name)) return;
+        var serves = await admin.LookAsync(cancel) is { } members ? members.Any(m => m.Name != config.Name) : await MostListenAsync(cancel);
+        if (!serves) return;
         throw new StartException(
             NodeExitCode.Store,
             $"The store has its majority, and needs no recovery. If this node's data is damaged, delete {Folder.Data} and start dcrond: it gets a new copy. "
             + "To go back to a snapshot, stop all scheduler nodes first.");
+    }
+
+    // A store that is slow, or in an election, answers no look either, and a recovery would throw its members out for good.
+    private async Task<bool> MostListenAsync(CancellationToken cancel)
+    {
+        var voters = settings.Known.Voters;
+        var listening = await Task.WhenAll(voters.Where(voter => voter != new Uri(settings.ClientUrl)).Select(ListensAsync));
+        return 2 * listening.Count(listens => listens) > voters.Count;
+
+        async Task<bool> ListensAsync(Uri voter)
+        {
+            using var client = new TcpClient();
+            try
+            {
+                await client.ConnectAsync(voter.DnsSafeHost, voter.Port, cancel).AsTask().WaitAsync(ConnectWithin, clock, cancel);
+                return true;
+            }
+            catch (Exception e) when (e is SocketException or TimeoutException)
+            {
+                return false;
+            }
+        }
     }
 
     private string[] RestoreArguments(bool hasHash) =>
