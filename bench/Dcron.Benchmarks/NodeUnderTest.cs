@@ -103,7 +103,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
             {
                 if (await isTrue()) return;
             }
-            catch (HttpRequestException)
+            catch (Exception e) when (e is HttpRequestException or SocketException)
             {
                 // It does not listen yet.
             }

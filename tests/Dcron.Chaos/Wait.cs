@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Dcron.Chaos;
 
 /// <summary>Waiting for the real world.</summary>
@@ -22,7 +24,8 @@ internal static class Wait
             {
                 if (await condition()) return true;
             }
-            catch (Exception e) when (e is HttpRequestException or IOException || (e is TaskCanceledException && !stop.IsCancellationRequested))
+            catch (Exception e) when (e is HttpRequestException or SocketException or IOException
+                || (e is TaskCanceledException && !stop.IsCancellationRequested))
             {
                 // Not yet.
             }

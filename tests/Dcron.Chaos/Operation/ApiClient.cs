@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Http.Json;
+using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
 using Dcron.Chaos.Topology;
@@ -32,7 +33,7 @@ internal sealed class ApiClient(Cluster cluster) : IDisposable
             using var answer = await Http.SendAsync(request, stop);
             return (answer.StatusCode, await answer.Content.ReadAsStringAsync(stop));
         }
-        catch (Exception e) when (e is HttpRequestException or IOException or TaskCanceledException)
+        catch (Exception e) when (e is HttpRequestException or SocketException or IOException or TaskCanceledException)
         {
             stop.ThrowIfCancellationRequested();
             return (NoAnswer, $"{node.Name}: {e.GetBaseException().Message}");

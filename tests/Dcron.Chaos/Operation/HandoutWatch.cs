@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net.Sockets;
 using System.Text.Json;
 using Dcron.Chaos.Topology;
 
@@ -30,7 +31,7 @@ internal sealed class HandoutWatch(Cluster cluster, HttpClient http)
                 using var page = JsonDocument.Parse(await http.GetByteArrayAsync(new Uri(node.Api, "api/jobs?limit=500"), stop));
                 foreach (var handout in Collector.Armed(page.RootElement.GetProperty("items").EnumerateArray())) seen[handout] = true;
             }
-            catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+            catch (Exception e) when (e is HttpRequestException or SocketException or IOException or OperationCanceledException)
             {
                 // The others tell meanwhile.
             }

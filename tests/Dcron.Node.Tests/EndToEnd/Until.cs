@@ -1,3 +1,5 @@
+using System.Net.Sockets;
+
 namespace Dcron.Node.Tests.EndToEnd;
 
 /// <summary>Waits for a condition of the real world, asking again and again until a deadline.</summary>
@@ -19,7 +21,7 @@ public static class Until
                 if (await condition()) return;
                 last = null;
             }
-            catch (Exception e) when (e is HttpRequestException or TaskCanceledException or IOException or KeyNotFoundException)
+            catch (Exception e) when (e is HttpRequestException or SocketException or TaskCanceledException or IOException or KeyNotFoundException)
             {
                 last = e;
             }
