@@ -94,7 +94,11 @@ public sealed class StoreMembersSpec
         b.Settings.Known.Keep(c.Settings.Known.Last);
         await Until.TrueAsync("b refuses c", StoreNode.Patience, async () => await former.LookAsync(default) is null && former.Distrust is not null);
 
+        // Whoever listens may be a healthy store, though it answers no look.
+        await Assert.ThrowsAsync<StartException>(() => b.RecoverAsync());
+
         // Had the learner been lost instead.
+        await c.StopAsync();
         await b.RecoverAsync();
         Assert.Equal([b.Settings.ClientUrl], b.Settings.Known.Last.Voters);
     }
