@@ -21,8 +21,9 @@ public sealed class ThreeNodes : IAsyncDisposable
     public string AllLogs => string.Join("\n", Nodes.Select(n => $"===== {n.Name}\n{n.Log}"));
 
     /// <summary>Starts all three at once on PostgreSQL, without seeds, and waits until each sees three members up.</summary>
-    public static Task<ThreeNodes> StartAsync(string connectionString) =>
-        StartAsync("postgresql.conf", OnPostgres(connectionString), withSeeds: false, [0, 1, 2], _ => Task.CompletedTask);
+    /// <param name="settings">Further HOCON, for all three.</param>
+    public static Task<ThreeNodes> StartAsync(string connectionString, string settings = "") =>
+        StartAsync("postgresql.conf", $"{OnPostgres(connectionString)}\n{settings}", withSeeds: false, [0, 1, 2], _ => Task.CompletedTask);
 
     /// <summary>The same one after the other, all with the same seed list.</summary>
     /// <param name="order">Positions in the seed list.</param>

@@ -87,11 +87,34 @@ public sealed class UiPage : IAsyncDisposable
     public Task ShootAsync(string name) =>
         Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(UiCluster.Screenshots, name + ".png"), Animations = ScreenshotAnimations.Disabled });
 
+    /// <summary>
+    /// Takes pictures of the page as it is now, light and dark, on a desk and on a phone, and asserts that all can use it: axe finds nothing, the
+    /// focus is seen, and nothing scrolls sideways, not at a zoom of 200 % either.
+    /// </summary>
+    public async Task AssertEveryLookAsync(string name)
+    {
+        foreach (var (width, dark) in new[] { (390, false), (390, true), (720, true), (1440, true), (1440, false) })
+        {
+            await Page.SetViewportSizeAsync(width, width == 720 ? 450 : 900);
+            await Page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light });
+            await Page.WaitForFunctionAsync("dark => (getComputedStyle(document.body).backgroundColor.match(/\\d+/)[0] < 128) === dark", dark);
+            var path = Path.Combine(UiCluster.Screenshots, $"{name}-{width}-{(dark ? "dark" : "light")}.png");
+            var whole = new PageScreenshotOptions { Path = path, FullPage = true, Animations = ScreenshotAnimations.Disabled };
+            if (width != 720) await Page.ScreenshotAsync(whole);
+            var beyond = await Page.EvaluateAsync<int>("document.documentElement.scrollWidth - document.documentElement.clientWidth");
+            Assert.True(beyond <= 0, $"{Page.Url} is {beyond} px wider than a window of {width}.");
+            if ((width, dark) is (390, true) or (1440, false)) await AssertAccessibleAsync();
+        }
+
+        await AssertFocusIsSeenAsync();
+    }
+
     /// <summary>Asserts that axe finds nothing serious: contrast, names, roles, order. It looks at what is visible, so what is only shown when something is wrong is shown to it.</summary>
     public async Task AssertAccessibleAsync()
     {
         await Page.EvaluateAsync("() => { for (const note of document.querySelectorAll('#away, #blazor-error-ui')) note.style.display = 'block'; }");
         var found = await Page.RunAxe();
+        await Page.EvaluateAsync("() => { for (const note of document.querySelectorAll('#away, #blazor-error-ui')) note.style.display = ''; }");
         var serious = found.Violations.Where(v => v.Impact is "serious" or "critical").Select(Tell).ToList();
         Assert.True(serious.Count == 0, $"{Page.Url}\n{string.Join("\n", serious)}");
     }
