@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.CompilerServices;
+using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
@@ -48,6 +49,7 @@ public sealed class EqualitySpec
         [typeof(JobId)] = () => JobId.Of("other"),
         [typeof(CalendarId)] = () => CalendarId.Of("other"),
         [typeof(Owner)] = () => new Owner("other", ""),
+        [typeof(Expectations)] = () => new Expectations { RunsAtMost = RunLength.Usual },
         [typeof(Schedule)] = () => ScheduleParser.Parse("@hourly", null, JobId.Of("j")),
         [typeof(WorkSpec)] = () => new NoopWork(),
         [typeof(HttpTls)] = () => HttpTls.Default with { SkipVerify = true },

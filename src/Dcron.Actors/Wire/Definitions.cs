@@ -1,3 +1,4 @@
+using Dcron.Core.Alerts;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
@@ -34,6 +35,7 @@ internal static class Definitions
             IgnoreBlackouts = job.IgnoreBlackouts,
             Jitter = Millis(job.Jitter),
             CopyOutput = { job.CopyOutput.Write(ToProto) },
+            Expect = job.Expect == Expectations.None ? null : Write(job.Expect),
         };
         if (job.Schedule is AfterSchedule after) proto.After = after.ToProto();
         if (job.Schedule.TimeZone is { } zone) proto.TimeZone = zone;
@@ -75,8 +77,31 @@ internal static class Definitions
             IgnoreBlackouts = job.IgnoreBlackouts,
             Jitter = Duration(job.Jitter),
             CopyOutput = job.CopyOutput.Read(ToCore),
+            Expect = job.Expect is null ? Expectations.None : Read(job.Expect),
         };
     }
+
+    private static Proto.Expectations Write(Expectations expect)
+    {
+        var proto = new Proto.Expectations();
+        if (expect.DoneBy is { } time) proto.DoneBy = Millis(time.ToTimeSpan());
+        if (expect.TimeZone is { } zone) proto.TimeZone = zone;
+        if (expect.StartsWithin is { } within) proto.StartsWithin = Millis(within);
+        if (expect.RunsAtMost is { } most) proto.RunsAtMost = Millis(most.Fixed ?? TimeSpan.Zero);
+        if (expect.RunsAtLeast is { } least) proto.RunsAtLeast = Millis(least.Fixed ?? TimeSpan.Zero);
+        return proto;
+    }
+
+    private static Expectations Read(Proto.Expectations expect) => new()
+    {
+        DoneBy = expect.HasDoneBy ? TimeOnly.FromTimeSpan(Duration(expect.DoneBy)) : null,
+        TimeZone = expect.HasTimeZone ? expect.TimeZone : null,
+        StartsWithin = expect.HasStartsWithin ? Duration(expect.StartsWithin) : null,
+        RunsAtMost = expect.HasRunsAtMost ? LengthOf(expect.RunsAtMost) : null,
+        RunsAtLeast = expect.HasRunsAtLeast ? LengthOf(expect.RunsAtLeast) : null,
+    };
+
+    private static RunLength LengthOf(long millis) => millis == 0 ? RunLength.Usual : new RunLength(Duration(millis));
 
     // What most of a hundred thousand jobs have in common is in memory once.
     private static T Usual<T>(T read, T usual) where T : class => read.Equals(usual) ? usual : read;

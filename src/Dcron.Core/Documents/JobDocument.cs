@@ -26,7 +26,7 @@ public static class JobDocument
     [
         "name", "description", "labels", "owner", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter",
         "work", "target", "overlap", "misfire", "retry", "timeout", "killGrace", "onLost", "startsAt", "expiresAt", "ephemeral", "history",
-        "copyOutput", "priority", "foreign",
+        "copyOutput", "priority", "expect", "foreign",
     ];
 
     /// <summary>Reads a document and lists everything that is wrong with it at once (the first hundred, and how many more there are).</summary>

@@ -62,6 +62,7 @@ internal static partial class JobDocumentReader
             History = ReadHistory(document),
             CopyOutput = JobDocumentOutput.Read(document),
             Priority = document.Whole("priority", -100, 100, 10) ?? 0,
+            Expect = JobDocumentExpect.Read(document),
             Foreign = document.Map("foreign", 20, ForeignValue, """{"dkron": "{}"}""", WrongLabel) ?? ImmutableSortedDictionary<string, string>.Empty,
             Calendars = ReadCalendars(document),
             OnExcluded = document.Word("onExcluded", JobDocumentWords.OnExcluded) ?? OnExcluded.Skip,

@@ -34,6 +34,7 @@ internal static class JobDocumentWriter
         WriteHistory(writer, job.History);
         JobDocumentOutput.Write(writer, job.CopyOutput);
         if (job.Priority != 0) writer.WriteNumber("priority", job.Priority);
+        JobDocumentExpect.Write(writer, job.Expect);
         Map(writer, "foreign", job.Foreign);
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
@@ -50,6 +51,8 @@ public sealed partial record JobDefinition
     /// <summary>Of those that wait for a slot under a limit, the higher goes first: from -100 to 100.</summary>
     public int Priority { get; init; }
 
+    public Expectations Expect { get; init; } = Expectations.None;
+
     /// <summary>What clients of other schedulers wrote and Dcron has no field for, by the scheduler's name: kept for them to read back, and acted on by nobody.</summary>
     public ImmutableSortedDictionary<string, string> Foreign { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
@@ -77,7 +80,7 @@ public sealed partial record JobDefinition
         && Overlap == other.Overlap && Misfire == other.Misfire && Retry == other.Retry
         && Timeout == other.Timeout && KillGrace == other.KillGrace && OnLost == other.OnLost
         && StartsAt == other.StartsAt && ExpiresAt == other.ExpiresAt && Ephemeral == other.Ephemeral && History == other.History
-        && Priority == other.Priority && CopyOutput.SequenceEqual(other.CopyOutput)
+        && Priority == other.Priority && Expect == other.Expect && CopyOutput.SequenceEqual(other.CopyOutput)
         && Foreign.SequenceEqual(other.Foreign) && IsTimedLike(other);
 
     public override int GetHashCode() => HashCode.Combine(Name, Schedule, Work);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using CsCheck;
+using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -83,8 +84,16 @@ internal static class GenJob
                 job with { Target = new Target(tags, nodes), Overlap = overlap, OnLost = onLost, Ephemeral = ephemeral })
             .SelectMany(job => Gen.Select(Gen.Enum<PlacementPolicy>(), MaybeDuration, Gen.Int), (job, where) => job with { Priority = where.Item3, Target = job.Target with { Place = where.Item1, Wait = where.Item2 } });
 
+    private static readonly Gen<JobDefinition> Expected =
+        Gen.Select(Placed, MaybeDuration, Gen.Int[1, 23], Gen.Bool).Select((job, within, hour, all) => job with
+        {
+            Expect = all
+                ? new() { DoneBy = new TimeOnly(hour, 5), TimeZone = "Asia/Tokyo", RunsAtLeast = RunLength.Usual, RunsAtMost = new(TimeSpan.FromHours(hour)) }
+                : new Expectations { StartsWithin = within },
+        });
+
     private static readonly Gen<JobDefinition> Timed =
-        Gen.Select(Placed, Name.Array[0, 3], Gen.Enum<OnExcluded>(), Gen.Bool, Duration)
+        Gen.Select(Expected, Name.Array[0, 3], Gen.Enum<OnExcluded>(), Gen.Bool, Duration)
             .Select((job, calendars, onExcluded, ignore, jitter) =>
                 job with { Calendars = [.. calendars.Select(c => CalendarId.Of(c.Value))], OnExcluded = onExcluded, IgnoreBlackouts = ignore, Jitter = jitter });
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using CsCheck;
+using Dcron.Core.Alerts;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -104,6 +105,9 @@ public sealed class JobDocumentRoundTripSpec
             Overlap = overlap,
             Misfire = misfire,
             Priority = nodes is 2 ? -100 : 0,
+            Expect = flags.Item1
+                ? new Expectations { DoneBy = new TimeOnly(6, 5), TimeZone = "Asia/Tokyo", RunsAtLeast = RunLength.Usual, RunsAtMost = new RunLength(timeout) }
+                : new Expectations { StartsWithin = timeout },
             Retry = retry,
             Timeout = timeout,
             KillGrace = grace,

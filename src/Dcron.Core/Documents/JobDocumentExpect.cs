@@ -1,0 +1,62 @@
+using System.Text.Json;
+using Dcron.Core.Alerts;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Documents;
+
+/// <summary>The member <c>expect</c> of a document.</summary>
+internal static class JobDocumentExpect
+{
+    private static readonly TimeSpan Shortest = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Longest = TimeSpan.FromDays(30);
+
+    public static Expectations Read(JobDocumentObject document)
+    {
+        if (document.Child("expect", """{"doneBy": "06:00", "runsAtMost": "usual"}""") is not { } expect) return Expectations.None;
+        var read = new Expectations
+        {
+            DoneBy = ReadDoneBy(expect),
+            TimeZone = ReadZone(expect),
+            StartsWithin = expect.Duration("startsWithin", Shortest, Longest, "5m"),
+            RunsAtMost = ReadLength(expect, "runsAtMost", "30m"),
+            RunsAtLeast = ReadLength(expect, "runsAtLeast", "10s"),
+        };
+        expect.Close();
+        if (read.RunsAtLeast?.Fixed > read.RunsAtMost?.Fixed) expect.Wrong("runsAtLeast", "must not be longer than runsAtMost; no run could meet both");
+        return read;
+    }
+
+    public static void Write(Utf8JsonWriter writer, Expectations expect)
+    {
+        if (expect == Expectations.None) return;
+        writer.WriteStartObject("expect");
+        if (expect.DoneBy is { } time) writer.WriteString("doneBy", DayTime.Text(time));
+        if (expect.TimeZone is { } zone) writer.WriteString("timezone", zone);
+        if (expect.StartsWithin is { } within) writer.WriteString("startsWithin", DurationText.Format(within));
+        if (expect.RunsAtMost is { } most) writer.WriteString("runsAtMost", most.ToString());
+        if (expect.RunsAtLeast is { } least) writer.WriteString("runsAtLeast", least.ToString());
+        writer.WriteEndObject();
+    }
+
+    private static TimeOnly? ReadDoneBy(JobDocumentObject expect)
+    {
+        if (expect.Text("doneBy", new JobDocumentText(128, "06:00")) is not { } text) return null;
+        if (DayTime.TryParse(text, out var time)) return time;
+        expect.Wrong("doneBy", "is not a time of day from 00:00 to 23:59", "06:00");
+        return null;
+    }
+
+    private static string? ReadZone(JobDocumentObject expect)
+    {
+        if (expect.Text("timezone", new JobDocumentText(128, "Europe/Berlin")) is not { } zone) return null;
+        List<Problem> unknown = [];
+        if (ZoneClock.Read(zone, unknown) is null) expect.Wrong("timezone", unknown[0].Message, unknown[0].Example);
+        else if (!expect.Has("doneBy")) expect.Wrong("timezone", "is the zone of doneBy, which is missing; give both or neither");
+        return zone.Trim();
+    }
+
+    private static RunLength? ReadLength(JobDocumentObject expect, string name, string example) =>
+        expect.Take(name) is { } word && JobDocumentObject.IsWord(word, RunLength.UsualWord) ? RunLength.Usual
+        : expect.Duration(name, Shortest, Longest, example) is { } length ? new RunLength(length)
+        : null;
+}
