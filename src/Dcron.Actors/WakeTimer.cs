@@ -14,10 +14,15 @@ internal sealed class WakeTimer : IDisposable
     private readonly ITimer timer;
 
     public WakeTimer(TimeProvider clock, IActorRef actor)
+        : this(clock, clock.CreateTimer(_ => actor.Tell(Wake.Instance, ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan))
     {
-        this.clock = clock;
-        timer = clock.CreateTimer(_ => actor.Tell(Wake.Instance, ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
     }
+
+    private WakeTimer(TimeProvider clock, ITimer timer) => (this.clock, this.timer) = (clock, timer);
+
+    /// <summary>One that costs a thread, and is late by less than a millisecond. Any clock but the machine's is on time by itself.</summary>
+    public static WakeTimer Punctual(TimeProvider clock, IActorRef actor) =>
+        clock == TimeProvider.System ? new(clock, new PunctualTimer(clock, () => actor.Tell(Wake.Instance, ActorRefs.NoSender))) : new(clock, actor);
 
     /// <summary>Wakes at <paramref name="when"/>, at once if that is past; null: not at all. Replaces what was asked before.</summary>
     public void At(DateTimeOffset? when)
@@ -32,7 +37,7 @@ internal sealed class WakeTimer : IDisposable
         if (wait < TimeSpan.Zero) wait = TimeSpan.Zero;
         if (wait > LongestWait) wait = LongestWait;
         // Timers count whole milliseconds and drop the rest; rounding up spares a wake-up just before the time.
-        timer.Change(TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
+        timer.Change(timer is PunctualTimer ? wait : TimeSpan.FromMilliseconds(Math.Ceiling(wait.TotalMilliseconds)), Timeout.InfiniteTimeSpan);
     }
 
     public void Dispose() => timer.Dispose();

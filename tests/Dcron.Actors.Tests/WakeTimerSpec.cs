@@ -19,6 +19,22 @@ public sealed class WakeTimerSpec : TestKit
     }
 
     [Fact]
+    public async Task A_punctual_one_wakes_again_and_again_also_for_an_instant_before_the_one_it_waits_for()
+    {
+        using var punctual = WakeTimer.Punctual(TimeProvider.System, actor.Ref);
+        for (var i = 0; i < 3; i++)
+        {
+            punctual.At(null);
+            var instant = TimeProvider.System.GetUtcNow().AddMilliseconds(10);
+            punctual.At(instant);
+
+            await actor.ExpectMsgAsync<Wake>();
+            Assert.True(TimeProvider.System.GetUtcNow().AddMilliseconds(1) >= instant);
+            await NothingCameAsync();
+        }
+    }
+
+    [Fact]
     public async Task Wakes_at_the_instant_and_not_a_moment_before()
     {
         timer.At(Noon.AddSeconds(10).AddTicks(1));

@@ -10,7 +10,11 @@ namespace Dcron.Actors.Executor;
 internal sealed partial class ExecutorActor
 {
     /// <summary>Starts in one go: what else the mailbox holds, a pulse or an order to disarm, must not wait for more.</summary>
-    private const int MaxStarts = 10_000;
+    private const int MaxStarts = 50_000;
+
+    // Kept from one second to the next, and empty in between.
+    private readonly List<DueStart> due = [];
+    private readonly List<(WorkEnded Ended, DateTimeOffset StartedAt)> over = [];
 
     private void StartDue()
     {
@@ -18,24 +22,24 @@ internal sealed partial class ExecutorActor
         SkipMissed();
         EndOverlapped();
         // First everything is started, then what was over at once is booked: thousands may be due in the same second.
-        var over = new List<WorkEnded>();
-        for (var left = MaxStarts; left > 0 && TakeDue(Math.Min(left, Room)) is { Count: > 0 } due; left -= due.Count)
+        for (var left = MaxStarts; left > 0 && TakeDue(Math.Min(left, Room)); left -= due.Count)
         {
             if (!starts.Starting(due))
             {
-                Refuse(due);
+                RefuseDue();
                 break;
             }
 
-            foreach (var (attempt, at, _) in due)
+            foreach (var (attempt, at) in due)
             {
                 meters.Started(attempt, at);
-                if (running.Start(attempt) is { } ended) over.Add(ended);
+                if (running.Start(attempt) is { } ended) over.Add((ended, at));
                 else Add(new Report.Started(attempt.Id, at));
             }
         }
 
-        foreach (var ended in over) Book(ended);
+        foreach (var (ended, at) in over) Book(ended, at);
+        over.Clear();
         // Without warrant or room, what is due waits for a pulse or for an end, not for the clock.
         var next = MayStart ? ledger.NextStart : null;
         timer.At(Instants.Earliest(next, NextDecision, clock.Now() + running.NextDeadline));
@@ -61,17 +65,18 @@ internal sealed partial class ExecutorActor
     }
 
     // Written down together before any of them starts.
-    private List<DueStart> TakeDue(int most)
+    private bool TakeDue(int most)
     {
-        var due = new List<DueStart>();
-        while (due.Count < most && ledger.TakeNext(clock.Now()) is { } start) due.Add(start);
-        return due;
+        due.Clear();
+        var now = clock.Now();
+        while (due.Count < most && ledger.TakeNext(now) is { } start) due.Add(start);
+        return due.Count > 0;
     }
 
     // The file that the next process will believe says that they never started, so they must not.
-    private void Refuse(List<DueStart> due)
+    private void RefuseDue()
     {
-        foreach (var (attempt, at, _) in due)
+        foreach (var (attempt, at) in due)
             Conclude(attempt, new AttemptResult(Outcome.Failed, null, "not started: the node can neither write nor remove its file of starts; its log says why", null, at), "", 0);
     }
 
@@ -82,15 +87,15 @@ internal sealed partial class ExecutorActor
     private void OnEnded(WorkEnded ended)
     {
         running.Forget(ended.Attempt.Id);
-        Book(ended);
+        Book(ended, ledger.StartedAt(ended.Attempt.Id));
         // There is room again.
         StartDue();
         ReportDrained();
     }
 
-    private void Book(WorkEnded ended)
+    private void Book(WorkEnded ended, DateTimeOffset startedAt)
     {
-        var result = new AttemptResult(ended.Outcome, ended.ExitCode, ended.Reason, ledger.StartedAt(ended.Attempt.Id), ended.At);
+        var result = new AttemptResult(ended.Outcome, ended.ExitCode, ended.Reason, startedAt, ended.At);
         meters.Ended(ended.Attempt, result);
         Conclude(ended.Attempt, result, ended.Output.ToText(), ended.Output.Cut);
     }

@@ -57,7 +57,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         orphans = new Orphans(settings.Orphans, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
         warrant = new Warrant(settings.Warrant, bootClock);
         roundTrips = new RoundTrips(bootClock);
-        timer = new WakeTimer(clock, Self);
+        timer = WakeTimer.Punctual(clock, Self);
         everySecond = clock.CreateTimer(_ => TellBeat(actor), null, TimeSpan.Zero, Second);
     }
 
@@ -155,7 +155,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     {
         switch (order)
         {
-            case Order.Arm x: ledger.Arm(x.Attempt, starts.LineOf(x.Attempt)); break;
+            case Order.Arm x: ledger.Arm(x.Attempt); break;
             case Order.Disarm x: Add(ledger.Disarm(x.Attempt, x.Revocation)); break;
             case Order.Acknowledge x: reports.Acknowledged(x.Attempt); break;
             case Order.Kill x: End(x.Attempt, Outcome.Cancelled, x.Reason); break;

@@ -11,6 +11,8 @@ internal sealed class RunningWork(Runners runners, OutputCopier copier, DcronSet
 {
     private const int MaxPast = 1000;
 
+    private static readonly OutputBuffer NoOutput = new(capacity: 0);
+
     private readonly Dictionary<AttemptId, Work> running = [];
     // By timestamps, which no step of the clock moves.
     private readonly PriorityQueue<AttemptId, long> deadlines = new();
@@ -38,13 +40,24 @@ internal sealed class RunningWork(Runners runners, OutputCopier copier, DcronSet
     /// <summary>Starts the work of an attempt. What is over at once is returned; else <c>ended</c> is called when it is, on any thread.</summary>
     public WorkEnded? Start(ArmedAttempt attempt)
     {
+        // A no-op ends at once: it needs no place among what runs, and nobody could stop it.
+        if (attempt.Work is not NoopWork)
+        {
+            Begin(attempt, begun: null);
+            return null;
+        }
+
+        var begun = runners.RunAsync(new Run(attempt, settings.NodeName, NoOutput, clock), CancellationToken.None);
+        if (begun is { IsCompletedSuccessfully: true } && begun.Result is var end)
+            return new WorkEnded(attempt, end.Outcome, end.ExitCode, end.Reason, clock.Now(), NoOutput);
+        Begin(attempt, begun);
+        return null;
+    }
+
+    private void Begin(ArmedAttempt attempt, ValueTask<RunEnd>? begun)
+    {
         var output = new OutputBuffer(settings.OutputLimit);
         var run = new Run(attempt, settings.NodeName, output, clock, pid => began(attempt.Id, pid));
-        // A no-op ends at once: it needs no place among what runs, and nobody could stop it.
-        ValueTask<RunEnd>? begun = attempt.Work is NoopWork ? runners.RunAsync(run, CancellationToken.None) : null;
-        if (begun is { IsCompletedSuccessfully: true } over)
-            return new WorkEnded(attempt, over.Result.Outcome, over.Result.ExitCode, over.Result.Reason, clock.Now(), output);
-
         var work = new Work();
         running.Add(attempt.Id, work);
         Outputs[attempt.Id] = output;
@@ -55,7 +68,6 @@ internal sealed class RunningWork(Runners runners, OutputCopier copier, DcronSet
             var end = await (begun ?? runners.RunAsync(run with { Kill = work.Killed }, work.Stop));
             ended(await copier.CopyAsync(Ended(attempt, work, end, output), runners.Rules.Allow, work.Killed));
         });
-        return null;
     }
 
     /// <summary>Tells what has run for too long to stop.</summary>
@@ -136,4 +148,4 @@ internal sealed class RunningWork(Runners runners, OutputCopier copier, DcronSet
 }
 
 /// <summary>The work of an attempt is over.</summary>
-internal sealed record WorkEnded(ArmedAttempt Attempt, Outcome Outcome, int? ExitCode, string Reason, DateTimeOffset At, OutputBuffer Output);
+internal readonly record struct WorkEnded(ArmedAttempt Attempt, Outcome Outcome, int? ExitCode, string Reason, DateTimeOffset At, OutputBuffer Output);

@@ -8,26 +8,44 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
 {
     private static readonly TimeSpan OwnChangesWithin = TimeSpan.FromSeconds(2);
 
+    // Whoever keeps looking at withheld jobs is told of so many in a second.
+    private const double ViewsPerSecond = 4000;
+
     private volatile Shown latest = new(JobPicture.Empty, 0);
     private long written;
+    private long catchUpAt;
+    private volatile int withheld;
+    private int watchers;
 
-    public JobPicture Current => latest.Picture;
+    public JobPicture Current
+    {
+        get
+        {
+            CatchUp();
+            return latest.Picture;
+        }
+    }
 
     /// <summary>Told the number of a change that somebody waits to see.</summary>
     internal Action<long> Wanted { get; set; } = _ => { };
 
     public async Task<JobPicture> NextAsync(JobPicture seen, CancellationToken cancel)
     {
-        while (true)
+        Interlocked.Increment(ref watchers);
+        try
         {
-            var shown = latest;
-            if (shown.Picture.Version > seen.Version) return shown.Picture;
-            await shown.Replaced.Task.WaitAsync(cancel);
+            for (var shown = latest; shown.Picture.Version <= seen.Version; shown = latest) await shown.Replaced.Task.WaitAsync(cancel);
+            return latest.Picture;
+        }
+        finally
+        {
+            Interlocked.Decrement(ref watchers);
         }
     }
 
     public async Task<JobPicture> FreshAsync(CancellationToken cancel)
     {
+        CatchUp();
         var change = Interlocked.Read(ref written);
         if (latest.Has(change)) return Current;
         Wanted(change);
@@ -64,6 +82,21 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
         var before = latest;
         latest = new Shown(picture, change);
         before.Replaced.TrySetResult();
+    }
+
+    /// <summary>The picture has the fires of so many jobs only as far as somebody has looked.</summary>
+    internal void NoteWithheld(int jobs)
+    {
+        withheld = jobs;
+        if (Volatile.Read(ref watchers) > 0) CatchUp();
+    }
+
+    private void CatchUp()
+    {
+        if (withheld == 0) return;
+        var (now, at) = (clock.GetTimestamp(), Interlocked.Read(ref catchUpAt));
+        var next = now + (long)(Math.Max(1, withheld / ViewsPerSecond) * clock.TimestampFrequency);
+        if (now >= at && Interlocked.CompareExchange(ref catchUpAt, next, at) == at) Wanted(Interlocked.Increment(ref written));
     }
 
     private sealed record Shown(JobPicture Picture, long Change)

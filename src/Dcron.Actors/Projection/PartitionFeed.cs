@@ -25,6 +25,9 @@ internal sealed class PartitionFeed(DateTimeOffset since)
 
     public long Mark { get; private set; }
 
+    /// <inheritdoc cref="JobsTold.Withheld"/>
+    public int Withheld { get; private set; }
+
     /// <param name="known">The jobs of the partition that the picture has; asked for only when it begins anew.</param>
     /// <returns>What is gone by this message; null: it is not to be taken.</returns>
     public IReadOnlyCollection<JobId>? Take(JobsTold told, IActorRef sender, Func<IEnumerable<JobId>> known, DateTimeOffset now)
@@ -38,7 +41,7 @@ internal sealed class PartitionFeed(DateTimeOffset since)
             return null;
         }
 
-        number = told.Number;
+        (number, Withheld) = (told.Number, told.Withheld);
         Mark = Math.Max(Mark, told.Mark);
         if (!Whole) foreach (var job in told.Jobs) untold.Remove(job.Definition.Name);
         if (!told.Whole) return told.Gone;

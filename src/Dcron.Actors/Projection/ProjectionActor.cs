@@ -105,6 +105,7 @@ internal sealed class ProjectionActor : UntypedActor
     {
         var now = clock.Now();
         var stale = StaleSince(now);
+        projection.NoteWithheld(feeds.Sum(f => f.Withheld));
         if (now.Reaches(askAt, Renew)) Ask(now, soon: stale is not null || !IsComplete);
         if (stale is null) foreach (var job in passed.Take(now, Find)) changed[job.Definition.Name] = job;
         var mark = feeds.Length == 0 ? 0 : feeds.Min(f => f.Mark);

@@ -27,6 +27,9 @@ public sealed record JobsTold(long Term, int Partition, int Partitions, long Num
     /// <summary>Since number 1 every job of the partition has been told of.</summary>
     public bool Whole { get; init; }
 
+    /// <summary>Of so many jobs, which fire all the time, that is told only for a new mark.</summary>
+    public int Withheld { get; init; }
+
     /// <summary>The highest <see cref="FollowJobs.Mark"/> whose condition is met.</summary>
     public long Mark { get; init; }
 

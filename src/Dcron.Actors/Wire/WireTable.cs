@@ -25,8 +25,8 @@ internal static class WireTable
     public static readonly ImmutableArray<WireType> Rows =
     [
         // The journal and its snapshots.
-        Row("pe", States.ToProto, Proto.PartitionEvents.Parser, States.ToCore),
-        Row("ps", States.ToProto, Proto.PartitionSnapshot.Parser, States.ToCore),
+        Journal.PartitionEntries.Events("pe"),
+        Journal.PartitionEntries.Snapshots("ps"),
         Row("ks", States.ToProto, Proto.KeeperSnapshot.Parser, States.ToCore),
         Row("te", States.ToProto, Proto.TermEntered.Parser, States.ToCore),
         Row("tb", States.ToProto, Proto.TermBegan.Parser, States.ToCore),

@@ -41,10 +41,9 @@ public sealed class ExecutorLedger
     }
 
     /// <summary>Holds an attempt until its time. An attempt that is known already, in whatever phase, is not taken again.</summary>
-    /// <param name="note">Comes back when it starts: what can be made ready before the whole second at which thousands are due.</param>
-    public bool Arm(ArmedAttempt attempt, byte[]? note = null)
+    public bool Arm(ArmedAttempt attempt)
     {
-        var item = new LedgerItem(attempt, note);
+        var item = new LedgerItem(attempt);
         if (!items.TryAdd(attempt.Id, item)) return false;
         lines.Add(item);
         if (attempt.Overlap == OverlapPolicy.Allow) Enqueue(item);
@@ -114,7 +113,7 @@ public sealed class ExecutorLedger
         item.StartedAt = now;
         Armed--;
         Running++;
-        return new DueStart(item.Attempt, now, item.Note);
+        return new DueStart(item.Attempt, now);
     }
 
     /// <summary>When a running attempt was started.</summary>
@@ -189,8 +188,7 @@ public sealed class ExecutorLedger
 }
 
 /// <summary>An attempt that starts now.</summary>
-/// <param name="Note">As it was given when it was armed.</param>
-public readonly record struct DueStart(ArmedAttempt Attempt, DateTimeOffset At, byte[]? Note);
+public readonly record struct DueStart(ArmedAttempt Attempt, DateTimeOffset At);
 
 /// <summary>An attempt that the overlap policy of its job ends: one that may not start, or one that has to make room.</summary>
 public readonly record struct OverlapEnd(ArmedAttempt Attempt, Outcome Outcome, string Reason);

@@ -1,12 +1,9 @@
 namespace Dcron.Core.Executions;
 
 /// <summary>One attempt in an executor's ledger, and its place among those of its job.</summary>
-internal sealed class LedgerItem(ArmedAttempt attempt, byte[]? note = null)
+internal sealed class LedgerItem(ArmedAttempt attempt)
 {
     public ArmedAttempt Attempt { get; private set; } = attempt;
-
-    /// <summary>What whoever armed it wants back when it starts.</summary>
-    public byte[]? Note { get; } = note;
 
     /// <summary>Null: given up before it started.</summary>
     public LedgerPhase? Phase { get; set; } = LedgerPhase.Armed;

@@ -177,6 +177,21 @@ public sealed class ProjectionActorSpec : TestKit
         Assert.Equal("a", Names((await reading).Jobs));
     }
 
+    [Fact]
+    public async Task Asks_for_what_is_withheld_when_somebody_looks_and_not_for_each_look()
+    {
+        await KnowsAsync(Job("a"));
+        actor.Tell(new JobsTold(3, 0, 1, ++number, [], []) { Whole = true, Withheld = 100 }, TestActor);
+        await actor.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
+
+        var reading = projection.FreshAsync(Cancel);
+        await scheduler.FishForMessageAsync(m => m is FollowJobs { Mark: 1 });
+        actor.Tell(new JobsTold(3, 0, 1, ++number, [Job("b")], []) { Whole = true, Withheld = 100, Mark = 1 }, TestActor);
+
+        Assert.Equal("a b", Names((await reading).Jobs));
+        Assert.True(projection.FreshAsync(Cancel).IsCompleted);
+    }
+
     private void Tell(
         long count, JobView[] jobs, string[]? gone = null, int partition = 0, int partitions = 1, long term = 3, bool whole = true, long mark = 0,
         ImmutableArray<ExecutionView>? left = null)

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using System.Text;
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
 using Akka.Event;
 using Dcron.Core.Executions;
 using Dcron.Core.Nodes;
@@ -22,8 +23,10 @@ internal sealed class StartLedger : IDisposable
     private readonly string boot;
     private readonly ILoggingAdapter log;
     private readonly Func<string, Stream> append;
-    private readonly MemoryStream pending = new();
-    private readonly StringBuilder text = new();
+    private readonly StartWriter pending = new();
+
+    // Written, and not among what is held yet: that can wait until all that is due has started.
+    private readonly List<DueStart> fresh = [];
     private readonly StartFile held;
     private FileStream? ownership;
     private Stream? file;
@@ -53,25 +56,31 @@ internal sealed class StartLedger : IDisposable
     /// <summary>False: the file can be neither written nor removed. It would tell the next process that what starts now never did, so nothing may start.</summary>
     public bool MayStart { get; private set; } = true;
 
-    /// <summary>The line of an attempt, to be given back when it starts; null: nothing is kept.</summary>
-    public byte[]? LineOf(ArmedAttempt attempt) =>
-        path is null ? null : Encoding.UTF8.GetBytes(StartLines.Start(attempt.Id, attempt.Trigger, attempt.Revision, attempt.History));
+    private Dictionary<AttemptId, StartedAttempt> Live
+    {
+        get
+        {
+            foreach (var (attempt, at) in fresh) held.Live[attempt.Id] = StartedAttempt.Of(attempt, at);
+            fresh.Clear();
+            return held.Live;
+        }
+    }
 
-    /// <summary>These are about to start; their notes are their lines. False: none of them may, see <see cref="MayStart"/>.</summary>
+    /// <summary>These are about to start. False: none of them may, see <see cref="MayStart"/>.</summary>
     public bool Starting(IReadOnlyList<DueStart> due)
     {
         lock (gate)
         {
             if (file is null) return MayStart;
             DateTimeOffset? said = null;
-            foreach (var (attempt, at, line) in due)
+            foreach (var (attempt, at) in due)
             {
-                if (said?.ToUnixTimeMilliseconds() != at.ToUnixTimeMilliseconds()) Add(StartLines.Time(at));
+                if (said != at) pending.Time(at);
                 said = at;
-                pending.Write(line ?? LineOf(attempt));
-                held.Live[attempt.Id] = StartedAttempt.Of(attempt, at);
+                pending.Start(attempt.Id, attempt.Trigger, attempt.Revision, attempt.History);
             }
 
+            fresh.AddRange(due);
             lines += due.Count;
             Write();
             return MayStart;
@@ -85,9 +94,9 @@ internal sealed class StartLedger : IDisposable
         lock (gate)
         {
             if (file is null) return;
-            held.Change(id, a => a with { Process = process });
-            StartLines.AddWork(text, id, process);
-            AddText();
+            if (Live.TryGetValue(id, out var attempt)) Live[id] = attempt with { Process = process };
+            pending.Work(id, process);
+            lines++;
             Write();
         }
     }
@@ -98,9 +107,10 @@ internal sealed class StartLedger : IDisposable
         lock (gate)
         {
             if (file is null) return;
-            held.Change(id, a => a with { Result = result });
-            StartLines.AddEnd(text, id, result);
-            AddText();
+            ref var attempt = ref CollectionsMarshal.GetValueRefOrNullRef(Live, id);
+            if (!Unsafe.IsNullRef(ref attempt)) attempt = attempt with { Result = result };
+            pending.End(id, result);
+            lines++;
         }
     }
 
@@ -109,9 +119,9 @@ internal sealed class StartLedger : IDisposable
     {
         lock (gate)
         {
-            if (file is null || !held.Live.Remove(id)) return;
-            StartLines.AddSettled(text, id);
-            AddText();
+            if (file is null || !Live.Remove(id)) return;
+            pending.Settled(id);
+            lines++;
         }
     }
 
@@ -120,7 +130,7 @@ internal sealed class StartLedger : IDisposable
         lock (gate)
         {
             Write();
-            if (lines > CompactAfter && lines > 8 * held.Live.Count) Rewrite();
+            if (file is not null && lines > CompactAfter && lines > 8 * Live.Count) Rewrite();
         }
     }
 
@@ -175,22 +185,13 @@ internal sealed class StartLedger : IDisposable
         foreach (var (id, attempt) in before.Live) held.Live[id] = attempt;
     }
 
-    private void Add(string line) => pending.Write(Encoding.UTF8.GetBytes(line));
-
-    private void AddText()
-    {
-        Add(text.ToString());
-        text.Clear();
-        lines++;
-    }
-
     private void Write()
     {
-        if (file is null || pending.Length == 0) return;
+        if (file is null || pending.Written.IsEmpty) return;
         try
         {
-            file.Write(pending.GetBuffer(), 0, (int)pending.Length);
-            pending.SetLength(0);
+            file.Write(pending.Written);
+            pending.Clear();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or ObjectDisposedException)
         {
@@ -213,20 +214,20 @@ internal sealed class StartLedger : IDisposable
     // Only what is not settled. Written beside the old file and then put in its place, so that a crash in between leaves one of both.
     private void PutInPlace()
     {
-        foreach (var process in held.Processes) StartLines.AddProcess(text, process, boot);
-        foreach (var attempt in held.Live.Values)
+        foreach (var process in held.Processes) pending.Process(process, boot);
+        foreach (var attempt in Live.Values)
         {
-            text.Append(StartLines.Time(attempt.StartedAt)).Append(StartLines.Start(attempt.Id, attempt.Trigger, attempt.Revision, attempt.Keep));
-            if (attempt.Process is { } process) StartLines.AddWork(text, attempt.Id, process);
-            if (attempt.Result is { } result) StartLines.AddEnd(text, attempt.Id, result);
+            pending.Time(attempt.StartedAt);
+            pending.Start(attempt.Id, attempt.Trigger, attempt.Revision, attempt.Keep);
+            if (attempt.Process is { } process) pending.Work(attempt.Id, process);
+            if (attempt.Result is { } result) pending.End(attempt.Id, result);
         }
 
-        File.WriteAllText(path + ".new", text.ToString());
-        text.Clear();
+        File.WriteAllBytes(path + ".new", pending.Written);
         file?.Dispose();
         File.Move(path + ".new", path!, overwrite: true);
         file = append(path!);
-        pending.SetLength(0);
+        pending.Clear();
         lines = 0;
     }
 
@@ -236,7 +237,7 @@ internal sealed class StartLedger : IDisposable
     // A file that lacks a start would deny it. Without the file the next process only knows that it does not know.
     private void GiveUp(Exception cause)
     {
-        pending.SetLength(0);
+        pending.Clear();
         try
         {
             file?.Dispose();

@@ -6,7 +6,7 @@ namespace Dcron.Actors.Executor.Starts;
 
 /// <summary>An attempt that a process of this node has started, as far as its file of starts knows it.</summary>
 /// <param name="Keep">Of its job, for the record in the history.</param>
-internal sealed record StartedAttempt(AttemptId Id, DateTimeOffset StartedAt, Trigger Trigger, long Revision, HistoryPolicy Keep)
+internal readonly record struct StartedAttempt(AttemptId Id, DateTimeOffset StartedAt, Trigger Trigger, long Revision, HistoryPolicy Keep)
 {
     /// <summary>Null: it has none, or the node's process died before it could be noted.</summary>
     public ProcessIdentity? Process { get; init; }

@@ -30,6 +30,9 @@ internal sealed class ClosedExecutions
     private readonly Dictionary<ExecutionId, EndedExecution> executions = [];
     private readonly Queue<ExecutionId> oldest = new();
     private readonly Dictionary<ExecutionId, DateTimeOffset> unrecorded = [];
+
+    // Thousands of these come for each question, so they are only searched, and made executions when they are found.
+    private Queue<SteadyEnd> steady = new();
     private DateTimeOffset nextAsk = DateTimeOffset.MinValue;
 
     /// <summary>Those of which the history may have only a part.</summary>
@@ -59,14 +62,21 @@ internal sealed class ClosedExecutions
         }
     }
 
-    public OpenExecution? Find(ExecutionId id, DateTimeOffset now) =>
-        executions.TryGetValue(id, out var closed) && IsKept(closed, now) ? closed.Execution : null;
+    public void Add(in SteadyEnd end)
+    {
+        if (steady.Count == Max) steady.Dequeue();
+        steady.Enqueue(end);
+    }
+
+    public OpenExecution? Find(ExecutionId id, DateTimeOffset now) => executions.TryGetValue(id, out var closed) && IsKept(closed, now)
+        ? closed.Execution
+        : Steady(now, end => end.Job == id.Job && end.Attempt.Execution == id).FirstOrDefault()?.Execution;
 
     public IEnumerable<OpenExecution> Of(JobId job, DateTimeOffset now) =>
-        executions.Values.Where(c => c.Execution.Id.Job == job && IsKept(c, now)).Select(c => c.Execution);
+        executions.Values.Where(c => c.Execution.Id.Job == job && IsKept(c, now)).Concat(Steady(now, end => end.Job == job)).Select(c => c.Execution);
 
     /// <summary>What a snapshot has to keep.</summary>
-    public ImmutableArray<EndedExecution> Snapshot(DateTimeOffset now) => [.. executions.Values.Where(c => IsKept(c, now))];
+    public ImmutableArray<EndedExecution> Snapshot(DateTimeOffset now) => [.. Steady(now, _ => true), .. executions.Values.Where(c => IsKept(c, now))];
 
     /// <summary>Executions of which it is time to ask the history what it has.</summary>
     public IReadOnlyList<ExecutionId> TakeAsks(DateTimeOffset now)
@@ -88,6 +98,9 @@ internal sealed class ClosedExecutions
         return (isWhole || recorded.TrimmedThrough >= id.Due || now - closed.At > Longest) && unrecorded.Remove(id);
     }
 
+    private IEnumerable<EndedExecution> Steady(DateTimeOffset now, Func<SteadyEnd, bool> wanted) =>
+        steady.Where(wanted).Select(end => new EndedExecution(end.ToExecution(), end.At)).Where(closed => IsKept(closed, now));
+
     private bool IsKept(EndedExecution closed, DateTimeOffset now) =>
         now - closed.At <= ExecutionFacts.RecordUnderWay || unrecorded.ContainsKey(closed.Execution.Id);
 
@@ -95,6 +108,7 @@ internal sealed class ClosedExecutions
     private void Forget(JobId job)
     {
         foreach (var id in executions.Keys.Where(id => id.Job == job).ToList()) Remove(id);
+        steady = new Queue<SteadyEnd>(steady.Where(end => end.Job != job));
     }
 
     private void Remove(ExecutionId id)

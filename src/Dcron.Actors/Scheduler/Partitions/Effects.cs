@@ -36,6 +36,10 @@ internal static class Effects
     public static void ArmAgain(Partition partition, JobState job, OpenExecution open, OpenAttempt attempt) =>
         Arm(partition, job, open.Id, open.Trigger, new PlannedAttempt(attempt.Id.Node, attempt.On, attempt.Id.Number, attempt.StartAt));
 
+    /// <summary>Arms what a steady job has planned: nobody has asked for it, and it has waited for nothing.</summary>
+    public static void ArmFirst(Partition partition, JobState job, JobEvent.ExecutionPlanned e) =>
+        partition.Nodes.Order(e.Attempts[0].On, new Order.Arm(Armed(job, e.Execution, e.Trigger, e.Attempts[0], e.At)));
+
     /// <summary>Notes for the history what no executor will tell it.</summary>
     /// <param name="job">The job before the event.</param>
     /// <param name="byExecutor">The event is an executor's report: then the executor tells the history itself.</param>
@@ -116,20 +120,27 @@ internal static class Effects
         var id = new AttemptId(execution, planned.Node, planned.Number);
         if (job.Find(execution) is not { } open || open.Attempts.FirstOrDefault(a => a.Id == id && a.On == planned.On && a.Phase == AttemptPhase.Armed) is not { } armed) return;
         var definition = job.Definition;
-        var work = open.Overrides is { } overrides ? overrides.Apply(definition.Work) : definition.Work;
-        partition.Nodes.Order(planned.On, new Order.Arm(new ArmedAttempt(
-            id, planned.StartAt, trigger, job.Revision,
-            work, definition.Timeout, definition.KillGrace, definition.History)
+        partition.Nodes.Order(planned.On, new Order.Arm(Armed(job, execution, trigger, planned, armed.PlannedAt) with
         {
+            Work = open.Overrides is { } overrides ? overrides.Apply(definition.Work) : definition.Work,
             Overlap = OverlapRules.PolicyAtExecutor(definition, open),
+            TurnAt = PendingPlacement.TurnAt(definition, job.Last, partition.Slots.AskedAt(id), planned.StartAt),
+            Request = RunRequest.Of(open),
+        }));
+    }
+
+    private static ArmedAttempt Armed(JobState job, ExecutionId execution, Trigger trigger, PlannedAttempt planned, DateTimeOffset? plannedAt)
+    {
+        var (id, definition) = (new AttemptId(execution, planned.Node, planned.Number), job.Definition);
+        return new ArmedAttempt(id, planned.StartAt, trigger, job.Revision, definition.Work, definition.Timeout, definition.KillGrace, definition.History)
+        {
+            Overlap = definition.Overlap,
             RetryPossible = definition.Retry.Attempts > id.Number,
             StartBy = trigger == Trigger.Schedule && id.Number == 1 ? Misfires.LatestStart(definition, execution.Due) : null,
-            TurnAt = PendingPlacement.TurnAt(definition, job.Last, partition.Slots.AskedAt(id), planned.StartAt),
-            PlannedAt = armed.PlannedAt,
-            Request = RunRequest.Of(open),
+            PlannedAt = plannedAt,
             CopyOutput = definition.CopyOutput,
             Labels = definition.Labels,
-        }));
+        };
     }
 
     /// <summary>Tells the executor of an attempt that its execution has been killed.</summary>

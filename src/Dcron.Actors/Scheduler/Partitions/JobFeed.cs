@@ -23,6 +23,9 @@ internal sealed class JobFeed(int index)
     /// <summary>Jobs in one message.</summary>
     public const int MaxJobs = 250;
 
+    /// <summary>Where more jobs than these are steady, their fires are told only when somebody looks: a view costs more than a fire.</summary>
+    public const int MaxSteady = 50;
+
     // Far below what remoting sends at once.
     private const int MaxText = 500_000;
 
@@ -30,6 +33,8 @@ internal sealed class JobFeed(int index)
     private readonly HashSet<JobId> changed = [];
     private DateTimeOffset toldAt = DateTimeOffset.MinValue;
     private bool hurry;
+    private bool marked;
+    private int withheld;
 
     /// <summary>When it wants to tell something; null: there is nothing.</summary>
     public DateTimeOffset? Next => changed.Count == 0 ? null : toldAt + Gather;
@@ -37,6 +42,12 @@ internal sealed class JobFeed(int index)
     public void Note(JobId job)
     {
         if (listeners.Count > 0) changed.Add(job);
+    }
+
+    /// <summary>A steady job has done what it always does.</summary>
+    public void NoteSteady(JobId job)
+    {
+        if (withheld == 0) Note(job);
     }
 
     /// <param name="jobs">Of the partition: the scheduler tells every partition of the followers of all jobs.</param>
@@ -55,7 +66,7 @@ internal sealed class JobFeed(int index)
         if (follows.Anew || !listeners.TryGetValue(follows.Projection, out var listener))
             listeners[follows.Projection] = listener = new Listener(follows.Projection);
         (listener.Until, listener.Asked, listener.Partitions) = (now + Patience, true, follows.Partitions);
-        hurry |= follows.Mark > listener.Mark;
+        if (follows.Mark > listener.Mark) (hurry, marked) = (true, true);
         listener.Mark = Math.Max(listener.Mark, follows.Mark);
     }
 
@@ -66,6 +77,7 @@ internal sealed class JobFeed(int index)
         if (listeners.Count == 0) return false;
         foreach (var (projection, listener) in listeners)
             if (listener.Until <= now) listeners.Remove(projection);
+        Withhold(partition.Jobs.Steady);
         if (listeners.Count == 0) changed.Clear();
 
         var news = changed.Count > 0 && (hurry || now.Reaches(toldAt + Gather, Gather)) ? TakeChanged(partition, now) : Part.None;
@@ -83,9 +95,16 @@ internal sealed class JobFeed(int index)
         {
             listener.Asked = false;
             var met = listener.Whole && changed.Count == 0 ? listener.Mark : 0;
-            var told = new JobsTold(term, index, listener.Partitions, ++listener.Number, part.Jobs, part.Gone);
+            var told = new JobsTold(term, index, listener.Partitions, ++listener.Number, part.Jobs, part.Gone) { Withheld = withheld };
             listener.Projection.Tell(told with { Left = part.Left, Unrecorded = part.Unrecorded, Whole = listener.Whole, Mark = met }, self);
         }
+    }
+
+    private void Withhold(IReadOnlyCollection<JobId> steady)
+    {
+        var areMany = steady.Count > MaxSteady;
+        if (withheld > 0 && (marked || !areMany)) changed.UnionWith(steady);
+        (withheld, marked) = (areMany ? steady.Count : 0, false);
     }
 
     private Part TakeChanged(Partition partition, DateTimeOffset now)
@@ -119,7 +138,7 @@ internal sealed class JobFeed(int index)
     }
 
     private static IEnumerable<JobId> GoneWithRemains(Partition partition) =>
-        partition.Jobs.All.Where(j => j is { Deleted: true, Open.IsEmpty: false }).Select(j => j.Name)
+        partition.Jobs.Unsteady.Where(j => j is { Deleted: true, Open.IsEmpty: false }).Select(j => j.Name)
             .Union(partition.Closed.Unrecorded.Select(id => id.Job).Where(job => partition.Jobs.Find(job) is not { Deleted: false }));
 
     private sealed class Listener(IActorRef projection)

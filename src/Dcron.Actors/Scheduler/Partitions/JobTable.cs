@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Dcron.Core.Calendars;
 using Dcron.Core.Jobs;
+using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
@@ -8,6 +10,9 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed class JobTable
 {
     private readonly Dictionary<JobId, JobState> jobs = [];
+
+    // Of these, what stands among the jobs has no executions and is out of date.
+    private readonly Dictionary<JobId, SteadyJob> steady = [];
     private JobId[]? ordered;
 
     public int Count => jobs.Count;
@@ -15,12 +20,35 @@ internal sealed class JobTable
     /// <summary>Under these are all jobs that are set from here on.</summary>
     public CalendarCatalogue Calendars { get; set; } = CalendarCatalogue.Empty;
 
-    public IReadOnlyCollection<JobState> All => jobs.Values;
+    /// <summary>Makes the state of each steady job: where thousands are, <see cref="Unsteady"/> or <see cref="On"/> cost far less.</summary>
+    public IEnumerable<JobState> All => jobs.Values.Select(Present);
 
-    public JobState? Find(JobId id) => jobs.GetValueOrDefault(id);
+    /// <summary>Among them are all that are paused, deleted or revoking.</summary>
+    public IEnumerable<JobState> Unsteady => jobs.Values.Where(job => !steady.ContainsKey(job.Name));
+
+    public IReadOnlyCollection<JobId> Steady => steady.Keys;
+
+    /// <summary>Those with an attempt on this process that is not over.</summary>
+    public IEnumerable<JobState> On(Incarnation on) => jobs.Values.Where(job => FindSteady(job.Name)?.IsOn(on) ?? IsOn(job, on)).Select(Present);
+
+    public JobState? Find(JobId id) => FindSteady(id)?.State ?? jobs.GetValueOrDefault(id);
+
+    public SteadyJob? FindSteady(JobId id) => steady.TryGetValue(id, out var job) ? job : null;
+
+    /// <summary>The job as a steady one, which it stays until the rules change it; null: it cannot be.</summary>
+    public SteadyJob? MakeSteady(JobId id, PlanningContext context)
+    {
+        if (FindSteady(id) is { } known) return known;
+        if (!jobs.TryGetValue(id, out var job) || SteadyJob.Of(job, context) is not { } made) return null;
+        jobs[id] = made.Before;
+        return steady[id] = made;
+    }
 
     public void Set(JobId id, JobState? state)
     {
+        state = state?.Bind(Calendars);
+        if (FindSteady(id)?.Is(state) == true) return;
+        steady.Remove(id);
         if (state is null)
         {
             if (jobs.Remove(id)) ordered = null;
@@ -28,7 +56,7 @@ internal sealed class JobTable
         }
 
         if (!jobs.ContainsKey(id)) ordered = null;
-        jobs[id] = state.Bind(Calendars);
+        jobs[id] = state;
     }
 
     /// <summary>For recovery, where nothing is decided.</summary>
@@ -51,8 +79,20 @@ internal sealed class JobTable
             start = start < 0 ? ~start : start + 1;
         }
 
-        return ordered.Skip(start).Select(name => jobs[name]).Where(j => !j.Deleted).Take(limit + 1);
+        return ordered.Skip(start).Select(name => Find(name)!).Where(j => !j.Deleted).Take(limit + 1);
     }
 
-    public ImmutableArray<JobState> Snapshot() => [.. jobs.Values];
+    public ImmutableArray<JobState> Snapshot() => [.. All];
+
+    public int CountOpen() => jobs.Values.Sum(job => job.Open.Length) + steady.Values.Sum(job => job.Armed);
+
+    private JobState Present(JobState job) => FindSteady(job.Name)?.State ?? job;
+
+    private static bool IsOn(JobState job, Incarnation on)
+    {
+        foreach (var open in job.Open)
+            foreach (var attempt in open.Attempts)
+                if (attempt.On == on && !attempt.IsOver) return true;
+        return false;
+    }
 }

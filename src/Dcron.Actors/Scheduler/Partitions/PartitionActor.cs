@@ -32,7 +32,6 @@ internal sealed class PartitionActor : UntypedPersistentActor
     /// <summary>Updates in one message, so that it stays well below the frame size of remoting.</summary>
     private const int MaxUpdates = 2000;
 
-    private const int SnapshotAfterEntries = 1000;
     private static readonly TimeSpan RepeatRevocationAfter = TimeSpan.FromSeconds(2);
 
     private readonly int index;
@@ -42,6 +41,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private readonly IActorRef mediator;
     private readonly TimeProvider clock;
     private readonly Partition partition;
+    private readonly SnapshotPace snapshots;
     private readonly WakeTimer timer;
     private readonly List<object> inbox = [];
     private readonly List<ExecutionId> endsTold = [];
@@ -53,8 +53,6 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private bool followersKnown;
     private bool roundAsked;
     private DateTimeOffset? repeatRevocationsAt;
-    private int entriesSinceSnapshot;
-    private int eventsSinceSnapshot;
     private (long Through, bool HasGap) replayed;
     private long previousSnapshot;
     private bool loadsAsked;
@@ -63,6 +61,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
     {
         (this.index, this.term, this.scheduler, this.history, this.mediator, this.clock) = (index, term, scheduler, history, mediator, clock);
         partition = new Partition(settings, Context.GetLogger(), index);
+        snapshots = new SnapshotPace(partition);
         timer = new WakeTimer(clock, Self);
     }
 
@@ -96,11 +95,11 @@ internal sealed class PartitionActor : UntypedPersistentActor
                 break;
             case PartitionEvents entry:
                 partition.Recover(entry, replayed.HasGap);
-                Count(entry);
+                snapshots.Count(entry);
                 break;
             case CalendarEntry entry:
                 partition.Recover(entry);
-                Count(entry);
+                snapshots.Count(entry);
                 break;
             case PauseRules rules: partition.PauseRules = rules; break;
             case TermEntered entered when entered.Term > term: throw IsOver(entered.Term);
@@ -207,7 +206,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         {
             if (entry is PartitionEvents events)
             {
-                Count(events);
+                snapshots.Count(events);
                 partition.Ends.Apply(events);
             }
 
@@ -216,7 +215,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
             (inFlight, inFlightSince) = (null, null);
             JournalMeters.Written(clock.GetElapsedTime(began), round.Events.Count);
             Conclude(round);
-            SnapshotIfDue();
+            if (snapshots.TakeDue()) SaveSnapshot(partition.Snapshot(term, clock.Now()));
         });
     }
 
@@ -267,20 +266,6 @@ internal sealed class PartitionActor : UntypedPersistentActor
         if (loadsAsked || !partition.WantsLoads) return;
         loadsAsked = true;
         scheduler.Tell(new LoadsWanted());
-    }
-
-    private void Count(object entry)
-    {
-        entriesSinceSnapshot++;
-        if (entry is PartitionEvents events) eventsSinceSnapshot += events.Events.Length;
-    }
-
-    private void SnapshotIfDue()
-    {
-        if (entriesSinceSnapshot < SnapshotAfterEntries && eventsSinceSnapshot < Math.Max(partition.Settings.SnapshotAfterEvents, 2 * partition.Jobs.Count)) return;
-        entriesSinceSnapshot = 0;
-        eventsSinceSnapshot = 0;
-        SaveSnapshot(partition.Snapshot(term, clock.Now()));
     }
 
     // Two snapshots are kept, and the events since the older one: should the newer be torn, nothing is lost.

@@ -79,24 +79,15 @@ internal sealed partial class PartitionRound
 
     private void ForJobsOn(Incarnation on, Action<Decision> rule)
     {
-        foreach (var job in partition.Jobs.All.ToList())
+        foreach (var job in partition.Jobs.On(on).ToList())
         {
-            if (!IsOn(job, on)) continue;
             // What it waits for may be another thing now.
             partition.Feed.Note(job.Name);
             Decide(job.Name, before => Ruled(before, rule));
         }
     }
 
-    private bool HasOpenOn(Incarnation on) => partition.Jobs.All.Any(job => IsOn(job, on));
-
-    private static bool IsOn(JobState job, Incarnation on)
-    {
-        foreach (var open in job.Open)
-            foreach (var attempt in open.Attempts)
-                if (attempt.On == on && !attempt.IsOver) return true;
-        return false;
-    }
+    private bool HasOpenOn(Incarnation on) => partition.Jobs.On(on).Any();
 
     // The next decision of this round sees what this one has placed.
     private void SeeLoads()

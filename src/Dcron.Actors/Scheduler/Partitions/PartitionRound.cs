@@ -50,6 +50,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     {
         foreach (var job in due)
         {
+            if (PlanSteadily(job)) continue;
             Decide(job, before =>
             {
                 var decision = new Decision(before, context);
@@ -68,6 +69,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     {
         foreach (var report in reports.Reports)
         {
+            if (TakeSteadily(reports.On, report)) continue;
             switch (report)
             {
                 case Report.Started x: NoteStarted(reports.On, x); break;
@@ -88,7 +90,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         context = partition.Context(now);
         var held = ready.Entries.ToDictionary(e => e.Id);
         DisarmForgotten(ready);
-        foreach (var job in partition.Jobs.All.ToList())
+        foreach (var job in ready.Predecessors.Prepend(ready.Node.Incarnation).SelectMany(partition.Jobs.On).DistinctBy(job => job.Name).ToList())
         {
             foreach (var attempt in job.Open.SelectMany(o => o.Attempts))
             {
@@ -123,7 +125,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     /// <summary>Asks again for what was revoked and not answered; false: nothing is.</summary>
     public bool RepeatRevocations()
     {
-        var revoking = partition.Jobs.All.SelectMany(j => j.Open).SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).ToList();
+        var revoking = partition.Jobs.Unsteady.SelectMany(j => j.Open).SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).ToList();
         foreach (var attempt in revoking) Effects.DisarmAgain(partition, attempt);
         return revoking.Count > 0;
     }
@@ -148,8 +150,13 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     {
         if (partition.Jobs.Find(report.Attempt.Execution.Job)?.Find(report.Attempt.Execution) is null) return;
         if (FindOpen(report.Attempt) is { } attempt && !MaySpeakOf(on, attempt, null)) return;
-        partition.Started[report.Attempt] = report.At;
         partition.Feed.Note(report.Attempt.Execution.Job);
+        NoteRuns(report);
+    }
+
+    private void NoteRuns(Report.Started report)
+    {
+        partition.Started[report.Attempt] = report.At;
         updates.Add(new Update.AttemptStarted(report.At, report.Attempt));
     }
 
@@ -196,15 +203,20 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         }
         catch (Exception e)
         {
-            partition.Queue.Set(id, null);
-            partition.Quarantine.Add(id, e);
-            partition.Feed.Note(id);
-            NoteSlots(id, before);
+            Quarantine(id, e);
             return null;
         }
 
         Commit(id, decision, reported);
         return decision.Reply;
+    }
+
+    private void Quarantine(JobId id, Exception cause)
+    {
+        partition.Queue.Set(id, null);
+        partition.Quarantine.Add(id, cause);
+        partition.Feed.Note(id);
+        NoteSlots(id, partition.Jobs.Find(id));
     }
 
     private void Warn(JobEvent e)

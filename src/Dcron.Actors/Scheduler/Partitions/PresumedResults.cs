@@ -17,6 +17,8 @@ internal sealed class PresumedResults
         if (oldest.Count > Max) results.Remove(oldest.Dequeue());
     }
 
+    public bool Has(AttemptId attempt) => results.ContainsKey(attempt);
+
     /// <summary>As what it was called ended; null: it was not, or the late result has been told already.</summary>
     public AttemptResult? Take(AttemptId attempt) => results.Remove(attempt, out var result) ? result : null;
 }

@@ -103,8 +103,14 @@ public static class OverlapRules
             }
         }
 
+        return EligibleNode(job.Definition, context, on);
+    }
+
+    /// <summary>The node of a process, if it can take work of the job.</summary>
+    internal static NodeInfo? EligibleNode(JobDefinition job, PlanningContext context, Incarnation? on)
+    {
         foreach (var node in context.Nodes)
-            if (node.Incarnation == on && Targeting.Matches(job.Definition.Target, node)) return node;
+            if (node.Incarnation == on && Targeting.Matches(job.Target, node)) return node;
         return null;
     }
 

@@ -178,7 +178,7 @@ public sealed class StartLedgerSpec : IDisposable
         new(new AttemptId(new ExecutionId(JobId.Of(job), Noon, job == "b" ? "m1" : ""), "n1", 2), Noon, Trigger.CatchUp, 4, new HistoryPolicy(10, TimeSpan.FromDays(2)));
 
     private static DueStart Due(string job) =>
-        new(new ArmedAttempt(Attempt(job).Id, Noon, Attempt(job).Trigger, Attempt(job).Revision, new NoopWork(), null, TimeSpan.Zero, Attempt(job).Keep), Noon, null);
+        new(new ArmedAttempt(Attempt(job).Id, Noon, Attempt(job).Trigger, Attempt(job).Revision, new NoopWork(), null, TimeSpan.Zero, Attempt(job).Keep), Noon);
 
     private StartLedger Open(Incarnation self, string boot = "boot") => StartLedger.Open(File, self, boot, NoLogger.Instance);
 

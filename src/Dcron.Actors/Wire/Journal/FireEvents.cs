@@ -1,0 +1,53 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using static Dcron.Actors.Wire.Values;
+
+namespace Dcron.Actors.Wire.Journal;
+
+/// <summary>
+/// Writes the three events of a plain fire into the same three messages again and again: new ones would be half of all that a fire allocates.
+/// What it returns is good until it is asked again.
+/// </summary>
+internal sealed class FireEvents
+{
+    private Proto.JobEvent? planned;
+    private Proto.JobEvent? finished;
+    private Proto.JobEvent? ended;
+
+    // The first of each kind is written as any event is, and brings along all that the patterns hold equal.
+    public Proto.JobEvent ToProto(JobEvent fact) => fact switch
+    {
+        JobEvent.ExecutionPlanned { Trigger: Trigger.Schedule, Attempts.Length: 1, Forced: false, Overrides: null, By: "", InPlaceOf: null } e
+            when IsOwn(e, e.Execution) => Fill(planned ??= e.ToProto(), e),
+        JobEvent.AttemptFinished { Result: { Outcome: Outcome.Succeeded, Reason: "", ExitCode: null, StartedAt: not null } } e
+            when IsOwn(e, e.Attempt.Execution) => Fill(finished ??= e.ToProto(), e),
+        JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded, Reason: "", Followers.IsEmpty: true } e
+            when IsOwn(e, e.Execution) => Fill(ended ??= e.ToProto(), e),
+        _ => fact.ToProto(),
+    };
+
+    private static bool IsOwn(JobEvent e, ExecutionId execution) => execution.Suffix is "" && execution.Job == e.Job;
+
+    private static Proto.JobEvent Fill(Proto.JobEvent proto, JobEvent.ExecutionPlanned e)
+    {
+        var (to, attempt) = (proto.ExecutionPlanned.Attempts[0], e.Attempts[0]);
+        (proto.Job, proto.At, proto.ExecutionPlanned.Execution.Due) = (e.Job.Value, Millis(e.At), Due(e.Execution.Due));
+        (to.Node, to.On, to.Number, to.StartAt) = (attempt.Node, attempt.On.Value, attempt.Number, Millis(attempt.StartAt));
+        return proto;
+    }
+
+    private static Proto.JobEvent Fill(Proto.JobEvent proto, JobEvent.AttemptFinished e)
+    {
+        var (id, result) = (proto.AttemptFinished.Attempt, proto.AttemptFinished.Result);
+        (proto.Job, proto.At) = (e.Job.Value, Millis(e.At));
+        (id.Due, id.Node, id.Number) = (Due(e.Attempt.Execution.Due), e.Attempt.Node, e.Attempt.Number);
+        (result.StartedAt, result.FinishedAt) = (Millis(e.Result.StartedAt!.Value), Millis(e.Result.FinishedAt));
+        return proto;
+    }
+
+    private static Proto.JobEvent Fill(Proto.JobEvent proto, JobEvent.ExecutionEnded e)
+    {
+        (proto.Job, proto.At, proto.ExecutionEnded.Execution.Due) = (e.Job.Value, Millis(e.At), Due(e.Execution.Due));
+        return proto;
+    }
+}

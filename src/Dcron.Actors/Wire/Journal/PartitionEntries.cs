@@ -1,0 +1,72 @@
+using System.Buffers.Binary;
+using System.IO.Compression;
+using Dcron.Actors.Scheduler;
+using Google.Protobuf;
+
+namespace Dcron.Actors.Wire.Journal;
+
+/// <summary>
+/// The bytes of a partition's journal entries and snapshots: their Protobuf messages, written event by event and job by job, so that no second
+/// copy of thousands of them is ever there. Those of a busy partition are compressed, behind a zero byte: no message begins with that, so a
+/// release that does not know it refuses them.
+/// </summary>
+internal static class PartitionEntries
+{
+    public const int CompressFromEvents = 200;
+
+    public const int CompressFromOpen = 2000;
+
+    private const byte Compressed = 0;
+
+    // The zero, and the length of it all: zlib reads a stream that is cut short as a shorter one.
+    private const int Head = 1 + sizeof(int);
+
+    private static readonly ZLibCompressionOptions Quickly = new() { CompressionLevel = 2 };
+
+    public static WireType Events(string manifest) => new(
+        manifest, typeof(PartitionEvents), entry => Write((PartitionEvents)entry), bytes => Read(Proto.PartitionEvents.Parser, bytes).ToCore());
+
+    public static WireType Snapshots(string manifest) => new(
+        manifest, typeof(PartitionSnapshot), snapshot => Write((PartitionSnapshot)snapshot), bytes => Read(Proto.PartitionSnapshot.Parser, bytes).ToCore());
+
+    private static byte[] Write(PartitionEvents entry) => Write(
+        Proto.PartitionEvents.EventsFieldNumber,
+        entry.Events.Select(new FireEvents().ToProto),
+        (entry with { Events = [] }).ToProto(),
+        compress: entry.Events.Length >= CompressFromEvents);
+
+    private static byte[] Write(PartitionSnapshot snapshot) => Write(
+        Proto.PartitionSnapshot.JobsFieldNumber,
+        snapshot.Jobs.Select(States.ToProto),
+        (snapshot with { Jobs = [] }).ToProto(),
+        compress: snapshot.Jobs.Sum(job => job.Open.Length) >= CompressFromOpen);
+
+    private static byte[] Write(int field, IEnumerable<IMessage> items, IMessage rest, bool compress)
+    {
+        var bytes = new MemoryStream();
+        if (compress) bytes.Write([Compressed, 0, 0, 0, 0]);
+        using (var output = new CodedOutputStream(compress ? new ZLibStream(bytes, Quickly) : bytes))
+        {
+            foreach (var item in items)
+            {
+                output.WriteTag(field, WireFormat.WireType.LengthDelimited);
+                output.WriteMessage(item);
+            }
+
+            rest.WriteTo(output);
+        }
+
+        var written = bytes.ToArray();
+        if (compress) BinaryPrimitives.WriteInt32LittleEndian(written.AsSpan(1), written.Length);
+        return written;
+    }
+
+    private static T Read<T>(MessageParser<T> parser, byte[] bytes) where T : IMessage<T>
+    {
+        if (bytes is not [Compressed, ..]) return parser.ParseFrom(bytes);
+        if (bytes.Length <= Head || BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(1)) != bytes.Length)
+            throw new InvalidDataException("It is not as long as it was written.");
+        using var plain = new ZLibStream(new MemoryStream(bytes, Head, bytes.Length - Head), CompressionMode.Decompress);
+        return parser.ParseFrom(plain);
+    }
+}

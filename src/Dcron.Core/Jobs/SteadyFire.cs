@@ -1,0 +1,39 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Jobs;
+
+/// <summary>An execution of a <see cref="SteadyJob"/> with its one attempt. Instants are ticks: a million may be armed, at 40 bytes each.</summary>
+public readonly record struct SteadyFire(string Node, Incarnation On, long Due, long StartAt, long PlannedAt)
+{
+    internal static SteadyFire Of(OpenAttempt attempt) =>
+        new(attempt.Id.Node, attempt.On, attempt.Id.Execution.Due.UtcTicks, attempt.StartAt.UtcTicks, attempt.PlannedAt!.Value.UtcTicks);
+
+    internal bool Is(Incarnation on, AttemptId id) =>
+        Due == id.Execution.Due.UtcTicks && On == on && Node == id.Node && id is { Number: 1, Execution.Suffix: "" };
+
+    internal AttemptId IdIn(JobId job) => new(ExecutionId.Scheduled(job, Instant(Due)), Node, 1);
+
+    internal OpenExecution ToExecution(JobId job, long revision, AttemptResult? result)
+    {
+        var (id, phase) = (IdIn(job), result is null ? AttemptPhase.Armed : AttemptPhase.Ended);
+        return new(id.Execution, Trigger.Schedule, revision, [new OpenAttempt(id, On, Instant(StartAt), phase, result) { PlannedAt = Instant(PlannedAt) }]);
+    }
+
+    private static DateTimeOffset Instant(long ticks) => new(ticks, TimeSpan.Zero);
+}
+
+/// <summary>An execution of a <see cref="SteadyJob"/> has succeeded.</summary>
+public readonly record struct SteadyEnd(JobId Job, long Revision, SteadyFire Fire, AttemptResult Result, DateTimeOffset At)
+{
+    public AttemptId Attempt => Fire.IdIn(Job);
+
+    /// <summary>What the journal keeps of it, in this order.</summary>
+    public (JobEvent.AttemptFinished Finished, JobEvent.ExecutionEnded Ended) ToEvents()
+    {
+        var attempt = Attempt;
+        return (new(Job, At, attempt, Result), new(Job, At, attempt.Execution, Outcome.Succeeded, ""));
+    }
+
+    public OpenExecution ToExecution() => Fire.ToExecution(Job, Revision, Result);
+}

@@ -1,0 +1,72 @@
+using Akka.Actor;
+using Akka.TestKit;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Tests.Scheduler;
+
+/// <summary>Jobs that fire each second, which a partition takes by a short cut.</summary>
+public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTest(output)
+{
+    private static readonly DateTimeOffset First = Noon.AddSeconds(1);
+
+    [Fact]
+    public async Task Arms_as_the_rules_do()
+    {
+        await SteadyAsync(1);
+
+        var ruled = Assert.IsType<Order.Arm>((await Link1.ExpectMsgAsync<SendOrders>()).Orders[^1]).Attempt;
+        var steady = (await OrderAsync<Order.Arm>(Link1)).Attempt;
+
+        var due = ruled.StartAt.AddSeconds(1);
+        Assert.Equal(ruled with { Id = Attempt(due), StartAt = due, StartBy = ruled.StartBy?.AddSeconds(1), PlannedAt = First }, steady);
+    }
+
+    [Fact]
+    public async Task The_next_term_knows_what_has_succeeded_and_a_repeated_report_counts_once()
+    {
+        var partition = await SteadyAsync(1);
+        Report(partition, Finished(Attempt(First), Outcome.Succeeded, First), Finished(Attempt(First), Outcome.Succeeded, First));
+        var before = (await FindAsync(partition, "j0"))!;
+
+        var after = (await FindAsync(await TakeOverAsync(partition), "j0"))!;
+
+        Assert.Equal(new Counters(1, 0, First, null), before.Counters);
+        Assert.Equal((before.Counters, before.Cursor, before.Last.Single()), (after.Counters, after.Cursor, after.Last.Single()));
+        Assert.Equal(before.Open.Select(o => o.Id), after.Open.Select(o => o.Id));
+    }
+
+    [Fact]
+    public async Task Of_many_it_tells_successes_when_asked_and_a_failure_by_itself()
+    {
+        var partition = await SteadyAsync(JobFeed.MaxSteady + 2);
+        var projection = CreateTestProbe();
+        partition.Tell(new ProjectionFollows(projection.Ref, 8, Anew: false, 0));
+        Assert.Equal(JobFeed.MaxSteady + 2, (await NewsAsync(projection)).Withheld);
+
+        Report(partition, Finished(Attempt(First), Outcome.Succeeded, First), Finished(Attempt(First, "j1"), Outcome.Failed, First));
+        Assert.Equal("j1", Assert.Single((await NewsAsync(projection)).Jobs).Definition.Name.Value);
+
+        partition.Tell(new ProjectionFollows(projection.Ref, 8, Anew: false, 1));
+        var told = await NewsAsync(projection);
+        Assert.Equal((1, 1), (told.Mark, told.Jobs.Single(job => job.Definition.Name.Value == "j0").Counters.Succeeded));
+    }
+
+    private static AttemptId Attempt(DateTimeOffset due, string job = "j0") => new(ExecutionId.Scheduled(JobId.Of(job), due), "n1", 1);
+
+    private static async Task<JobsTold> NewsAsync(TestProbe projection) =>
+        (JobsTold)await projection.FishForMessageAsync(m => m is JobsTold { Jobs.IsEmpty: false });
+
+    private async Task<IActorRef> SteadyAsync(int jobs)
+    {
+        var partition = await StartAsync();
+        Ready(partition);
+        for (var i = 0; i < jobs; i++) await PutAsync(partition, Job($"j{i}", "* * * * * *") with { Overlap = OverlapPolicy.Skip });
+        await AdvanceToAsync(partition, First);
+        Assert.Equal(First.AddSeconds(15), (await FindAsync(partition, "j0"))!.Cursor);
+        return partition;
+    }
+}

@@ -1,0 +1,77 @@
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Wire;
+using Dcron.Actors.Wire.Journal;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+using Google.Protobuf;
+
+namespace Dcron.Actors.Tests.Wire;
+
+/// <summary>What a busy partition writes says the same as its plain message, in fewer bytes.</summary>
+public sealed class PartitionEntriesSpec
+{
+    private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
+    private static readonly WireType Entries = WireTable.ByManifest["pe"];
+    private static readonly WireType Snapshots = WireTable.ByManifest["ps"];
+
+    [Fact]
+    public void A_small_entry_has_the_bytes_that_the_first_release_reads()
+    {
+        var entry = Entry(PartitionEntries.CompressFromEvents - 1);
+
+        Assert.Equal(entry.ToProto().ToByteArray(), Entries.Write(entry));
+    }
+
+    [Fact]
+    public void A_large_entry_is_compressed_and_comes_back_whole()
+    {
+        var entry = Entry(3000);
+
+        var bytes = Entries.Write(entry);
+
+        Assert.InRange(bytes.Length, 1, entry.ToProto().CalculateSize() / 2);
+        Assert.Equal(entry.ToProto(), ((PartitionEvents)Entries.Read(bytes)).ToProto());
+    }
+
+    [Fact]
+    public void What_is_compressed_is_refused_by_the_first_release_and_when_it_is_cut()
+    {
+        var bytes = Entries.Write(Entry(PartitionEntries.CompressFromEvents));
+
+        Assert.Throws<InvalidProtocolBufferException>(() => Dcron.Actors.Wire.Proto.PartitionEvents.Parser.ParseFrom(bytes));
+        Assert.All([1, 6, bytes.Length - 1], length => Assert.Throws<InvalidDataException>(() => Entries.Read(bytes[..length])));
+    }
+
+    [Fact]
+    public void A_snapshot_with_much_armed_is_compressed_and_comes_back_whole()
+    {
+        var planned = Entry(3 * PartitionEntries.CompressFromOpen).Events.OfType<JobEvent.ExecutionPlanned>();
+        var snapshot = new PartitionSnapshot([.. planned.Select(e => JobState.Apply(Created(e.Job), e)!)], [], []) { Term = 4 };
+
+        var bytes = Snapshots.Write(snapshot);
+
+        Assert.InRange(bytes.Length, 1, snapshot.ToProto().CalculateSize() / 2);
+        Assert.Equal(snapshot.ToProto(), ((PartitionSnapshot)Snapshots.Read(bytes)).ToProto());
+    }
+
+    private static JobState? Created(JobId job) => JobState.Apply(
+        null, new JobEvent.Put(job, Noon, new JobDefinition { Name = job, Schedule = ScheduleParser.Parse("@every 1s", null, job), Work = new NoopWork() }, 1));
+
+    private static PartitionEvents Entry(int events) => new([.. Enumerable.Range(0, events).SelectMany(Fire).Take(events)]) { OwesEnds = true };
+
+    // Each differs from the one before in all that it can.
+    private static JobEvent[] Fire(int i)
+    {
+        var (job, at, outcome) = (JobId.Of($"j{i}"), Noon.AddMilliseconds(i), i % 7 == 6 ? Outcome.Failed : Outcome.Succeeded);
+        var id = new AttemptId(new ExecutionId(job, Noon.AddSeconds(i % 2), i % 11 == 10 ? "m1" : ""), $"n{i % 3}", 1 + (i % 2));
+        return
+        [
+            new JobEvent.ExecutionPlanned(job, at, id.Execution, Trigger.Schedule, [new PlannedAttempt(id.Node, new Incarnation(i % 3), id.Number, at)]),
+            new JobEvent.AttemptFinished(job, at, id, new AttemptResult(outcome, i % 5 == 4 ? 0 : null, "", at, at.AddMilliseconds(1))),
+            new JobEvent.ExecutionEnded(job, at, id.Execution, outcome, ""),
+        ];
+    }
+}
