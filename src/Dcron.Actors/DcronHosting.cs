@@ -8,6 +8,7 @@ using Akka.Event;
 using Akka.Hosting;
 using Dcron.Actors.Client;
 using Dcron.Actors.Executor;
+using Dcron.Actors.Executor.Shell;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.History;
 using Dcron.Actors.Membership;
@@ -28,6 +29,7 @@ namespace Dcron.Actors;
 public static class DcronHosting
 {
     private const string SchedulerName = "scheduler";
+    private const string ProxyName = "scheduler-proxy";
 
     private static readonly TimeSpan StrikeOffWithin = TimeSpan.FromSeconds(3);
 
@@ -46,6 +48,8 @@ public static class DcronHosting
             // A mediator that is not there from the start misses whatever is published before it is.
             DistributedPubSub.Get(system);
             var peers = new ClusterPeers(system);
+            var succession = system.ActorOf(Props.Create(() => new Succession($"/user/{SchedulerName}", $"/user/{ProxyName}")), "succession");
+            system.EventStream.Subscribe(succession, typeof(ListRules));
             var membership = members is null ? null : StartMembership(system, settings, members, clock);
             if (!roles.Contains(NodeRoles.Scheduler)) system.ActorOf(Props.Create(() => new OutsiderWatch(settings.Seeds, clock)), ClusterPeers.MembershipName);
             var directory = system.ActorOf(Props.Create(() => new NodeDirectoryActor(clock, membership)), ClusterPeers.DirectoryName);
@@ -59,7 +63,7 @@ public static class DcronHosting
             }
 
             if (roles.Contains(NodeRoles.Executor)) StartExecutor(system, settings, peers, clock);
-            var proxy = system.ActorOf(ClusterSingletonProxy.Props($"/user/{SchedulerName}", ClusterSingletonProxySettings.Create(system).WithRole(NodeRoles.Scheduler)), "scheduler-proxy");
+            var proxy = system.ActorOf(ClusterSingletonProxy.Props($"/user/{SchedulerName}", ClusterSingletonProxySettings.Create(system).WithRole(NodeRoles.Scheduler)), ProxyName);
             registry.Register<DcronClient>(proxy);
             registry.Register<NodeDirectoryActor>(directory);
         });
@@ -93,6 +97,7 @@ public static class DcronHosting
         var self = new ListedNode(new Incarnation(cluster.SelfUniqueAddress.Uid), settings.NodeName, NodeDirectoryActor.AddressOf(cluster.SelfAddress));
         var keeper = new ListKeeper(self, settings.ClusterName, settings.Seeds, () => Guid.NewGuid().ToString("n"));
         var stableAfter = system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
+        system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new JournalWarmUp(clock)), "journal-warm-up"), typeof(MemberList));
         var membership = system.ActorOf(Props.Create(() => new MembershipActor(self, keeper, store, stableAfter, clock, new BootClock())), ClusterPeers.MembershipName);
 
         // After it has left, whoever starts next need not wait to see that it is gone.
@@ -127,6 +132,7 @@ public static class DcronHosting
         // A node that cannot keep this file, or that runs already, fails at its start and not at its first job.
         StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log).Dispose();
         var runners = Runners.All(NodeRules.Of(system.Settings.Config, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text)));
+        _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings, clock));
         var executor = system.ActorOf(
             Props.Create(() => new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock())), ClusterPeers.ExecutorName);
         Draining.Register(system, executor, settings, clock);

@@ -38,7 +38,8 @@ internal sealed class GossipReader
         var metOthers = metAt.Count == 0 ? TimeSpan.MinValue / 2 : now;
         foreach (var member in members) metAt.TryAdd(member.UniqueAddress, member.UniqueAddress == cluster.SelfUniqueAddress ? now : metOthers);
         var voters = Hearing.Concerned(cluster).ConvertAll(m => Hearing.Voter(m) with { Listens = Listens(m, now) });
-        var oldest = members.Where(m => m.HasRole(NodeRoles.Scheduler)).Min(Member.AgeOrdering);
+        var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler)).Order(Member.AgeOrdering).ToList();
+        var oldest = schedulers.Find(m => m.Status is not (MemberStatus.Down or MemberStatus.Joining or MemberStatus.WeaklyUp)) ?? schedulers.FirstOrDefault();
         return new GossipView([.. members.Select(Seen)], silence.Of(voters, oldest?.UniqueAddress, now)) { Unheard = silence.Unheard };
     }
 

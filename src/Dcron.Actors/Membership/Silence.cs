@@ -6,7 +6,7 @@ using Dcron.Core.Nodes;
 namespace Dcron.Actors.Membership;
 
 /// <summary>
-/// Whose silence has lasted long enough for the list to go on without them. Gossip hands the scheduler on only when all members are heard, so
+/// Whose silence has lasted long enough for the list to go on without them. A node that joins can take the scheduler only when all are heard, so
 /// one silence after the other would keep the cluster without it for as long as they overlap. Once it has been missed for as long as a
 /// silence has to last, a further one counts as soon as most of the others bear it out.
 /// </summary>
@@ -20,7 +20,7 @@ internal sealed class Silence(UniqueAddress self, Hearing hearing, TimeSpan stab
     public ImmutableHashSet<Incarnation> Unheard => [.. hearing.All.Where(c => c.By == self).Select(c => new Incarnation(c.Of.Uid))];
 
     /// <param name="voters">All that are not down or exiting, the lowest address first.</param>
-    /// <param name="oldest">Of the members with role scheduler, be it down: where the scheduler is or was.</param>
+    /// <param name="oldest">Of the members with role scheduler, a downed one only where none can follow it yet: where the scheduler is or was.</param>
     /// <returns>Null: this node is the one with the trouble.</returns>
     public ImmutableHashSet<Incarnation>? Of(IReadOnlyList<Voter> voters, UniqueAddress? oldest, TimeSpan now)
     {

@@ -18,6 +18,9 @@ internal sealed class Removals
     /// <summary>The same for one that is only silent: three beats.</summary>
     private static readonly TimeSpan LongStill = TimeSpan.FromSeconds(3);
 
+    /// <summary>TCP tries again ever more rarely: so long a connection may stay silent after a cut that was too short to cost this node its place.</summary>
+    private static readonly TimeSpan ConnectionsReturn = TimeSpan.FromSeconds(7);
+
     private readonly Dictionary<Incarnation, (bool IsCertain, TimeSpan At)> refusals = [];
     private readonly Dictionary<Incarnation, TimeSpan> silentSince = [];
     private GossipView gossip = GossipView.None;
@@ -50,9 +53,10 @@ internal sealed class Removals
 
         var there = gossip.Nodes.Where(n => n.Status != SeenStatus.Down && list.TakingOut(n.Node.Process) is null).Select(n => n.Node);
         ImmutableArray<ListedNode> gone = [.. there.Where(n => IsOut(n.Process, beats))];
-        if (gone.IsEmpty) return null;
         // One that heard neither most others nor the store was cut off itself, and its connections take a moment to come back.
         if (2 * gone.Count(g => !refusals.ContainsKey(g.Process)) >= there.Count() && now - beats.BackAt < Patience) return null;
+        gone = gone.RemoveAll(g => MayBeHeardSoon(g.Process, beats, now));
+        if (gone.IsEmpty) return null;
         var lost = gone.Select(g => g.Process).ToHashSet();
         // Silences do not come of age together. Counted as its own meanwhile, the others would let a smaller part take them out one by one.
         if (lost.Any(silentSince.ContainsKey)) lost.UnionWith(gossip.Unheard);
@@ -67,6 +71,10 @@ internal sealed class Removals
     private bool IsOut(Incarnation process, BeatWatch beats) =>
         silentSince.ContainsKey(process)
         || (refusals.TryGetValue(process, out var refusal) && (refusal.IsCertain || beats.StandsStill(process, refusal.At, Still)));
+
+    // Whoever has just been without the store may have been cut off itself. An executor has no beat to speak for it, and holds up no takeover.
+    private bool MayBeHeardSoon(Incarnation process, BeatWatch beats, TimeSpan now) =>
+        now - beats.BackAt < ConnectionsReturn && !refusals.ContainsKey(process) && gossip.Find(process) is { Schedules: false };
 
     private bool MayGoWithout(Incarnation process, BeatWatch beats, Look look, TimeSpan now)
     {

@@ -73,6 +73,22 @@ public sealed class ListKeeperSpec
         Assert.IsType<ListStep.Write>(story.Until(1)?.Step);
     }
 
+    [Fact]
+    public void Does_not_blame_an_executor_for_the_silence_that_its_own_cut_has_left()
+    {
+        var executor = new SeenNode(Node("e"), Schedules: false, KeepsList: false, SeenStatus.Up);
+        var story = new ListStory(A) { List = ListOf(A, B), Gossip = new([.. Sees(A, B).Nodes, executor], []) };
+        story.Until(1);
+
+        story.WithoutStore(8);
+        story.Gossip = story.Gossip with { Silent = [executor.Node.Process] };
+        story.Refuses(B, isCertain: true);
+
+        Assert.Equal([B], Written(story, within: 1, notBefore: 0).Nodes);
+        story.Gossip = story.Gossip with { Nodes = [.. Sees(A).Nodes, executor] };
+        Assert.Equal([executor.Node], Written(story, within: 7, notBefore: 6).Nodes);
+    }
+
     [Theory]
     [InlineData(false, 10)]
     [InlineData(true, 3)] // they look for a cluster, too: whoever had their ports is gone
