@@ -66,7 +66,13 @@ function Takeover {
 }
 
 # What is measured is what is shipped.
-function Bench { Publish; $env:DCRON_PUBLISHED = 'artifacts'; dotnet run --configuration Release --project bench/Dcron.Benchmarks -- @Rest; exit $LASTEXITCODE }
+function Bench {
+    Publish
+    if ($Rest -contains 'peers') { dotnet publish bench/Dcron.Peers @how --output artifacts/Dcron.Peers }
+    $env:DCRON_PUBLISHED = 'artifacts'
+    dotnet run --configuration Release --project bench/Dcron.Benchmarks -- @Rest
+    exit $LASTEXITCODE
+}
 
 # The analyzers have their say when the solution is built.
 $how = '--configuration', 'Release', '--use-current-runtime', '--no-self-contained', '-p:PublishReadyToRun=true', '-p:RunAnalyzers=false', '--verbosity', 'quiet'

@@ -5,23 +5,19 @@ using System.Text.Json;
 namespace Dcron.Benchmarks;
 
 /// <summary>Very many jobs in one request, and the same request once more, which changes nothing.</summary>
-internal sealed class Apply(int jobs, bool onEtcd) : Scenario
+internal sealed class Apply(int jobs, Store kind) : Scenario
 {
     private const int SecondsPerDay = 24 * 60 * 60;
     private const double MaxSeconds = 30;
 
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
 
-    public override string Title => $"apply: {jobs:#,0} jobs in one request, on {(onEtcd ? "etcd" : "SQLite")}";
+    public override string Title => $"apply: {jobs:#,0} jobs in one request, on {kind}";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        await using var etcd = onEtcd ? await EtcdProcess.StartAsync() : null;
-        await node.StartAsync(etcd is null ? [] :
-        [
-            "akka.persistence.journal.plugin=akka.persistence.journal.etcd", "akka.persistence.snapshot-store.plugin=akka.persistence.snapshot-store.etcd",
-            $"akka.persistence.etcd.endpoints={etcd.Endpoint}",
-        ]);
+        await using var store = await StoreUnderTest.StartAsync(kind);
+        await node.StartAsync(store.Settings);
         using var http = new HttpClient { BaseAddress = node.Endpoint, Timeout = Patience };
         var lines = Encoding.UTF8.GetBytes(string.Join('\n', Enumerable.Range(0, jobs).Select(Document)));
         report.Add("size of the request", lines.Length / 1048576.0, "MiB");

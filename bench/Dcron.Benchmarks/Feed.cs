@@ -1,11 +1,9 @@
 namespace Dcron.Benchmarks;
 
 /// <summary>What it costs the scheduler's node that another node keeps a picture of all jobs, while a thousand of them change a few times each second.</summary>
-internal sealed class Feed(int jobs, int seconds) : Scenario
+internal sealed class Feed(int jobs, Timing timing) : Scenario
 {
-    private static readonly TimeSpan Settle = TimeSpan.FromSeconds(20);
-
-    public override string Title => $"feed: {jobs:#,0} jobs due every second, without and with another api node, {seconds} s each";
+    public override string Title => $"feed: {jobs:#,0} jobs due every second, without and with another api node, {timing.Seconds} s each";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -22,10 +20,10 @@ internal sealed class Feed(int jobs, int seconds) : Scenario
 
     private async Task<double> CostAsync(NodeUnderTest measured, NodeUnderTest scheduler)
     {
-        await Task.Delay(Settle, TimeProvider.System);
+        await timing.SettleAsync();
         _ = scheduler.RunningId;
         var cpu = new CpuMeter(measured.RunningId);
-        await Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System);
+        await timing.PassAsync();
         return cpu.Cores / (jobs / 1000.0);
     }
 }

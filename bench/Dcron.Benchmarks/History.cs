@@ -1,42 +1,54 @@
-using Microsoft.Data.Sqlite;
+using System.Globalization;
+using System.Net.Http.Json;
+using System.Text.Json;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>Reads the file in which the node keeps the history, also while it runs.</summary>
+/// <summary>What a node's history holds, asked over HTTP: the same on every store.</summary>
 internal static class History
 {
-    private const int Succeeded = 1;
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(500);
 
-    /// <summary>Every recorded attempt by job, in order of due time. Due in Unix seconds, started in Unix milliseconds (0: never).</summary>
-    public static IEnumerable<Row> Read(NodeUnderTest node, string jobsLike = "%")
+    /// <summary>Waits until every job has an execution for each second of the window, or patience is at an end; what is there by then.</summary>
+    /// <returns>With the seconds that had passed when it was asked for the last time.</returns>
+    public static async Task<(Runs Runs, double Lag)> AwaitAsync(NodeUnderTest node, Window window, int jobs, TimeSpan patience)
     {
-        using var connection = Open(node);
-        using var command = connection.CreateCommand();
-        command.CommandText = "SELECT job, due, started, outcome FROM dcron_attempts WHERE job LIKE @jobs ORDER BY job, due";
-        command.Parameters.AddWithValue("@jobs", jobsLike);
-        using var reader = command.ExecuteReader();
-        while (reader.Read()) yield return new Row(reader.GetString(0), reader.GetInt64(1), reader.IsDBNull(2) ? 0 : reader.GetInt64(2), reader.GetInt32(3) == Succeeded);
+        // Of a time that has not passed the node would count what is to come, too.
+        await Task.Delay(Step, TimeProvider.System);
+        // The last second is cheap to count, and comes last.
+        var asked = new Window(window.To - 1, 1);
+        for (var since = TimeProvider.System.GetTimestamp(); ;)
+        {
+            var lag = TimeProvider.System.GetElapsedTime(since);
+            var runs = await CountAsync(node, asked);
+            if (runs.Count < jobs * (long)asked.Seconds && lag < patience) await Task.Delay(Step, TimeProvider.System);
+            else if (asked == window) return (runs, lag.TotalSeconds);
+            else asked = window;
+        }
     }
 
-    public static long Count(NodeUnderTest node, long fromDue, long beforeDue) =>
-        Scalar(node, $"SELECT count(*) FROM dcron_attempts WHERE due >= {fromDue} AND due < {beforeDue}");
-
-    public static long CountSkips(NodeUnderTest node, long beforeDue) => Scalar(node, $"SELECT count(*) FROM dcron_skips WHERE through < {beforeDue * 1000}");
-
-    private static long Scalar(NodeUnderTest node, string sql)
+    /// <summary>When the attempts of a job's latest executions started, by execution.</summary>
+    public static async Task<List<DateTimeOffset[]>> StartsAsync(NodeUnderTest node, string job)
     {
-        using var connection = Open(node);
-        using var command = connection.CreateCommand();
-        command.CommandText = sql;
-        return (long)command.ExecuteScalar()!;
+        var page = await node.Http.GetFromJsonAsync<JsonElement>($"api/jobs/{job}/executions?limit=1000");
+        return [.. page.GetProperty("items").EnumerateArray().Select(execution => execution.GetProperty("attempts").EnumerateArray()
+            .Select(attempt => attempt.GetProperty("startedAt")).Where(at => at.ValueKind != JsonValueKind.Null)
+            .Select(at => at.GetDateTimeOffset()).ToArray())];
     }
 
-    private static SqliteConnection Open(NodeUnderTest node)
+    private static async Task<Runs> CountAsync(NodeUnderTest node, Window window)
     {
-        var connection = new SqliteConnection(new SqliteConnectionStringBuilder { DataSource = node.HistoryFile, Mode = SqliteOpenMode.ReadOnly, Pooling = false }.ToString());
-        connection.Open();
-        return connection;
+        var chart = await node.Http.GetFromJsonAsync<JsonElement>($"api/timeline?from={Text(window.From)}&to={Text(window.To)}&step={window.Seconds}s");
+        var step = chart.GetProperty("items")[0];
+        return new Runs(step.GetProperty("outcomes").TryGetProperty("Succeeded", out var ran) ? ran.GetInt64() : 0, Late("median"), Late("p99"), Late("worst"));
+
+        double Late(string name) => step.GetProperty("late") is { ValueKind: JsonValueKind.Object } late
+            ? double.Parse(late.GetProperty(name).GetString()![..^"ms".Length], CultureInfo.InvariantCulture)
+            : double.PositiveInfinity;
     }
 
-    internal readonly record struct Row(string Job, long Due, long Started, bool Succeeded);
+    private static string Text(long second) => $"{DateTimeOffset.FromUnixTimeSeconds(second):s}Z";
 }
+
+/// <summary>How many due times of a window ran with success, and how many milliseconds late they started.</summary>
+internal sealed record Runs(long Count, double P50, double P99, double Worst);

@@ -1,23 +1,31 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>A node whose jobs are not due: what does it cost that it is there?</summary>
-internal sealed class Idle(int jobs, int seconds) : Scenario
+/// <summary>A node whose jobs are not due, and an executor beside it: what does it cost that they are there?</summary>
+internal sealed class Idle(int jobs, Timing timing) : Scenario
 {
-    // What happens once a second is compiled after 30 calls, and once more after another 30; a node that is idle has been so for longer.
-    private static readonly TimeSpan Settle = TimeSpan.FromSeconds(120);
-
-    public override string Title => $"idle: {jobs:#,0} jobs due hourly, measured for {seconds} s";
+    public override string Title => $"idle: {jobs:#,0} jobs due hourly, measured for {timing.Seconds} s";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await node.StartAsync();
+        await using var executor = node.Another();
+        executor.Begin(["akka.cluster.roles=executor", "dcron.node.name=worker", $"akka.cluster.seed-nodes={node.Address}"]);
+        await executor.UntilAsync("the executor is known", TimeSpan.FromMinutes(2), async () =>
+            (await node.Http.GetStringAsync("api/cluster")).Contains("\"worker\"", StringComparison.Ordinal));
         var minute = TimeProvider.System.GetUtcNow().AddMinutes(30).Minute;
-        await Jobs.PutAsync(node, jobs, i => ($"hourly-{i:000000}", Jobs.Noop($"{minute} * * * *")));
-        await Task.Delay(Settle, TimeProvider.System);
+        await Jobs.ApplyAsync(node, Enumerable.Range(0, jobs).Select(i => ($"hourly-{i:000000}", Jobs.Noop($"{minute} * * * *"))));
+        await timing.SettleAsync();
 
-        var cpu = new CpuMeter(node.RunningId);
-        await Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System);
-        report.Add("CPU, of one core", cpu.Cores * 100, "%", below: 2);
-        report.Add("RSS", Measures.ResidentMiB(node.RunningId), "MiB");
+        var (ofNode, ofExecutor) = (new CpuMeter(node.RunningId), new CpuMeter(executor.RunningId));
+        await timing.PassAsync();
+        Add("node", node.RunningId, ofNode, 120);
+        Add("executor", executor.RunningId, ofExecutor, 70);
+
+        void Add(string name, int process, CpuMeter cpu, double mostMiB)
+        {
+            report.Add($"{name}: CPU, of one core", cpu.Cores * 100, "%", below: 2);
+            report.Add($"{name}: RSS", Measures.ResidentMiB(process), "MiB", below: mostMiB);
+            report.Add($"{name}: of that its own, without the program's files", Measures.OwnMiB(process), "MiB");
+        }
     }
 }

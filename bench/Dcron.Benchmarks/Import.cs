@@ -39,10 +39,10 @@ internal sealed class Import(int jobs) : Scenario
         var since = TimeProvider.System.GetTimestamp();
         var millis = await Jobs.PutAsync(node, jobs, i => ($"http-{i:000000}", Jobs.Noop($"{Minute(i) % 60} {Minute(i) / 60} * * *")));
         report.Add($"PUT by {Jobs.Connections} connections", TimeProvider.System.GetElapsedTime(since).TotalSeconds, "s", below: jobs <= 10_000 ? 10 : null);
-        report.Add("CPU of the node meanwhile", cpu.Seconds, "s");
+        report.Add("CPU of the node for the PUTs", cpu.Seconds, "s");
         report.Add("answer to a PUT, p50", Measures.Percentile(millis, 0.5), "ms");
         report.Add("answer to a PUT, p99", Measures.Percentile(millis, 0.99), "ms");
-        report.Add("jobs listed afterwards", await Jobs.CountAsync(node), "", exactly: 2 * jobs);
+        report.Add("jobs listed after both", await Jobs.CountAsync(node), "", exactly: 2 * jobs);
     }
 
     private int Minute(int i) => (int)((long)i * MinutesPerDay / jobs);

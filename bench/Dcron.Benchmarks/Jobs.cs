@@ -10,6 +10,7 @@ namespace Dcron.Benchmarks;
 internal static class Jobs
 {
     public const int Connections = 32;
+    public const string EachSecond = "* * * * * *";
 
     private const int PageSize = 1000;
     private const int MaxTries = 10;
@@ -29,6 +30,19 @@ internal static class Jobs
         var sorted = millis.ToList();
         sorted.Sort();
         return sorted;
+    }
+
+    /// <summary>Creates them all in one request; how long that took.</summary>
+    public static async Task<TimeSpan> ApplyAsync(NodeUnderTest node, IEnumerable<(string Name, string Document)> jobs)
+    {
+        var lines = jobs.Select(job => $"{{\"name\": \"{job.Name}\", {job.Document[1..]}");
+        using var body = new StringContent(string.Join('\n', lines), new MediaTypeHeaderValue("application/x-ndjson"));
+        var since = TimeProvider.System.GetTimestamp();
+        using var answer = await node.Http.PostAsync("api/jobs:apply", body);
+        var took = TimeProvider.System.GetElapsedTime(since);
+        using var told = JsonDocument.Parse(await answer.EnsureSuccessStatusCode().Content.ReadAsStreamAsync());
+        var summary = told.RootElement.GetProperty("summary");
+        return summary.GetProperty("refused").GetInt32() == 0 ? took : throw new BenchException($"not all jobs were applied: {summary}");
     }
 
     // False: to be repeated.

@@ -30,9 +30,9 @@ internal sealed class Lists(int jobs) : Scenario
         await ApplyAsync(node, jobs);
         foreach (var (name, query) in Pages)
         {
-            for (var i = 0; i < WarmUp; i++) await ReadAsync(node, query(i));
+            for (var i = 0; i < Math.Min(jobs, WarmUp); i++) await ReadAsync(node, query(i));
             var millis = new List<double>();
-            for (var i = 0; i < Requests; i++) millis.Add(await ReadAsync(node, query(WarmUp + i)));
+            for (var i = 0; i < Math.Min(jobs, Requests); i++) millis.Add(await ReadAsync(node, query(WarmUp + i)));
             millis.Sort();
             report.Add($"{name}, p50", Measures.Percentile(millis, 0.5), "ms");
             report.Add($"{name}, p95", Measures.Percentile(millis, 0.95), "ms", below: 30);

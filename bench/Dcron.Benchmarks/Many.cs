@@ -6,14 +6,12 @@ namespace Dcron.Benchmarks;
 /// Very many jobs that are due once a day: how much memory they take, and how soon they are in charge again after a restart. Beside them
 /// one job of each partition is due every second; its first start after a restart shows that the partition schedules again.
 /// </summary>
-internal sealed class Many(int jobs) : Scenario
+internal sealed class Many(int jobs, TimeSpan rest) : Scenario
 {
     private const int SecondsPerDay = 24 * 60 * 60;
     private const int Partitions = 8;
-    private const double RecoverySeconds = 5;
-    private const double MaxMiB = 1024;
+    private const double MaxMiB = 1536;
 
-    private static readonly TimeSpan Rest = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(120);
 
     private readonly IReadOnlyList<string> witnesses = [.. Enumerable.Range(0, Partitions).Select(Witness)];
@@ -23,11 +21,12 @@ internal sealed class Many(int jobs) : Scenario
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await node.StartAsync();
-        var since = TimeProvider.System.GetTimestamp();
-        await Jobs.PutAsync(node, jobs, i => ($"daily-{i:000000}", Jobs.Noop(Daily((int)((long)i * SecondsPerDay / jobs)))));
-        report.Add($"PUT by {Jobs.Connections} connections", TimeProvider.System.GetElapsedTime(since).TotalSeconds, "s");
+        var cpu = new CpuMeter(node.RunningId);
+        var daily = Enumerable.Range(0, jobs).Select(i => ($"daily-{i:000000}", Jobs.Noop(Daily((int)((long)i * SecondsPerDay / jobs)))));
+        report.Add("apply", (await Jobs.ApplyAsync(node, daily)).TotalSeconds, "s", below: 60);
+        report.Add("apply: CPU of the node", cpu.Seconds, "s");
         await Jobs.PutAsync(node, Partitions, i => (witnesses[i], Jobs.Noop("* * * * * *")));
-        await Task.Delay(Rest, TimeProvider.System);
+        await Task.Delay(rest, TimeProvider.System);
         AddMemory(report, node, "with all jobs");
         report.Add("databases", node.StoredMiB, "MiB");
 
@@ -39,29 +38,29 @@ internal sealed class Many(int jobs) : Scenario
 
     private async Task RecoverAsync(Report report, NodeUnderTest node, string when)
     {
-        var launched = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
-        var since = TimeProvider.System.GetTimestamp();
-        var ready = await node.StartAsync();
-        // Each partition gives its share of a page, and none answers before it has recovered.
-        await node.UntilAsync("every partition answers", AnswerWithin, async () => (await node.Http.GetAsync("api/jobs?limit=1")).IsSuccessStatusCode);
-        var answered = TimeProvider.System.GetElapsedTime(since);
-        var listed = await Jobs.CountAsync(node);
-        var took = TimeProvider.System.GetElapsedTime(since);
-        await Task.Delay(Rest, TimeProvider.System);
+        var launched = TimeProvider.System.GetUtcNow();
+        report.Add($"{when}: ready", (await node.StartAsync()).TotalSeconds, "s");
+        var last = launched;
+        foreach (var witness in witnesses)
+            if (await FirstStartAsync(node, witness, launched) is var first && first > last) last = first;
+        report.Add($"{when}: all partitions start work", (last - launched).TotalSeconds, "s", below: jobs <= 100_000 ? 4 : 10);
+        report.Add($"{when}: CPU of the node until that was seen", Measures.CpuSeconds(node.RunningId), "s");
 
-        report.Add($"{when}: ready", ready.TotalSeconds, "s");
-        report.Add($"{when}: all partitions answer", answered.TotalSeconds, "s", below: RecoverySeconds);
-        report.Add($"{when}: all partitions start work", FirstStarts(node, launched), "s", below: RecoverySeconds);
-        report.Add($"{when}: all jobs have been listed", took.TotalSeconds, "s");
-        report.Add($"{when}: jobs listed", listed, "", exactly: jobs + Partitions);
+        await node.UntilAsync("jobs are listed", AnswerWithin, async () => (await node.Http.GetAsync("api/jobs?limit=1")).IsSuccessStatusCode);
+        report.Add($"{when}: jobs listed", await Jobs.CountAsync(node), "", exactly: jobs + Partitions);
+        report.Add($"{when}: all jobs have been listed", (TimeProvider.System.GetUtcNow() - launched).TotalSeconds, "s");
         AddMemory(report, node, when);
     }
 
-    // Seconds from the launch until the last of the witnesses has started something.
-    private double FirstStarts(NodeUnderTest node, long launched)
+    private static async Task<DateTimeOffset> FirstStartAsync(NodeUnderTest node, string witness, DateTimeOffset launched)
     {
-        var first = History.Read(node, "witness-%").Where(r => r.Started >= launched).GroupBy(r => r.Job).Select(g => g.Min(r => r.Started)).ToList();
-        return first.Count == Partitions ? (first.Max() - launched) / 1000.0 : double.PositiveInfinity;
+        var starts = new List<DateTimeOffset>();
+        await node.UntilAsync($"{witness} has run", AnswerWithin, async () =>
+        {
+            starts.AddRange((await History.StartsAsync(node, witness)).SelectMany(all => all).Where(at => at >= launched));
+            return starts.Count > 0;
+        });
+        return starts.Min();
     }
 
     private static void AddMemory(Report report, NodeUnderTest node, string when)

@@ -28,9 +28,14 @@ internal static class Measures
     /// <summary>The most that was in RAM at any time.</summary>
     public static double PeakResidentMiB(int process) => StatusKiB(process, "VmHWM:") / 1024;
 
-    /// <summary>MiB that a process has had written to the disk.</summary>
-    public static double WrittenMiB(int process) =>
-        double.Parse(File.ReadLines($"/proc/{process}/io").First(l => l.StartsWith("write_bytes:", StringComparison.Ordinal)).Split(' ')[1], CultureInfo.InvariantCulture) / 1024 / 1024;
+    /// <summary>Of what is in RAM, all but the pages of files, which processes share and the system takes back when it needs them.</summary>
+    public static double OwnMiB(int process) => ResidentMiB(process) - (StatusKiB(process, "RssFile:") / 1024);
+
+    /// <summary>Bytes that a process has had written to the disk, with its children that have ended.</summary>
+    public static double Written(int process) => double.Parse(
+        File.ReadLines($"/proc/{process}/io").First(l => l.StartsWith("write_bytes:", StringComparison.Ordinal)).Split(' ')[1], CultureInfo.InvariantCulture);
+
+    public static int ParentOf(int process) => (int)Stat(process)[1];
 
     /// <summary>Seconds in which the cores of the machine did something for anybody, another virtual machine included.</summary>
     public static double BusySeconds()
@@ -53,6 +58,34 @@ internal static class Measures
 
     private static double StatusKiB(int process, string name) =>
         double.Parse(File.ReadLines($"/proc/{process}/status").First(l => l.StartsWith(name, StringComparison.Ordinal))[name.Length..].Replace("kB", "").Trim(), CultureInfo.InvariantCulture);
+}
+
+/// <summary>CPU seconds, and bytes written to the disk.</summary>
+internal readonly record struct Spent(double CpuSeconds, double Written)
+{
+    public static Spent By(int process) => new(Measures.CpuSecondsWithChildren(process), Measures.Written(process));
+
+    /// <summary>With its children that still run, as PostgreSQL has one for each connection.</summary>
+    public static Spent ByFamily(int parent)
+    {
+        List<Spent> all = [By(parent)];
+        foreach (var folder in Directory.EnumerateDirectories("/proc"))
+        {
+            try
+            {
+                if (int.TryParse(Path.GetFileName(folder), out var process) && Measures.ParentOf(process) == parent) all.Add(By(process));
+            }
+            catch (IOException)
+            {
+                // It has ended meanwhile.
+            }
+        }
+
+        return new(all.Sum(one => one.CpuSeconds), all.Sum(one => one.Written));
+    }
+
+    /// <summary>For each of so many fires.</summary>
+    public Spent Since(Spent before, long fires) => new((CpuSeconds - before.CpuSeconds) / fires, (Written - before.Written) / fires);
 }
 
 /// <summary>CPU seconds between two moments.</summary>

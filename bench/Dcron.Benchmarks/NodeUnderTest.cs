@@ -9,7 +9,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
 {
     private static readonly TimeSpan StartWithin = TimeSpan.FromSeconds(120);
     private static readonly TimeSpan StopWithin = TimeSpan.FromSeconds(120);
-    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan Step = TimeSpan.FromMilliseconds(100);
 
     private const int MaxConnections = 256;
 
@@ -39,8 +39,6 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     public int? ProcessId => process is { HasExited: false } running ? running.Id : null;
 
     public int RunningId => ProcessId ?? throw new BenchException($"the node ended with {process?.ExitCode}: {string.Join(" | ", Log.TakeLast(3))}");
-
-    public string HistoryFile => Path.Combine(folder, "history.db");
 
     /// <summary>A file of the scenario's own.</summary>
     public string FileFor(string name) => Path.Combine(folder, name);
@@ -118,7 +116,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     public static Process Launch(string program, IEnumerable<string> arguments) => Process.Start(
         new ProcessStartInfo("dotnet", [Executable(program), .. arguments]) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
 
-    private static string Executable(string program) => Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published
+    public static string Executable(string program) => Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published
         ? Path.Combine(Path.GetFullPath(published), Path.GetFileNameWithoutExtension(program), program)
         : Path.Combine(AppContext.BaseDirectory, program);
 
@@ -153,7 +151,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         lock (log) log.Add(line);
     }
 
-    private static int[] FreePorts(int count)
+    public static int[] FreePorts(int count)
     {
         var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
         foreach (var listener in listeners) listener.Start();

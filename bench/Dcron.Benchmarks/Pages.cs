@@ -3,13 +3,12 @@ using Microsoft.Playwright;
 namespace Dcron.Benchmarks;
 
 /// <summary>The web UI over very many jobs in a real browser: how soon there is something to see, how soon a search is answered, and what open pages cost the node that schedules.</summary>
-internal sealed class Pages(int jobs, int running, int browsers, int seconds) : Scenario
+internal sealed class Pages(int jobs, int running, int browsers, Timing timing) : Scenario
 {
     private const int Rounds = 12;
     private const int EachSecond = 20;
 
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(700);
-    private static readonly TimeSpan Settle = TimeSpan.FromSeconds(30);
     private static readonly string[] Looked = ["", "jobs", "timeline", "nodes", "jobs?state=running"];
 
     // From the letter to the row, without a wait of this program in between.
@@ -82,10 +81,10 @@ internal sealed class Pages(int jobs, int running, int browsers, int seconds) : 
     {
         await using var face = new NodeUnderTest([]);
         await face.StartAsync(["dcron.node.name=face", "dcron.cluster.alone=off", "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"{node.Address}\"]"]);
-        await Task.Delay(Settle, TimeProvider.System);
+        await timing.SettleAsync();
         var (without, _) = await MeasureCpuAsync(node, face);
         for (var i = 0; i < browsers; i++) await (await browser.NewPageAsync()).GotoAsync(new Uri(face.Endpoint, Looked[i % Looked.Length]).AbsoluteUri);
-        await Task.Delay(Settle, TimeProvider.System);
+        await timing.SettleAsync();
         var (with, shown) = await MeasureCpuAsync(node, face);
         report.Add("CPU of the node that schedules, without pages", without, "%");
         report.Add($"the same with {browsers} pages of the other", with, "%", below: without + 5);
@@ -95,7 +94,7 @@ internal sealed class Pages(int jobs, int running, int browsers, int seconds) : 
     private async Task<(double Scheduler, double Face)> MeasureCpuAsync(NodeUnderTest node, NodeUnderTest face)
     {
         var (scheduler, api) = (new CpuMeter(node.RunningId), new CpuMeter(face.RunningId));
-        await Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System);
+        await timing.PassAsync();
         return (scheduler.Cores * 100, api.Cores * 100);
     }
 

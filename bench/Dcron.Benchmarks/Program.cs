@@ -13,10 +13,17 @@ Printing.Print(machine);
 var reports = new List<Report>();
 foreach (var scenario in call.Scenarios)
 {
-    Console.WriteLine($"\n{scenario.Title} ...");
-    var report = await scenario.MeasureAsync(call.NodeSettings);
-    Printing.Print(report);
-    reports.Add(report);
+    for (var run = 0; run < call.Runs; run++)
+    {
+        Console.WriteLine($"\n{scenario.Title} ...");
+        reports.Add(await scenario.MeasureAsync(call.NodeSettings));
+        Printing.Print(reports[^1]);
+    }
+
+    if (call.Runs == 1) continue;
+    reports.Add(Report.MedianOf(reports[^call.Runs..]));
+    Console.WriteLine($"\n{reports[^1].Title}");
+    Printing.Print(reports[^1]);
 }
 
 Console.WriteLine($"\nWritten to {ResultFile.Write(machine, call.NodeSettings, reports)}");

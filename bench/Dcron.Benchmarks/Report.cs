@@ -20,7 +20,7 @@ internal abstract class Scenario
         {
             await RunAsync(node, report);
         }
-        catch (Exception e) when (e is BenchException or HttpRequestException or OperationCanceledException)
+        catch (Exception e) when (e is BenchException or HttpRequestException or OperationCanceledException or IOException)
         {
             report.Failure = e.Message;
         }
@@ -48,6 +48,19 @@ internal sealed class Report(string title)
 
     /// <summary>What the node logged: warnings and worse.</summary>
     public IReadOnlyList<string> NodeLog { get; set; } = [];
+
+    /// <summary>Each figure of those runs that have it; of an even number the lower one in the middle. The disturbance is the worst.</summary>
+    public static Report MedianOf(IReadOnlyList<Report> runs)
+    {
+        var median = new Report($"{runs[0].Title}: medians of {runs.Count} runs")
+        {
+            Failure = runs.Select(run => run.Failure).FirstOrDefault(failure => failure is not null),
+            OtherCores = runs.Max(run => run.OtherCores),
+        };
+        foreach (var same in runs.SelectMany(run => run.Figures).GroupBy(figure => figure.Name))
+            median.Figures.Add(same.First() with { Value = Measures.Percentile([.. same.Select(figure => figure.Value).Order()], 0.5) });
+        return median;
+    }
 
     public void Add(string name, double value, string unit = "", double? below = null, double? exactly = null, double? atLeast = null) =>
         Figures.Add(new Figure(name, value, unit, below, exactly, atLeast));

@@ -1,14 +1,11 @@
 namespace Dcron.Benchmarks;
 
 /// <summary>What certificates cost: one node schedules and another executes, so every order, report and record crosses, plainly and then by TLS.</summary>
-internal sealed class Tls(int jobs, int seconds) : Scenario
+internal sealed class Tls(int jobs, Timing timing) : Scenario
 {
-    // As for fires.
-    private const int Settle = 20;
-
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(120);
 
-    public override string Title => $"tls: {jobs:#,0} jobs due every second on another node, without and with certificates, {seconds} s each";
+    public override string Title => $"tls: {jobs:#,0} jobs due every second on another node, without and with certificates, {timing.Seconds} s each";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -22,20 +19,17 @@ internal sealed class Tls(int jobs, int seconds) : Scenario
         await using var executor = scheduler.Another();
         await StartAsync(scheduler, executor, withTls);
         await Jobs.PutAsync(scheduler, jobs, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
-        var from = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds() + 1 + Math.Min(seconds, Settle);
-        var (to, fires, how) = (from + seconds, jobs * (long)seconds, withTls ? "TLS" : "plain");
+        var (window, fires, how) = (timing.NextWindow(), jobs * (long)timing.Seconds, withTls ? "TLS" : "plain");
 
-        await Fires.UntilAsync(from);
+        await window.BeginsAsync();
         CpuMeter[] meters = [new(scheduler.RunningId), new(executor.RunningId)];
-        await Fires.UntilAsync(to);
+        await window.EndsAsync();
         var cost = meters.Sum(meter => meter.Seconds) / (fires / 1000.0);
 
-        await scheduler.UntilAsync("the history is complete", Patience, () => Task.FromResult(History.Count(scheduler, from, to) >= fires));
-        await executor.StopAsync();
-        await scheduler.StopAsync();
-        var lateness = History.Read(scheduler).Where(r => r.Succeeded && r.Due >= from && r.Due < to).Select(r => r.Started - r.Due * 1000.0).Order().ToList();
-        report.Add($"{how}: due times that ran", lateness.Count, exactly: fires);
-        report.Add($"{how}: lateness p99", Measures.Percentile(lateness, 0.99), "ms");
+        var (runs, _) = await History.AwaitAsync(scheduler, window, jobs, Patience);
+        await Task.WhenAll(executor.KillAsync(), scheduler.KillAsync());
+        report.Add($"{how}: due times that ran", runs.Count, exactly: fires);
+        report.Add($"{how}: lateness p99", runs.P99, "ms");
         report.Add($"{how}: CPU of both per thousand fires", cost, "s");
         return cost;
     }

@@ -1,14 +1,13 @@
 namespace Dcron.Benchmarks;
 
 /// <summary>Very many watchers of the event stream on a node of role api: what do they cost the node that schedules? Each second of work is told to all of them.</summary>
-internal sealed class Watchers(int watchers, int seconds) : Scenario
+internal sealed class Watchers(int watchers, Timing timing) : Scenario
 {
     private const int EachSecond = 20;
 
-    // By then the node has compiled what happens each second.
-    private static readonly TimeSpan Settle = TimeSpan.FromSeconds(60);
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
-    public override string Title => $"watchers: {watchers:#,0} of the events of {EachSecond} jobs each second, measured for {seconds} s without and with them";
+    public override string Title => $"watchers: {watchers:#,0} of the events of {EachSecond} jobs each second, {timing.Seconds} s without and with them";
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
@@ -16,17 +15,17 @@ internal sealed class Watchers(int watchers, int seconds) : Scenario
         await using var face = new NodeUnderTest([]);
         await face.StartAsync(["dcron.node.name=face", "dcron.cluster.alone=off", "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"{node.Address}\"]"]);
         await Jobs.PutAsync(node, EachSecond, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
-        await Task.Delay(Settle, TimeProvider.System);
+        await timing.SettleAsync();
         await MeasureAsync(node, face, report, "without watchers");
 
         using var http = new HttpClient(new SocketsHttpHandler()) { BaseAddress = face.Endpoint };
         using var leave = new CancellationTokenSource();
         var received = new int[watchers];
         var watching = Enumerable.Range(0, watchers).Select(i => WatchAsync(http, count => received[i] += count, leave.Token)).ToList();
-        await face.UntilAsync("every watcher has seen something", Settle, () => Task.FromResult(Array.TrueForAll(received, count => count > 0)));
+        await face.UntilAsync("every watcher has seen something", Patience, () => Task.FromResult(Array.TrueForAll(received, count => count > 0)));
         var before = received.Sum(count => (long)count);
         await MeasureAsync(node, face, report, "with them");
-        report.Add("bytes to a watcher each second", (received.Sum(count => (long)count) - before) / (double)watchers / seconds, "B");
+        report.Add("bytes to a watcher each second", (received.Sum(count => (long)count) - before) / (double)watchers / timing.Seconds, "B");
         await leave.CancelAsync();
         await Task.WhenAll(watching);
     }
@@ -34,7 +33,7 @@ internal sealed class Watchers(int watchers, int seconds) : Scenario
     private async Task MeasureAsync(NodeUnderTest node, NodeUnderTest face, Report report, string when)
     {
         var (scheduler, api) = (new CpuMeter(node.RunningId), new CpuMeter(face.RunningId));
-        await Task.Delay(TimeSpan.FromSeconds(seconds), TimeProvider.System);
+        await timing.PassAsync();
         report.Add($"{when}: CPU of the node that schedules, of one core", scheduler.Cores * 100, "%");
         report.Add($"{when}: CPU of the node that is watched", api.Cores * 100, "%");
     }

@@ -1,6 +1,4 @@
 using System.Diagnostics;
-using System.Net;
-using System.Net.Sockets;
 using Etcdserverpb;
 using Grpc.Core;
 using Grpc.Net.Client;
@@ -47,7 +45,7 @@ internal sealed class EtcdProcess : IAsyncDisposable
         EtcdProcess etcd;
         try
         {
-            etcd = new EtcdProcess(FreePorts(), more);
+            etcd = new EtcdProcess(NodeUnderTest.FreePorts(2), more);
         }
         catch (System.ComponentModel.Win32Exception e)
         {
@@ -91,14 +89,5 @@ internal sealed class EtcdProcess : IAsyncDisposable
         {
             return false;
         }
-    }
-
-    private static int[] FreePorts()
-    {
-        var listeners = Enumerable.Range(0, 2).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
-        foreach (var listener in listeners) listener.Start();
-        var ports = listeners.Select(l => ((IPEndPoint)l.LocalEndpoint).Port).ToArray();
-        foreach (var listener in listeners) listener.Stop();
-        return ports;
     }
 }

@@ -1,0 +1,58 @@
+namespace Dcron.Benchmarks;
+
+/// <summary>All scenarios, by the names that the command line knows.</summary>
+internal static class Catalogue
+{
+    private const string Timed = "--jobs --seconds --settle";
+
+    public static readonly IReadOnlyList<Entry> All =
+    [
+        new("fires", "1,000, 10,000 and 20,000 no-op jobs, each due every second: lateness, CPU, bytes, memory", $"{Timed} --store",
+            s => s.Stores.SelectMany(store => s.Jobs(20, 1000, 10_000, 20_000).Select(jobs => new Fires(store, jobs, s.Timing(20, 30))))),
+        new("rate", "ever more of them: the most of which 99 % start within 1 s and all are in the history", $"{Timed} --store",
+            s => s.Stores.Select(store => new HighestRate(store, s.Jobs(20, HighestRate.Steps), s.Timing(20, 15)))),
+        new("shell", "shells a second with their output captured, beside a bare loop of posix_spawn", Timed,
+            s => s.Jobs(20, int.MaxValue).Select(jobs => new Shells(jobs, s.Timing(20, 15)))),
+        new("import", "10,000 jobs from a crontab by dcron, and by plain HTTP", "--jobs",
+            s => s.Jobs(20, 10_000).Select(jobs => new Import(jobs))),
+        new("many", "100,000 jobs due once a day: apply, memory, recovery after SIGTERM and after kill -9", "--jobs --settle",
+            s => s.Jobs(20, 100_000).Select(jobs => new Many(jobs, s.Timing(10, 0).Settle))),
+        // What happens once a second is compiled after 30 calls, and once more after another 30; a node that is idle has been so for longer.
+        new("idle", "100 jobs due hourly: CPU and memory of a node and of an executor that have nothing to do", Timed,
+            s => s.Jobs(20, 100).Select(jobs => new Idle(jobs, s.Timing(120, 30)))),
+        new("apply", "100,000 jobs in one request, and once more", "--jobs --store",
+            s => s.Stores.SelectMany(store => s.Jobs(20, 100_000).Select(jobs => new Apply(jobs, store)))),
+        new("watchers", "1,000 watchers of the event stream: what they cost the node that schedules", "--seconds --settle",
+            s => [new Watchers(s.Short ? 5 : 1000, s.Timing(60, 60))]),
+        new("lists", "100,000 jobs: a page by filter and order; 50,000 jobs: 200 readers at once", "--jobs --seconds",
+            s => [.. s.Jobs(20, 100_000).Select(jobs => new Lists(jobs)), .. s.Jobs(20, 50_000).Select(jobs => new Readers(jobs, s.Timing(0, 15).Seconds))]),
+        new("feed", "1,000 fires a second: what an api node costs the scheduler's node", Timed,
+            s => s.Jobs(20, 1000).Select(jobs => new Feed(jobs, s.Timing(20, 30)))),
+        new("tls", "1,000 fires a second between two nodes: what certificates cost", Timed,
+            s => s.Jobs(20, 1000).Select(jobs => new Tls(jobs, s.Timing(20, 30)))),
+        new("peers", "Quartz.NET, Hangfire and Dcron in turn: CPU a fire, the highest rate on PostgreSQL (--jobs: Dcron's steps)", Timed,
+            s => [new Peers(s.Jobs(20, HighestRate.Steps), s.Timing(20, 15), s.Short)], OnlyByName: true),
+        new("pages", "the web UI with 100,000 jobs, and 50 pages open at once", Timed,
+            s => s.Jobs(2000, 100_000).Select(jobs => new Pages(jobs, s.Short ? 20 : 1000, s.Short ? 2 : 50, s.Timing(30, 30))), OnlyByName: true),
+        new("apply-etcd", "apply --store etcd", "--jobs",
+            s => s.Jobs(20, 100_000).Select(jobs => new Apply(jobs, Store.Etcd)), OnlyByName: true),
+        new("etcd", "the etcd plugin beside bare transactions: writing, replay, snapshots, memory an event", "--events",
+            s => [new EtcdSpeed((int)(s.Events ?? (s.Short ? 20_000 : 300_000)))], OnlyByName: true),
+        new("etcd-bounded", "10,000,000 events with snapshots, deletes and compaction: the size of etcd's database over time", "--events",
+            s => [new EtcdBounded(s.Events ?? (s.Short ? 200_000 : 10_000_000))], OnlyByName: true),
+    ];
+
+    /// <param name="Options">Those of <see cref="Size"/> that it heeds.</param>
+    /// <param name="OnlyByName">It needs more than .NET.</param>
+    internal sealed record Entry(string Name, string What, string Options, Func<Size, IEnumerable<Scenario>> Make, bool OnlyByName = false);
+}
+
+/// <summary>How much is to be measured; null: as the scenario has it.</summary>
+internal sealed record Size(bool Short = false, int[]? JobCounts = null, int? Seconds = null, int? Settle = null, long? Events = null)
+{
+    public IReadOnlyList<Store> Stores { get; init; } = [Store.SQLite];
+
+    public int[] Jobs(int inShort, params int[] inFull) => JobCounts ?? (Short ? [inShort] : inFull);
+
+    public Timing Timing(int settle, int seconds) => new(TimeSpan.FromSeconds(Settle ?? (Short ? 0 : settle)), Seconds ?? (Short ? 1 : seconds));
+}

@@ -1,0 +1,23 @@
+using System.Globalization;
+
+namespace Dcron.Benchmarks;
+
+/// <summary>What a node said at <c>/metrics</c>, and when.</summary>
+internal sealed class Metrics(string[] lines, long at)
+{
+    private readonly long at = at;
+
+    public static async Task<Metrics> ReadAsync(NodeUnderTest node) =>
+        new((await node.Http.GetStringAsync("metrics")).Split('\n'), TimeProvider.System.GetTimestamp());
+
+    /// <summary>By how much a counter has grown each second, over all its series or those with this among their labels.</summary>
+    public double RateSince(Metrics before, string name, string label = "")
+    {
+        if (!Values(name, label).Any()) throw new BenchException($"the node has no metric {name} {label}");
+        return (Values(name, label).Sum() - before.Values(name, label).Sum()) / TimeProvider.System.GetElapsedTime(before.at, at).TotalSeconds;
+    }
+
+    private IEnumerable<double> Values(string name, string label) => lines
+        .Where(line => line.StartsWith(name + "{", StringComparison.Ordinal) && line.Contains(label, StringComparison.OrdinalIgnoreCase))
+        .Select(line => double.Parse(line[(line.LastIndexOf('}') + 2)..].Split(' ')[0], CultureInfo.InvariantCulture));
+}

@@ -1,0 +1,74 @@
+using System.Collections;
+using System.Runtime.InteropServices;
+
+namespace Dcron.Benchmarks;
+
+/// <summary>The least that runs a shell and takes its output: pipe, posix_spawn, read, waitpid.</summary>
+internal static class BareSpawn
+{
+    private const int CloseOnExec = 0x80000;
+
+    /// <summary>How many ran in that time, in enough loops to keep every core busy.</summary>
+    public static async Task<long> CountAsync(string command, TimeSpan time, long most)
+    {
+        var arguments = Texts(["/bin/sh", "-c", command]);
+        var environment = Texts(Environment.GetEnvironmentVariables().Cast<DictionaryEntry>().Select(e => $"{e.Key}={e.Value}"));
+        var (count, since) = (0L, TimeProvider.System.GetTimestamp());
+        await Task.WhenAll(Enumerable.Range(0, 2 * Environment.ProcessorCount).Select(_ => Task.Factory.StartNew(Loop, TaskCreationOptions.LongRunning)));
+        foreach (var text in arguments.Concat(environment)) Marshal.FreeCoTaskMem(text);
+        return count;
+
+        void Loop()
+        {
+            do Run(arguments, environment);
+            while (Interlocked.Increment(ref count) < most && TimeProvider.System.GetElapsedTime(since) < time);
+        }
+    }
+
+    private static void Run(nint[] arguments, nint[] environment)
+    {
+        var (ends, actions, output) = (new int[2], new byte[256], new byte[64]);
+        Check(pipe2(ends, CloseOnExec));
+        Check(posix_spawn_file_actions_init(actions));
+        Check(posix_spawn_file_actions_adddup2(actions, ends[1], 1));
+        Check(posix_spawn_file_actions_adddup2(actions, ends[1], 2));
+        Check(posix_spawn(out var pid, arguments[0], actions, 0, arguments, environment));
+        Check(posix_spawn_file_actions_destroy(actions));
+        Check(close(ends[1]));
+        var taken = 0L;
+        while (read(ends[0], output, output.Length) is > 0 and var more) taken += more;
+        Check(close(ends[0]));
+        if (waitpid(pid, out var status, 0) != pid || status != 0 || taken == 0) throw new BenchException("a shell of the bare loop failed");
+    }
+
+    private static nint[] Texts(IEnumerable<string> texts) => [.. texts.Select(Marshal.StringToCoTaskMemUTF8), 0];
+
+    private static void Check(int result)
+    {
+        if (result != 0) throw new BenchException($"the bare loop could not start a shell: a call of the system gave {result}");
+    }
+
+    [DllImport("libc")]
+    private static extern int pipe2([Out] int[] ends, int flags);
+
+    [DllImport("libc")]
+    private static extern int posix_spawn_file_actions_init([Out] byte[] actions);
+
+    [DllImport("libc")]
+    private static extern int posix_spawn_file_actions_adddup2([In, Out] byte[] actions, int from, int to);
+
+    [DllImport("libc")]
+    private static extern int posix_spawn_file_actions_destroy(byte[] actions);
+
+    [DllImport("libc")]
+    private static extern int posix_spawn(out int pid, nint path, byte[] actions, nint attributes, nint[] arguments, nint[] environment);
+
+    [DllImport("libc")]
+    private static extern nint read(int file, [Out] byte[] buffer, nint count);
+
+    [DllImport("libc")]
+    private static extern int close(int file);
+
+    [DllImport("libc")]
+    private static extern int waitpid(int pid, out int status, int options);
+}

@@ -1,0 +1,48 @@
+namespace Dcron.Benchmarks;
+
+/// <summary>More and more jobs that are due every second, until the node does not keep up.</summary>
+internal sealed class HighestRate(Store store, int[] steps, Timing timing) : Scenario
+{
+    public static readonly int[] Steps = [10_000, 20_000, 30_000, 40_000, 50_000, 75_000, 100_000];
+
+    public override string Title => $"rate: the highest on {store}, {timing.Seconds} s at each step";
+
+    /// <summary>The last step that it kept; 0: not even the first.</summary>
+    public static async Task<int> ClimbAsync(IContender contender, string name, int[] steps, Timing timing, Report report, double? target = null)
+    {
+        await contender.StartAsync();
+        var highest = 0;
+        foreach (var jobs in steps)
+        {
+            try
+            {
+                if (!(await StepAsync(contender, name, jobs, timing, report)).Kept) break;
+                highest = jobs;
+            }
+            catch (HttpRequestException busy) when (highest > 0 && busy.StatusCode is { } status)
+            {
+                report.Add($"{name} at {jobs:#,0}/s: too busy to answer, with status", (int)status);
+                break;
+            }
+        }
+
+        report.Add($"{name}: highest step that was kept", highest, "/s", atLeast: target);
+        return highest;
+    }
+
+    public static async Task<Load> StepAsync(IContender contender, string name, int jobs, Timing timing, Report report)
+    {
+        var (load, at) = (await contender.MeasureAsync(jobs, timing), $"{name} at {jobs:#,0}/s");
+        report.Add($"{at}: due times missing", (jobs * (long)timing.Seconds) - load.Runs.Count);
+        report.Add($"{at}: lateness p99", load.Runs.P99, "ms");
+        report.Add($"{at}: CPU per thousand due, store included", load.CpuPerThousand, "s");
+        report.Add($"{at}: RSS", load.ResidentMiB, "MiB");
+        return load;
+    }
+
+    protected override async Task RunAsync(NodeUnderTest node, Report report)
+    {
+        await using var dcron = new DcronContender(node, store);
+        await ClimbAsync(dcron, "Dcron", steps, timing, report, target: 50_000);
+    }
+}

@@ -1,0 +1,41 @@
+namespace Dcron.Benchmarks;
+
+/// <summary>Other schedulers for .NET and Dcron, one after the other, with the same jobs, the same times and a new database each.</summary>
+internal sealed class Peers(int[] dcronSteps, Timing timing, bool isShort) : Scenario
+{
+    // Around what they keep on two cores, and on for larger machines.
+    private static readonly int[] QuartzSteps = [500, 750, 1000, 1250, 1500, 2000, 2500, 3000, 4000, 6000, 10_000];
+    private static readonly int[] HangfireSteps = [50, 100, 150, 200, 300, 400, 600, 1000, 2000];
+
+    public override string Title => $"peers: Quartz.NET, Hangfire and Dcron, {timing.Seconds} s at each step";
+
+    protected override async Task RunAsync(NodeUnderTest node, Report report)
+    {
+        await using var onSqlite = node.Another();
+        var inMemory = await CostAsync(new PeerContender("quartz", durable: false), "Quartz in memory", report);
+        var durable = await CostAsync(new DcronContender(onSqlite, Store.SQLite), "Dcron on SQLite", report);
+        var quartz = await RateAsync(new PeerContender("quartz", durable: true), "Quartz on PostgreSQL", QuartzSteps, report);
+        var hangfire = await RateAsync(new PeerContender("hangfire", durable: true), "Hangfire on PostgreSQL", HangfireSteps, report);
+        var dcron = await RateAsync(new DcronContender(node, Store.PostgreSQL), "Dcron on PostgreSQL", dcronSteps, report);
+
+        report.Add("CPU a fire, Dcron on SQLite to Quartz in memory", durable / inMemory, "x", below: 1);
+        AddRatio("Quartz", quartz, target: 50);
+        AddRatio("Hangfire", hangfire, target: null);
+
+        void AddRatio(string peer, double rate, double? target) =>
+            report.Add($"highest rate on PostgreSQL, Dcron to {peer}", rate > 0 ? dcron / rate : double.NaN, "x", atLeast: target);
+    }
+
+    private async Task<double> CostAsync(IContender contender, string name, Report report)
+    {
+        await using var ending = contender;
+        await contender.StartAsync();
+        return (await HighestRate.StepAsync(contender, name, isShort ? dcronSteps[0] : Fires.Yardstick, timing, report)).CpuPerThousand;
+    }
+
+    private async Task<int> RateAsync(IContender contender, string name, int[] steps, Report report)
+    {
+        await using var ending = contender;
+        return await HighestRate.ClimbAsync(contender, name, isShort ? dcronSteps : steps, timing, report);
+    }
+}

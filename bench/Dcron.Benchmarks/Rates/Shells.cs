@@ -1,0 +1,35 @@
+namespace Dcron.Benchmarks;
+
+/// <summary>How many shells a second a bare loop starts; then as many are due on a node each second, and it is counted how many it gets done.</summary>
+/// <param name="most">No more jobs than these, however fast the loop is.</param>
+internal sealed class Shells(int most, Timing timing) : Scenario
+{
+    private const string Command = "echo hello";
+    private const string Ended = "dcron_attempts_ended_total";
+
+    public override string Title => $"shell: sh -c '{Command}' by a bare loop and by a node, {timing.Seconds} s each";
+
+    protected override async Task RunAsync(NodeUnderTest node, Report report)
+    {
+        var (before, since) = (Measures.CpuSecondsWithChildren(Environment.ProcessId), TimeProvider.System.GetTimestamp());
+        var count = await BareSpawn.CountAsync(Command, TimeSpan.FromSeconds(timing.Seconds), most * (long)timing.Seconds);
+        var bare = count / TimeProvider.System.GetElapsedTime(since).TotalSeconds;
+        report.Add("bare loop", bare, "/s");
+        report.Add("bare loop: CPU a run, the shell included", (Measures.CpuSecondsWithChildren(Environment.ProcessId) - before) * 1000 / count, "ms");
+
+        await node.StartAsync();
+        const string job = $$"""{"schedule": "{{Jobs.EachSecond}}", "work": {"kind": "shell", "command": "{{Command}}"} }""";
+        await Jobs.ApplyAsync(node, Enumerable.Range(0, Math.Min(most, (int)bare + 1)).Select(i => ($"shell-{i:000000}", job)));
+        await node.UntilAsync("a shell has run", TimeSpan.FromMinutes(1), async () =>
+            (await node.Http.GetStringAsync("metrics")).Contains(Ended, StringComparison.Ordinal));
+        var window = timing.NextWindow();
+        await window.BeginsAsync();
+        var (first, own, all) = (await Metrics.ReadAsync(node), new CpuMeter(node.RunningId), Measures.CpuSecondsWithChildren(node.RunningId));
+        await window.EndsAsync();
+        var rate = (await Metrics.ReadAsync(node)).RateSince(first, Ended, "Succeeded");
+        report.Add("node", rate, "/s");
+        report.Add("node: CPU a run, the shell included", (Measures.CpuSecondsWithChildren(node.RunningId) - all) * 1000 / rate / timing.Seconds, "ms");
+        report.Add("node: of that its own", own.Cores * 1000 / rate, "ms");
+        report.Add("node to bare loop", rate / bare * 100, "%", atLeast: 85);
+    }
+}

@@ -1,0 +1,86 @@
+using System.Diagnostics;
+using System.Security.Cryptography;
+
+namespace Dcron.Benchmarks;
+
+/// <summary>One PostgreSQL on loopback, with its data in a temporary folder. Every commit waits for the disk.</summary>
+internal sealed class PostgresProcess : IAsyncDisposable
+{
+    private const string Debian = "/usr/lib/postgresql";
+
+    private readonly string folder = Directory.CreateTempSubdirectory("dcron-bench-postgres-").FullName;
+    private readonly string password = RandomNumberGenerator.GetHexString(32);
+    private readonly int port = NodeUnderTest.FreePorts(1)[0];
+    private Process? server;
+
+    public string ConnectionString => $"Host=127.0.0.1;Port={port};Database=postgres;Username=bench;Password={password}";
+
+    public int ProcessId => server!.Id;
+
+    /// <exception cref="BenchException">It is not installed, or does not serve.</exception>
+    public static async Task<PostgresProcess> StartAsync()
+    {
+        var postgres = new PostgresProcess();
+        try
+        {
+            await postgres.ServeAsync();
+            return postgres;
+        }
+        catch (BenchException)
+        {
+            await postgres.DisposeAsync();
+            throw;
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (server is { HasExited: false })
+        {
+            await RunAsync(["kill", "-QUIT", $"{server.Id}"]);
+            await server.WaitForExitAsync();
+        }
+
+        server?.Dispose();
+        Directory.Delete(folder, recursive: true);
+    }
+
+    private async Task ServeAsync()
+    {
+        var (data, secret) = (Path.Combine(folder, "data"), Path.Combine(folder, "password"));
+        await File.WriteAllTextAsync(secret, password);
+        if (Environment.IsPrivilegedProcess) await RunAsync(["chown", "-R", "nobody", folder]);
+        await RunAsync([.. Tool("initdb"), "-D", data, "-U", "bench", "-A", "password", $"--pwfile={secret}", "-E", "UTF8", "--locale=C", "--no-sync"]);
+        server = Launch(
+        [
+            .. Tool("postgres"), "-D", data, "-p", $"{port}", "-h", "127.0.0.1", "-k", "",
+            "-c", "shared_buffers=512MB", "-c", "max_wal_size=4GB", "-c", "max_connections=300",
+        ]);
+        for (var line = ""; !line.Contains("ready to accept connections", StringComparison.Ordinal);)
+            line = await server.StandardError.ReadLineAsync() ?? throw new BenchException($"postgres did not start: {line}");
+        // Read and forgotten, or it would wait for a reader.
+        _ = server.StandardError.BaseStream.CopyToAsync(Stream.Null);
+    }
+
+    // None of them runs as root.
+    private static string[] Tool(string name)
+    {
+        var versions = Directory.Exists(Debian) ? Directory.GetDirectories(Debian).OrderDescending().Select(d => Path.Combine(d, "bin")) : [];
+        var path = (Environment.GetEnvironmentVariable("PATH") ?? "").Split(':').Concat(versions).Select(d => Path.Combine(d, name)).FirstOrDefault(File.Exists)
+            ?? throw new BenchException($"PostgreSQL's {name} is not there: ./build.sh deps installs it");
+        return Environment.IsPrivilegedProcess ? ["setpriv", "--reuid=nobody", "--regid=65534", "--clear-groups", path] : [path];
+    }
+
+    private static Process Launch(string[] command) => Process.Start(new ProcessStartInfo(command[0], command[1..])
+    {
+        UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true, WorkingDirectory = "/",
+    })!;
+
+    private static async Task RunAsync(string[] command)
+    {
+        using var tool = Launch(command);
+        var said = await Task.WhenAll(tool.StandardOutput.ReadToEndAsync(), tool.StandardError.ReadToEndAsync());
+        await tool.WaitForExitAsync();
+        if (tool.ExitCode != 0) throw new BenchException($"'{string.Join(' ', command)}' ended with {tool.ExitCode}: {said[1]}");
+    }
+}
