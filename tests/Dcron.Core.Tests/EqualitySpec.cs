@@ -4,6 +4,7 @@ using System.Runtime.CompilerServices;
 using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
 using Dcron.Core.Executions;
+using Dcron.Core.Inputs;
 using Dcron.Core.Jobs;
 using Dcron.Core.Limits;
 using Dcron.Core.Nodes;
@@ -30,6 +31,7 @@ public sealed class EqualitySpec
         new ForeignWork(),
         Target.AnyOneNode,
         RunOverrides.None,
+        new JobInput("region", InputKind.Text),
         new CalendarDefinition { Name = CalendarId.Of("holidays") },
         Blackout.OfAll,
         new NodeIdentity("c1", "n1", []),
@@ -67,6 +69,7 @@ public sealed class EqualitySpec
         [typeof(ImmutableArray<CalendarId>)] = () => ImmutableArray.Create(CalendarId.Of("other")),
         [typeof(ImmutableArray<CalendarWindow>)] = () =>
             ImmutableArray.Create(new CalendarWindow(ScheduleParser.Parse("@hourly", null, JobId.Of("j")), TimeSpan.FromMinutes(7))),
+        [typeof(ImmutableArray<JobInput>)] = () => ImmutableArray.Create(new JobInput("region", InputKind.Text)),
         [typeof(ImmutableArray<OutputCopy>)] = () => ImmutableArray.Create(new OutputCopy(OutputPlace.Log)),
         [typeof(ImmutableArray<NoCandidate>)] = () => ImmutableArray.Create(new NoCandidate("n1", "it was being drained")),
         [typeof(ImmutableArray<SlotRequest>)] = () =>

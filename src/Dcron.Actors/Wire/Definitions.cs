@@ -20,6 +20,7 @@ internal static class Definitions
             Owner = new Proto.Owner { Name = job.Owner.Name, Email = job.Owner.Email },
             Schedule = job.Schedule is AfterSchedule ? "" : job.Schedule.Text,
             Work = job.Work.ToProto(),
+            Inputs = { job.Inputs.Write(Runs.ToProto) },
             Target = job.Target.ToProto(),
             Overlap = (Proto.OverlapPolicy)(int)Known(job.Overlap),
             Misfire = new Proto.MisfirePolicy { Policy = (Proto.CatchUp)(int)Known(job.Misfire.Policy), Window = Millis(job.Misfire.Window) },
@@ -59,6 +60,7 @@ internal static class Definitions
             Owner = Usual(new Owner(job.Owner.Name, job.Owner.Email), Owner.None),
             Schedule = job.After is not null ? job.After.ToCore() : ScheduleParser.Parse(job.Schedule, job.HasTimeZone ? job.TimeZone : null, name),
             Work = job.Work.ToCore(),
+            Inputs = job.Inputs.Read(Runs.ToCore),
             Target = Usual(job.Target.ToCore(), Target.AnyOneNode),
             Overlap = Known((OverlapPolicy)(int)job.Overlap),
             Misfire = Usual(new MisfirePolicy(Known((CatchUp)(int)job.Misfire.Policy), Duration(job.Misfire.Window)), MisfirePolicy.Default),
@@ -166,7 +168,7 @@ internal static class Definitions
 
     private static Proto.ShellWork ToProto(this ShellWork work)
     {
-        var proto = new Proto.ShellWork { Arguments = { work.Arguments }, Environment = { work.Environment } };
+        var proto = new Proto.ShellWork { Arguments = { work.Arguments }, Environment = { work.Environment }, MarkStderr = work.MarkStderr };
         if (work.Command is { } command) proto.Command = command;
         if (work.Shell is { } shell) proto.Shell = shell;
         if (work.WorkingDirectory is { } directory) proto.WorkingDirectory = directory;
@@ -188,6 +190,7 @@ internal static class Definitions
         Stdin = work.HasStdin ? work.Stdin : null,
         MemoryLimit = work.HasMemoryLimit ? work.MemoryLimit : null,
         OutputEncoding = work.HasOutputEncoding ? work.OutputEncoding : null,
+        MarkStderr = work.MarkStderr,
     };
 
     private static Proto.HttpWork ToProto(this HttpWork work)

@@ -1,3 +1,4 @@
+using Dcron.Core.Inputs;
 using Dcron.Core.Jobs;
 using static Dcron.Actors.Wire.Values;
 
@@ -6,6 +7,21 @@ namespace Dcron.Actors.Wire;
 /// <summary>What belongs to runs by hand.</summary>
 internal static class Runs
 {
+    public static Proto.JobInput ToProto(JobInput input)
+    {
+        var kind = (Proto.InputKind)(int)Known(input.Kind);
+        var proto = new Proto.JobInput { Name = input.Name, Kind = kind, Choices = { input.Choices }, Description = input.Description };
+        if (input.Default is { } value) proto.DefaultValue = value;
+        return proto;
+    }
+
+    public static JobInput ToCore(Proto.JobInput input) => new(input.Name, Known((InputKind)(int)input.Kind))
+    {
+        Choices = [.. input.Choices],
+        Default = input.HasDefaultValue ? input.DefaultValue : null,
+        Description = input.Description,
+    };
+
     // Most runs change nothing of their job's work, and then nothing is written.
     public static Proto.RunOverrides? ToProto(this RunOverrides? overrides) =>
         overrides is null or { IsEmpty: true } ? null : new() { Environment = { overrides.Environment }, Arguments = { overrides.Arguments } };

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.CommandLine.Parsing;
 using Dcron.Cli.Api;
 using Dcron.Cli.Executions;
 using Dcron.Cli.Output;
@@ -12,6 +13,7 @@ internal static class JobRun
     {
         var name = JobName.Argument(options);
         var environment = new Option<string[]>("--env") { Description = "A variable for this run; may be given several times.", HelpName = "NAME=VALUE" };
+        var inputs = new Option<string[]>("--input") { Description = "One of the job's inputs; may be given several times.", HelpName = "NAME=VALUE" };
         var force = new Option<bool>("--force") { Description = "Run it whatever the job's overlap policy says." };
         var inPlaceOf = new Option<string?>("--in-place-of") { Description = "Run it for the due time of this execution, and let what runs after the job go on from there.", HelpName = "ID" };
         var key = new Option<string?>("--key") { Description = "With the same key the same run is meant: a repeated call does not run the job twice.", HelpName = "KEY" };
@@ -25,15 +27,16 @@ internal static class JobRun
             options,
             async (parsed, session, cancel) =>
             {
-                var variables = Variables(parsed.GetValue(environment) ?? []);
+                RefuseUnknownOptions(parsed, arguments);
+                var (variables, given) = (Pairs(parsed, environment), Pairs(parsed, inputs));
                 var who = parsed.GetValue(by) ?? session.Terminal.Account;
-                var body = BodyOf(who, parsed.GetValue(force), parsed.GetValue(inPlaceOf), variables, parsed.GetValue(arguments) ?? []);
+                var body = BodyOf(who, parsed.GetValue(force), parsed.GetValue(inPlaceOf), variables, given, parsed.GetValue(arguments) ?? []);
                 (string, string)? header = parsed.GetValue(key) is { } text ? ("Idempotency-Key", text) : null;
                 var answer = await session.Api.SendAsync(HttpMethod.Post, JobName.Path(parsed.GetRequiredValue(name)) + "/run", body, cancel, header);
                 if (parsed.GetValue(follow)) await FollowAsync(session, answer.Text("executionId"), cancel);
                 else session.Print(answer, [answer.Text("executionId")], () => session.Terminal.Out.WriteLine(answer.Text("executionId")));
             })
-        { name, environment, force, inPlaceOf, key, by, follow, arguments };
+        { name, inputs, environment, force, inPlaceOf, key, by, follow, arguments };
     }
 
     private static async Task FollowAsync(Session session, string id, CancellationToken cancel)
@@ -44,13 +47,23 @@ internal static class JobRun
         if (execution.Text("outcome") != "Succeeded") throw Failure.Refused($"{id}: {execution.Text("outcome")}{(execution.Text("reason") is { Length: > 0 } reason ? $" ({reason})" : "")}", []);
     }
 
-    private static List<(string Name, string Value)> Variables(string[] given)
+    // The parser takes whatever it does not know for an argument: --dry-run, meant for this program, would start the job for real.
+    private static void RefuseUnknownOptions(ParseResult parsed, Argument<string[]> arguments)
+    {
+        var behindDashes = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Skip(1).Count();
+        var unknown = (parsed.GetValue(arguments) ?? []).SkipLast(behindDashes).FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]);
+        if (unknown is null) return;
+        var hint = unknown == "--wait" ? " To wait for the end, say --follow." : "";
+        throw Failure.WrongCall($"'{unknown}' is no option of dcron job run, so nothing was started.{hint} What is for the job itself goes after --.");
+    }
+
+    private static List<(string Name, string Value)> Pairs(ParseResult parsed, Option<string[]> option)
     {
         var variables = new List<(string, string)>();
-        foreach (var text in given)
+        foreach (var text in parsed.GetValue(option) ?? [])
         {
             var equals = text.IndexOf('=', StringComparison.Ordinal);
-            if (equals <= 0) throw Failure.WrongCall($"--env '{text}' is not NAME=VALUE.");
+            if (equals <= 0) throw Failure.WrongCall($"{option.Name} '{text}' is not NAME=VALUE.");
             variables.Add((text[..equals], text[(equals + 1)..]));
         }
 
@@ -58,16 +71,18 @@ internal static class JobRun
     }
 
     // A run that asks for nothing has no body.
-    private static string? BodyOf(string? by, bool force, string? inPlaceOf, List<(string Name, string Value)> environment, string[] arguments)
+    private static string? BodyOf(
+        string? by, bool force, string? inPlaceOf, List<(string, string)> environment, List<(string, string)> inputs, string[] arguments)
     {
-        if (by is null && !force && inPlaceOf is null && environment.Count == 0 && arguments.Length == 0) return null;
+        if (by is null && !force && inPlaceOf is null && environment.Count == 0 && inputs.Count == 0 && arguments.Length == 0) return null;
         return JsonOutput.Text(json =>
         {
             json.WriteStartObject();
-            if (environment.Count > 0)
+            foreach (var (member, pairs) in new[] { ("environment", environment), ("inputs", inputs) })
             {
-                json.WriteStartObject("environment");
-                foreach (var (name, value) in environment) json.WriteString(name, value);
+                if (pairs.Count == 0) continue;
+                json.WriteStartObject(member);
+                foreach (var (name, value) in pairs) json.WriteString(name, value);
                 json.WriteEndObject();
             }
 

@@ -39,10 +39,11 @@ public static class Rights
         [Right.Administer] = new(Role.Administrator, WholeCluster: true, "manage nodes and the tokens of others, or read log and audit"),
     }.ToFrozenDictionary();
 
-    /// <summary>A variable is enough to run other code (<c>LD_PRELOAD</c>), so a run that changes anything is an edit.</summary>
+    /// <summary>A variable is enough to run other code (<c>LD_PRELOAD</c>), so a run that changes anything but inputs is an edit.</summary>
     public static Right For(JobCommand command) => command switch
     {
-        JobCommand.Run { Overrides.IsEmpty: true } or JobCommand.Pause or JobCommand.Resume or JobCommand.Kill => Right.Operate,
+        JobCommand.Run { Overrides: var given } when given == given.OnlyInputs() => Right.Operate,
+        JobCommand.Pause or JobCommand.Resume or JobCommand.Kill => Right.Operate,
         JobCommand.Backfill or JobCommand.CancelBackfill => Right.Operate,
         _ => Right.Edit,
     };

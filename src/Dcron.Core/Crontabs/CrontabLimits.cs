@@ -48,6 +48,7 @@ internal static class CrontabLimits
         if (job.Owner.Name.Length > 0) left.Add("owner.name");
         if (work.MemoryLimit is not null) left.Add("work.memoryLimit");
         if (work.OutputEncoding is not null) left.Add("work.outputEncoding");
+        if (work.MarkStderr) left.Add("work.markStderr");
         if (left.Count > 0) yield return $"a crontab cannot say {string.Join(", ", left)}";
 
         if (!CrontabSurroundings.HasAll(job, work) && !CrontabSurroundings.HasNone(work))

@@ -25,7 +25,7 @@ public static class JobDocument
     public static readonly ImmutableArray<string> Members =
     [
         "name", "description", "labels", "owner", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter",
-        "work", "target", "overlap", "misfire", "retry", "timeout", "killGrace", "onLost", "startsAt", "expiresAt", "ephemeral", "history",
+        "work", "inputs", "target", "overlap", "misfire", "retry", "timeout", "killGrace", "onLost", "startsAt", "expiresAt", "ephemeral", "history",
         "copyOutput", "priority", "expect", "foreign",
     ];
 

@@ -70,9 +70,12 @@ internal sealed class JobDocumentObject
     public TimeSpan? Duration(string name, TimeSpan least, TimeSpan most, string example)
     {
         if (Take(name) is not { } element) return null;
-        if (element.ValueKind != JsonValueKind.String)
+        var text = element.ValueKind == JsonValueKind.Number ? element.GetRawText() : StringOf(element);
+        if (DurationText.AskForUnit(text) is { } question)
+            Wrong(name, question);
+        else if (element.ValueKind != JsonValueKind.String)
             Wrong(name, $"must be a duration as text, not {Kind(element)}", example);
-        else if (!DurationText.TryParse(StringOf(element), out var duration))
+        else if (!DurationText.TryParse(text, out var duration))
             Wrong(name, $"is not a duration, which is {DurationText.Rule}", example);
         else if (duration < least)
             Wrong(name, $"must be at least {DurationText.Format(least)}", example);

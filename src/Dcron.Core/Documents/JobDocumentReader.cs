@@ -46,6 +46,7 @@ internal static partial class JobDocumentReader
             Name = name ?? default,
             Schedule = schedule!,
             Work = work!,
+            Inputs = JobDocumentInputs.Read(document, schedule, work),
             Description = document.Text("description", Description) ?? "",
             Labels = document.Map("labels", 200, LabelValue, """{"team": "billing"}""", WrongLabel) ?? ImmutableSortedDictionary<string, string>.Empty,
             Owner = ReadOwner(document),

@@ -77,6 +77,7 @@ internal static class JobDocumentWorkReader
             Stdin = work.Text("stdin", Content),
             MemoryLimit = ReadMemoryLimit(work),
             OutputEncoding = ReadEncoding(work),
+            MarkStderr = work.Flag("markStderr") ?? false,
         };
     }
 

@@ -21,6 +21,7 @@ internal static class JobDocumentWriter
         Text(writer, "timezone", job.Schedule.TimeZone);
         WriteCalendars(writer, job);
         WriteWork(writer, job.Work);
+        JobDocumentInputs.Write(writer, job.Inputs);
         WriteTarget(writer, job.Target);
         if (job.Overlap != OverlapPolicy.Allow) writer.WriteString("overlap", JobDocumentWords.Overlap.Of(job.Overlap));
         WriteMisfire(writer, job.Misfire);
@@ -94,6 +95,7 @@ internal static class JobDocumentWriter
         Text(writer, "stdin", shell.Stdin);
         if (shell.MemoryLimit is { } limit) writer.WriteString("memoryLimit", ByteSizeText.Format(limit));
         Text(writer, "outputEncoding", shell.OutputEncoding);
+        if (shell.MarkStderr) writer.WriteBoolean("markStderr", true);
     }
 
     private static void WriteHttp(Utf8JsonWriter writer, HttpWork http)

@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Core.Executions;
+using Dcron.Core.Inputs;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>The JSON form of what one run by hand asks for: <c>environment</c>, <c>arguments</c>, <c>force</c>, <c>inPlaceOf</c> and <c>by</c>, all of which may be absent.</summary>
+/// <summary>The JSON form of what one run by hand asks for. Each of its members may be absent.</summary>
 /// <param name="Force">Whatever the overlap policy says.</param>
 public sealed record RunDocument(bool Force, RunOverrides Overrides)
 {
@@ -34,7 +35,8 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
             var arguments = document.Take("arguments") is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0
                 ? []
                 : document.Texts("arguments", 1000, JobDocumentWorkReader.Argument, """["--full"]""") ?? [];
-            read = new RunDocument(document.Flag("force") ?? false, new RunOverrides(environment ?? ImmutableSortedDictionary<string, string>.Empty, arguments))
+            var variables = WithInputs(document, environment ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
+            read = new RunDocument(document.Flag("force") ?? false, new RunOverrides(variables, arguments))
             {
                 InPlaceOf = ReadExecution(document, "inPlaceOf"),
                 By = document.Text("by", Name) ?? "",
@@ -45,6 +47,12 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
         problems = found.ToList();
         return read;
     }
+
+    // Whether the job takes them is for its partition to say, which alone knows what the job is by then.
+    private static ImmutableSortedDictionary<string, string> WithInputs(JobDocumentObject document, ImmutableSortedDictionary<string, string> variables) =>
+        document.Map("inputs", JobDocumentInputs.Max, JobInput.Value, """{"region": "eu"}""", JobInput.WrongName) is { } inputs
+            ? variables.SetItems(inputs.Select(input => KeyValuePair.Create(JobInput.VariableOf(input.Key), input.Value)))
+            : variables;
 
     private static ExecutionId? ReadExecution(JobDocumentObject document, string name)
     {

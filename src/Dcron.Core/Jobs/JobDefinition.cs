@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
+using Dcron.Core.Inputs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
@@ -21,6 +22,13 @@ public sealed partial record JobDefinition
     public required Schedule Schedule { get; init; }
 
     public required WorkSpec Work { get; init; }
+
+    /// <summary>What a run by hand is asked for.</summary>
+    public ImmutableArray<JobInput> Inputs { get; init; } = [];
+
+    /// <summary>The work as executors get it: with the defaults of the inputs.</summary>
+    public WorkSpec WorkToRun => Inputs.IsEmpty ? Work : InputRules.WithDefaults(Inputs, Work);
+
     public Target Target { get; init; } = Target.AnyOneNode;
     public OverlapPolicy Overlap { get; init; } = OverlapPolicy.Allow;
     public MisfirePolicy Misfire { get; init; } = MisfirePolicy.Default;
@@ -69,7 +77,7 @@ public sealed partial record JobDefinition
 
     /// <summary>Whether a launch of this definition and one of <paramref name="other"/> are the same thing at the same times: then an edit revokes nothing.</summary>
     public bool LaunchesLike(JobDefinition other) =>
-        Schedule.Equals(other.Schedule) && Work.Equals(other.Work) && Target.Equals(other.Target) && Overlap == other.Overlap
+        Schedule.Equals(other.Schedule) && WorkToRun.Equals(other.WorkToRun) && Target.Equals(other.Target) && Overlap == other.Overlap
         && Timeout == other.Timeout && KillGrace == other.KillGrace && StartsAt == other.StartsAt && ExpiresAt == other.ExpiresAt
         && CopyOutput.SequenceEqual(other.CopyOutput) && IsTimedLike(other);
 
@@ -80,7 +88,7 @@ public sealed partial record JobDefinition
         && Overlap == other.Overlap && Misfire == other.Misfire && Retry == other.Retry
         && Timeout == other.Timeout && KillGrace == other.KillGrace && OnLost == other.OnLost
         && StartsAt == other.StartsAt && ExpiresAt == other.ExpiresAt && Ephemeral == other.Ephemeral && History == other.History
-        && Priority == other.Priority && Expect == other.Expect && CopyOutput.SequenceEqual(other.CopyOutput)
+        && Priority == other.Priority && Inputs.SequenceEqual(other.Inputs) && Expect == other.Expect && CopyOutput.SequenceEqual(other.CopyOutput)
         && Foreign.SequenceEqual(other.Foreign) && IsTimedLike(other);
 
     public override int GetHashCode() => HashCode.Combine(Name, Schedule, Work);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Documents;
+using Dcron.Core.Inputs;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Jobs;
@@ -36,6 +37,9 @@ public sealed record RunOverrides(ImmutableSortedDictionary<string, string> Envi
     public static readonly RunOverrides None = new(ImmutableSortedDictionary<string, string>.Empty, []);
 
     public bool IsEmpty => Environment.IsEmpty && Arguments.IsEmpty;
+
+    /// <summary>Without arguments, and without the variables that are no inputs.</summary>
+    public RunOverrides OnlyInputs() => new(Environment.RemoveRange(Environment.Keys.Where(name => !JobInput.IsVariable(name))), []);
 
     /// <summary>Why this work cannot be overridden; null: it can.</summary>
     public string? WhyNot(WorkSpec work) => IsEmpty || work is ShellWork

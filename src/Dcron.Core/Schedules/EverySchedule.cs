@@ -30,6 +30,8 @@ public sealed class EverySchedule : Schedule
     {
         if (argument.Length == 0)
             problems.Add(new Problem(ScheduleParser.Field, $"{Word} needs a period after it", Example));
+        else if (DurationText.AskForUnit(argument) is { } question)
+            problems.Add(new Problem(ScheduleParser.Field, $"{Word} {question}"));
         else if (!DurationText.TryParse(argument, out var period))
             problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Word} is no duration: {DurationText.Rule}", Example));
         else if (period < TimeSpan.FromSeconds(1) || period.Ticks % TimeSpan.TicksPerSecond != 0)

@@ -6,7 +6,7 @@ namespace Dcron.Core.Work;
 /// <summary>Where work names a secret, as <c>${secret:NAME}</c>. Only the node that runs it knows the value.</summary>
 public static partial class SecretReferences
 {
-    private const string Opening = "${secret:";
+    internal const string Opening = "${secret:";
 
     /// <summary>The work with values in place of the names. What a value holds is never taken for a name.</summary>
     public static WorkSpec Resolve(WorkSpec work, Func<string, string> valueOf)

@@ -50,10 +50,16 @@ public sealed record ShellWork : WorkSpec
     /// <summary>What it writes its output in, by one of the names that <see cref="TextEncodings"/> knows; null: UTF-8.</summary>
     public string? OutputEncoding { get; init; }
 
+    /// <summary>What each line of standard error begins with under <see cref="MarkStderr"/>.</summary>
+    public const string StderrMark = "stderr: ";
+
+    /// <summary>Standard error has a pipe of its own, and its lines are marked. The price is their exact place among the others.</summary>
+    public bool MarkStderr { get; init; }
+
     public bool Equals(ShellWork? other) =>
         other is not null && Command == other.Command && Arguments.SequenceEqual(other.Arguments) && Shell == other.Shell
         && WorkingDirectory == other.WorkingDirectory && Same(Environment, other.Environment) && User == other.User && Stdin == other.Stdin && MemoryLimit == other.MemoryLimit
-        && OutputEncoding == other.OutputEncoding;
+        && OutputEncoding == other.OutputEncoding && MarkStderr == other.MarkStderr;
 
     public override int GetHashCode() => HashCode.Combine(Command, Arguments.Length, User);
 }

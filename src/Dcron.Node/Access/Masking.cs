@@ -23,7 +23,7 @@ internal static class Masking
     public static JobView Of(JobView job) => job with { Definition = Of(job.Definition), Open = [.. job.Open.Select(Of)] };
 
     public static ExecutionView Of(ExecutionView run) => run.Request.Overrides is { Environment.IsEmpty: false } given
-        ? run with { Request = run.Request with { Overrides = given with { Environment = Hide(given.Environment) } } }
+        ? run with { Request = run.Request with { Overrides = Hide(given) } }
         : run;
 
     /// <summary>Null: it cannot be read any more, so nobody can tell what in it is a value.</summary>
@@ -43,6 +43,10 @@ internal static class Masking
 
     private static JobDefinition Hide(JobDefinition job) =>
         DkronCarried.Of(job).WithoutValues().In(job with { Work = Hide(job.Work), Foreign = Hide(job.Foreign) });
+
+    // Inputs are shown as arguments are: operators give them, and have to see what a run was for.
+    private static RunOverrides Hide(RunOverrides given) =>
+        given with { Environment = Hide(given.Environment).SetItems(given.OnlyInputs().Masked().Environment) };
 
     private static WorkSpec Hide(WorkSpec work) => work switch
     {

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using CsCheck;
 using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
+using Dcron.Core.Inputs;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
@@ -39,6 +40,7 @@ internal static class GenJob
                 Stdin = rest.Item2,
                 MemoryLimit = rest.Item3,
                 OutputEncoding = rest.Item4,
+                MarkStderr = shell is null,
             });
 
     private static readonly Gen<WorkSpec> Http =
@@ -66,13 +68,17 @@ internal static class GenJob
         Gen.OneOf("0 12 * * *", "H H * * 1-5", "*/5 0 0 L * *", "@every 1h30m", "@daily", "@at 2026-12-24T18:00:00Z", "@manually", "@reboot"),
         Gen.OneOf<string?>("Europe/Berlin", "America/New_York", null));
 
+    private static readonly Gen<JobInput> Input = Gen.Select(Text, Gen.Enum<InputKind>(), Text.Array[0, 3], Text, (name, kind, choices, description) =>
+        new JobInput(name, kind) { Choices = [.. choices], Default = choices.FirstOrDefault(), Description = description });
+
     private static readonly Gen<JobDefinition> Basic =
-        Gen.Select(Name, When, Work, Text, Map, Gen.Select(Text, Text))
-            .Select((name, when, work, description, labels, owner) => new JobDefinition
+        Gen.Select(Name, When, Work, Text, Map, Gen.Select(Text, Text), Input.Array[0, 2])
+            .Select((name, when, work, description, labels, owner, inputs) => new JobDefinition
             {
                 Name = name,
                 Schedule = ScheduleParser.Parse(when.Text, when.Zone, name),
                 Work = work,
+                Inputs = [.. inputs],
                 Description = description,
                 Labels = labels,
                 Owner = new Owner(owner.Item1, owner.Item2),

@@ -9,6 +9,8 @@ public sealed class RunCommandsSpec
     [InlineData("job run backup --env A=b --env C=d=e --env F=", """{"environment":{"A":"b","C":"d=e","F":""}}""")]
     [InlineData("job run backup -- --force -x", """{"arguments":["--force","-x"]}""")]
     [InlineData("job run backup --env A=b --force -- y", """{"environment":{"A":"b"},"arguments":["y"],"force":true}""")]
+    [InlineData("job run backup --input day=2027-01-31 --input note=a=b", """{"inputs":{"day":"2027-01-31","note":"a=b"}}""")]
+    [InlineData("job run backup full -3 -- --wait -- -x", """{"arguments":["full","-3","--wait","--","-x"]}""")]
     public async Task Runs_a_job_with_what_is_asked_for(string call, string body)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
@@ -17,6 +19,21 @@ public sealed class RunCommandsSpec
 
         Assert.Equal((0, "backup.20261124T070000Z.m1"), (run.ExitCode, run.Out.TrimEnd()));
         Assert.Equal(("POST /api/jobs/backup/run", body), Assert.Single(server.Requests));
+    }
+
+    [Theory]
+    [InlineData("job run backup --wait", "say --follow")]
+    [InlineData("job run backup --dry-run -- --dry-run", "'--dry-run' is no option")]
+    [InlineData("job run backup --input day", "--input 'day' is not NAME=VALUE")]
+    public async Task Starts_nothing_where_an_option_is_wrong(string call, string told)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (500, "{}"));
+
+        var run = await server.RunAsync(call.Split(' '));
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains(told, run.Error);
+        Assert.Empty(server.Requests);
     }
 
     [Fact]

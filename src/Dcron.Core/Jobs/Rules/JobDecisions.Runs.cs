@@ -1,4 +1,5 @@
 using Dcron.Core.Executions;
+using Dcron.Core.Inputs;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Jobs.Rules;
@@ -62,6 +63,7 @@ public static partial class JobDecisions
     private static string? WhyNot(JobState job, JobCommand.Run run, PlanningContext context)
     {
         if (job.Revoking) return "a change of the job is still being made known to its nodes; try again in a moment";
+        if (InputRules.WhyNot(job.Definition.Inputs, run.Overrides.Environment) is { } inputs) return inputs;
         if (run.Overrides.WhyNot(job.Definition.Work) is { } kind) return kind;
         if (run.InPlaceOf is { } replaced && WhyNotInPlaceOf(job, replaced, context) is { } place) return place;
         if (run.Force) return null;

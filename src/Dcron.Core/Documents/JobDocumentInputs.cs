@@ -1,0 +1,80 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Dcron.Core.Inputs;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Documents;
+
+/// <summary>The member <c>inputs</c> of a document: what a run by hand is asked for.</summary>
+internal static class JobDocumentInputs
+{
+    public const int Max = 20;
+
+    private const string ChoicesExample = """["eu", "us"]""";
+
+    private static readonly JobDocumentWords<InputKind> Kinds =
+        new(("text", InputKind.Text), ("number", InputKind.Number), ("boolean", InputKind.Boolean), ("date", InputKind.Date), ("choice", InputKind.Choice));
+
+    public static ImmutableArray<JobInput> Read(JobDocumentObject document, Schedule? schedule, WorkSpec? work)
+    {
+        var inputs = new List<JobInput>();
+        foreach (var item in document.Children("inputs", Max, """[{"name": "region", "default": "eu"}]"""))
+        {
+            var input = ReadOne(item);
+            if (input.Name.Length > 0 && inputs.Exists(other => other.Name == input.Name)) item.Wrong("name", "is that of another input; keep one");
+            if (!item.Has("default") && schedule is not (null or ManualSchedule))
+                item.Wrong("default", "is missing, and nobody can be asked when the job runs by itself; give one, or the schedule @manually");
+            inputs.Add(input);
+        }
+
+        if (inputs.Count > 0 && work is not (null or ShellWork)) document.Wrong("inputs", $"are variables of a process, and {work.Kind} work has none");
+        return [.. inputs];
+    }
+
+    public static void Write(Utf8JsonWriter writer, ImmutableArray<JobInput> inputs)
+    {
+        if (inputs.IsEmpty) return;
+        writer.WriteStartArray("inputs");
+        foreach (var input in inputs)
+        {
+            writer.WriteStartObject();
+            writer.WriteString("name", input.Name);
+            if (input.Kind != InputKind.Text) writer.WriteString("kind", Kinds.Of(input.Kind));
+            if (!input.Choices.IsEmpty)
+            {
+                writer.WriteStartArray("choices");
+                foreach (var choice in input.Choices) writer.WriteStringValue(choice);
+                writer.WriteEndArray();
+            }
+
+            if (input.Default is { } value) writer.WriteString("default", value);
+            if (input.Description.Length > 0) writer.WriteString("description", input.Description);
+            writer.WriteEndObject();
+        }
+
+        writer.WriteEndArray();
+    }
+
+    private static JobInput ReadOne(JobDocumentObject item)
+    {
+        if (!item.Has("name")) item.Wrong("name", "is missing", "region");
+        var name = item.Text("name", new JobDocumentText(256, "region"));
+        if (name is not null && JobInput.WrongName(name) is { } wrongName) item.Wrong("name", wrongName, "dry_run");
+        var input = new JobInput(name ?? "", item.Word("kind", Kinds) ?? (item.Has("choices") ? InputKind.Choice : InputKind.Text))
+        {
+            Choices = item.Texts("choices", 100, new JobDocumentText(256, "eu"), ChoicesExample) ?? [],
+            // In YAML nobody puts 5 or true in quotes.
+            Default = item.Take("default") is { ValueKind: JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False } plain
+                ? plain.GetRawText()
+                : item.Text("default", JobInput.Value),
+            Description = item.Text("description", new JobDocumentText(512, Empty: true)) ?? "",
+        };
+        if (input.Kind == InputKind.Choice && !item.Has("choices")) item.Wrong("choices", "is missing; a choice needs some", ChoicesExample);
+        else if (input.Kind != InputKind.Choice && item.Has("choices")) item.Wrong("choices", "is for the kind choice only; leave out one of them");
+        else if (input.Choices.Select(input.Wrong).FirstOrDefault(why => why is not null) is { } wrongChoice) item.Wrong("choices", wrongChoice);
+        else if (input.Default is { } value && input.Wrong(value) is { } wrong) item.Wrong("default", wrong);
+        item.Close();
+        return input;
+    }
+}
