@@ -95,7 +95,7 @@ internal sealed partial class ExecutorActor
 
     private void Book(WorkEnded ended, DateTimeOffset startedAt)
     {
-        var result = new AttemptResult(ended.Outcome, ended.ExitCode, ended.Reason, startedAt, ended.At);
+        var result = new AttemptResult(ended.Outcome, ended.ExitCode, ended.Reason, startedAt, ended.At) { Usage = ended.Usage };
         meters.Ended(ended.Attempt, result);
         Conclude(ended.Attempt, result, ended.Output.ToText(), ended.Output.Cut);
     }

@@ -1,4 +1,5 @@
 using Dcron.Core.Executions;
+using Dcron.Core.Work;
 
 namespace Dcron.Actors.Executor;
 
@@ -27,6 +28,9 @@ public sealed record Run(ArmedAttempt Attempt, string Node, OutputBuffer Output,
 {
     /// <summary>The node cannot wait any longer: what was told to stop is killed, whatever time its job grants it.</summary>
     public CancellationToken Kill { get; init; }
+
+    /// <summary>To be told what the work used, before it is said to have ended; null: nobody asks.</summary>
+    public Action<ResourceUsage>? Used { get; init; }
 
     internal NodeRules Rules { get; init; } = NodeRules.Default;
 }

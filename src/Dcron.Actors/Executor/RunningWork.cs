@@ -65,8 +65,9 @@ internal sealed class RunningWork(Runners runners, OutputCopier copier, DcronSet
         // A process or a request takes its time to start: on another thread it does not hold up whatever else is due.
         _ = Task.Run(async () =>
         {
-            var end = await (begun ?? runners.RunAsync(run with { Kill = work.Killed }, work.Stop));
-            ended(await copier.CopyAsync(Ended(attempt, work, end, output), runners.Rules.Allow, work.Killed));
+            ResourceUsage? usage = null;
+            var end = await (begun ?? runners.RunAsync(run with { Kill = work.Killed, Used = used => usage = used }, work.Stop));
+            ended(await copier.CopyAsync(Ended(attempt, work, end, output) with { Usage = usage }, runners.Rules.Allow, work.Killed));
         });
     }
 
@@ -148,4 +149,7 @@ internal sealed class RunningWork(Runners runners, OutputCopier copier, DcronSet
 }
 
 /// <summary>The work of an attempt is over.</summary>
-internal readonly record struct WorkEnded(ArmedAttempt Attempt, Outcome Outcome, int? ExitCode, string Reason, DateTimeOffset At, OutputBuffer Output);
+internal readonly record struct WorkEnded(ArmedAttempt Attempt, Outcome Outcome, int? ExitCode, string Reason, DateTimeOffset At, OutputBuffer Output)
+{
+    public ResourceUsage? Usage { get; init; }
+}

@@ -8,7 +8,11 @@ namespace Dcron.Core.Executions;
 /// <param name="ExitCode">Of the process; the status code for http; null where there was none.</param>
 /// <param name="Reason">One sentence for people; empty for a plain success.</param>
 /// <param name="StartedAt">By the executor's clock; null: never started, or not known.</param>
-public sealed record AttemptResult(Outcome Outcome, int? ExitCode, string Reason, DateTimeOffset? StartedAt, DateTimeOffset FinishedAt);
+public sealed record AttemptResult(Outcome Outcome, int? ExitCode, string Reason, DateTimeOffset? StartedAt, DateTimeOffset FinishedAt)
+{
+    /// <summary>Null: the work was no process, or nobody saw it end.</summary>
+    public ResourceUsage? Usage { get; init; }
+}
 
 /// <summary>An attempt as it is handed to an executor: everything it needs to start the work by itself.</summary>
 /// <param name="StartAt">When to start: the due time, or later for a retry or a catch-up.</param>

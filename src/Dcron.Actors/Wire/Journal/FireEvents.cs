@@ -19,7 +19,7 @@ internal sealed class FireEvents
     {
         JobEvent.ExecutionPlanned { Trigger: Trigger.Schedule, Attempts.Length: 1, Forced: false, Overrides: null, By: "", InPlaceOf: null } e
             when IsOwn(e, e.Execution) => Fill(planned ??= e.ToProto(), e),
-        JobEvent.AttemptFinished { Result: { Outcome: Outcome.Succeeded, Reason: "", ExitCode: null, StartedAt: not null } } e
+        JobEvent.AttemptFinished { Result: { Outcome: Outcome.Succeeded, Reason: "", ExitCode: null, Usage: null, StartedAt: not null } } e
             when IsOwn(e, e.Attempt.Execution) => Fill(finished ??= e.ToProto(), e),
         JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded, Reason: "", Followers.IsEmpty: true } e
             when IsOwn(e, e.Execution) => Fill(ended ??= e.ToProto(), e),
