@@ -18,8 +18,8 @@ internal static class LaunchWarmUp
         var work = new ShellWork { Command = "exit 0" };
         var ledger = new ExecutorLedger();
         ledger.Arm(new ArmedAttempt(id, now, Trigger.Manual, 1, work, null, JobDefinition.DefaultKillGrace, new HistoryPolicy(0, null)));
-        List<DueStart> due = [ledger.TakeNext(now)!.Value];
-        var run = new Run(due[0].Attempt, settings.NodeName, new OutputBuffer(settings.OutputLimit), clock, pid => ProcessIdentity.Of(pid));
+        var attempt = ledger.TakeNext(now)!.Value.Attempt;
+        var run = new Run(attempt, settings.NodeName, new OutputBuffer(settings.OutputLimit), clock, pid => ProcessIdentity.Of(pid));
         return await runners.RunAsync(run, CancellationToken.None);
     }
 }

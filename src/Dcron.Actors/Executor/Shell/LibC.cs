@@ -25,6 +25,9 @@ internal static unsafe partial class LibC
     public static partial int kill(int pid, int signal);
 
     [LibraryImport("libc")]
+    public static partial int getsid(int pid);
+
+    [LibraryImport("libc")]
     public static partial int fchown(int handle, uint user, uint group);
 
     [LibraryImport("libc")]

@@ -43,12 +43,17 @@ internal static class Session
         }
     }
 
-    private static IEnumerable<ProcessStat> Processes(int session) => All().Where(p => p.Session == session);
+    private static IEnumerable<ProcessStat> Processes(int session) => All(session).Where(p => p.Session == session);
 
-    private static IEnumerable<ProcessStat> All()
+    // Asking for the session is far cheaper than reading a file for each process of the machine, and a run that replaces another waits for this.
+    private static IEnumerable<ProcessStat> All(int? session = null)
     {
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
-            if (int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var pid) && ProcessStat.Of(pid) is { } process) yield return process;
+        {
+            if (!int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var pid)) continue;
+            if (session is not null && LibC.getsid(pid) is >= 0 and var its && its != session) continue;
+            if (ProcessStat.Of(pid) is { } process) yield return process;
+        }
     }
 
     // Hundreds of jobs may have a limit: one look at all processes is enough for all of them.
