@@ -3,6 +3,7 @@ using Dcron.Node.Api.Bulk;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Audit;
+using Dcron.Node.Changes;
 using Dcron.Node.Events;
 using Dcron.Node.Ops;
 using Dcron.Node.Trust;
@@ -20,6 +21,7 @@ public static class DcronApi
         services.AddSingleton(settings ?? ApiSettings.Loopback);
         services.TryAddSingleton(new UpdateRing(Guid.NewGuid().ToString("n")[..8]));
         services.AddVisits();
+        services.AddSingleton<ChangeLog>().AddScoped<ChangeDesk>();
         services.AddScoped<AuditReader>();
         services.TryAddSingleton<LogRing>();
         services.AddScoped(OpsApi.ConsoleOf);

@@ -2,6 +2,7 @@ using Dcron.Core.Access;
 using Dcron.Node.Access;
 using Dcron.Node.SignIn;
 using Dcron.Node.Ui.Access;
+using Dcron.Node.Ui.Changes;
 using Dcron.Node.Ui.Layout;
 using Microsoft.AspNetCore.Components.Endpoints;
 using Microsoft.AspNetCore.Components.Server.Circuits;
@@ -31,6 +32,7 @@ public static class DcronUi
             .AddSingleton<Ticker>()
             .AddSingleton<SharedViews>()
             .AddSingleton<SignInRoutes>()
+            .AddScoped<Changer>()
             .AddScoped<CircuitCaller>()
             .AddScoped<CircuitHandler>(page => page.GetRequiredService<CircuitCaller>())
             .AddScoped(SharedViews.Of)

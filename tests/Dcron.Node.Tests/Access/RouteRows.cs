@@ -23,6 +23,7 @@ internal static class RouteRows
         (Viewers, "/"), (Viewers, "/jobs"), (Viewers, "/jobs/{Name}"), (Viewers, "/executions/{Name}"), (Viewers, "/timeline"), (Viewers, "/deleted"),
         (Viewers, "/nodes"), (Viewers, "/cluster"), (Viewers, "/me"), (Viewers, "/tokens"), (Viewers, "/not-found"),
         (Editors, "/new"), (Editors, "/jobs/{Name}/edit"), (Editors, "/import"),
+        (Operators, "/changes"), (Editors, "/spread"),
         (Administrators, "/audit"),
     ];
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Node.Ui.Jobs;
 
@@ -9,7 +8,7 @@ public enum BulkKind
     Run,
     Pause,
     Resume,
-    Label,
+    Edit,
     Delete,
 }
 
@@ -19,14 +18,12 @@ internal static class BulkWords
     public static string Button(BulkKind kind) => kind switch
     {
         BulkKind.Run => "Run now",
-        BulkKind.Label => "Set label",
         _ => kind.ToString(),
     };
 
     public static string Title(BulkKind kind, int count) => kind switch
     {
         BulkKind.Run => $"Run {Jobs(count)} now",
-        BulkKind.Label => $"Set a label of {Jobs(count)}",
         _ => $"{kind} {Jobs(count)}",
     };
 
@@ -37,9 +34,8 @@ internal static class BulkWords
         (BulkKind.Pause, 1) => "It is not started until it is resumed. What runs now goes on.",
         (BulkKind.Pause, _) => "None of them is started until it is resumed. What runs now goes on.",
         (BulkKind.Resume, _) => "What fell due meanwhile is settled by the misfire policy of each job: by default the latest of the last hour runs now.",
-        (BulkKind.Label, _) => "It replaces a label of the same name.",
-        (BulkKind.Delete, 1) => $"Nothing of it is started any more. What runs now goes on, and its history stays. It can be restored for {DeletedJob.Kept.TotalDays:0} days.",
-        (BulkKind.Delete, _) => $"Nothing of them is started any more. What runs now goes on, and their history stays. They can be restored for {DeletedJob.Kept.TotalDays:0} days.",
+        (BulkKind.Delete, 1) => "It goes to the trash, from where it can be restored. What runs now goes on, and its history stays.",
+        (BulkKind.Delete, _) => "They go to the trash, from where they can be restored. What runs now goes on, and their history stays.",
         _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "This has no words."),
     };
 

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dcron.Actors.Projection;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
@@ -10,6 +11,9 @@ namespace Dcron.Node.Ui.Jobs;
 /// <summary>One job in the list of all.</summary>
 public sealed partial class JobLine
 {
+    // About as many letters as the column has room for on a desk; frame and gap of a label take as much as three.
+    private const int LabelRoom = 72;
+
     private (JobView? Job, string? Hindrance, bool Picked, string? Last, string? Next) drawn;
 
     [Parameter, EditorRequired]
@@ -42,6 +46,17 @@ public sealed partial class JobLine
     };
 
     private string Name => Job.Definition.Name.Value;
+
+    private ImmutableSortedDictionary<string, string> Labels => Job.Definition.Labels;
+
+    private int LabelsShown
+    {
+        get
+        {
+            var letters = 0;
+            return Labels.TakeWhile(label => (letters += label.Key.Length + 1 + label.Value.Length + 3) <= LabelRoom).Count();
+        }
+    }
 
     private IEnumerable<DateTimeOffset?> Starts => Job.Open.SelectMany(e => e.Attempts).Where(a => a.State == AttemptState.Running).Select(a => a.StartedAt);
 

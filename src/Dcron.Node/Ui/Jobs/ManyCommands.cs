@@ -41,15 +41,6 @@ public sealed class ManyCommands(IReadOnlyList<ManyCommands.One> commands, int a
         }
     }
 
-    /// <summary>Those that were carried out.</summary>
-    public IReadOnlyList<JobId> Done
-    {
-        get
-        {
-            lock (gate) return [.. told.Where(r => r.Refusal is null).Select(r => r.Job)];
-        }
-    }
-
     public int Refused
     {
         get

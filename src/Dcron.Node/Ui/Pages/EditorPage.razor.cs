@@ -2,9 +2,11 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Changes;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Node.Access;
+using Dcron.Node.Ui.Changes;
 using Dcron.Node.Ui.Editor;
 using Dcron.Node.Ui.Layout;
 using Dcron.Node.Ui.Parts;
@@ -61,6 +63,11 @@ public sealed partial class EditorPage
 
     [Inject]
     private ISnackbar Snackbar { get; set; } = null!;
+
+    [Inject]
+    private Changer Changer { get; set; } = null!;
+
+    private Proposal? Edited => present is not null && draft?.Definition is { } job && IsDirty && !IsOvertaken ? Proposal.Edit(present, job) : null;
 
     private bool IsDirty => draft is not null && !saved && draft.Yaml != begun;
 
@@ -174,12 +181,19 @@ public sealed partial class EditorPage
         }
 
         saving = true;
+        if (present is null) await CreateAsync(job);
+        else if (await Changer.MakeAsync(Proposal.Edit(present, job), $"{job.Name} is saved") is { } whyNot) Refuse($"{whyNot.TrimEnd('.')}.");
+        else Leave(job);
+        saving = false;
+    }
+
+    private async Task CreateAsync(JobDefinition job)
+    {
         try
         {
-            var expected = present is null ? JobVersion.Absent : JobVersion.Of(present);
-            var reply = await Client.SendAsync(new JobCommand.Put(job) { Expected = expected }, CancellationToken.None);
+            var reply = await Client.SendAsync(new JobCommand.Put(job) { Expected = JobVersion.Absent }, CancellationToken.None);
             if (reply is JobReply.Accepted) Leave(job, reply);
-            else Refuse(reply is JobReply.Changed && present is null ? $"There is a job {job.Name} already. Give this one another name, or edit that one." : $"{Replies.WhyNot(reply)}.");
+            else Refuse(reply is JobReply.Changed ? $"There is a job {job.Name} already. Give this one another name, or edit that one." : $"{Replies.WhyNot(reply)}.");
         }
         catch (AccessDeniedException e)
         {
@@ -189,17 +203,20 @@ public sealed partial class EditorPage
         {
             Refuse($"No scheduler answered, so it may be saved or not; to save it again does no harm. {e.Message}");
         }
-
-        saving = false;
     }
 
     private void Refuse(string why) => refusal = (draft!.Yaml, why);
 
     private void Leave(JobDefinition job, JobReply reply)
     {
-        saved = true;
         var note = Replies.Note(reply);
         Snackbar.Add($"{job.Name} is saved{(note.Length > 0 ? ", but " + note : "")}.", note.Length > 0 ? MudBlazor.Severity.Warning : MudBlazor.Severity.Success);
+        Leave(job);
+    }
+
+    private void Leave(JobDefinition job)
+    {
+        saved = true;
         Navigation.NavigateTo(Address(job.Name.Value));
     }
 

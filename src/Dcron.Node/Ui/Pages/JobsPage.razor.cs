@@ -67,7 +67,7 @@ public sealed partial class JobsPage
 
     private bool MayPick => Visit.May(Right.Operate);
 
-    private IEnumerable<BulkKind> Orders => Enum.GetValues<BulkKind>().Where(kind => kind is not (BulkKind.Label or BulkKind.Delete) || Visit.May(Right.Edit));
+    private IEnumerable<BulkKind> Orders => Enum.GetValues<BulkKind>().Where(kind => kind is not (BulkKind.Edit or BulkKind.Delete) || Visit.May(Right.Edit));
 
     private bool IsEmpty => Jobs.Current is { Complete: true, Count: 0 };
 

@@ -13,6 +13,7 @@ public sealed class PageRightsSpec
     {
         ["/"] = Right.See,
         ["/audit"] = Right.Administer,
+        ["/changes"] = Right.Operate,
         ["/cluster"] = Right.See,
         ["/deleted"] = Right.See,
         ["/executions/{Name}"] = Right.See,
@@ -24,6 +25,7 @@ public sealed class PageRightsSpec
         ["/new"] = Right.Edit,
         ["/nodes"] = Right.See,
         ["/not-found"] = Right.See,
+        ["/spread"] = Right.Edit,
         ["/timeline"] = Right.See,
         ["/tokens"] = Right.OwnTokens,
     };

@@ -13,6 +13,7 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
     {
         ["/"] = ("failed since yesterday", [("Audit", Right.Administer), ("Tokens", Right.OwnTokens)]),
         ["/audit"] = ("token.create", []),
+        ["/changes"] = ("An undo leaves alone", []),
         ["/cluster"] = ("In term", []),
         ["/deleted"] = ("web-old", [("Restore", Right.Edit)]),
         ["/executions/{Name}"] = ("web-output", [("Run again", Right.Operate)]),
@@ -24,6 +25,7 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
         ["/new"] = ("Create the job", []),
         ["/nodes"] = ("Valid until", [("Take out of work", Right.Administer), ("Invite a node", Right.Administer), ("Revoke second", Right.Administer)]),
         ["/not-found"] = ("No page has this address", []),
+        ["/spread"] = ("in the fullest minute", []),
         ["/timeline"] = ("web-shop", []),
         ["/tokens"] = ("this browser", [("New token", Right.OwnTokens)]),
     };

@@ -15,11 +15,10 @@ public sealed class RestoringSpec
         foreach (var name in new[] { "backup", "taken" }) await PutAsync(name, "0 3 * * *");
         var jobs = new List<JobView>();
         foreach (var name in new[] { "backup", "taken" }) jobs.Add((await client.FindJobAsync(JobId.Of(name), CancellationToken.None))!);
-        var deletion = new BulkOrder(BulkKind.Delete).To(jobs, client);
-        await deletion.SendAsync(CancellationToken.None);
+        foreach (var job in jobs) await client.SendAsync(new JobCommand.Delete(job.Definition.Name), CancellationToken.None);
         await PutAsync("taken", "0 5 * * *");
 
-        var undo = Restoring.Of([.. deletion.Done, JobId.Of("forgotten")], client);
+        var undo = Restoring.Of([.. jobs.Select(job => job.Definition.Name), JobId.Of("forgotten")], client);
         await undo.SendAsync(CancellationToken.None);
 
         Assert.Equal(jobs[0].Definition, (await client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Definition);

@@ -1,12 +1,15 @@
 using Dcron.Actors.Client;
+using Dcron.Core.Changes;
 using Dcron.Core.Jobs;
+using Dcron.Node.Changes;
 using Dcron.Node.Tests.Api;
+using Dcron.Node.Ui.Changes;
 using Dcron.Node.Ui.Editor;
 using Dcron.Node.Ui.Jobs;
 
 namespace Dcron.Node.Tests.Ui.Jobs;
 
-public sealed class BulkOrderSpec
+public sealed class ManyJobsSpec
 {
     private readonly FakeClient client = new();
 
@@ -15,11 +18,10 @@ public sealed class BulkOrderSpec
     {
         var jobs = await PutAsync("a", "b", "c");
 
-        var commands = new BulkOrder(BulkKind.Pause) { Reason = "maintenance" }.To(jobs, client);
-        await commands.SendAsync(CancellationToken.None);
+        var commands = await MakeAsync(Proposal.Pause(jobs, "maintenance", "", null));
 
-        Assert.True(commands.IsOver);
-        Assert.Equal((3, 0), (commands.Answered, commands.Refused));
+        Assert.True(commands.Ended.IsCompleted);
+        Assert.Equal((3, 0), (commands.Answered, commands.Refused.Count));
         foreach (var job in jobs) Assert.Equal("maintenance", (await FindAsync(job))!.Pause!.Reason);
     }
 
@@ -30,12 +32,11 @@ public sealed class BulkOrderSpec
         await client.SendAsync(new JobCommand.Put(jobs[1].Definition with { Description = "edited" }), CancellationToken.None);
         client.Forget(jobs[2].Definition.Name);
 
-        var commands = new BulkOrder(BulkKind.Delete).To(jobs, client);
-        await commands.SendAsync(CancellationToken.None);
+        var commands = await MakeAsync(Proposal.Delete(jobs));
 
-        Assert.Equal(["b", "c"], commands.Remarkable.Select(r => r.Job.Value));
-        Assert.Contains("has changed it meanwhile", commands.Remarkable[0].Refusal, StringComparison.Ordinal);
-        Assert.Equal("it has been deleted", commands.Remarkable[1].Refusal);
+        Assert.Equal(["b", "c"], commands.Refused.Select(r => r.Thing));
+        Assert.Contains("has changed it meanwhile", commands.Refused[0].Text, StringComparison.Ordinal);
+        Assert.Equal("it has been deleted", commands.Refused[1].Text);
         Assert.Null(await FindAsync(jobs[0]));
         Assert.NotNull(await FindAsync(jobs[1]));
     }
@@ -45,8 +46,7 @@ public sealed class BulkOrderSpec
     {
         var jobs = await PutAsync("a");
 
-        await new BulkOrder(BulkKind.Label) { LabelName = "team", LabelValue = "ops" }.To(jobs, client).SendAsync(CancellationToken.None);
-        await new BulkOrder(BulkKind.Label) { LabelName = "old" }.To(jobs, client).SendAsync(CancellationToken.None);
+        await MakeAsync(Proposal.Edit(jobs, new EditForm { ["labels"] = "team=ops, -old" }.Edit!));
 
         var job = (await FindAsync(jobs[0]))!.Definition;
         Assert.Equal(jobs[0].Definition with { Labels = jobs[0].Definition.Labels.Remove("old").Add("team", "ops") }, job);
@@ -55,7 +55,7 @@ public sealed class BulkOrderSpec
     [Fact]
     public async Task Runs_each_job_once_under_one_name()
     {
-        await new BulkOrder(BulkKind.Run).To(await PutAsync("a", "b"), client).SendAsync(CancellationToken.None);
+        await ManyRuns.Of((await PutAsync("a", "b")).Select(job => job.Definition.Name), "", client).SendAsync(CancellationToken.None);
 
         var runs = client.Commands.OfType<JobCommand.Run>().ToList();
         Assert.Equal(["a", "b"], runs.Select(r => r.Job.Value).Order());
@@ -68,19 +68,26 @@ public sealed class BulkOrderSpec
         var jobs = await PutAsync("a");
         client.Fault = new SchedulerUnavailableException("no scheduler within 10 s");
 
-        var commands = new BulkOrder(BulkKind.Resume).To(jobs, client);
-        await commands.SendAsync(CancellationToken.None);
+        var commands = await MakeAsync(Proposal.Resume(jobs));
 
-        Assert.Equal("no answer, so it may have been done or not: no scheduler within 10 s", Assert.Single(commands.Remarkable).Refusal);
+        Assert.Equal("no answer, so it may have been done or not: no scheduler within 10 s", Assert.Single(commands.Refused).Text);
     }
 
     [Fact]
     public async Task Names_the_jobs_that_ran_after_a_deleted_one_and_stay()
     {
-        var (load, report) = ((await PutAsync("load"))[0] with { Followers = [JobId.Of("stock"), JobId.Of("report")] }, (await PutAsync("report"))[0] with { Followers = [JobId.Of("mail")] });
+        var load = (await PutAsync("load"))[0] with { Followers = [JobId.Of("stock"), JobId.Of("report")] };
+        var report = (await PutAsync("report"))[0] with { Followers = [JobId.Of("mail")] };
 
         Assert.Equal(["report", "stock"], LeftBehind.By([load]).Select(j => j.Value));
         Assert.Equal(["mail", "stock"], LeftBehind.By([load, report]).Select(j => j.Value));
+    }
+
+    private async Task<ChangeRun> MakeAsync(Proposal proposal)
+    {
+        var run = new ChangeRun(proposal.Steps, step => new StepTaker(client, TimeProvider.System, isUndo: false).TakeAsync(step));
+        await run.Ended;
+        return run;
     }
 
     private async Task<List<JobView>> PutAsync(params string[] names)

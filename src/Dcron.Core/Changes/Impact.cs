@@ -1,0 +1,60 @@
+using System.Collections.Immutable;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>What can become of a job's runs by a change, the gravest first. The API tells these names.</summary>
+public enum ImpactKind
+{
+    LosesNode,
+    Repeated,
+    Missed,
+    Dropped,
+    FewerNodes,
+    GainsNode,
+    Added,
+    MoreNodes,
+    Moved,
+    OtherNode,
+    Altered,
+    Later,
+    Uncounted,
+}
+
+/// <summary>A job, and the first of its runs that is concerned: when it would have been, and when it will be.</summary>
+public sealed record ImpactedJob(JobId Name, DateTimeOffset? Before, DateTimeOffset? After);
+
+/// <summary>One line of a <see cref="Forecast"/>.</summary>
+/// <param name="Named">The first of the jobs, by name.</param>
+public sealed record Impact(ImpactKind Kind, int Jobs, long Runs, ImmutableArray<ImpactedJob> Named)
+{
+    public const int MaxNamed = 100;
+
+    /// <summary>Work is left undone, or done twice.</summary>
+    public bool IsHarm => Kind <= ImpactKind.FewerNodes;
+
+    /// <summary>A sentence without its full stop.</summary>
+    public string Text => Kind switch
+    {
+        ImpactKind.LosesNode => OfJobs("loses its", "lose their") + " only node" + (Runs > 0 ? $": {Counted(Runs, "run")} cannot start" : ""),
+        ImpactKind.Repeated => OfJobs("runs", "run") + " once more: the old time has just passed, and the new one is still to come",
+        ImpactKind.Missed => OfJobs("misses", "miss") + " a turn: the old time is still to come, and the new one has just passed",
+        ImpactKind.Dropped => OfRuns("is", "are") + " left out",
+        ImpactKind.FewerNodes => OfRuns("is", "are") + " on fewer nodes",
+        ImpactKind.GainsNode => OfJobs("has", "have") + " a node again" + (Runs > 0 ? $", for {Counted(Runs, "run")}" : ""),
+        ImpactKind.Added => OfRuns("is", "are") + " added",
+        ImpactKind.MoreNodes => OfRuns("is", "are") + " on more nodes",
+        ImpactKind.Moved => OfRuns("moves", "move") + " to another time",
+        ImpactKind.OtherNode => $"About {OfRuns("moves", "move")} to another node",
+        ImpactKind.Altered => OfRuns("goes", "go") + " by the new definition",
+        ImpactKind.Later => OfJobs("is", "are") + " not due by then, but the next run changes",
+        ImpactKind.Uncounted => OfJobs("is", "are") + " not counted here: there are too many due times",
+        _ => throw new InvalidOperationException($"{Kind} has no words."),
+    };
+
+    private string OfJobs(string one, string many) => $"{Counted(Jobs, "job")} {(Jobs == 1 ? one : many)}";
+
+    private string OfRuns(string one, string many) => $"{Counted(Runs, "run")} of {Counted(Jobs, "job")} {(Runs == 1 ? one : many)}";
+
+    private static string Counted(long count, string thing) => count == 1 ? $"1 {thing}" : $"{count:N0} {thing}s";
+}

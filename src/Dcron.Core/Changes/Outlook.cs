@@ -1,0 +1,79 @@
+using System.Runtime.CompilerServices;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>When and where each job runs in a situation, if every run succeeds. Jobs that are alike in either get the same object for it.</summary>
+/// <param name="most">So many due times are looked at in all.</param>
+internal sealed class Outlook(Situation situation, DateTimeOffset after, DateTimeOffset through, int most)
+{
+    private readonly Dictionary<string, HashSet<string>> nodes = [];
+    private readonly Dictionary<(Schedule, DateTimeOffset First, DateTimeOffset?, OnExcluded, string Calendars), DateTimeOffset[]?> timed = [];
+    private readonly Dictionary<JobId, DateTimeOffset[]?> following = [];
+    private int looked;
+
+    /// <param name="Job">Under its calendars.</param>
+    /// <param name="From">Before this it is paused.</param>
+    /// <param name="Nodes">Those that can run it.</param>
+    public sealed record Prospect(JobDefinition Job, DateTimeOffset From, HashSet<string> Nodes);
+
+    /// <summary>Null: there is no such job.</summary>
+    public Prospect? Of(JobId name)
+    {
+        if (!situation.Jobs.TryGetValue(name, out var job)) return null;
+        var from = job.Pause is null ? after : job.Pause.Until ?? DateTimeOffset.MaxValue;
+        foreach (var rule in situation.Pauses.Rules)
+            if (rule.Holds(job.Definition)) from = Instants.Later(from, rule.Until ?? DateTimeOffset.MaxValue);
+        return new Prospect(job.Definition.Bind(situation.Calendars), from, NodesFor(job.Definition.Target));
+    }
+
+    /// <summary>The due times for which it runs, in order; null: there is too much to count.</summary>
+    public DateTimeOffset[]? Runs(Prospect? job)
+    {
+        if (job is null || job.Nodes.Count == 0 || job.From > through) return [];
+        return job.Job.Schedule is AfterSchedule parents ? Following(job, parents) : Timed(job.Job, Instants.Later(after, job.From.AddTicks(-1)));
+    }
+
+    private DateTimeOffset[]? Timed(JobDefinition job, DateTimeOffset since)
+    {
+        if (job.NextDue(since) is not { } first || first > through) return [];
+        // The first due time tells apart what 'H' means for each.
+        var key = (job.Schedule, first, job.ExpiresAt, job.OnExcluded, string.Join(' ', job.Applied.Select(calendar => calendar.Name)));
+        if (!timed.TryGetValue(key, out var runs)) timed[key] = runs = Counted(DueTimes.Looks(job, since, through));
+        return runs;
+    }
+
+    private DateTimeOffset[]? Following(Prospect job, AfterSchedule schedule)
+    {
+        // A draft may close a circle, which is refused only when it is saved.
+        if (!following.TryAdd(job.Job.Name, []) || schedule.On == AfterOn.Failure) return following[job.Job.Name];
+        if (looked > most || !RuntimeHelpers.TryEnsureSufficientExecutionStack()) return following[job.Job.Name] = null;
+        IEnumerable<DateTimeOffset>? joined = null;
+        foreach (var parent in schedule.Jobs)
+        {
+            if (Runs(Of(parent)) is not { } runs) return following[job.Job.Name] = null;
+            looked += runs.Length;
+            joined = joined is null ? runs : schedule.Join == AfterJoin.All ? joined.Intersect(runs) : joined.Union(runs);
+        }
+
+        return following[job.Job.Name] = [.. joined!.Where(Counts).Order()];
+
+        bool Counts(DateTimeOffset due) => due >= job.From && !(due < job.Job.StartsAt || due >= job.Job.ExpiresAt) && job.Job.WhyExcluded(due) is null;
+    }
+
+    private DateTimeOffset[]? Counted(IEnumerable<DateTimeOffset?> looks)
+    {
+        DateTimeOffset[] found = [.. looks.TakeWhile(_ => ++looked <= most).OfType<DateTimeOffset>()];
+        return looked <= most ? found : null;
+    }
+
+    private HashSet<string> NodesFor(Target target)
+    {
+        var tags = target.Tags.IsEmpty ? "" : string.Join('\n', target.Tags);
+        if (nodes.TryGetValue(tags, out var known)) return known;
+        var working = situation.Nodes.Where(node => node is { Drain: null, Status: "up" or "joining" } && node.Roles.Contains(NodeRoles.Executor));
+        return nodes[tags] = [.. working.Where(node => Targeting.Matches(target, node.Tags)).Select(node => node.Name)];
+    }
+}

@@ -1,0 +1,15 @@
+using System.Text.Json.Nodes;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>An owner on one line: <c>Ops &lt;ops@example.org&gt;</c>, either part alone, or <c>none</c>.</summary>
+public static class OwnerText
+{
+    /// <summary>As a document has it.</summary>
+    public static JsonObject Read(string line) => line.Split(['<', '>'], StringSplitOptions.TrimEntries) switch
+    {
+        ["none"] => new JsonObject(),
+        [var name, var email, ""] => new JsonObject { ["name"] = name, ["email"] = email },
+        _ => new JsonObject { [line.Contains('@') && !line.Contains(' ') ? "email" : "name"] = line },
+    };
+}

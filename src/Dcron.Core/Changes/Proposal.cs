@@ -1,0 +1,65 @@
+using System.Collections.Immutable;
+using Dcron.Core.Calendars;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>A change that is not made yet: a <see cref="Forecast"/> tells what it would do.</summary>
+/// <param name="Title">As an order, such as <c>Pause 3 jobs</c>.</param>
+public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
+{
+    /// <summary>Jobs that were asked for and to which it cannot be done.</summary>
+    public ImmutableArray<Remark> LeftOut { get; init; } = [];
+
+    public static Proposal Edit(JobView present, JobDefinition wanted) =>
+        new($"Edit {wanted.Name}", present.Definition.Equals(wanted) ? [] : [new ChangeStep.Job(wanted.Name, present.Definition, wanted)]);
+
+    /// <summary>Jobs that are so already have no step.</summary>
+    public static Proposal Edit(IEnumerable<JobView> jobs, JobEdit edit)
+    {
+        var (steps, left) = (new List<ChangeStep>(), new List<Remark>());
+        foreach (var job in jobs.Select(view => view.Definition))
+        {
+            if (!edit.TryApply(job, out var edited, out var whyNot)) left.Add(new Remark(job.Name.Value, whyNot));
+            else if (!edited.Equals(job)) steps.Add(new ChangeStep.Job(job.Name, job, edited));
+        }
+
+        return OfJobs($"Edit {edit.Fields} of", steps) with { LeftOut = [.. left] };
+    }
+
+    public static Proposal Pause(IEnumerable<JobView> jobs, string reason, string by, DateTimeOffset? until) =>
+        OfJobs("Pause", jobs.Select(job => new ChangeStep.JobPause(job.Definition.Name, Held(reason, by, until))));
+
+    public static Proposal Resume(IEnumerable<JobView> jobs) => OfJobs("Resume", jobs.Select(job => new ChangeStep.JobPause(job.Definition.Name, null)));
+
+    public static Proposal Delete(IEnumerable<JobView> jobs) =>
+        OfJobs("Delete", jobs.Select(job => new ChangeStep.Job(job.Definition.Name, job.Definition, null)));
+
+    /// <param name="label">Null: all jobs.</param>
+    public static Proposal PauseAll(JobLabel? label, string reason, string by, DateTimeOffset? until) =>
+        OfOne("Pause", new ChangeStep.LabelPause(label, Held(reason, by, until)));
+
+    public static Proposal Lift(PauseRule rule) => OfOne("Lift the pause of", new ChangeStep.LabelPause(rule.Label, null));
+
+    public static Proposal PutCalendar(CalendarDefinition calendar) => OfOne("Save", new ChangeStep.Calendar(calendar.Name, null, calendar));
+
+    public static Proposal DeleteCalendar(CalendarId calendar) => OfOne("Delete", new ChangeStep.Calendar(calendar, null, null));
+
+    public static Proposal Drain(string node, string reason, string by) =>
+        new($"Take {node} out of work", [new ChangeStep.NodeDrain(node, Held(reason, by, null))]);
+
+    public static Proposal Undrain(string node) => new($"Let {node} work again", [new ChangeStep.NodeDrain(node, null)]);
+
+    internal static Proposal OfJobs(string order, IEnumerable<ChangeStep> steps)
+    {
+        var all = steps.ToImmutableArray();
+        return all is [var one] ? OfOne(order, one) : new Proposal($"{order} {all.Length:N0} jobs", all);
+    }
+
+    private static Proposal OfOne(string order, ChangeStep step) => new($"{order} {step.Thing}", [step]);
+
+    private static Pause Held(string reason, string by, DateTimeOffset? until) => new(default, reason) { By = by, Until = until };
+}
+
+/// <summary>What there is to say of one thing of a change.</summary>
+public sealed record Remark(string Thing, string Text);

@@ -1,0 +1,47 @@
+using System.Collections.Immutable;
+using Dcron.Core.Calendars;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>All that decides what runs when and where.</summary>
+/// <param name="Jobs">Each with its own pause; that of a rule follows from <paramref name="Pauses"/>.</param>
+public sealed record Situation(
+    IReadOnlyDictionary<JobId, (JobDefinition Definition, Pause? Pause)> Jobs, ImmutableArray<NodeView> Nodes, CalendarCatalogue Calendars, PauseRules Pauses)
+{
+    public static Situation Of(IEnumerable<JobView> jobs, ImmutableArray<NodeView> nodes, CalendarCatalogue calendars, ImmutableArray<PauseRule> pauses) => new(
+        jobs.Where(job => job.Fault is null).ToDictionary(job => job.Definition.Name, job => (job.Definition, job.Pause is { Rule: null } ? job.Pause : null)),
+        nodes, calendars, new PauseRules(0, pauses));
+
+    /// <summary>A job that is no longer what its step starts from stays as it is, as it would.</summary>
+    public Situation After(IEnumerable<ChangeStep> steps)
+    {
+        var (jobs, nodes, calendars, pauses) = (Jobs.ToDictionary(), Nodes, Calendars, Pauses);
+        foreach (var step in steps)
+        {
+            switch (step)
+            {
+                case ChangeStep.Job x when jobs.GetValueOrDefault(x.Name) is var job && Equals(job.Definition, x.Before):
+                    if (x.After is null) jobs.Remove(x.Name);
+                    else jobs[x.Name] = (x.After, x.Before is null ? x.Paused : job.Pause);
+                    break;
+                case ChangeStep.JobPause x when jobs.TryGetValue(x.Name, out var job) && (x.Before is null || x.StartsFrom(job.Pause)):
+                    jobs[x.Name] = (job.Definition, x.After);
+                    break;
+                case ChangeStep.LabelPause x:
+                    pauses = x.After is { } held ? pauses.With(new PauseRule(x.Label, held.Reason, held.By, held.At, held.Until)) : pauses.Without(x.Id);
+                    break;
+                case ChangeStep.Calendar x:
+                    calendars = calendars.With(0, x.After is null ? [] : [x.After], [x.Name]);
+                    break;
+                case ChangeStep.NodeDrain x:
+                    var drain = x.After is null ? null : new Drain(x.Node, x.After.Reason, x.After.By, x.After.At);
+                    nodes = [.. nodes.Select(node => node.Name == x.Node ? node with { Drain = drain } : node)];
+                    break;
+            }
+        }
+
+        return new Situation(jobs, nodes, calendars, pauses);
+    }
+}

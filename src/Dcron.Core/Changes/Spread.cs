@@ -1,0 +1,125 @@
+using System.Collections.Immutable;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>
+/// An overfull hour made even: its jobs get other minutes, the longest first, each where least is going on. None starts earlier than it did, since
+/// what it works on may not be there yet, and none leaves its hour.
+/// </summary>
+/// <param name="Before">Jobs at work in each minute of the hour and of the one after it.</param>
+/// <param name="Unknown">Jobs of the hour that have not succeeded lately: they count as a minute long.</param>
+/// <param name="Uncounted">Jobs that are in neither curve, since there were too many due times.</param>
+public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, ImmutableArray<int> After, Proposal Proposal, int Unknown, int Uncounted)
+{
+    public const int Hour = 60;
+    public const int Minutes = 2 * Hour;
+
+    /// <summary>The most that are at work in one minute of the hour.</summary>
+    public int PeakBefore => Before[..Hour].Max();
+
+    public int PeakAfter => After[..Hour].Max();
+
+    /// <param name="jobs">All of the situation: also those that stay take room.</param>
+    /// <param name="mayMove">Which are asked for.</param>
+    public static Spread Of(Situation situation, IReadOnlyList<JobView> jobs, Func<JobDefinition, bool> mayMove, DateTimeOffset from, DateTimeOffset now)
+    {
+        var outlook = new Outlook(situation, from.AddMinutes(-Hour).AddTicks(-1), from.AddMinutes(Minutes).AddTicks(-1), DuePlan.MaxDueTimes);
+        var (load, joined) = (new Load(), Joined(situation));
+        var (movable, left) = (new List<(JobDefinition Job, int[] Busy, int Minute, int Room)>(), new List<Remark>());
+        var (unknown, uncounted) = (0, 0);
+        foreach (var view in jobs.Where(view => view.Definition.Schedule is not AfterSchedule))
+        {
+            var (job, runs) = (view.Definition, outlook.Runs(outlook.Of(view.Definition.Name)));
+            if (runs is null) uncounted++;
+            if (runs is null or []) continue;
+            var length = UsualLength(view);
+            var starts = OneAMinute(runs).Select(due => (int)Math.Floor((job.StartOf(due) - from).TotalMinutes)).Order().ToList();
+            var busy = Load.Busy(starts, Math.Max(1, (int)Math.Ceiling(length?.TotalMinutes ?? 0)));
+            load.Add(busy, 0, 1);
+            if (starts.FindAll(start => start is >= 0 and < Hour) is not [var first, ..]) continue;
+            if (length is null) unknown++;
+            if (!mayMove(job)) continue;
+            if (CronMinute.Number(CronMinute.Of(job.Schedule)) is not { } minute) left.Add(new Remark(job.Name.Value, CronMinute.None));
+            else if (WhyItStays(job, minute, joined, now) is { } why) left.Add(new Remark(job.Name.Value, why));
+            else movable.Add((job, busy, minute, Hour - 1 - Math.Max(minute, first)));
+        }
+
+        var (before, steps) = (load.Curve, new List<ChangeStep>());
+        foreach (var one in movable) load.Add(one.Busy, 0, -1);
+        foreach (var (job, busy, minute, room) in movable.OrderByDescending(one => one.Busy.Length).ThenBy(one => one.Room).ThenBy(one => one.Job.Name))
+        {
+            var delay = load.Calmest(busy, room);
+            if (delay > 0 && new JobEdit { Minute = $"{minute + delay}" }.TryApply(job, out var moved, out _))
+                steps.Add(new ChangeStep.Job(job.Name, job, moved));
+            else
+                delay = 0;
+            load.Add(busy, delay, 1);
+        }
+
+        var helps = load.Curve[..Hour].Max() < before[..Hour].Max() && load.Curve.Max() <= before.Max();
+        var proposal = Proposal.OfJobs("Spread", helps ? steps : []) with { LeftOut = [.. left] };
+        return new Spread(from, before, helps ? load.Curve : before, proposal, unknown, uncounted);
+    }
+
+    // From the time at which it was to start, so with any wait for a slot. A backfill ends days after its due time, and tells nothing.
+    private static TimeSpan? UsualLength(JobView job) => job.Last
+        .Where(last => last.Outcome == Outcome.Succeeded)
+        .Select(last => last.At - (last.Execution.Suffix is "" ? job.Definition.StartOf(last.Execution.Due) : last.Execution.Due))
+        .Where(length => length >= TimeSpan.Zero && length < Forecast.Span).Order().ToList() is { Count: > 0 } known
+        ? known[(known.Count - 1) / 2]
+        : null;
+
+    // Thousands of jobs may share the same ten thousand due times.
+    private static IEnumerable<DateTimeOffset> OneAMinute(DateTimeOffset[] runs)
+    {
+        for (var i = 0; i < runs.Length; i = ~Array.BinarySearch(runs, runs[i].AddSeconds(60 - runs[i].Second).AddTicks(-1))) yield return runs[i];
+    }
+
+    private static string? WhyItStays(JobDefinition job, int minute, HashSet<JobId> joined, DateTimeOffset now)
+    {
+        if (job.Jitter > TimeSpan.Zero) return "its jitter spreads it already";
+        if (joined.Contains(job.Name)) return "a job runs after it and others, for which all must be due at the same time";
+        // A job of every hour has always just been due.
+        return job.NextDue(now.AddMinutes(minute - Hour)) is { } due && due <= now && job.NextDue(due) > due.AddMinutes(Hour)
+            ? "it has just been due, and would run twice in this hour"
+            : null;
+    }
+
+    private static HashSet<JobId> Joined(Situation situation)
+    {
+        var joined = situation.Jobs.Keys.Select(Parents).Where(parents => parents.Length > 1).SelectMany(parents => parents).ToHashSet();
+        for (var open = new Queue<JobId>(joined); open.TryDequeue(out var job);)
+            foreach (var parent in Parents(job).Where(joined.Add)) open.Enqueue(parent);
+        return joined;
+
+        ImmutableArray<JobId> Parents(JobId job) => (situation.Jobs.GetValueOrDefault(job).Definition?.Schedule as AfterSchedule)?.Jobs ?? [];
+    }
+
+    /// <summary>Jobs at work by minute, from an hour before the curve until an hour after it.</summary>
+    private sealed class Load
+    {
+        private readonly int[] jobs = new int[Hour + Minutes + Hour];
+
+        public ImmutableArray<int> Curve => [.. jobs.AsSpan(Hour, Minutes)];
+
+        /// <summary>The minutes in which a job is at work, each once.</summary>
+        public static int[] Busy(List<int> starts, int length)
+        {
+            var (busy, minute) = (new List<int>(), -Hour);
+            foreach (var start in starts)
+                for (minute = Math.Max(minute, start); minute < Math.Min(start + length, Minutes); minute++) busy.Add(minute);
+            return [.. busy];
+        }
+
+        public void Add(int[] busy, int delay, int count)
+        {
+            foreach (var minute in busy) jobs[Hour + minute + delay] += count;
+        }
+
+        /// <summary>The shortest delay of those with which a job meets the fewest others.</summary>
+        public int Calmest(int[] busy, int room) => Enumerable.Range(0, room + 1).MinBy(delay => busy.Sum(minute => jobs[Hour + minute + delay]));
+    }
+}

@@ -1,0 +1,65 @@
+using Dcron.Core.Changes;
+using Dcron.Node.Changes;
+using Dcron.Node.Ui.Access;
+using Dcron.Node.Ui.Layout;
+using MudBlazor;
+
+namespace Dcron.Node.Ui.Changes;
+
+/// <summary>How a page changes one thing: after a look at the <see cref="NextDay"/>, and with a note that offers to undo it.</summary>
+internal sealed class Changer(ChangeDesk desk, IDialogService dialogs, ISnackbar snackbar, ClusterWatch cluster)
+{
+    private const int OfferedMilliseconds = 20_000;
+
+    /// <summary>Shows what it would do, and makes it if the person still wants it. False: it was not made.</summary>
+    /// <inheritdoc cref="MakeAsync"/>
+    public async Task<bool> ConfirmAsync(Proposal proposal, string done, Func<Task>? undone = null)
+    {
+        var parameters = new DialogParameters<ConfirmDialog> { { d => d.Proposal, proposal }, { d => d.Make, () => MakeAsync(proposal, done, undone) } };
+        return await (await dialogs.ShowAsync<ConfirmDialog>(proposal.Title, parameters)).Result is { Canceled: false };
+    }
+
+    /// <summary>For a form that shows the <see cref="NextDay"/> itself. Gives why it was not made; null: it was.</summary>
+    /// <param name="done">What the note says, without a full stop.</param>
+    /// <param name="undone">For a page that has to read again what it shows.</param>
+    public async Task<string?> MakeAsync(Proposal proposal, string done, Func<Task>? undone = null)
+    {
+        var errand = new Errand();
+        await errand.RunAsync(async () =>
+        {
+            var change = desk.Make(proposal, by: proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "");
+            errand.Problem = await EndAsync(change.Doing);
+            if (errand.Problem is null) Tell(done, change.Doing, change.CanUndo ? () => UndoAsync(change, undone) : null);
+        });
+        return errand.Problem;
+    }
+
+    private async Task UndoAsync(MadeChange change, Func<Task>? undone)
+    {
+        var errand = new Errand();
+        await errand.RunAsync(async () => errand.Problem = await EndAsync(await desk.UndoAsync(change)));
+        if (errand.Problem is { } why) snackbar.Add($"It is not undone: {why.TrimEnd('.')}.", Severity.Warning, note => note.RequireInteraction = true);
+        else Tell($"Undone: {change.Proposal.Title}", change.Latest, undo: null);
+        if (undone is not null) await undone();
+    }
+
+    private async Task<string?> EndAsync(ChangeRun run)
+    {
+        await run.Ended;
+        if (run.Refused is [var refused, ..]) return refused.Text;
+        await cluster.LookAsync();
+        return null;
+    }
+
+    private void Tell(string done, ChangeRun run, Func<Task>? undo)
+    {
+        var but = ChangeWords.Unreached(run);
+        snackbar.Add(but is null ? $"{done}." : $"{done}, but {but}.", but is null ? Severity.Success : Severity.Warning, note =>
+        {
+            if (undo is null) return;
+            (note.Action, note.ActionColor, note.ActionVariant) = ("Undo", Color.Inherit, Variant.Outlined);
+            (note.RequireInteraction, note.VisibleStateDuration) = (false, OfferedMilliseconds);
+            note.OnClick = _ => undo();
+        });
+    }
+}
