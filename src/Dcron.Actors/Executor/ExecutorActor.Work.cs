@@ -10,7 +10,10 @@ namespace Dcron.Actors.Executor;
 internal sealed partial class ExecutorActor
 {
     /// <summary>Starts in one go: what else the mailbox holds, a pulse or an order to disarm, must not wait for more.</summary>
-    private const int MaxStarts = 50_000;
+    private const int MaxStarts = 10_000;
+
+    /// <summary>So many that were over at once may wait to be booked, while more is due.</summary>
+    private const int MaxUnbooked = 100_000;
 
     // Kept from one second to the next, and empty in between.
     private readonly List<DueStart> due = [];
@@ -20,6 +23,8 @@ internal sealed partial class ExecutorActor
     {
         running.StopOverdue();
         SkipMissed();
+        // What is over must not count as running when the next of its job is judged.
+        if (NextDecision <= clock.Now()) BookOver();
         EndOverlapped();
         // First everything is started, then what was over at once is booked: thousands may be due in the same second.
         for (var left = MaxStarts; left > 0 && TakeDue(Math.Min(left, Room)); left -= due.Count)
@@ -32,17 +37,32 @@ internal sealed partial class ExecutorActor
 
             foreach (var (attempt, at) in due)
             {
-                meters.Started(attempt, at);
                 if (running.Start(attempt) is { } ended) over.Add((ended, at));
-                else Add(new Report.Started(attempt.Id, at));
+                else NoteRuns(attempt, at);
             }
         }
 
-        foreach (var (ended, at) in over) Book(ended, at);
-        over.Clear();
         // Without warrant or room, what is due waits for a pulse or for an end, not for the clock.
         var next = MayStart ? ledger.NextStart : null;
+        if (over.Count >= MaxUnbooked || !(next <= clock.Now())) BookOver();
         timer.At(Instants.Earliest(next, NextDecision, clock.Now() + running.NextDeadline));
+    }
+
+    private void NoteRuns(ArmedAttempt attempt, DateTimeOffset at)
+    {
+        meters.Started(attempt, at);
+        Add(new Report.Started(attempt.Id, at));
+    }
+
+    private void BookOver()
+    {
+        foreach (var (ended, at) in over)
+        {
+            meters.Started(ended.Attempt, at);
+            Book(ended, at);
+        }
+
+        over.Clear();
     }
 
     // Whoever may not start must not end anything either: a node that slept for too long has been replaced.

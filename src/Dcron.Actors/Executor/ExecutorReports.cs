@@ -41,7 +41,7 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
     public void Send(IActorRef scheduler)
     {
         starts.Flush();
-        foreach (var part in waiting.Chunk(Max)) scheduler.Tell(new ReportBatch(ledger.Term, self, [.. part]));
+        foreach (var part in waiting.InParts(Max)) scheduler.Tell(new ReportBatch(ledger.Term, self, part));
         waiting.Clear();
     }
 

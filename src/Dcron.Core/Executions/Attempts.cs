@@ -26,6 +26,8 @@ public sealed record ArmedAttempt(
     TimeSpan KillGrace,
     HistoryPolicy History)
 {
+    private readonly CompactInstant startBy, turnAt, plannedAt;
+
     /// <summary>What its executor does when another attempt of the job is open there at the time to start; <c>Allow</c> also where the scheduler has seen to it.</summary>
     public OverlapPolicy Overlap { get; init; }
 
@@ -33,16 +35,16 @@ public sealed record ArmedAttempt(
     public bool RetryPossible { get; init; }
 
     /// <summary>After this its job does not want it any more, if nobody could start it before; null: it wants it however late.</summary>
-    public DateTimeOffset? StartBy { get; init; }
+    public DateTimeOffset? StartBy { get => startBy.Value; init => startBy = new(value); }
 
     /// <summary>When it got its turn or its slot, where it had to wait for one; null: it had not.</summary>
-    public DateTimeOffset? TurnAt { get; init; }
+    public DateTimeOffset? TurnAt { get => turnAt.Value; init => turnAt = new(value); }
 
     /// <summary>The instant from which on it is late.</summary>
     public DateTimeOffset ToStartAt => TurnAt > StartAt ? TurnAt.Value : StartAt;
 
     /// <summary>When the scheduler chose this node; null: it did not say.</summary>
-    public DateTimeOffset? PlannedAt { get; init; }
+    public DateTimeOffset? PlannedAt { get => plannedAt.Value; init => plannedAt = new(value); }
 
     /// <summary>What the run was asked for with; null: it was not asked for by hand, or with nothing.</summary>
     public RunRequest? Request { get; init; }
@@ -78,11 +80,13 @@ public sealed record AttemptRecord(
     long OutputCut,
     HistoryPolicy Keep)
 {
+    private readonly CompactInstant toStartAt, plannedAt;
+
     /// <summary>When it was to start, as <see cref="ArmedAttempt.ToStartAt"/>; null: that is not known.</summary>
-    public DateTimeOffset? ToStartAt { get; init; }
+    public DateTimeOffset? ToStartAt { get => toStartAt.Value; init => toStartAt = new(value); }
 
     /// <summary>When the scheduler chose the node; null: that is not known.</summary>
-    public DateTimeOffset? PlannedAt { get; init; }
+    public DateTimeOffset? PlannedAt { get => plannedAt.Value; init => plannedAt = new(value); }
 
     /// <summary>What the run was asked for with; null: nothing, or that is not known.</summary>
     public RunRequest? Request { get; init; }

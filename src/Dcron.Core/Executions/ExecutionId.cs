@@ -12,6 +12,11 @@ public readonly record struct ExecutionId(JobId Job, DateTimeOffset Due, string 
 {
     private const string DueFormat = "yyyyMMdd'T'HHmmss'Z'";
 
+    // Half the bytes, in a dozen objects of each fire.
+    private readonly long dueTicks = Due.UtcTicks;
+
+    public DateTimeOffset Due { get => new(dueTicks, TimeSpan.Zero); init => dueTicks = value.UtcTicks; }
+
     public static ExecutionId Scheduled(JobId job, DateTimeOffset due) => new(job, due, "");
 
     public static bool TryParse([NotNullWhen(true)] string? text, out ExecutionId id)

@@ -9,14 +9,18 @@ namespace Dcron.Core.Executions;
 /// </summary>
 public sealed class ExecutorLedger
 {
-    private readonly Dictionary<AttemptId, LedgerItem> items = [];
+    private readonly LedgerItems items = new();
     // Most of what is armed starts on the same whole seconds: a queue of instants, and for each its attempts in the order of their arming.
     private readonly PriorityQueue<DateTimeOffset, DateTimeOffset> instants = new();
     private readonly Dictionary<DateTimeOffset, Queue<LedgerItem>> byStart = [];
-    private readonly HashSet<AttemptId> unacknowledged = [];
-    private readonly OverlapLines lines;
 
-    public ExecutorLedger() => lines = new OverlapLines(Enqueue);
+    // In the order of their ends. What the scheduler has acknowledged is taken out when the rest is asked for.
+    private readonly List<LedgerItem> ended = [];
+    private readonly OverlapLines lines;
+    private int unacknowledged;
+    private Queue<LedgerItem>? spare;
+
+    public ExecutorLedger() => lines = new OverlapLines(items, Enqueue);
 
     /// <summary>The highest term heard of; orders of a lower one are refused.</summary>
     public long Term { get; private set; }
@@ -27,7 +31,7 @@ public sealed class ExecutorLedger
 
     /// <summary>Armed attempts whose time came between two instants, and which by the second are too late for their job.</summary>
     public IReadOnlyList<ArmedAttempt> Missed(DateTimeOffset after, DateTimeOffset now) =>
-        [.. items.Values.Where(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt > after && e.Attempt.StartBy < now).Select(e => e.Attempt)];
+        [.. items.All.Where(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt > after && e.Attempt.StartBy < now).Select(e => e.Attempt)];
 
     /// <summary>How many armed attempts are past their time and wait for another one of their job to end.</summary>
     public int Held => lines.Held;
@@ -43,8 +47,9 @@ public sealed class ExecutorLedger
     /// <summary>Holds an attempt until its time. An attempt that is known already, in whatever phase, is not taken again.</summary>
     public bool Arm(ArmedAttempt attempt)
     {
+        if (items.Find(attempt.Id) is not null) return false;
         var item = new LedgerItem(attempt);
-        if (!items.TryAdd(attempt.Id, item)) return false;
+        items.Add(item);
         lines.Add(item);
         if (attempt.Overlap == OverlapPolicy.Allow) Enqueue(item);
         Armed++;
@@ -55,7 +60,7 @@ public sealed class ExecutorLedger
     public void Adopt(ArmedAttempt attempt, DateTimeOffset startedAt)
     {
         var item = new LedgerItem(attempt) { Phase = LedgerPhase.Running, StartedAt = startedAt };
-        items.Add(attempt.Id, item);
+        items.Add(item);
         lines.Add(item);
         Running++;
     }
@@ -63,12 +68,12 @@ public sealed class ExecutorLedger
     /// <summary>Gives up an attempt that has not started; what is not known here has not started here.</summary>
     public Report Disarm(AttemptId id, long revocation)
     {
-        if (items.TryGetValue(id, out var item) && item.Phase != LedgerPhase.Armed) return new Report.DisarmRefused(id);
-        if (items.Remove(id, out var given))
+        if (items.Find(id) is { } given)
         {
+            if (given.Phase != LedgerPhase.Armed) return new Report.DisarmRefused(id);
             given.Phase = null;
             Armed--;
-            lines.Remove(given);
+            Remove(given);
         }
 
         return new Report.Disarmed(id, revocation);
@@ -84,7 +89,7 @@ public sealed class ExecutorLedger
                 var queue = byStart[instant];
                 while (queue.TryPeek(out var item) && item.Phase != LedgerPhase.Armed) queue.Dequeue();
                 if (queue.Count > 0) return instant;
-                byStart.Remove(instants.Dequeue());
+                byStart.Remove(instants.Dequeue(), out spare);
             }
 
             return null;
@@ -102,7 +107,7 @@ public sealed class ExecutorLedger
 
     /// <summary>How many armed attempts are past their time: they wait for a warrant, for room or for their turn.</summary>
     public int Waiting(DateTimeOffset now) =>
-        (NextStart is { } next && next <= now) || Held > 0 ? items.Values.Count(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt <= now) : 0;
+        (NextStart is { } next && next <= now) || Held > 0 ? items.All.Count(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt <= now) : 0;
 
     /// <summary>The next attempt whose time has come, now running; null: none.</summary>
     public DueStart? TakeNext(DateTimeOffset now)
@@ -117,45 +122,49 @@ public sealed class ExecutorLedger
     }
 
     /// <summary>When a running attempt was started.</summary>
-    public DateTimeOffset StartedAt(AttemptId id) => items[id].StartedAt!.Value;
+    public DateTimeOffset StartedAt(AttemptId id) => Known(id).StartedAt!.Value;
 
     /// <summary>An attempt has ended, having run or not.</summary>
     public void Finish(AttemptId id, AttemptResult result)
     {
-        var item = items[id];
+        var item = Known(id);
         if (item.Phase == LedgerPhase.Running) Running--;
         else if (item.Phase == LedgerPhase.Armed) Armed--;
         else throw new InvalidOperationException($"Attempt {id} has ended already.");
         item.Phase = LedgerPhase.Finished;
         item.Result = result;
-        unacknowledged.Add(id);
+        ended.Add(item);
+        unacknowledged++;
         lines.Changed(item);
     }
 
     /// <summary>The attempt if it is armed and has not started; null otherwise.</summary>
-    public ArmedAttempt? FindArmed(AttemptId id) => items.TryGetValue(id, out var item) && item.Phase == LedgerPhase.Armed ? item.Attempt : null;
+    public ArmedAttempt? FindArmed(AttemptId id) => items.Find(id) is { Phase: LedgerPhase.Armed } item ? item.Attempt : null;
 
-    public bool IsRunning(AttemptId id) => items.TryGetValue(id, out var item) && item.Phase == LedgerPhase.Running;
+    public bool IsRunning(AttemptId id) => items.Find(id) is { Phase: LedgerPhase.Running };
 
     /// <summary>True: with this both have it, and it is forgotten here.</summary>
     public bool AcknowledgedByScheduler(AttemptId id) =>
-        items.TryGetValue(id, out var item) && item.Phase == LedgerPhase.Finished && Settle(item, scheduler: true, history: false);
+        items.Find(id) is { Phase: LedgerPhase.Finished } item && Settle(item, scheduler: true, history: false);
 
     /// <inheritdoc cref="AcknowledgedByScheduler"/>
     public bool AcknowledgedByHistory(AttemptId id) =>
-        items.TryGetValue(id, out var item) && item.Phase == LedgerPhase.Finished && Settle(item, scheduler: false, history: true);
+        items.Find(id) is { Phase: LedgerPhase.Finished } item && Settle(item, scheduler: false, history: true);
 
     /// <summary>Attempts that ended before an instant and that the scheduler has not acknowledged, to be reported again.</summary>
-    public IReadOnlyList<Report.Finished> Unacknowledged(DateTimeOffset endedBefore) =>
-        [.. unacknowledged.Select(id => new Report.Finished(id, items[id].Result!)).Where(r => r.Result.FinishedAt < endedBefore)];
+    public IReadOnlyList<Report.Finished> Unacknowledged(DateTimeOffset endedBefore)
+    {
+        ended.RemoveAll(item => item.SchedulerHasIt);
+        return [.. ended.Where(item => item.Result!.FinishedAt < endedBefore).Select(item => new Report.Finished(item.Attempt.Id, item.Result!))];
+    }
 
     /// <summary>Nothing runs, and nothing that ended is still to be acknowledged by anyone.</summary>
     public bool IsQuiet => Running == 0 && items.Count == Armed;
 
-    public IEnumerable<LedgerEntry> Entries() => items.Values.Select(e => new LedgerEntry(e.Attempt.Id, e.Phase!.Value, e.StartedAt));
+    public IEnumerable<LedgerEntry> Entries() => items.All.Select(e => new LedgerEntry(e.Attempt.Id, e.Phase!.Value, e.StartedAt));
 
     /// <summary>What has not ended here: what runs first, then the rest in the order of its time.</summary>
-    public IEnumerable<AttemptView> Unfinished(DateTimeOffset now) => items.Values
+    public IEnumerable<AttemptView> Unfinished(DateTimeOffset now) => items.All
         .Where(e => e.Phase is LedgerPhase.Running or LedgerPhase.Armed)
         .Select(e => new AttemptView(e.Attempt.Id, StateOf(e, now), e.Attempt.StartAt, e.StartedAt, Result: null))
         .OrderBy(a => a.StartedAt is null).ThenBy(a => a.Since);
@@ -168,7 +177,8 @@ public sealed class ExecutorLedger
         var startAt = item.Attempt.StartAt;
         if (!byStart.TryGetValue(startAt, out var queue))
         {
-            byStart[startAt] = queue = new Queue<LedgerItem>();
+            byStart[startAt] = queue = spare ?? new Queue<LedgerItem>();
+            spare = null;
             instants.Enqueue(startAt, startAt);
         }
 
@@ -177,14 +187,24 @@ public sealed class ExecutorLedger
 
     private bool Settle(LedgerItem item, bool scheduler, bool history)
     {
+        if (scheduler && !item.SchedulerHasIt && --unacknowledged == 0) ended.Clear();
         item.SchedulerHasIt |= scheduler;
-        if (scheduler) unacknowledged.Remove(item.Attempt.Id);
         item.HistoryHasIt |= history;
         if (scheduler) lines.Changed(item);
-        if (item is not { SchedulerHasIt: true, HistoryHasIt: true } || !items.Remove(item.Attempt.Id)) return false;
-        lines.Remove(item);
+        if (item is not { SchedulerHasIt: true, HistoryHasIt: true }) return false;
+        Remove(item);
+        // The item is old by now, and until the collector looks at old objects it would keep the young result alive.
+        item.Result = null;
         return true;
     }
+
+    private void Remove(LedgerItem item)
+    {
+        lines.Changed(item);
+        items.Remove(item);
+    }
+
+    private LedgerItem Known(AttemptId id) => items.Find(id) ?? throw new KeyNotFoundException($"Attempt {id} is not in the ledger.");
 }
 
 /// <summary>An attempt that starts now.</summary>

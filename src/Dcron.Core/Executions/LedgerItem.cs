@@ -3,12 +3,14 @@ namespace Dcron.Core.Executions;
 /// <summary>One attempt in an executor's ledger, and its place among those of its job.</summary>
 internal sealed class LedgerItem(ArmedAttempt attempt)
 {
+    private CompactInstant startedAt;
+
     public ArmedAttempt Attempt { get; private set; } = attempt;
 
     /// <summary>Null: given up before it started.</summary>
     public LedgerPhase? Phase { get; set; } = LedgerPhase.Armed;
 
-    public DateTimeOffset? StartedAt { get; set; }
+    public DateTimeOffset? StartedAt { get => startedAt.Value; set => startedAt = new(value); }
     public AttemptResult? Result { get; set; }
     public bool SchedulerHasIt { get; set; }
     public bool HistoryHasIt { get; set; }

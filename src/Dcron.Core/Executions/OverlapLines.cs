@@ -1,4 +1,3 @@
-using System.Runtime.InteropServices;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Executions;
@@ -8,10 +7,8 @@ namespace Dcron.Core.Executions;
 /// about to, while the scheduler has not answered a failure that it may try again, and while a retry is armed.
 /// </summary>
 /// <param name="clear">Takes what may start.</param>
-internal sealed class OverlapLines(Action<LedgerItem> clear)
+internal sealed class OverlapLines(LedgerItems items, Action<LedgerItem> clear)
 {
-    // The last of each job; from there they are chained, which costs no allocation for the many jobs that allow overlap.
-    private readonly Dictionary<JobId, LedgerItem> last = [];
     private readonly PriorityQueue<LedgerItem, (DateTimeOffset At, long Number)> undecided = new();
     private readonly HashSet<JobId> changed = [];
     private readonly List<OverlapEnd> overlapped = [];
@@ -36,22 +33,9 @@ internal sealed class OverlapLines(Action<LedgerItem> clear)
 
     public void Add(LedgerItem item)
     {
-        ref var place = ref CollectionsMarshal.GetValueRefOrAddDefault(last, item.Attempt.Id.Execution.Job, out _);
-        if (place is not null) (item.Earlier, place.Later) = (place, item);
-        place = item;
         if (item.Attempt.Overlap != OverlapPolicy.Allow) undecided.Enqueue(item, (item.Attempt.StartAt, ++number));
         // A retry keeps from starting, or has to make room for, what waits.
         if (Held > 0 && IsRetry(item)) changed.Add(item.Attempt.Id.Execution.Job);
-    }
-
-    public void Remove(LedgerItem item)
-    {
-        Changed(item);
-        if (item.Later is { } later) later.Earlier = item.Earlier;
-        else if (item.Earlier is { } before) last[item.Attempt.Id.Execution.Job] = before;
-        else last.Remove(item.Attempt.Id.Execution.Job);
-        if (item.Earlier is { } earlier) earlier.Later = item.Later;
-        item.Earlier = item.Later = null;
     }
 
     /// <summary>It no longer stands where it did: whoever waits for it may have its turn.</summary>
@@ -159,7 +143,7 @@ internal sealed class OverlapLines(Action<LedgerItem> clear)
     private LedgerItem? FirstHeld(JobId job)
     {
         LedgerItem? first = null;
-        for (var item = last.GetValueOrDefault(job); item is not null; item = item.Earlier)
+        for (var item = items.LastOf(job); item is not null; item = item.Earlier)
             if (item.Turn == Turn.Held && (first is null || Precedes(item, first))) first = item;
         return first;
     }
@@ -179,5 +163,5 @@ internal sealed class OverlapLines(Action<LedgerItem> clear)
 
     private static bool IsRetry(LedgerItem item) => item.Attempt.Id.Number > 1;
 
-    private LedgerItem LastOf(LedgerItem item) => last[item.Attempt.Id.Execution.Job];
+    private LedgerItem? LastOf(LedgerItem item) => items.LastOf(item.Attempt.Id.Execution.Job);
 }

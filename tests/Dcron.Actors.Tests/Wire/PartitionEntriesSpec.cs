@@ -49,13 +49,17 @@ public sealed class PartitionEntriesSpec
     public void A_snapshot_with_much_armed_is_compressed_and_comes_back_whole()
     {
         var planned = Entry(3 * PartitionEntries.CompressFromOpen).Events.OfType<JobEvent.ExecutionPlanned>();
-        var snapshot = new PartitionSnapshot([.. planned.Select(e => JobState.Apply(Created(e.Job), e)!)], [], []) { Term = 4 };
+        var snapshot = new PartitionSnapshot([.. planned.Chunk(4).Select(Armed)], [], []) { Term = 4 };
 
         var bytes = Snapshots.Write(snapshot);
 
         Assert.InRange(bytes.Length, 1, snapshot.ToProto().CalculateSize() / 2);
         Assert.Equal(snapshot.ToProto(), ((PartitionSnapshot)Snapshots.Read(bytes)).ToProto());
     }
+
+    private static JobState Armed(JobEvent.ExecutionPlanned[] planned) => planned
+        .Select(e => e with { Execution = e.Execution with { Job = planned[0].Job }, Attempts = [e.Attempts[0] with { Number = 1 }] })
+        .Aggregate(Created(planned[0].Job), JobState.Apply)!;
 
     private static JobState? Created(JobId job) => JobState.Apply(
         null, new JobEvent.Put(job, Noon, new JobDefinition { Name = job, Schedule = ScheduleParser.Parse("@every 1s", null, job), Work = new NoopWork() }, 1));
@@ -66,7 +70,7 @@ public sealed class PartitionEntriesSpec
     private static JobEvent[] Fire(int i)
     {
         var (job, at, outcome) = (JobId.Of($"j{i}"), Noon.AddMilliseconds(i), i % 7 == 6 ? Outcome.Failed : Outcome.Succeeded);
-        var id = new AttemptId(new ExecutionId(job, Noon.AddSeconds(i % 2), i % 11 == 10 ? "m1" : ""), $"n{i % 3}", 1 + (i % 2));
+        var id = new AttemptId(new ExecutionId(job, Noon.AddSeconds(i % 5), i % 11 == 10 ? "m1" : ""), $"n{i % 3}", 1 + (i % 2));
         return
         [
             new JobEvent.ExecutionPlanned(job, at, id.Execution, Trigger.Schedule, [new PlannedAttempt(id.Node, new Incarnation(i % 3), id.Number, at)]),

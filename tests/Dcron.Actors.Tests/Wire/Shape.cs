@@ -34,5 +34,5 @@ internal static class Shape
 
     // A property without a place of its own (get only, computed) says nothing new; a schedule would be asked for ever.
     private static bool Derived(PropertyInfo property) =>
-        property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic) is null;
+        !property.CanWrite && property.DeclaringType!.GetField($"<{property.Name}>k__BackingField", BindingFlags.Instance | BindingFlags.NonPublic) is null;
 }

@@ -196,7 +196,9 @@ internal sealed class PartitionActor : UntypedPersistentActor
         }
 
         (inFlight, inFlightSince) = (round, now);
-        List<object> entries = [.. round.Events.Chunk(MaxEventsInEntry).Select((e, i) => new PartitionEvents([.. e]) { Roster = i == 0 ? partition.Roster.TakeUnsaved() : [], OwesEnds = partition.Settings.Notifies })];
+        List<object> entries = [];
+        foreach (var part in round.Events.InParts(MaxEventsInEntry))
+            entries.Add(new PartitionEvents(part) { Roster = partition.Roster.TakeUnsaved(), OwesEnds = partition.Settings.Notifies });
         if (endsTold.Count > 0) entries.Add(new PartitionEvents([]) { EndsTold = [.. endsTold] });
         endsTold.Clear();
         if (round.Calendars is { } calendars) entries.Add(calendars);
@@ -240,7 +242,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         foreach (var message in round.ToScheduler) scheduler.Tell(message);
         var updates = round.Conclude(Self);
         if (round.Slots is { } slots) scheduler.Tell(slots);
-        foreach (var part in updates.Chunk(MaxUpdates)) mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([.. part])));
+        foreach (var part in updates.InParts(MaxUpdates)) mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch(part)));
         var now = clock.Now();
         foreach (var message in partition.UndeliveredEnds.Due(partition.Jobs, now)) scheduler.Tell(message);
         foreach (var inquiry in partition.Inquiries.Due(partition.Jobs, now)) scheduler.Tell(inquiry);

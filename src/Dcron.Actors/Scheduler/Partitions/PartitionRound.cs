@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Core.Access;
@@ -23,7 +22,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     private readonly List<Update> updates = [];
     private readonly List<Action<IActorRef>> replies = [];
 
-    public IReadOnlyList<JobEvent> Events => events;
+    public List<JobEvent> Events => events;
 
     /// <summary>Whether this round asked for the answer to a revocation.</summary>
     public bool Revoked { get; private set; }
@@ -46,8 +45,9 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             replies.Add(self => asked.Asker.Tell(answer, self));
     }
 
-    public void TakeDue(IEnumerable<JobId> due)
+    public void TakeDue(IReadOnlyCollection<JobId> due)
     {
+        events.EnsureCapacity(events.Count + due.Count);
         foreach (var job in due)
         {
             if (PlanSteadily(job)) continue;
@@ -67,6 +67,8 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     private void Take(NodeReports reports)
     {
+        events.EnsureCapacity(events.Count + (2 * reports.Reports.Length));
+        updates.EnsureCapacity(updates.Count + reports.Reports.Length);
         foreach (var report in reports.Reports)
         {
             if (TakeSteadily(reports.On, report)) continue;
@@ -131,12 +133,12 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     }
 
     /// <summary>The events are durable: says what follows from them.</summary>
-    public ImmutableArray<Update> Conclude(IActorRef self)
+    public List<Update> Conclude(IActorRef self)
     {
         partition.Nodes.SendOrders(self);
         foreach (var reply in replies) reply(self);
         partition.Held.Release(partition.Jobs.Find, now, self);
-        return [.. updates];
+        return updates;
     }
 
     private void NoteDisarmed(Report.Disarmed report)

@@ -37,7 +37,7 @@ internal static class PartitionEntries
 
     private static byte[] Write(PartitionSnapshot snapshot) => Write(
         Proto.PartitionSnapshot.JobsFieldNumber,
-        snapshot.Jobs.Select(States.ToProto),
+        snapshot.Jobs.Select(new ArmedStates().ToProto),
         (snapshot with { Jobs = [] }).ToProto(),
         compress: snapshot.Jobs.Sum(job => job.Open.Length) >= CompressFromOpen);
 

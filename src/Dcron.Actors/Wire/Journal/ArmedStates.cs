@@ -1,0 +1,34 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using static Dcron.Actors.Wire.Values;
+
+namespace Dcron.Actors.Wire.Journal;
+
+/// <summary>As <see cref="FireEvents"/>, for the executions in a snapshot that are only armed: a job may have fifteen of them.</summary>
+internal sealed class ArmedStates
+{
+    private readonly List<Proto.OpenExecution> armed = [];
+
+    public Proto.JobState ToProto(JobState job)
+    {
+        if (job.Open.Length < 2 || !job.Open.All(IsOnlyArmed)) return job.ToProto();
+        if (armed.Count < job.Open.Length) armed.AddRange(job.ToProto().Open);
+
+        var proto = (job with { Open = [] }).ToProto();
+        proto.Open.Capacity = job.Open.Length;
+        for (var i = 0; i < job.Open.Length; i++) proto.Open.Add(Fill(armed[i], job.Open[i]));
+        return proto;
+    }
+
+    private static bool IsOnlyArmed(OpenExecution open) =>
+        open is { Id.Suffix: "", Trigger: Trigger.Schedule, Withdrawn: false, Forced: false, Overrides: null, By: "", InPlaceOf: null, KillReason: null }
+            and { Attempts: [{ Phase: AttemptPhase.Armed, Id.Number: 1, PlannedAt: not null, Result: null }] };
+
+    private static Proto.OpenExecution Fill(Proto.OpenExecution proto, OpenExecution open)
+    {
+        var (to, attempt, due) = (proto.Attempts[0], open.Attempts[0], Due(open.Due));
+        (proto.Id.Due, proto.Revision, to.Id.Due, to.Id.Node) = (due, open.Revision, due, attempt.Id.Node);
+        (to.On, to.StartAt, to.PlannedAt) = (attempt.On.Value, Millis(attempt.StartAt), Millis(attempt.PlannedAt!.Value));
+        return proto;
+    }
+}
