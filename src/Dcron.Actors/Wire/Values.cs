@@ -5,6 +5,7 @@ using System.Runtime.Serialization;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Work;
 using Google.Protobuf.Collections;
 
 namespace Dcron.Actors.Wire;
@@ -66,6 +67,7 @@ internal static class Values
     public static Proto.AttemptResult ToProto(this AttemptResult result)
     {
         var proto = new Proto.AttemptResult { Outcome = Word(result.Outcome), Reason = result.Reason, FinishedAt = Millis(result.FinishedAt) };
+        if (result.Usage is { } usage) proto.Usage = usage.ToProto();
         if (result.ExitCode is { } code) proto.ExitCode = code;
         if (result.StartedAt is { } started) proto.StartedAt = Millis(started);
         return proto;
@@ -79,8 +81,13 @@ internal static class Values
             result.HasExitCode ? result.ExitCode : null,
             result.Reason,
             Instant(result.HasStartedAt, result.StartedAt),
-            Instant(result.FinishedAt));
+            Instant(result.FinishedAt)) { Usage = result.Usage?.ToCore() };
     }
+
+    public static Proto.ResourceUsage ToProto(this ResourceUsage usage) => new() { Cpu = Millis(usage.Cpu), PeakMemory = usage.PeakMemory ?? 0 };
+
+    public static ResourceUsage ToCore(this Proto.ResourceUsage usage) =>
+        new(TimeSpan.FromMilliseconds(usage.Cpu), usage.PeakMemory > 0 ? usage.PeakMemory : null);
 
     public static Proto.HistoryPolicy ToProto(this HistoryPolicy policy)
     {

@@ -225,6 +225,7 @@ internal static class Views
         if (view.StartAt is { } start) proto.StartAt = Millis(start);
         if (view.StartedAt is { } started) proto.StartedAt = Millis(started);
         if (view.Result is { } result) (proto.Outcome, proto.FinishedAt) = (Word(result.Outcome), Millis(result.FinishedAt));
+        if (view.Result?.Usage is { } usage) proto.Usage = usage.ToProto();
         if (view.Result?.ExitCode is { } code) proto.ExitCode = code;
         if (view.Output is { } output) proto.Output = output;
         return proto;
@@ -235,6 +236,9 @@ internal static class Views
         var started = Instant(view.HasStartedAt, view.StartedAt);
         var result = view.HasOutcome
             ? new AttemptResult(Word(view.Outcome), view.HasExitCode ? view.ExitCode : null, view.Reason, started, Instant(view.FinishedAt))
+            {
+                Usage = view.Usage?.ToCore(),
+            }
             : null;
         return new AttemptView(new AttemptId(execution, view.Node, view.Number), State(view.State), Instant(view.HasStartAt, view.StartAt), started, result)
         {
