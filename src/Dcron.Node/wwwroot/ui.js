@@ -111,6 +111,17 @@
 
   document.addEventListener('click', e => { if (e.target.closest('a.skip:not(.badge)')) setTimeout(() => document.getElementById('main').focus()); });
 
+  // A link does not load the page anew, so the menu of a phone would stay open.
+  document.addEventListener('click', e => e.target.closest('#places a')?.closest(':popover-open')?.hidePopover());
+
+  const daysOfKey = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -7, ArrowDown: 7, PageUp: -28, PageDown: 28 };
+  document.addEventListener('keydown', e => {
+    if (!daysOfKey[e.key] || e.altKey || e.ctrlKey || e.metaKey || !e.target.matches('.year button')) return;
+    e.preventDefault();
+    const days = [...document.querySelectorAll('.year button')];
+    days[days.indexOf(e.target) + daysOfKey[e.key]]?.focus();
+  });
+
   // Keys for the whole UI: `/` and `?`, and `g` followed by a letter. Not while somebody types.
   const pages = {};
   let after = 0;

@@ -23,7 +23,7 @@ internal static class StepWords
     /// <summary>Every <paramref name="many"/> steps as one. Of their lateness the worst stays.</summary>
     public static IReadOnlyList<TimelineStep> Joined(this IEnumerable<TimelineStep> steps, int many) => [.. steps.Chunk(many).Select(Join)];
 
-    private static TimelineStep Join(TimelineStep[] steps)
+    public static TimelineStep Join(params TimelineStep[] steps)
     {
         var outcomes = steps.SelectMany(s => s.Past.Outcomes).GroupBy(o => o.Key, o => o.Value).ToImmutableSortedDictionary(g => g.Key, g => g.Sum());
         return new TimelineStep(new ChartStep(steps[0].From, outcomes, steps.Select(s => s.Past.Lateness).MaxBy(l => l?.P99)), steps.Sum(s => s.Planned));

@@ -64,6 +64,10 @@ public sealed partial class DraftField
     [Parameter]
     public string? Choices { get; set; }
 
+    /// <summary>Items or pairs that there are, to be suggested; the likeliest first.</summary>
+    [Parameter]
+    public IEnumerable<string> Known { get; set; } = [];
+
     [Parameter]
     public EventCallback Changed { get; set; }
 

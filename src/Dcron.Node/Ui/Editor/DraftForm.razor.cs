@@ -1,6 +1,9 @@
 using System.Text.Json.Nodes;
+using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
-using Dcron.Core.Schedules;
+using Dcron.Node.Ui.Access;
+using Dcron.Node.Ui.Jobs;
+using Dcron.Node.Ui.Layout;
 using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Node.Ui.Editor;
@@ -16,13 +19,14 @@ public sealed partial class DraftForm
         ("H H * * *", "once a day, spread"), ("@every 90s", "every 90 seconds"), ("@manually", "only by hand"),
     ];
 
-    private static readonly string[] Zones = [.. TimeZones.Ids.Where(id => id.Contains('/', StringComparison.Ordinal) || id == "UTC")];
-
     private static readonly string[] Times = ["schedule", "timezone"];
 
     // Whoever only looks at the other choices finds again what was there.
     private readonly Dictionary<string, JsonNode> works = [];
     private readonly Dictionary<string, JsonNode?> whens = [];
+
+    private string[] labels = [];
+    private string[] calendars = [];
 
     [Parameter, EditorRequired]
     public JobDraft Draft { get; set; } = null!;
@@ -36,6 +40,16 @@ public sealed partial class DraftForm
     [Inject]
     private IJobProjection Jobs { get; set; } = null!;
 
+    [Inject]
+    private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private ClusterWatch Cluster { get; set; } = null!;
+
+    private IEnumerable<string> Tags => (Cluster.Current?.Members ?? []).SelectMany(node => node.Tags).Select(tag => $"{tag.Key}={tag.Value}").Distinct();
+
+    private IEnumerable<string> OtherJobs => Jobs.Current.Jobs.Select(job => job.Definition.Name.Value).Except([Draft.Text("name")]);
+
     private string? Missing => Jobs.Current is { Complete: true } picture && Draft.MissingParents(job => picture.Find(job) is not null) is { Count: > 0 } missing
         ? $"There is no job {string.Join(", ", missing)}: until there is, nothing starts this one"
         : null;
@@ -43,6 +57,14 @@ public sealed partial class DraftForm
     private bool IsAfter => Draft.Has("after");
 
     private bool IsLocked => Draft.Unreadable is not null;
+
+    // Once the form is there: it must not wait for suggestions, and does without them where no scheduler answers.
+    protected override Task OnAfterRenderAsync(bool firstRender) => !firstRender ? Task.CompletedTask : new Errand().RunAsync(async () =>
+    {
+        labels = [.. LabelCounts.Of(Jobs.Current.Jobs).Find("", 1000).OrderByDescending(one => one.Count).Select(one => one.Label.ToString())];
+        calendars = [.. (await Client.ListCalendarsAsync(CancellationToken.None)).Select(calendar => calendar.Name.Value)];
+        StateHasChanged();
+    });
 
     private static string Pressed(bool pressed) => pressed ? "true" : "false";
 

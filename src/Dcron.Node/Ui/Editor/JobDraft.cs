@@ -196,8 +196,7 @@ public sealed class JobDraft
     public string? Complaint(string path)
     {
         if (!allBegun && !begun.Contains(path)) return null;
-        if (ProblemOf(path) is not { } problem) return null;
-        return problem.Message.Capital() + (problem.Example is null ? "" : $", for example {problem.Example}");
+        return ProblemOf(path)?.Sentence();
     }
 
     private static bool Concerns(Problem problem, string path) =>

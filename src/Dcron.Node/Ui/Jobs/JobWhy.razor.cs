@@ -62,7 +62,7 @@ public sealed partial class JobWhy
 
     private void Ask()
     {
-        if (wanted is { Year: > 1970 and < 9000 } local) Navigation.NavigateTo($"{Address}&at={Times.Link(new DateTimeOffset(local, Viewer.TimeZone.GetUtcOffset(local)))}");
+        if (wanted is { Year: > 1970 and < 9000 } local) Navigation.NavigateTo($"{Address}&at={Times.Link(Times.Of(local, Viewer.TimeZone))}");
     }
 
     // Whoever reads it here has a button for that.

@@ -52,6 +52,8 @@ public sealed partial class ExecutionPage
 
     private AttemptView? Shown => Begun.FirstOrDefault(a => a.Id == shown);
 
+    private bool IsMeasured => run!.Attempts.Any(a => a.Result?.Usage is not null);
+
     private IEnumerable<AttemptView> Begun => run!.Attempts.Where(a => a.StartedAt is not null);
 
     protected override IDisposable? Subscribe() => Jobs.Watch(ShowAsync).And(Ticker.Watch(() => !IsOver ? ShowAsync() : Task.CompletedTask));

@@ -2,6 +2,7 @@ using System.Globalization;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
 using Dcron.Node.Audit;
 using Dcron.Node.Ui.Jobs;
 using Dcron.Node.Ui.Layout;
@@ -15,7 +16,8 @@ namespace Dcron.Node.Ui.Pages;
 /// <summary>One job: when it runs, how it went, and why.</summary>
 public sealed partial class JobPage
 {
-    private static readonly (string Key, string Words)[] Tabs = [("", "Overview"), ("runs", "Runs"), ("why", "Why"), ("definition", "Definition")];
+    private static readonly (string Key, string Words)[] AllTabs =
+        [("", "Overview"), ("runs", "Runs"), ("why", "Why"), ("backfill", "Backfill"), ("definition", "Definition")];
 
     // The record of what has just ended may come a moment after the word of it.
     private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(3);
@@ -70,6 +72,10 @@ public sealed partial class JobPage
 
     private DateTimeOffset? At =>
         DateTimeOffset.TryParse(AskedAt, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && at.Year is > 1970 and < 9000 ? at : null;
+
+    private IEnumerable<(string Key, string Words)> Tabs => AllTabs.Where(tab => tab.Key != "backfill" || job?.Backfill is not null || HasDueTimes);
+
+    private bool HasDueTimes => job?.Definition.Schedule is not (AfterSchedule or ManualSchedule or ClusterStartSchedule);
 
     private string Tab => Tabs.Any(t => t.Key == AskedTab) ? AskedTab! : "";
 

@@ -21,8 +21,10 @@ public sealed partial class TimelinePage
     private static readonly TimeSpan BetweenReads = TimeSpan.FromSeconds(10);
 
     private TimeWindow? window;
-    private TimeWindow? drawn;
-    private JobId? job;
+    private (TimeWindow, TimelineFilter)? drawn;
+    private TimelineFilter filter = TimelineFilter.None;
+    private IReadOnlyList<JobId?> jobs = [null];
+    private TimelineStep? sum;
     private string? wrong;
     private string? problem;
     private TimelineView? view;
@@ -62,6 +64,14 @@ public sealed partial class TimelinePage
     [SupplyParameterFromQuery(Name = "job")]
     private string? JobText { get; set; }
 
+    [SupplyParameterFromQuery(Name = "label")]
+    private string? LabelText { get; set; }
+
+    [SupplyParameterFromQuery(Name = "outcome")]
+    private string? OutcomeText { get; set; }
+
+    private bool IsListed => Window.Date is null || filter.Outcome is not null;
+
     private TimeWindow Window => window ?? TimeWindow.Of(null, null, null, Clock.GetUtcNow(), Viewer)!;
 
     private TimeSpan BarWidth => Window.Date is null ? Window.Step : TimeSpan.FromMinutes(15);
@@ -75,8 +85,11 @@ public sealed partial class TimelinePage
     protected override Task OnParametersSetAsync()
     {
         window = TimeWindow.Of(DayText, HourText, MinuteText, Clock.GetUtcNow(), Viewer);
-        job = JobId.TryOf(JobText, out var name) ? name : null;
-        wrong = window is null ? $"'{MinuteText ?? HourText ?? DayText}' is no time of the timeline" : JobText is not null && job is null ? $"'{JobText}' is not a job name" : null;
+        filter = TimelineFilter.Read(JobText, LabelText, OutcomeText, out wrong);
+        jobs = filter.JobsIn(Jobs.Current);
+        if (jobs.Count > TimelineFilter.MaxJobs)
+            (wrong, filter, jobs) = ($"{filter.Label} is on more than {TimelineFilter.MaxJobs} jobs, too many to count", filter with { Label = null }, [null]);
+        if (window is null) wrong = $"'{MinuteText ?? HourText ?? DayText}' is no time of the timeline";
         return ReadAsync();
     }
 
@@ -89,33 +102,40 @@ public sealed partial class TimelinePage
 
     private async Task ReadAsync()
     {
-        var (asked, of) = (Window, job);
-        readAt = Clock.GetUtcNow();
+        var (asked, only, of) = (Window, filter, jobs);
+        // A reading of many jobs takes its time, and is repeated less often.
+        readAt = Clock.GetUtcNow().AddSeconds(of.Count / 2);
         try
         {
-            var read = await Timelines.ReadAsync(asked, of);
-            var (ran, comes) = asked.Date is null ? await ListAsync(asked, of) : ([], []);
-            if (asked != Window || of != job) return;
-            (view, ended, due, problem, drawn) = (read, ran, comes, null, asked);
-            running = asked.RunningIn(Jobs.Current, of);
-            bars = asked.Date is null ? read.Steps : read.Steps.Joined((int)(BarWidth / read.Step));
+            var read = await Timelines.SumAsync(asked, of);
+            var (ran, comes) = IsListed ? await ListAsync(asked, of, only.Outcome) : ([], []);
+            if (asked != Window || only != filter) return;
+            (sum, view) = (StepWords.Join([.. read.Steps]), read with { Steps = [.. read.Steps.Select(only.Narrow)] });
+            (ended, due, problem, drawn) = (ran, comes, null, (asked, only));
+            running = only.Outcome is null ? [.. of.SelectMany(job => asked.RunningIn(Jobs.Current, job))] : [];
+            bars = asked.Date is null ? view.Steps : view.Steps.Joined((int)(BarWidth / read.Step));
         }
         catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
         {
-            if (asked != Window || of != job) return;
+            if (asked != Window || only != filter) return;
             problem = e.Message;
-            // What was read before is of another time.
-            if (asked != drawn) view = null;
+            // What was read before is of another time, or of other jobs.
+            if (drawn != (asked, only)) view = null;
         }
     }
 
-    private async Task<(ImmutableArray<ExecutionView> Ended, ImmutableArray<JobDue> Due)> ListAsync(TimeWindow asked, JobId? of)
+    private async Task<(ImmutableArray<ExecutionView> Ended, ImmutableArray<JobDue> Due)> ListAsync(TimeWindow asked, IEnumerable<JobId?> of, Outcome? outcome)
     {
-        var query = new ExecutionQuery { Job = of, From = asked.From, To = asked.To.AddSeconds(-1) };
-        var ran = await Client.FindExecutionsAsync(query, null, MaxListed, CancellationToken.None);
-        return (ran.Items, await Timeline.DueAsync(asked.From, asked.To, of, MaxListed, CancellationToken.None));
+        var (ran, comes) = (new List<ExecutionView>(), new List<JobDue>());
+        foreach (var job in of)
+        {
+            var query = new ExecutionQuery { Job = job, From = asked.From, To = asked.To.AddSeconds(-1), Outcomes = outcome is { } one ? [one] : [] };
+            ran.AddRange((await Client.FindExecutionsAsync(query, null, MaxListed, CancellationToken.None)).Items);
+            if (outcome is null) comes.AddRange(await Timeline.DueAsync(asked.From, asked.To, job, MaxListed, CancellationToken.None));
+        }
+
+        return ([.. ran.OrderByDescending(run => run.Id.Due).Take(MaxListed)], [.. comes.OrderBy(job => job.First).Take(MaxListed)]);
     }
 
-    /// <summary>The address with the job that the page is about.</summary>
-    private string With(string address) => job is not { } one ? address : $"{address}{(address.Contains('?', StringComparison.Ordinal) ? '&' : '?')}job={Uri.EscapeDataString(one.Value)}";
+    private string With(string address) => filter.AddTo(address);
 }

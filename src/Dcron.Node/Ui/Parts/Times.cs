@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Text.RegularExpressions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
 using Dcron.Node.Ui.Layout;
 
 namespace Dcron.Node.Ui.Parts;
@@ -32,6 +34,13 @@ internal static partial class Times
     /// <summary><c>UTC</c>, or how far the zone is from it at that instant.</summary>
     public static string Zone(DateTimeOffset at, Viewer viewer) =>
         viewer.Zone is "UTC" or "Etc/UTC" ? "UTC" : In(at, viewer).ToString("'UTC'zzz", CultureInfo.InvariantCulture);
+
+    /// <summary>The zone in which a job's schedule is read; null: it is the reader's, or none matters to it.</summary>
+    public static string? OtherZone(JobView? job, Viewer viewer) =>
+        job?.Definition.Schedule is (CronSchedule or UnionSchedule) and { TimeZone: var zone } && (zone ?? "UTC") != viewer.Zone ? zone ?? "UTC" : null;
+
+    /// <summary>The instant at which the clocks of a zone show this.</summary>
+    public static DateTimeOffset Of(DateTime local, TimeZoneInfo zone) => new DateTimeOffset(local, zone.GetUtcOffset(local)).ToUniversalTime();
 
     /// <summary><c>in 4 m</c>, <c>2 h ago</c>.</summary>
     public static string Away(DateTimeOffset at, DateTimeOffset now)

@@ -1,4 +1,5 @@
 using Dcron.Core.Executions;
+using Dcron.Core.Work;
 
 namespace Dcron.Node.Ui.Runs;
 
@@ -63,4 +64,7 @@ internal sealed class OutputText
 
 /// <param name="Place">Of this line among those that are kept.</param>
 /// <param name="Number">Of the line in the whole output; null: nobody knows how many came before it.</param>
-internal sealed record OutputLine(int Place, int? Number, AnsiLine Text);
+internal sealed record OutputLine(int Place, int? Number, AnsiLine Text)
+{
+    public bool IsStderr => Text.Spans is [var first, ..] && first.Text.StartsWith(ShellWork.StderrMark, StringComparison.Ordinal);
+}

@@ -15,6 +15,9 @@ public sealed partial class OutputView
     private readonly OutputText text = new();
     private ElementReference screen;
     private List<OutputLine> shown = [];
+
+    // Wrapped lines differ in height, so a virtual list cannot place them: the last ones are drawn, and more on request.
+    private int room = 500;
     private string? wanted;
     private string? problem;
     private bool follow = true;
@@ -55,6 +58,8 @@ public sealed partial class OutputView
     {
         if (follow) await Script.InvokeVoidAsync("dcron.scrollToEnd", screen, true);
     }
+
+    private void Widen() => (room, follow) = (room * 5, false);
 
     private void Select() => shown = text.Select(wanted);
 

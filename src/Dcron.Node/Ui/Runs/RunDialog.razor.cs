@@ -4,7 +4,9 @@ using Dcron.Actors.Client;
 using Dcron.Core.Access;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
+using Dcron.Core.Inputs;
 using Dcron.Core.Jobs;
+using Dcron.Core.Work;
 using Dcron.Node.Access;
 using Dcron.Node.Ui.Layout;
 using Dcron.Node.Ui.Parts;
@@ -18,10 +20,12 @@ public sealed partial class RunDialog
 {
     // One for as long as the dialog is open: asked again after no answer, it is the same run.
     private readonly string suffix = "m" + RandomNumberGenerator.GetHexString(8, lowercase: true);
+    private readonly Dictionary<string, string> inputs = [];
     private string environment = "";
     private string arguments = "";
     private ImmutableArray<string> secrets = [];
     private string? problem;
+    private bool overriding;
     private bool force;
     private bool inPlace;
     private bool sending;
@@ -52,17 +56,24 @@ public sealed partial class RunDialog
     [Parameter]
     public ExecutionId? Again { get; set; }
 
+    private bool MayOverride => Job.Definition.Work is ShellWork && Visit.May(Right.Edit);
+
     protected override void OnInitialized()
     {
-        if (!Visit.May(Right.Edit)) return;
-        environment = string.Join('\n', Given.Environment.Where(v => v.Value != SecretNames.Mask).Select(v => $"{v.Key}={v.Value}"));
-        secrets = [.. Given.Environment.Where(v => v.Value == SecretNames.Mask).Select(v => v.Key)];
+        foreach (var input in Job.Definition.Inputs)
+            inputs[input.Variable] = Given.Environment.GetValueOrDefault(input.Variable, input.Default ?? "") is not SecretNames.Mask and var kept ? kept : "";
+        if (!MayOverride) return;
+        overriding = inputs.Count == 0 || Given != Given.OnlyInputs();
+        var others = Given.Environment.Where(v => !JobInput.IsVariable(v.Key)).ToList();
+        environment = string.Join('\n', others.Where(v => v.Value != SecretNames.Mask).Select(v => $"{v.Key}={v.Value}"));
+        secrets = [.. others.Where(v => v.Value == SecretNames.Mask).Select(v => v.Key)];
         arguments = string.Join('\n', Given.Arguments);
     }
 
     private async Task RunAsync()
     {
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        variables.AddRange(inputs);
         foreach (var line in Lines(environment))
         {
             var at = line.IndexOf('=', StringComparison.Ordinal);

@@ -1,4 +1,5 @@
 using Dcron.Core.Executions;
+using Dcron.Core.Work;
 
 namespace Dcron.Node.Ui.Runs;
 
@@ -16,6 +17,14 @@ internal static class RunWords
         Core.Executions.Trigger.After => "a job before it",
         Core.Executions.Trigger.Backfill => "a backfill",
         _ => trigger.ToString(),
+    };
+
+    public static string Memory(ResourceUsage? used) => used switch
+    {
+        null => "",
+        { PeakMemory: >= 1 << 30 and { } bytes } => FormattableString.Invariant($"{bytes / (double)(1 << 30):0.#} GiB"),
+        { PeakMemory: { } bytes } => FormattableString.Invariant($"{bytes / (double)(1 << 20):0.#} MiB"),
+        _ => "not seen",
     };
 
     /// <summary>From the first start to the last end, or until now; null: it has not started.</summary>
