@@ -1,3 +1,7 @@
+using Dcron.Node.Tests.Ui.Access;
+using Dcron.Node.Ui.Layout;
+using Microsoft.Playwright;
+
 namespace Dcron.Node.Tests.Ui;
 
 /// <summary>Every page, in both colours, on a desk and on a phone: it is drawn without a complaint, and all can use it.</summary>
@@ -21,14 +25,33 @@ public sealed class EveryPageSpec(UiCluster ui)
     [Theory, MemberData(nameof(Pages))]
     public async Task Is_drawn_and_accessible(string address, string name)
     {
-        foreach (var (width, dark) in new[] { (1440, false), (1440, true), (390, false), (390, true) })
+        await using var page = await ui.OpenAsync(address, dark: true);
+        await page.AssertAccessibleAsync();
+        await page.AssertFocusIsSeenAsync();
+        await page.AssertEveryLookAsync(name);
+        await page.Page.SetViewportSizeAsync(390, 844);
+        await page.AssertAccessibleAsync();
+    }
+
+    [Fact]
+    public async Task All_others_hold_at_twice_the_size()
+    {
+        await using var page = await ui.OpenAsync("nodes");
+        await page.Page.SetViewportSizeAsync(720, 450);
+        var seen = Pages.Select(row => "/" + row.Data.Item1.Split('?')[0]);
+        foreach (var route in PageRightsSpec.Rows.Keys.Where(route => !route.Contains('{')).Except(seen))
         {
-            await using var page = await ui.OpenAsync(address, width, dark);
-            await page.ShootAsync($"{name}-{width}-{(dark ? "dark" : "light")}");
+            await page.Page.EvaluateAsync("route => { document.querySelector('h1').dataset.left = ''; Blazor.navigateTo(route); }", route);
+            await Assertions.Expect(page.Page.Locator("h1:not([data-left])")).ToBeVisibleAsync();
+            await page.ShootAsync("zoomed" + route.Replace('/', '-'));
             await page.AssertAccessibleAsync();
-            if (width > 600) await page.AssertFocusIsSeenAsync();
-            var (inner, outer) = (await page.Page.EvaluateAsync<int>("document.documentElement.scrollWidth"), await page.Page.EvaluateAsync<int>("document.documentElement.clientWidth"));
-            Assert.True(inner <= outer, $"{address} is {inner} px wide on a window of {outer}.");
+            await page.AssertFocusIsSeenAsync();
+            await page.AssertKeysReachAllAsync();
+            Assert.True(await page.Page.EvaluateAsync<bool>("document.documentElement.scrollWidth <= innerWidth"), $"{route} is wider than the window.");
         }
     }
+
+    [Fact]
+    public void The_navigation_leads_to_pages_that_exist_and_knows_their_rights() =>
+        Assert.All(Place.Of(null), place => Assert.Equal(place.Needs, PageRightsSpec.Rows["/" + place.Address]));
 }

@@ -83,6 +83,25 @@ public sealed class UiPage : IAsyncDisposable
     /// <summary>The first element whose role and name these are.</summary>
     public ILocator Named(AriaRole role, string name) => Page.GetByRole(role, new PageGetByRoleOptions { Name = name }).First;
 
+    /// <summary>Writes into the last field of this name, and presses Enter there.</summary>
+    public async Task EnterAsync(string label, string text)
+    {
+        await Page.GetByLabel(label).Last.FillAsync(text);
+        await Page.GetByLabel(label).Last.PressAsync("Enter");
+    }
+
+    /// <summary>Asserts that the tab key stops at all that invites a click. Charts say the same elsewhere, and a year has the arrows.</summary>
+    public async Task AssertKeysReachAllAsync() => Assert.Empty(await Page.EvaluateAsync<string[]>("""
+        () => {
+          const invites = e => e.matches('a[href], button, input, select, textarea') || getComputedStyle(e).cursor === 'pointer';
+          const stops = [...document.querySelectorAll('body *')].filter(e => e.tabIndex >= 0);
+          return [...document.querySelectorAll('body *')]
+            .filter(e => invites(e) && e.checkVisibility() && !invites(e.parentElement) && !e.closest('[aria-hidden=true], .year, .mud-overlay, :disabled'))
+            .filter(e => !stops.some(stop => (e.closest('.mud-input-control') ?? e).contains(stop)))
+            .map(e => e.outerHTML.slice(0, 200));
+        }
+        """));
+
     /// <summary>Puts a picture of the whole page among the screenshots.</summary>
     public Task ShootAsync(string name) =>
         Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(UiCluster.Screenshots, name + ".png"), Animations = ScreenshotAnimations.Disabled });
@@ -107,6 +126,7 @@ public sealed class UiPage : IAsyncDisposable
         }
 
         await AssertFocusIsSeenAsync();
+        await AssertKeysReachAllAsync();
     }
 
     /// <summary>Asserts that axe finds nothing serious: contrast, names, roles, order. It looks at what is visible, so what is only shown when something is wrong is shown to it.</summary>

@@ -122,7 +122,7 @@ internal static class Effects
         var definition = job.Definition;
         partition.Nodes.Order(planned.On, new Order.Arm(Armed(job, execution, trigger, planned, armed.PlannedAt) with
         {
-            Work = open.Overrides is { } overrides ? overrides.Apply(definition.Work) : definition.Work,
+            Work = open.Overrides is { } overrides ? overrides.Apply(definition.WorkToRun) : definition.WorkToRun,
             Overlap = OverlapRules.PolicyAtExecutor(definition, open),
             TurnAt = PendingPlacement.TurnAt(definition, job.Last, partition.Slots.AskedAt(id), planned.StartAt),
             Request = RunRequest.Of(open),
@@ -132,7 +132,7 @@ internal static class Effects
     private static ArmedAttempt Armed(JobState job, ExecutionId execution, Trigger trigger, PlannedAttempt planned, DateTimeOffset? plannedAt)
     {
         var (id, definition) = (new AttemptId(execution, planned.Node, planned.Number), job.Definition);
-        return new ArmedAttempt(id, planned.StartAt, trigger, job.Revision, definition.Work, definition.Timeout, definition.KillGrace, definition.History)
+        return new ArmedAttempt(id, planned.StartAt, trigger, job.Revision, definition.WorkToRun, definition.Timeout, definition.KillGrace, definition.History)
         {
             Overlap = definition.Overlap,
             RetryPossible = definition.Retry.Attempts > id.Number,

@@ -5,8 +5,8 @@ namespace Dcron.Node.Ui.Layout;
 
 /// <summary>A page that the rail leads to.</summary>
 /// <param name="Key">What to press after <c>g</c>.</param>
-/// <param name="Needs">Of a page that there is only where callers are known; null: it is for all.</param>
-internal sealed record Place(string Name, string Address, string Icon, char Key, Right? Needs = null)
+/// <param name="IsOfSignIn">It is there only where callers are known.</param>
+internal sealed record Place(string Name, string Address, string Icon, char Key, Right Needs = Right.See, bool IsOfSignIn = false)
 {
     private static readonly IReadOnlyList<Place> All =
     [
@@ -23,21 +23,21 @@ internal sealed record Place(string Name, string Address, string Icon, char Key,
             "Keep track",
             new("Alerts", "alerts", Icons.Material.Rounded.NotificationsNone, 'l'),
             new("Wall", "wall", Icons.Material.Rounded.Tv, 'w'),
-            new("Changes", "changes", Icons.Material.Rounded.History, 'h'),
+            new("Changes", "changes", Icons.Material.Rounded.History, 'h', Right.Operate),
             new("Trash", "trash", Icons.Material.Rounded.DeleteOutline, 'r')),
         .. Under(
             "System",
             new("Nodes", "nodes", Icons.Material.Rounded.Dns, 'o'),
             new("Cluster", "cluster", Icons.Material.Rounded.Hub, 'c'),
-            new("Tokens", "tokens", Icons.Material.Rounded.Key, 'k', Right.OwnTokens),
-            new("Audit", "audit", Icons.Material.Rounded.HistoryEdu, 'a', Right.Administer)),
+            new("Tokens", "tokens", Icons.Material.Rounded.Key, 'k', Right.OwnTokens, IsOfSignIn: true),
+            new("Audit", "audit", Icons.Material.Rounded.HistoryEdu, 'a', Right.Administer, IsOfSignIn: true)),
     ];
 
     /// <summary>The heading that it stands under; null: it is one of the four that a phone has room for.</summary>
     public string? Group { get; private init; }
 
     public static IEnumerable<Place> Of(Caller? caller) =>
-        All.Where(place => place.Needs is not { } right || (caller is { Kind: not CallerKind.Anonymous } && caller.May(right)));
+        All.Where(place => caller is { Kind: not CallerKind.Anonymous } ? caller.May(place.Needs) : !place.IsOfSignIn);
 
     private static IEnumerable<Place> Under(string group, params Place[] places) => places.Select(place => place with { Group = group });
 }

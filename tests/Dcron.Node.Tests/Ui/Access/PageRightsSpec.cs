@@ -14,6 +14,8 @@ public sealed class PageRightsSpec
         ["/"] = Right.See,
         ["/audit"] = Right.Administer,
         ["/changes"] = Right.Operate,
+        ["/calendars"] = Right.See,
+        ["/calendars/{Name}"] = Right.See,
         ["/cluster"] = Right.See,
         ["/deleted"] = Right.See,
         ["/executions/{Name}"] = Right.See,
@@ -26,6 +28,8 @@ public sealed class PageRightsSpec
         ["/nodes"] = Right.See,
         ["/not-found"] = Right.See,
         ["/spread"] = Right.Edit,
+        ["/pauses"] = Right.See,
+        ["/queue"] = Right.See,
         ["/timeline"] = Right.See,
         ["/tokens"] = Right.OwnTokens,
     };

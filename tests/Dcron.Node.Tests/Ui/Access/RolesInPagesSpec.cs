@@ -14,6 +14,8 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
         ["/"] = ("failed since yesterday", [("Audit", Right.Administer), ("Tokens", Right.OwnTokens)]),
         ["/audit"] = ("token.create", []),
         ["/changes"] = ("An undo leaves alone", []),
+        ["/calendars"] = ("Days and hours", [("New calendar", Right.EditAll)]),
+        ["/calendars/{Name}"] = ("There is no such calendar", [("Save", Right.EditAll)]),
         ["/cluster"] = ("In term", []),
         ["/deleted"] = ("web-old", [("Restore", Right.Edit)]),
         ["/executions/{Name}"] = ("web-output", [("Run again", Right.Operate)]),
@@ -26,6 +28,8 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
         ["/nodes"] = ("Valid until", [("Take out of work", Right.Administer), ("Invite a node", Right.Administer), ("Revoke second", Right.Administer)]),
         ["/not-found"] = ("No page has this address", []),
         ["/spread"] = ("in the fullest minute", []),
+        ["/pauses"] = ("What is held back", [("Pause a label", Right.Operate), ("Pause all jobs", Right.EditAll)]),
+        ["/queue"] = ("There is no limit", []),
         ["/timeline"] = ("web-shop", []),
         ["/tokens"] = ("this browser", [("New token", Right.OwnTokens)]),
     };
