@@ -24,7 +24,7 @@ internal sealed record Place(string Name, string Address, string Icon, char Key,
             new("Alerts", "alerts", Icons.Material.Rounded.NotificationsNone, 'l'),
             new("Wall", "wall", Icons.Material.Rounded.Tv, 'w'),
             new("Changes", "changes", Icons.Material.Rounded.History, 'h', Right.Operate),
-            new("Trash", "trash", Icons.Material.Rounded.DeleteOutline, 'r')),
+            new("Trash", "deleted", Icons.Material.Rounded.DeleteOutline, 'r')),
         .. Under(
             "System",
             new("Nodes", "nodes", Icons.Material.Rounded.Dns, 'o'),
