@@ -11,6 +11,7 @@ using Dcron.Actors.Executor;
 using Dcron.Actors.Executor.Shell;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.History;
+using Dcron.Actors.Links.Hub;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
@@ -42,7 +43,9 @@ public static class DcronHosting
     {
         builder.AddHocon(DcronSerialization.Config(), HoconAddMode.Prepend);
         builder.AddHocon(Draining.Config(settings), HoconAddMode.Prepend);
-        if (settings.Trust is not null) builder.AddHocon(TlsRemoting.Config, HoconAddMode.Prepend).AddSetup(new TlsRemoting(settings.Trust, clock));
+        var hub = settings.TakesLinks ? new TaskCompletionSource<IActorRef>(TaskCreationOptions.RunContinuationsAsynchronously) : null;
+        if (settings.Trust is not null || hub is not null)
+            builder.AddHocon(RemotingSetup.Config, HoconAddMode.Prepend).AddSetup(new RemotingSetup(settings.Trust, clock, hub?.Task));
         return builder.WithActors((system, registry) =>
         {
             // A mediator that is not there from the start misses whatever is published before it is.
@@ -62,8 +65,10 @@ public static class DcronHosting
                 StartScheduler(system, settings, clock);
             }
 
-            if (roles.Contains(NodeRoles.Executor)) StartExecutor(system, settings, peers, clock);
+            if (roles.Contains(NodeRoles.Executor)) StartExecutor(system, settings, new Incarnation(Cluster.Get(system).SelfUniqueAddress.Uid), peers, clock);
             var proxy = system.ActorOf(ClusterSingletonProxy.Props($"/user/{SchedulerName}", ClusterSingletonProxySettings.Create(system).WithRole(NodeRoles.Scheduler)), ProxyName);
+            var neighbours = new HubNeighbours(directory, system.ActorSelection($"/user/{ClusterPeers.HistoryName}"), proxy, membership);
+            hub?.SetResult(system.ActorOf(Props.Create(() => new HubActor(settings, neighbours, clock, new BootClock())), ClusterPeers.HubName));
             registry.Register<DcronClient>(proxy);
             registry.Register<NodeDirectoryActor>(directory);
         });
@@ -126,9 +131,8 @@ public static class DcronHosting
         system.ActorOf(Props.Create(() => new WatchdogActor(clock, isSpokesman, publish)), ClusterPeers.WatchdogName);
     }
 
-    private static void StartExecutor(ActorSystem system, DcronSettings settings, IPeers peers, TimeProvider clock)
+    internal static IActorRef StartExecutor(ActorSystem system, DcronSettings settings, Incarnation incarnation, IPeers peers, TimeProvider clock)
     {
-        var incarnation = new Incarnation(Cluster.Get(system).SelfUniqueAddress.Uid);
         // A node that cannot keep this file, or that runs already, fails at its start and not at its first job.
         StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log).Dispose();
         var runners = Runners.All(NodeRules.Of(system.Settings.Config, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text)));
@@ -136,5 +140,6 @@ public static class DcronHosting
         var executor = system.ActorOf(
             Props.Create(() => new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock())), ClusterPeers.ExecutorName);
         Draining.Register(system, executor, settings, clock);
+        return executor;
     }
 }

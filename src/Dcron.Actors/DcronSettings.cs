@@ -5,6 +5,7 @@ using Dcron.Actors.Trust;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Limits;
+using Dcron.Core.Nodes;
 
 namespace Dcron.Actors;
 
@@ -34,6 +35,9 @@ public sealed record DcronSettings
 
     /// <summary>This node has an actor <see cref="Nodes.ClusterPeers.MembershipName"/>: a list in the store that it shares says which scheduler nodes belong.</summary>
     public bool KeepsList { get; init; }
+
+    /// <summary>This node has an actor <see cref="Nodes.ClusterPeers.HubName"/>, where executors dial in.</summary>
+    public bool TakesLinks { get; init; }
 
     /// <summary>Its certificate, and whose it believes; null: it is a node of an open cluster.</summary>
     public NodeTrust? Trust { get; init; }
@@ -69,6 +73,7 @@ public sealed record DcronSettings
         Limits = new SlotLimits(config.GetInt("dcron.limits.cluster"), LabelLimits(config)),
         DeathCertificate = config.GetBoolean("dcron.cluster.death-certificate"),
         DoubtGrace = config.GetTimeSpan("dcron.scheduler.doubt-grace"),
+        TakesLinks = config.GetStringList("akka.cluster.roles", []) is var roles && roles.Contains(NodeRoles.Scheduler) && NodeRoles.KnowsLinks(roles),
         ClusterName = config.GetString("dcron.cluster.name"),
         Orphans = Enum.Parse<OrphanPolicy>(config.GetString("dcron.executor.orphans"), ignoreCase: true),
         StartsFile = config.GetString("dcron.data-dir") is { Length: > 0 } folder ? Path.Combine(folder, $"{config.GetString("dcron.node.name")}.starts") : null,

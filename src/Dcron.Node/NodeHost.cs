@@ -35,7 +35,7 @@ namespace Dcron.Node;
 internal static partial class NodeHost
 {
     // What the phases of the shutdown may take besides the drain; they end by themselves long before.
-    private static readonly TimeSpan ShutdownMargin = TimeSpan.FromSeconds(60);
+    public static readonly TimeSpan ShutdownMargin = TimeSpan.FromSeconds(60);
 
     // Akka itself would join by the seeds, or begin a cluster where the first of them is this node.
     private static readonly Config JoinsByTheList = "akka.cluster.seed-nodes = []";

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Dcron.Actors.Nodes;
 using Dcron.Node.Configuration;
+using Dcron.Node.Links;
 using Dcron.Node.Logging;
 using Dcron.Node.Ops;
 using Dcron.Node.Stores;
@@ -72,7 +73,7 @@ internal static class NodeProcess
     // Why its actors were shut down.
     private static async Task<CoordinatedShutdown.Reason?> RunHostAsync(NodeConfig config, ILogger log, LogRing ring, CancellationToken stop)
     {
-        using var host = NodeHost.Build(config, log, ring);
+        using var host = await LinkedHost.IsChosenAsync(config, log, stop) ? LinkedHost.Build(config, log) : NodeHost.Build(config, log, ring);
         await host.StartAsync();
         using var stopping = stop.Register(host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication);
         var system = host.Services.GetRequiredService<ActorSystem>();

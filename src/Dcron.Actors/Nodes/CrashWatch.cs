@@ -83,11 +83,14 @@ internal sealed class CrashWatch : UntypedActor
         probing.Remove(probed.Member);
         if (probed.RefusedSince is not { } since) return;
         var of = new Incarnation(probed.Member.Uid);
-        var stoppedBy = since + (clocks.TryGetValue(of, out var measured) ? MostAhead(measured) + Drift : Unmeasured);
+        var stoppedBy = StoppedBy(since, clocks.GetValueOrDefault(of));
         if (listRules && IsScheduler(of)) Context.System.EventStream.Publish(new Refuses(of, IsCertain: false, stoppedBy));
         foreach (var scheduler in Schedulers().Where(m => m.UniqueAddress != probed.Member))
             Context.ActorSelection(new RootActorPath(scheduler.Address) / "user" / ClusterPeers.CrashWatchName).Tell(new PortRefused(of, self, stoppedBy));
     }
+
+    /// <summary>What the clock of a node showed at most when its port was first found closed.</summary>
+    internal static DateTimeOffset StoppedBy(DateTimeOffset since, NodeClock? measured) => since + (measured is null ? Unmeasured : MostAhead(measured) + Drift);
 
     // Pulses without an answer may have been on their way for any time. Taken for a slow clock, that would date the death before the last starts.
     private static TimeSpan MostAhead(NodeClock measured) =>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster;
+using Dcron.Actors.Links;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Nodes;
@@ -40,6 +41,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     public const string CrashWatchName = "crashes";
     public const string WatchdogName = "watchdog";
     public const string MembershipName = "membership";
+    public const string HubName = "hub";
 
     private readonly Cluster cluster = Cluster.Get(system);
 
@@ -56,15 +58,24 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
         [.. Schedulers().OrderByDescending(m => m.Address == cluster.SelfAddress).ThenBy(m => m, Member.AgeOrdering).Select(m => Actor(m, HistoryName))];
 
     public ICanTell? Directory(string node) =>
-        cluster.State.Members.Where(m => NodeRoles.NameOf(m.Roles) == node).Select(m => Actor(m, DirectoryName)).FirstOrDefault();
+        cluster.State.Members.Where(m => NodeRoles.NameOf(m.Roles) == node).Select(m => Actor(m, DirectoryName)).FirstOrDefault() ?? Linked(node);
 
     public ICanTell? Executor(string node) => OnExecutor(node, ExecutorName);
 
     public ICanTell? OutputDesk(string node) => OnExecutor(node, $"{ExecutorName}/{Dcron.Actors.Executor.OutputDesk.Name}");
 
-    private ActorSelection? OnExecutor(string node, string name) => cluster.State.Members
+    private ICanTell? OnExecutor(string node, string name) => cluster.State.Members
         .Where(m => m.HasRole(NodeRoles.Executor) && NodeRoles.NameOf(m.Roles) == node)
-        .Select(m => Actor(m, name)).FirstOrDefault();
+        .Select(m => Actor(m, name)).FirstOrDefault() ?? Linked(node);
+
+    // Whether there is one of that name only a hub knows.
+    private ICanTell? Linked(string node) => cluster.State.Members.All(m => NodeRoles.NameOf(m.Roles) != node) && Hubs() is [var hub, ..]
+        ? new PassingRef(system, new RootActorPath(cluster.SelfAddress) / "linked", (question, asker) => hub.Tell(new AskLinked(node, question), asker))
+        : null;
+
+    /// <summary>Hubs of the reachable scheduler-role members, this node's own first.</summary>
+    public IReadOnlyList<ICanTell> Hubs() =>
+        [.. Schedulers().Where(m => NodeRoles.KnowsLinks(m.Roles)).OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => Actor(m, HubName))];
 
     /// <summary>Audits of the reachable scheduler-role members, this node's own first.</summary>
     public IReadOnlyList<ICanTell> Audits() =>

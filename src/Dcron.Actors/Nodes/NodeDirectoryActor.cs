@@ -4,6 +4,7 @@ using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Util;
+using Dcron.Actors.Links;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Updates;
 using Dcron.Core.Executions;
@@ -13,12 +14,14 @@ using Dcron.Core.Updates;
 namespace Dcron.Actors.Nodes;
 
 /// <summary>
-/// Knows the nodes as gossip sees them, one on every node at /user/nodes. On a scheduler-role node it also confirms warrants: it answers
+/// Knows the nodes as gossip and the hub see them, one on every node at /user/nodes. On a scheduler-role node it also confirms warrants: it answers
 /// the pulse requests of executors that it sees as members, and stops the moment it sees one downed or removed. Asked by clients for the
 /// list of nodes. Holds nothing that is not in gossip or said anew each second, so a restart loses nothing.
 /// </summary>
 public sealed class NodeDirectoryActor : UntypedActor
 {
+    private static readonly Comparer<NodeView> ByName = Comparer<NodeView>.Create((a, b) => string.CompareOrdinal(a.Name, b.Name));
+
     private readonly TimeProvider clock;
     private readonly IActorRef? membership;
     private readonly Cluster cluster = Cluster.Get(Context.System);
@@ -29,6 +32,8 @@ public sealed class NodeDirectoryActor : UntypedActor
     private readonly ClockOffsets clocks = new();
     private readonly HashSet<string> disagreementsTold = new(StringComparer.Ordinal);
     private ImmutableArray<Disagreement> disagreements = [];
+    private LinkedNodes linked = new(0, []);
+    private ImmutableArray<NodeView>? linkedShown;
     private long term;
     private bool listRules;
     private Drains drains = Drains.None;
@@ -40,7 +45,7 @@ public sealed class NodeDirectoryActor : UntypedActor
     {
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         Context.System.EventStream.Subscribe(Self, typeof(ListRules));
-        DistributedPubSub.Get(Context.System).Mediator.Tell(new Subscribe(UpdatesTopic.Name, Self));
+        if (cluster.SelfRoles.Contains(NodeRoles.Scheduler)) DistributedPubSub.Get(Context.System).Mediator.Tell(new Subscribe(UpdatesTopic.Name, Self));
     }
 
     protected override void PostStop()
@@ -60,13 +65,14 @@ public sealed class NodeDirectoryActor : UntypedActor
             case TermKnown m: term = Math.Max(term, m.Term); break;
             case ListRules m: listRules = m.Holds; break;
             case AskTerm: Sender.Tell(new TermKnown(term)); break;
-            case Drains m when m.Term >= drains.Term: drains = m; break;
+            case Drains m when m.Term >= drains.Term: (drains, linkedShown) = (m, null); break;
             case Drains: break; // of a scheduler whose term is over
             case AskNodes: Sender.Tell(new NodesShown(Show())); break;
             case UpdateBatch m: NoteTerm(m); break;
             case LeaveCluster m: Leave(m); break;
             case DownNodes m: Down(m); break;
-            case SubscribeAck: break;
+            case LinkedNodes m: Note(m); break;
+            case SubscribeAck or UnsubscribeAck: break;
             default: Unhandled(message); break;
         }
     }
@@ -107,6 +113,13 @@ public sealed class NodeDirectoryActor : UntypedActor
         if (e is not ClusterEvent.MemberUp) return;
         if (!IsSelf(e.Member)) log.Info("Node {0} ({1}) is up.", NameOf(e.Member), AddressOf(e.Member));
         Publish(new Update.NodeUp(clock.Now(), NameOf(e.Member), AddressOf(e.Member)));
+    }
+
+    private void Note(LinkedNodes told)
+    {
+        // The hub hears of terms, so all updates of all jobs need not come here for that.
+        if (linked.Term == 0 && told.Term > 0) DistributedPubSub.Get(Context.System).Mediator.Tell(new Unsubscribe(UpdatesTopic.Name, Self));
+        (linked, linkedShown, term) = (told, null, Math.Max(term, told.Term));
     }
 
     // Each is told once for as long as it lasts.
@@ -153,6 +166,7 @@ public sealed class NodeDirectoryActor : UntypedActor
             return;
         }
 
+        foreach (var hub in new ClusterPeers(Context.System).Hubs()) hub.Tell(asked, Self);
         var dead = members.Values.Where(m => asked.Nodes.Contains(NameOf(m))).ToList();
         foreach (var member in dead)
         {
@@ -176,8 +190,24 @@ public sealed class NodeDirectoryActor : UntypedActor
             DistributedPubSub.Get(Context.System).Mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([update])));
     }
 
-    private ImmutableArray<NodeView> Show() =>
-        [.. members.Values.Select(View).OrderBy(n => n.Name, StringComparer.Ordinal)];
+    private ImmutableArray<NodeView> Show()
+    {
+        var shown = (linkedShown ??= ShowLinked()).ToList();
+        foreach (var member in members.Values.Select(View))
+        {
+            var place = shown.BinarySearch(member, ByName);
+            if (place >= 0 && shown[place].IsLinked) shown[place] = member;
+            else shown.Insert(place < 0 ? ~place : place, member);
+        }
+
+        return [.. shown];
+    }
+
+    private ImmutableArray<NodeView> ShowLinked()
+    {
+        var drained = drains.Nodes.ToDictionary(drain => drain.Node);
+        return [.. linked.Nodes.Select(node => drained.TryGetValue(node.Name, out var drain) ? node with { Drain = drain } : node).Order(ByName)];
+    }
 
     private NodeView View(Member member)
     {

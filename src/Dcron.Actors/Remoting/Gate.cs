@@ -67,7 +67,7 @@ internal sealed class Gate(NodeIdentity peer, NodeProcessId process)
         if (!needed.Any(peer.Has)) return Lacks(needed);
         try
         {
-            return RefuseUnlessOwn(IsOfItself(message.Row.Read(message.Body.ToArray()), members));
+            return RefuseUnlessOwn(IsOfItself(message.Row.Read(message.Body.ToArray()), peer.Name, process.Incarnation, other => NameOf(other, members)));
         }
         catch (Exception e)
         {
@@ -75,24 +75,24 @@ internal sealed class Gate(NodeIdentity peer, NodeProcessId process)
         }
     }
 
-    private bool IsOfItself(object message, IEnumerable<KnownMember> members) => message switch
+    private static string? NameOf(Incarnation other, IEnumerable<KnownMember> members) =>
+        members.Where(known => known.Process.Incarnation == other).Select(known => NodeRoles.NameOf(known.Roles) ?? "").FirstOrDefault();
+
+    /// <summary>Whether a message speaks of that node and its process alone.</summary>
+    /// <param name="nameOf">The node of a process; null: it is not in the cluster.</param>
+    public static bool IsOfItself(object message, string node, Incarnation own, Func<Incarnation, string?> nameOf) => message switch
     {
-        ReportBatch m => IsOwn(m.From) && m.Reports.All(report => IsOwn(report.Attempt)),
-        RecordAttempts m => IsOwn(m.From) && m.Records.All(record => IsOwn(record.Id)),
-        LedgerReport m => IsOwn(m.From) && m.Entries.All(entry => IsOwn(entry.Id))
-            && members.Where(known => m.Predecessors.Contains(known.Process.Incarnation)).All(known => NodeRoles.NameOf(known.Roles) == peer.Name),
-        PulseRequest m => IsOwn(m.From) && m.Node == peer.Name,
-        TrustReport m => m.Node == peer.Name,
-        OrdersTaken m => IsOwn(m.From),
-        DrainNotice m => IsOwn(m.From),
-        AskMembership m => IsOwn(m.From),
-        PortRefused m => IsOwn(m.By),
+        ReportBatch m => m.From == own && m.Reports.All(report => report.Attempt.Node == node),
+        RecordAttempts m => m.From == own && m.Records.All(record => record.Id.Node == node),
+        LedgerReport m => m.From == own && m.Entries.All(entry => entry.Id.Node == node) && m.Predecessors.All(earlier => (nameOf(earlier) ?? node) == node),
+        PulseRequest m => m.From == own && m.Node == node,
+        TrustReport m => m.Node == node,
+        OrdersTaken m => m.From == own,
+        DrainNotice m => m.From == own,
+        AskMembership m => m.From == own,
+        PortRefused m => m.By == own,
         _ => true,
     };
-
-    private bool IsOwn(Incarnation incarnation) => incarnation == process.Incarnation;
-
-    private bool IsOwn(AttemptId attempt) => attempt.Node == peer.Name;
 
     private bool IsOwn(string actor) => actor.StartsWith(actors, StringComparison.Ordinal);
 

@@ -8,8 +8,8 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>TLS over one socket, which it owns, with a certificate on both sides; knows whose the other one is.</summary>
-internal sealed class TlsSession(Socket socket, NodeTrust trust) : IDisposable
+/// <summary>TLS over one socket, which its stream owns, with a certificate on both sides; knows whose the other one is.</summary>
+internal sealed class TlsSession(Socket socket, NodeTrust trust)
 {
     // Making one builds a chain, which a mere look at the port should not cost.
     private static readonly ConditionalWeakTable<Credentials, SslStreamCertificateContext> Contexts = [];
@@ -54,11 +54,6 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust) : IDisposable
         cancel));
 
     public bool Names(string host) => Credentials.Names(certificate!, host);
-
-    /// <summary>The peer reads all that was sent, and then the end.</summary>
-    public void EndSending() => socket.Shutdown(SocketShutdown.Send);
-
-    public void Dispose() => Stream.Dispose();
 
     // SslStream builds a chain of its own, which is not heeded. It must not fetch what a stranger's certificate points to.
     private static X509ChainPolicy Offline() =>

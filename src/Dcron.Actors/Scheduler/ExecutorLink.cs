@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.Links;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Nodes;
@@ -8,7 +9,7 @@ using Dcron.Core.Nodes;
 namespace Dcron.Actors.Scheduler;
 
 /// <summary>
-/// The scheduler's end of the line to one executor process; a child of the scheduler, one per member with role executor. Says hello
+/// The scheduler's end of the line to one executor process; a child of the scheduler, one per member or linked executor. Says hello
 /// until the executor answers with its ledger, then carries orders in numbered batches, each repeated until taken, and spreads reports to
 /// the partitions. Keeps nothing that the ledger does not tell again: it starts over with a hello whenever the line may have been broken.
 /// </summary>
@@ -25,7 +26,6 @@ internal sealed class ExecutorLink : UntypedActor
 
     private readonly long term;
     private readonly NodeInfo node;
-    private readonly ICanTell executor;
     private readonly IReadOnlyList<IActorRef> partitions;
     private readonly TimeProvider clock;
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -33,6 +33,8 @@ internal sealed class ExecutorLink : UntypedActor
     private readonly Queue<OrderBatch> inFlight = new();
     private readonly List<LedgerReport> ledger = [];
     private readonly WakeTimer repeat;
+    private ICanTell executor;
+    private bool isLinked;
     private bool reachable = true;
     private bool up;
     private bool wasUp;
@@ -57,12 +59,16 @@ internal sealed class ExecutorLink : UntypedActor
             case SendOrders m when m.Session == session: Enqueue(m.Orders); break;
             case SendOrders: break; // of an earlier session
             case Pump: SendWaiting(); break;
+            case ExecutorMessage when isLinked && !executor.Equals(Sender): break; // by the hub of an earlier session
             case OrdersTaken m when m.From == node.Incarnation && m.Term == term: Taken(m.Number); break;
             case ReportBatch m when m.From == node.Incarnation && m.Term == term: SpreadReports(m.Reports); break;
             case LedgerReport m when m.From == node.Incarnation && m.Term == term && m.Session == session: Gather(m); break;
             case DrainNotice m when m.From == node.Incarnation: Drain(); break;
             case NodeLeaving: Drain(); break;
             case LinkReachable m: ReachabilityChanged(m.Reachable); break;
+            case LinkRouted m: Route(m.Hub); break;
+            case LinkEnded m: End(m.Gone); break;
+            case PartitionUp when isLinked && !up: break; // it gets the ledger that is on its way
             case PartitionUp: SayHello(); break;
             case Wake: RepeatUnanswered(); break;
             case ReportBatch m: NoteMisaddressed(m); break;
@@ -105,12 +111,13 @@ internal sealed class ExecutorLink : UntypedActor
     {
         up = true;
         if (wasUp) log.Debug("Executor {0} told its ledger again: {1} attempts.", node.Name, entries.Length);
-        else log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);
+        else if (!isLinked) log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);
         wasUp = true;
         var parts = entries.ToLookup(e => e.Id.Execution.Job.PartitionOf(partitions.Count));
         for (var i = 0; i < partitions.Count; i++)
             partitions[i].Tell(new NodeReady(node, Self, [.. parts[i]], report.PreviousTerm, session, report.Predecessors));
         Context.Parent.Tell(new NodeReady(node, Self, [], report.PreviousTerm, session, report.Predecessors));
+        if (isLinked && !reachable) TellPartitions(new NodeUnavailable(node.Incarnation));
         if (draining) TellPartitions(new NodeLeaving(node.Incarnation));
     }
 
@@ -160,8 +167,17 @@ internal sealed class ExecutorLink : UntypedActor
 
     private void SpreadReports(ImmutableArray<Report> reports)
     {
-        foreach (var part in reports.GroupBy(r => r.Attempt.Execution.Job.PartitionOf(partitions.Count)))
-            partitions[part.Key].Tell(new NodeReports(node.Incarnation, [.. part]));
+        var places = new ushort[reports.Length];
+        Span<int> counts = stackalloc int[partitions.Count];
+        for (var i = 0; i < places.Length; i++) counts[places[i] = (ushort)reports[i].Attempt.Execution.Job.PartitionOf(counts.Length)]++;
+        for (var partition = 0; partition < counts.Length; partition++)
+        {
+            if (counts[partition] == 0) continue;
+            var part = ImmutableArray.CreateBuilder<Report>(counts[partition]);
+            for (var i = 0; i < places.Length; i++)
+                if (places[i] == partition) part.Add(reports[i]);
+            partitions[partition].Tell(new NodeReports(node.Incarnation, part.MoveToImmutable()));
+        }
     }
 
     // What is of an earlier term only is told again after the hello.
@@ -178,6 +194,21 @@ internal sealed class ExecutorLink : UntypedActor
         reachable = now;
         if (now) SayHello();
         else TellPartitions(new NodeUnavailable(node.Incarnation));
+    }
+
+    private void Route(IActorRef? hub)
+    {
+        isLinked = true;
+        if (hub is not null && !executor.Equals(hub)) (executor, reachable) = (hub, false);
+        ReachabilityChanged(hub is not null);
+    }
+
+    // From here, so that no partition hears of its ledger afterwards.
+    private void End(NodeGone? gone)
+    {
+        TellPartitions(new NodeUnavailable(node.Incarnation, Removed: true));
+        if (gone is not null) TellPartitions(gone);
+        Context.Stop(Self);
     }
 
     private void Drain()

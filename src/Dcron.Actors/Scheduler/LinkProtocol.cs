@@ -14,6 +14,10 @@ namespace Dcron.Actors.Scheduler;
 /// <summary>Scheduler to link: the member's process, and whether gossip can reach it.</summary>
 internal sealed record LinkReachable(bool Reachable);
 
+/// <summary>Scheduler to link: its linked executor is taken out.</summary>
+/// <param name="Gone">For the partitions; null: it may still have a warrant.</param>
+internal sealed record LinkEnded(NodeGone? Gone);
+
 /// <summary>
 /// Partition to link: orders for its executor. Dropped while the link is not up, and where they were decided before the partition had seen
 /// the ledger of this session: so every ledger holds all that was sent before it, and settles the rest.

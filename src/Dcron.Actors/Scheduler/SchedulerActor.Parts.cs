@@ -26,7 +26,9 @@ internal sealed partial class SchedulerActor
         for (var i = 0; i < state.Partitions; i++) partitions.Add(StartPartition(i));
         calendars = Context.ActorOf(Props.Create(() => new CalendarKeeper(term, partitions, time)).Supervised(), "calendars");
         pauses = Context.ActorOf(Props.Create(() => new PauseKeeper(term, self, partitions, time)).Supervised(), "pauses");
-        if (settings.Trust is { } own) trust = Context.ActorOf(Props.Create(() => new TrustKeeper(term, own, time)).Supervised(), "trust");
+        StartRoll();
+        Func<IEnumerable<string>> linkedNames = () => roll?.Admitted.Keys ?? [];
+        if (settings.Trust is { } own) trust = Context.ActorOf(Props.Create(() => new TrustKeeper(term, own, linkedNames, time)).Supervised(), "trust");
         Func<IReadOnlyList<ICanTell>> watchdogs = () => new ClusterPeers(system).Watchdogs();
         Context.ActorOf(Props.Create(() => new SchedulerBeats(term, settings.NodeName, self, partitions, watchdogs, time)), "beats");
     }

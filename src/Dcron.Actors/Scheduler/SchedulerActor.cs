@@ -4,6 +4,7 @@ using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Persistence;
 using Dcron.Actors.Access;
+using Dcron.Actors.Links;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
@@ -191,6 +192,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case ClusterEvent.IMemberEvent m: OnMember(m); break;
             case ClusterEvent.UnreachableMember m: members.LinkOf(m.Member)?.Tell(new LinkReachable(false)); break;
             case ClusterEvent.ReachableMember m: members.LinkOf(m.Member)?.Tell(new LinkReachable(true)); break;
+            case RollKept m: OnRoll(m); break;
+            case LinkRouted m: OnRoute(m); break;
             case NodeReady m: OnNodeReady(m); break;
             case NodeDied m: members.Died(m); SetTimer(); break;
             case MemberList m: list = m; break;
@@ -306,10 +309,10 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         if (follows.IsComplete)
             foreach (var (put, asker) in puts.TakeAll(clock.Now())) PutAfter(put, (AfterSchedule)put.Definition.Schedule, asker);
         // A partition that is started again has missed what was said meanwhile.
-        foreach (var link in members.Links) link.Tell(up);
+        foreach (var link in members.Links.Concat(linked.Values)) link.Tell(up);
         calendars.Tell(up);
         pauses.Tell(up);
-        if (KnownAt <= clock.Now()) partition.Tell(new NodesKnown(members.MayAct(clock.Now())) { List = list });
+        if (KnownAt <= clock.Now() && roll is { } read) partition.Tell(Known(read));
         SettleStart();
     }
 
@@ -323,6 +326,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     {
         // An executor that is asked again within this term has heard of it, and that says nothing of what was before.
         if (ready.PreviousTerm < state.Term) start.NoteTerm(ready.PreviousTerm);
+        if (linked.ContainsKey(ready.Node.Incarnation)) linkedThatAnswered.Add(ready.Node.Incarnation);
         start.NoteNode();
         SettleStart();
     }
@@ -363,10 +367,10 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     {
         var now = clock.Now();
         foreach (var gone in members.TakeGone(now, list)) TellPartitions(gone);
-        if (!knownTold && now >= KnownAt)
+        if (!knownTold && now >= KnownAt && roll is { } read)
         {
             knownTold = true;
-            TellPartitions(new NodesKnown(members.MayAct(now)) { List = list });
+            TellPartitions(Known(read));
         }
 
         if (start.TakeDue(now)) TellPartitions(new ClusterStarted());
@@ -374,7 +378,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         SetTimer();
     }
 
-    private void SetTimer() => timer.At(Instants.Earliest(members.NextGone, knownTold ? null : KnownAt, start.Next, loads.Next));
+    private void SetTimer() => timer.At(Instants.Earliest(members.NextGone, knownTold || roll is null ? null : KnownAt, start.Next, loads.Next));
 
     private void Save()
     {

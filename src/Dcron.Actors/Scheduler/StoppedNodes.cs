@@ -15,30 +15,38 @@ internal sealed class StoppedNodes(TimeSpan longestStop)
 
     private readonly Dictionary<string, Stop> byName = new(StringComparer.Ordinal);
 
+    /// <summary>The last answer, and when it holds: it is asked for in every round.</summary>
+    private (ImmutableArray<StoppedNode> Nodes, DateTimeOffset From, DateTimeOffset Through)? told;
+
     public void Stops(NodeInfo node, DateTimeOffset now)
     {
         if (byName.TryGetValue(node.Name, out var known) && known.Node.Incarnation == node.Incarnation) return;
         byName[node.Name] = new Stop(node, now + longestStop);
+        told = null;
     }
 
     public void Gone(Incarnation on, DateTimeOffset now)
     {
         foreach (var (name, stop) in byName)
             if (stop.Node.Incarnation == on && now < stop.Until) byName[name] = stop with { Until = now };
+        told = null;
     }
 
     /// <summary>A process of the node is there.</summary>
     public void Ready(NodeInfo node)
     {
-        if (byName.TryGetValue(node.Name, out var known) && known.Node.Incarnation != node.Incarnation) byName.Remove(node.Name);
+        if (byName.TryGetValue(node.Name, out var known) && known.Node.Incarnation != node.Incarnation && byName.Remove(node.Name)) told = null;
     }
 
     public ImmutableArray<StoppedNode> At(DateTimeOffset now)
     {
         if (byName.Count == 0) return [];
+        if (told is { } last && now >= last.From && now <= last.Through) return last.Nodes;
         foreach (var (name, stop) in byName)
             if (now - stop.Until > Remembered) byName.Remove(name);
-        return [.. byName.Values.Select(s => new StoppedNode(s.Node, Instants.Earlier(now, s.Until)))];
+        var through = byName.Values.Select(s => s.Until > now ? now : s.Until + Remembered).DefaultIfEmpty(now).Min();
+        told = ([.. byName.Values.Select(s => new StoppedNode(s.Node, Instants.Earlier(now, s.Until)))], now, through);
+        return told.Value.Nodes;
     }
 
     private sealed record Stop(NodeInfo Node, DateTimeOffset Until);

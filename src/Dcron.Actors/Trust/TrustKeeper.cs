@@ -12,7 +12,8 @@ namespace Dcron.Actors.Trust;
 /// Keeps invitations, nodes, revocations and the steps of a new authority; the scheduler starts it where its node has a certificate. It has no key and
 /// signs nothing. Nodes report to it every few seconds, so one that starts anew soon knows again whom to tell.
 /// </summary>
-internal sealed class TrustKeeper(long term, NodeTrust trust, TimeProvider clock) : ClusterKeeper("trust", term)
+/// <param name="linked">The names of the linked executors now.</param>
+internal sealed class TrustKeeper(long term, NodeTrust trust, Func<IEnumerable<string>> linked, TimeProvider clock) : ClusterKeeper("trust", term)
 {
     private const int SnapshotEvery = 20;
     private const int LongestText = 300;
@@ -50,7 +51,7 @@ internal sealed class TrustKeeper(long term, NodeTrust trust, TimeProvider clock
     {
         var members = cluster.State.Members.Select(member => NodeRoles.NameOf(member.Roles)).OfType<string>();
         var inFile = NodeRoles.SettingsOf(cluster.SelfRoles).GetValueOrDefault("store", "").StartsWith("SQLite", StringComparison.Ordinal);
-        var (next, refusal) = TrustRules.Decide(book, command, new TrustContext(clock.Now(), [.. members], SharesStore: !inFile));
+        var (next, refusal) = TrustRules.Decide(book, command, new TrustContext(clock.Now(), [.. members, .. linked()], SharesStore: !inFile));
         Change(next, () => asker.Tell(new TrustAnswer(book, refusal, [.. book.Cluster.Admitted().Select(node => node.Name).Where(IsBehind)])));
     }
 

@@ -151,6 +151,7 @@ internal static class Views
         if (view.Disagreement is { } disagreement) proto.Disagreement = disagreement;
         if (view.Drain is { } drain) proto.Drain = drain.ToProto();
         if (view.Version is { } version) proto.Version = version;
+        proto.IsLinked = view.IsLinked;
         return proto;
     }
 
@@ -163,7 +164,14 @@ internal static class Views
         view.HasArmed ? view.Armed : null,
         view.HasRunning ? view.Running : null,
         view.HasQueued ? view.Queued : null,
-        view.HasClockOffset ? Duration(view.ClockOffset) : null) { MaxRunning = view.HasMaxRunning ? view.MaxRunning : null, Disagreement = view.HasDisagreement ? view.Disagreement : null, Drain = view.Drain?.ToCore(), Version = view.HasVersion ? view.Version : null };
+        view.HasClockOffset ? Duration(view.ClockOffset) : null)
+    {
+        MaxRunning = view.HasMaxRunning ? view.MaxRunning : null,
+        Disagreement = view.HasDisagreement ? view.Disagreement : null,
+        Drain = view.Drain?.ToCore(),
+        Version = view.HasVersion ? view.Version : null,
+        IsLinked = view.IsLinked,
+    };
 
     public static Proto.ClusterView ToProto(this ClusterView view) => new()
     {

@@ -3,6 +3,7 @@ using Dcron.Actors.Access;
 using Dcron.Actors.Audit;
 using Dcron.Actors.Executor;
 using Dcron.Actors.History;
+using Dcron.Actors.Links;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
@@ -17,6 +18,7 @@ using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Limits;
+using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 using Dcron.Core.Updates;
@@ -34,7 +36,7 @@ internal static class WireSenders
     private static readonly Type[] OfExecutors =
     [
         typeof(LedgerReport), typeof(OrdersTaken), typeof(ReportBatch), typeof(PulseRequest), typeof(DrainNotice), typeof(RecordAttempts),
-        typeof(OutputRead), typeof(NodeAttempts),
+        typeof(OutputRead), typeof(NodeAttempts), typeof(LinkCall), typeof(LinkFarewell),
     ];
 
     private static readonly Type[] OfApiNodes =
@@ -42,7 +44,7 @@ internal static class WireSenders
         typeof(JobCommand), typeof(FindJob), typeof(ListJobs), typeof(AskOpen), typeof(AskEarlier), typeof(FollowJobs), typeof(AskQueue),
         typeof(SetPause), typeof(LiftPause), typeof(CalendarCommand), typeof(FindCalendar), typeof(ListCalendars),
         typeof(ListExecutions), typeof(SearchExecutions), typeof(ReadChart), typeof(FindExecution), typeof(ReadRange), typeof(DeleteHistory),
-        typeof(AskHistoryHealth), typeof(AskOutput), typeof(WriteAudit), typeof(ReadAudit),
+        typeof(AskHistoryHealth), typeof(AskOutput), typeof(AskLinked), typeof(WriteAudit), typeof(ReadAudit),
         typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
         typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand), typeof(TrustCommand),
     ];
@@ -63,6 +65,7 @@ internal static class WireSenders
 
         // Who belongs to the cluster.
         typeof(ClusterTrust), typeof(TrustCommand.Admit), typeof(TrustCommand.Propose), typeof(TrustAnswer), typeof(TrustBook),
+        typeof(RollChange), typeof(RollTold), typeof(LinesTold), typeof(HubView), typeof(LinkAdmitted), typeof(LinkRefused),
 
         // What is stored.
         typeof(PartitionEvents), typeof(PartitionSnapshot), typeof(KeeperSnapshot), typeof(TermEntered), typeof(TermBegan), typeof(ClusterCreated),

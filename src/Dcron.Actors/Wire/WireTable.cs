@@ -118,6 +118,9 @@ internal static class WireTable
         Row("mq", Memberships.ToProto, Proto.AskMembership.Parser, Memberships.ToCore),
         Row("ms", Memberships.ToProto, Proto.MembershipSaid.Parser, Memberships.ToCore),
 
+        // Linked executors.
+        .. Links.LinkRows.All,
+
         // Callers and their tokens.
         Row("aob", Tokens.ToProto, Proto.OnBehalf.Parser, Tokens.ToCore),
         Row("ate", Tokens.ToProto, Proto.TokenEntry.Parser, Tokens.ToCore),

@@ -23,10 +23,12 @@ public static class JobWarnings
     /// <summary>Why no node can run what has this target; null: one can.</summary>
     public static string? WhyNobody(Target target, IEnumerable<NodeView> nodes)
     {
+        // Asked for each job of a list, of thousands of nodes: mostly one of the first will do.
+        if (nodes.Any(n => n.Roles.Contains(NodeRoles.Executor) && WhyIdle(n) is null && Targeting.Matches(target, n.Tags))) return null;
         var executors = nodes.Where(n => n.Roles.Contains(NodeRoles.Executor) && n.Status is not ("down" or "exiting")).ToList();
         var fitting = executors.Where(n => Targeting.Matches(target, n.Tags)).ToList();
         if (fitting.Count == 0) return Targeting.Lacking(target, [.. executors.Select(n => new NodeInfo(n.Name, default, n.Tags))]);
-        return fitting.Exists(n => WhyIdle(n) is null) ? null : $"no node can run it now: {NameList.Some([.. fitting.Select(n => $"{n.Name} {WhyIdle(n)}")])}";
+        return $"no node can run it now: {NameList.Some([.. fitting.Select(n => $"{n.Name} {WhyIdle(n)}")])}";
     }
 
     private static string? WhyIdle(NodeView node) =>

@@ -8,14 +8,16 @@ namespace Dcron.Core.Jobs;
 /// </summary>
 public static class StableHash
 {
-    public static ulong Of(string text)
+    public static ulong Of(string text) => Of(text.AsSpan());
+
+    public static ulong Of(ReadOnlySpan<char> text)
     {
         const ulong offset = 14695981039346656037;
         const ulong prime = 1099511628211;
 
         var hash = offset;
         Span<byte> buffer = stackalloc byte[512];
-        var bytes = text.Length <= 128 ? buffer[..Encoding.UTF8.GetBytes(text, buffer)] : Encoding.UTF8.GetBytes(text);
+        var bytes = text.Length <= 128 ? buffer[..Encoding.UTF8.GetBytes(text, buffer)] : Encoding.UTF8.GetBytes(text.ToArray());
         foreach (var b in bytes)
         {
             hash ^= b;

@@ -39,6 +39,11 @@ public static class NodeRoles
 
     public static bool KeepsList(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ListKept.Key}={ListKept.Value}");
 
+    /// <summary>A scheduler node that says so takes links of executors, and an api node can ask those.</summary>
+    public static readonly KeyValuePair<string, string> LinksKnown = new("links", "on");
+
+    public static bool KnowsLinks(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{LinksKnown.Key}={LinksKnown.Value}");
+
     private static ImmutableSortedDictionary<string, string> PairsOf(IEnumerable<string> encoded, string prefix)
     {
         var pairs = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);

@@ -41,6 +41,9 @@ public sealed record NodeView(
     /// <summary>It admits nothing new; null: it does.</summary>
     public Drain? Drain { get; init; }
 
+    /// <summary>An executor that dials in, and is no member of gossip.</summary>
+    public bool IsLinked { get; init; }
+
     /// <summary>The release of its program; null: it does not tell.</summary>
     public string? Version { get; init; }
 

@@ -18,7 +18,8 @@ public sealed record Roster(ImmutableArray<RosterChange> Changes, DateTimeOffset
     public Roster Add(IEnumerable<RosterChange> changes)
     {
         var added = Changes.AddRange(changes);
-        if (added.Length <= MaxChanges) return this with { Changes = added };
+        // Where thousands stood takes as many entries, which are not drawn together anew with each change.
+        if (added.Length <= Math.Max(MaxChanges, CountAt(KnownSince) * 3 / 2)) return this with { Changes = added };
         var kept = added.Length - MaxChanges / 2;
         var before = Standing(added.Take(kept)).Values.Where(c => c.Standing != NodeStanding.Gone).OrderBy(c => c.At).ThenBy(c => c.Node, StringComparer.Ordinal);
         return new Roster([.. before, .. added.Skip(kept)], added[kept - 1].At);

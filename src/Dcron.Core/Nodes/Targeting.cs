@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 
@@ -13,28 +14,26 @@ public static class Targeting
         var eligible = Eligible(target, nodes);
         if (target.Nodes is not { } wanted || wanted >= eligible.Count) return eligible;
 
-        var start = (int)(StableHash.Of(execution.ToString()) % (ulong)eligible.Count);
-        if (wanted == 1) return [eligible[start]];
-        return [.. Enumerable.Range(0, wanted).Select(i => eligible[(start + i) % eligible.Count])];
+        var start = (int)(HashOf(execution) % (ulong)eligible.Count);
+        return wanted == 1 ? NodeList.Only(eligible, start) : From(eligible, start, wanted);
     }
 
     /// <summary>One eligible node that is not in <paramref name="taken"/>; null when there is none.</summary>
     public static NodeInfo? ChooseOther(Target target, IReadOnlyList<NodeInfo> nodes, ExecutionId execution, IReadOnlyCollection<string> taken)
     {
-        var eligible = Eligible(target, nodes);
-        var free = eligible.Where(n => !taken.Contains(n.Name)).ToList();
-        if (free.Count == 0) return null;
-        return free[(int)(StableHash.Of(execution.ToString()) % (ulong)free.Count)];
+        var free = Free(target, nodes, taken);
+        return free.Count == 0 ? null : free[(int)(HashOf(execution) % (ulong)free.Count)];
     }
 
-    public static bool Matches(Target target, NodeInfo node) => Matches(target, node.Tags);
+    /// <summary>Null: it is not among them.</summary>
+    public static NodeInfo? Find(IReadOnlyList<NodeInfo> nodes, string name) => IndexOf(nodes).Find(name);
 
-    public static bool Matches(Target target, ImmutableSortedDictionary<string, string> tags)
-    {
-        foreach (var (key, value) in target.Tags)
-            if (!tags.TryGetValue(key, out var has) || has != value) return false;
-        return true;
-    }
+    /// <summary>Null: it is not among them.</summary>
+    public static NodeInfo? Find(IReadOnlyList<NodeInfo> nodes, Incarnation process) => IndexOf(nodes).Find(process);
+
+    public static bool Matches(Target target, NodeInfo node) => HasAll(node.Tags, target.Tags);
+
+    public static bool Matches(Target target, ImmutableSortedDictionary<string, string> tags) => HasAll(tags, target.Tags);
 
     /// <summary>Why nothing matched, for people: what was asked for, and which nodes come nearest.</summary>
     public static string WhyNone(Target target, IReadOnlyList<NodeInfo> nodes) => $"no eligible node: {Lacking(target, nodes)}";
@@ -47,6 +46,7 @@ public static class Targeting
     // Those that lack the least, unless they lack all of it: then nothing comes near.
     private static string Nearest(Target target, IReadOnlyList<NodeInfo> nodes)
     {
+        if (target.Tags.Count == 1) return "";
         var lacking = nodes.Select(n => (Node: n, Tags: target.Tags.Where(t => !(n.Tags.TryGetValue(t.Key, out var has) && has == t.Value)).ToList())).ToList();
         var least = lacking.Min(l => l.Tags.Count);
         if (least == target.Tags.Count) return "";
@@ -59,6 +59,41 @@ public static class Targeting
 
     private static string Listed(IEnumerable<KeyValuePair<string, string>> tags) => string.Join(" and ", tags.Select(t => $"{t.Key}={t.Value}"));
 
+    internal static bool HasAll(ImmutableSortedDictionary<string, string> tags, ImmutableSortedDictionary<string, string> wanted)
+    {
+        foreach (var (key, value) in wanted)
+            if (!tags.TryGetValue(key, out var has) || has != value) return false;
+        return true;
+    }
+
     internal static IReadOnlyList<NodeInfo> Eligible(Target target, IReadOnlyList<NodeInfo> nodes) =>
-        target.Tags.IsEmpty ? nodes : [.. nodes.Where(n => Matches(target, n))];
+        nodes is NodeList indexed ? indexed.With(target.Tags) : Sift(target, nodes);
+
+    internal static IReadOnlyList<NodeInfo> Free(Target target, IReadOnlyList<NodeInfo> nodes, IReadOnlyCollection<string> taken) =>
+        taken.Count == 0 ? Eligible(target, nodes) : [.. Eligible(target, nodes).Where(n => !taken.Contains(n.Name))];
+
+    /// <summary>So many in a row, the first following the last.</summary>
+    internal static IReadOnlyList<NodeInfo> From(IReadOnlyList<NodeInfo> nodes, int start, int count) =>
+        [.. Enumerable.Range(0, count).Select(i => nodes[(start + i) % nodes.Count])];
+
+    /// <summary>That of its text, which is not made for each fire.</summary>
+    internal static ulong HashOf(ExecutionId execution)
+    {
+        Span<char> text = stackalloc char[128];
+        var ((year, month, day), time) = execution.Due.UtcDateTime;
+        var (date, clock) = (year * 10_000 + month * 100 + day, time.Hour * 10_000 + time.Minute * 100 + time.Second);
+        return execution.Suffix is null or "" && text.TryWrite(CultureInfo.InvariantCulture, $"{execution.Job.Value}.{date:D8}T{clock:D6}Z", out var length)
+            ? StableHash.Of(text[..length])
+            : StableHash.Of(execution.ToString());
+    }
+
+    private static IReadOnlyList<NodeInfo> Sift(Target target, IReadOnlyList<NodeInfo> nodes) => [.. nodes.Where(n => Matches(target, n))];
+
+    private static NodeList IndexOf(IReadOnlyList<NodeInfo> nodes)
+    {
+        if (nodes is NodeList indexed) return indexed;
+        indexed = new NodeList();
+        foreach (var node in nodes) indexed.Set(node);
+        return indexed;
+    }
 }

@@ -10,14 +10,29 @@ using Dcron.Node.Api.Views;
 
 namespace Dcron.Node.Api;
 
-/// <summary>The nodes, as the node asked sees them. Both views answer without a scheduler.</summary>
+/// <summary>The nodes, as the node asked sees them. All views answer without a scheduler.</summary>
 internal static class NodesApi
 {
+    private const string List = "nodes";
+
+    private static readonly Parameter[] Filters =
+    [
+        Parameter.OfText("q", "Only with all of these words, in any case, in the name, the address, the version or the tags.", "eu"),
+        Parameter.OfText("tag", "Only with this tag: `name=value`, `name` for any value, `name=` for none. May be given more than once.", "dc=eu"),
+        Parameter.Word("role", "Only with this role.", NodeRoles.All),
+        Parameter.Word("status", "Only those that are so. `warned`: it has a `warning`; `busy`: something runs there.", NodeQuery.Statuses),
+    ];
+
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/nodes", ListAsync).Needs(Right.See)
             .Describe("listNodes", "The nodes by name, as the node that is asked sees them. It answers without a scheduler.")
+            .Takes([.. Filters, Parameter.Number("limit", "At most so many items; left out: all.", null, 1, JobsApi.MaxLimit), Parameter.Cursor])
             .AnswersList("Node");
+        api.MapGet("/node-groups", GroupAsync).Needs(Right.See)
+            .Describe("groupNodes", "The nodes counted together by the values of a tag.")
+            .Takes([Parameter.OfText("by", "The name of the tag.", "dc") with { Required = true }, .. Filters])
+            .AnswersList("NodeGroup");
         api.MapGet("/nodes/{name}", ShowAsync).Needs(Right.See)
             .Describe("showNode", "One node, with what it runs, has queued and has armed.")
             .Answers(200, "NodeWithAttempts")
@@ -40,9 +55,24 @@ internal static class NodesApi
 
     private static async Task<IResult> ListAsync(HttpContext http, IDcronClient client)
     {
-        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        return new JsonList<NodeView>(await client.ListNodesAsync(http.RequestAborted), next: null, ViewJsonNodes.Write);
+        var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status", "limit", "cursor");
+        var (wanted, limit, after) = (Read(query, http.Request), query.Number("limit", int.MaxValue, 1, JobsApi.MaxLimit), query.Place(List));
+        if (query.Refusal is { } refusal) return refusal;
+        var found = wanted.Select((await client.ListNodesAsync(http.RequestAborted)).Where(node => string.CompareOrdinal(node.Name, after) > 0));
+        return new JsonList<NodeView>([.. found.Take(limit)], found.Count > limit ? Cursor.Write(List, found[limit - 1].Name) : null, ViewJsonNodes.Write);
     }
+
+    private static async Task<IResult> GroupAsync(HttpContext http, IDcronClient client)
+    {
+        var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status", "by");
+        var (wanted, by) = (Read(query, http.Request), query.RequiredText("by", "dc"));
+        if (query.Refusal is { } refusal) return refusal;
+        var found = wanted.Select(await client.ListNodesAsync(http.RequestAborted));
+        return new JsonList<NodeGroup>([.. NodeGroup.By(by, found)], next: null, ViewJsonNodes.Write);
+    }
+
+    private static NodeQuery Read(QueryReader query, HttpRequest request) =>
+        new(query.Text("q"), [.. request.Query["tag"].OfType<string>()], query.Word("role", NodeRoles.All), query.Word("status", NodeQuery.Statuses));
 
     private static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client)
     {

@@ -16,6 +16,7 @@ internal sealed class KnownKeys
         ["dcron.http.requests-per-client"] = Expected.Between(1, 1_000_000),
         ["dcron.auth.mode"] = Expected.OneOf("auto", "required", "anonymous"),
         ["dcron.log.level"] = Expected.OneOf("debug", "info", "warning", "error"),
+        ["dcron.node.connection"] = Expected.OneOf("auto", "link", "member"),
         ["dcron.log.format"] = Expected.OneOf("auto", "text", "json"),
         ["dcron.executor.orphans"] = Expected.OneOf("kill", "wait"),
         ["dcron.audit.mode"] = Expected.OneOf("auto", "on", "off"),

@@ -9,6 +9,7 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Node.Access;
 using Dcron.Node.Dkron.Webhooks;
+using Dcron.Node.Links;
 using Dcron.Node.SignIn;
 using Dcron.Node.Stores;
 using Dcron.Node.Trust;
@@ -62,6 +63,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         GiveUpOnProblems();
         CheckTimes();
         problems.AddRange(ExecutorKeys.Check(settings));
+        problems.AddRange(ConnectionRules.Check(settings));
         GiveUpOnProblems();
 
         Derive(name, tags, roles, dataDir, keepsList);
@@ -270,6 +272,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     {
         var told = AgreedKeys.Of(settings, roles);
         if (keepsList) told = told.Add(NodeRoles.ListKept.Key, NodeRoles.ListKept.Value);
+        if (roles is not [NodeRoles.Executor] && ConnectionRules.FitsRemoting(settings)) told = told.Add(NodeRoles.LinksKnown.Key, NodeRoles.LinksKnown.Value);
         settings.Set("dcron.node.name", name, Derived);
         settings.Set("dcron.data-dir", dataDir, Derived);
         settings.Set(new Setting(RolesKey, null, [.. NodeRoles.Encode(roles, name, tags, told)], Derived));

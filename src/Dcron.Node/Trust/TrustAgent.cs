@@ -16,6 +16,9 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
 
     private long? warned;
 
+    // A linked executor has no gossip.
+    private bool HasEnded => system.TryGetExtension<Cluster>(out var cluster) ? cluster.IsTerminated : system.WhenTerminated.IsCompleted;
+
     /// <summary>That the node knows itself revoked, and what to do; null: it does not.</summary>
     public static string? RevocationOf(NodeConfig config) =>
         config.Trust?.Present is not { } own || own.RevokedAt(own.Certificate) is not { } at ? null
@@ -57,12 +60,12 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
             }
 
             await TryAsync(ReportAsync, stoppingToken);
-            if (Cluster.Get(system).IsTerminated) return;
+            if (HasEnded) return;
         }
 
         log.LogError("This node was revoked, and ends");
-        var cluster = Cluster.Get(system);
-        cluster.Down(cluster.SelfAddress);
+        if (system.TryGetExtension<Cluster>(out var cluster)) cluster.Down(cluster.SelfAddress);
+        else await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
     }
 
     private async Task RefreshAsync(CancellationToken cancel)
@@ -89,7 +92,7 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
         catch (Exception e) when (!cancel.IsCancellationRequested)
         {
             // Whatever it is, it is no reason to end a node whose certificate is good.
-            if (!Cluster.Get(system).IsTerminated && (warned is not { } last || clock.GetElapsedTime(last) > WarnEvery))
+            if (!HasEnded && (warned is not { } last || clock.GetElapsedTime(last) > WarnEvery))
             {
                 warned = clock.GetTimestamp();
                 log.LogWarning(
@@ -101,6 +104,6 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
         }
     }
 
-    private static bool IsExpected(Exception e) =>
+    public static bool IsExpected(Exception e) =>
         e is TrustException or IOException or UnauthorizedAccessException or CryptographicException or SchedulerUnavailableException;
 }

@@ -67,7 +67,7 @@ public sealed class BadPeersSpec : TlsTest
         Assert.Null(await new PortProbe(TimeProvider.System).RefusedSinceAsync("127.0.0.1", first.Port));
         using (var dying = await ConnectAsync(first)) await DieAsync(dying);
         List<Socket> silent = [];
-        while (silent.Count <= TlsTransport.MaxCallers) silent.Add(await ConnectAsync(first));
+        while (silent.Count <= SocketTransport.MaxCallers) silent.Add(await ConnectAsync(first));
 
         await UntilHungUpAsync(new NetworkStream(silent[0]));
         await Start("second", "executor").ReachAsync(first);

@@ -30,8 +30,8 @@ internal sealed class TlsNode
             akka.cluster.downing-provider-class = ""
             akka.cluster { retry-unsuccessful-join-after = 1s, pub-sub.gossip-interval = 100ms, singleton-proxy.singleton-identification-interval = 100ms }
             """).WithFallback(StrictNode.Settings("cluster"));
-        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(trust is null ? config : TlsRemoting.Config.WithFallback(config)));
-        System = (ExtendedActorSystem)ActorSystem.Create("dcron", trust is null ? setup : setup.And(new TlsRemoting(trust, TimeProvider.System)));
+        var setup = ActorSystemSetup.Create(BootstrapSetup.Create().WithConfig(trust is null ? config : RemotingSetup.Config.WithFallback(config)));
+        System = (ExtendedActorSystem)ActorSystem.Create("dcron", trust is null ? setup : setup.And(new RemotingSetup(trust, TimeProvider.System)));
         Inbox = System.ActorOf(Props.Create(() => new Keeper(this)), "inbox");
         System.EventStream.Subscribe(Inbox, typeof(Warning));
         System.EventStream.Subscribe(Inbox, typeof(Error));
@@ -51,7 +51,7 @@ internal sealed class TlsNode
 
     public ConcurrentQueue<object> Heard { get; } = [];
 
-    public IEnumerable<string> Refusals => Log.Where(line => line.LogClass == typeof(TlsTransport)).Select(line => $"{line.Message}");
+    public IEnumerable<string> Refusals => Log.Where(line => line.LogClass == typeof(SocketTransport)).Select(line => $"{line.Message}");
 
     public ConcurrentQueue<LogEvent> Log { get; } = [];
 

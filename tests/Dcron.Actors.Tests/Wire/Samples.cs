@@ -179,6 +179,7 @@ internal static partial class Samples
         .. Accesses,
         .. Operations,
         .. Memberships,
+        .. OfLinks,
         ("pe.empty", new PartitionEvents([])),
         .. Outputs,
         ("pe.restored", new PartitionEvents([new JobEvent.Put(Backup, At, Plain, 4) { Restored = true, Earlier = [Earlier] }])),

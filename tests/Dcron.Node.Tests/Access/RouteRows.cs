@@ -78,6 +78,7 @@ internal static class RouteRows
         new(Viewers, "GET /api/calendars/{name}"),
         new(Viewers, "GET /api/calendars/{name}/preview"),
         new(Viewers, "GET /api/nodes"),
+        new(Viewers, "GET /api/node-groups?by=dc"),
         new(Viewers, "GET /api/nodes/{name}"),
         new(Viewers, "GET /api/cluster"),
         new(Viewers, "GET /api/certificates"),

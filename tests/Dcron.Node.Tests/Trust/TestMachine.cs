@@ -5,6 +5,7 @@ using System.Text.Json;
 using Akka.Persistence.Etcd.Tests.Servers;
 using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
+using Dcron.Node.Links;
 using Dcron.Node.Ops;
 using Dcron.Node.Stores;
 using Dcron.Node.Tests.Cli;
@@ -87,7 +88,7 @@ internal sealed class TestMachine(string name) : IAsyncDisposable, ILogEventSink
         using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3), TimeProvider.System);
         await TrustAgent.PrepareAsync(Config, log, patience.Token);
         await StoreCheck.RunAsync(Config, patience.Token);
-        host = NodeHost.Build(Config, log, new LogRing());
+        host = await LinkedHost.IsChosenAsync(Config, log, patience.Token) ? LinkedHost.Build(Config, log) : NodeHost.Build(Config, log, new LogRing());
         await host.StartAsync();
         await UntilLoggedAsync("dcron is ready");
     }

@@ -9,53 +9,68 @@ namespace Dcron.Actors.Scheduler.Partitions;
 internal sealed class KnownNodes
 {
     private readonly Dictionary<Incarnation, Slot> slots = [];
-    private List<NodeInfo>? eligible;
-    private Drains drains = Drains.None;
+    private readonly Dictionary<string, List<Slot>> byName = [];
+    private readonly Dictionary<Incarnation, List<Slot>> byPredecessor = [];
+    private readonly List<Slot> ordered = [];
+    private readonly List<Slot> uncounted = [];
+    private readonly NodeList eligible = new();
+    private HashSet<string> drained = [];
 
-    /// <summary>Those that can take new work, by name.</summary>
-    public IReadOnlyList<NodeInfo> Eligible =>
-        eligible ??= [.. slots.Values.Where(IsAble).Select(Loaded).OrderBy(n => n.Name, StringComparer.Ordinal).DistinctBy(n => n.Name)];
+    /// <summary>Those that can take new work, by name; it follows every change.</summary>
+    public IReadOnlyList<NodeInfo> Eligible => eligible;
 
     /// <param name="predecessors">Earlier processes of the node, for whose work it answers.</param>
-    public void Ready(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors) =>
-        Change(() => slots[node.Incarnation] = new Slot(node, link, session, predecessors));
+    public void Ready(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)
+    {
+        Forget(node.Incarnation);
+        var slot = slots[node.Incarnation] = new Slot(node, link, session, predecessors);
+        Add(byName, node.Name, slot);
+        foreach (var predecessor in predecessors) Add(byPredecessor, predecessor, slot);
+        Elect(node.Name);
+    }
 
     /// <param name="why">How it stands from here on.</param>
     public void Unavailable(Incarnation on, NodeStanding why)
     {
-        if (slots.TryGetValue(on, out var slot)) Change(() => (slot.Eligible, slot.Why) = (false, why));
+        if (!slots.TryGetValue(on, out var slot)) return;
+        (slot.Eligible, slot.Why) = (false, why);
+        Elect(slot.Node.Name);
     }
 
     /// <summary>How the node of a process stands, of which an earlier or later process may be known too; null: this process is not known.</summary>
     public RosterChange? StandingOf(Incarnation on, DateTimeOffset at)
     {
         if (!slots.TryGetValue(on, out var slot)) return null;
-        var able = slots.Values.FirstOrDefault(s => IsAble(s) && s.Node.Name == slot.Node.Name);
-        return new RosterChange(at, slot.Node.Name, able is not null ? NodeStanding.Able : slot.Eligible ? NodeStanding.Draining : slot.Why, (able ?? slot).Node.Tags);
+        var able = eligible.Find(slot.Node.Name);
+        var standing = able is not null ? NodeStanding.Able : slot.Eligible ? NodeStanding.Draining : slot.Why;
+        return new RosterChange(at, slot.Node.Name, standing, (able ?? slot.Node).Tags);
     }
 
     /// <summary>Takes which nodes are drained. Returns the processes of those for which that has changed.</summary>
     public IReadOnlyList<Incarnation> Take(Drains now)
     {
-        var before = drains;
-        Change(() => drains = now);
-        return [.. slots.Values.Where(s => now.Find(s.Node.Name) is null != before.Find(s.Node.Name) is null).Select(s => s.Node.Incarnation)];
+        var before = drained;
+        drained = [.. now.Nodes.Select(drain => drain.Node)];
+        var changed = slots.Values.Select(s => s.Node).Where(node => drained.Contains(node.Name) != before.Contains(node.Name)).ToList();
+        foreach (var node in changed) Elect(node.Name);
+        return [.. changed.Select(node => node.Incarnation)];
     }
 
     /// <summary>The node of a process, unless it is drained; null: that, or the process is not known.</summary>
-    public NodeInfo? Working(Incarnation on) => slots.TryGetValue(on, out var slot) && drains.Find(slot.Node.Name) is null ? slot.Node : null;
+    public NodeInfo? Working(Incarnation on) => slots.TryGetValue(on, out var slot) && !drained.Contains(slot.Node.Name) ? slot.Node : null;
 
-    public bool IsDrained(Incarnation on) => slots.TryGetValue(on, out var slot) && drains.Find(slot.Node.Name) is not null;
+    public bool IsDrained(Incarnation on) => slots.TryGetValue(on, out var slot) && drained.Contains(slot.Node.Name);
 
     /// <summary>It is no longer. Returns whose work it answered for: nobody does now.</summary>
     public ImmutableArray<Incarnation> Gone(Incarnation on)
     {
-        eligible = null;
-        return slots.Remove(on, out var slot) ? slot.Predecessors : [];
+        if (Forget(on) is not { } slot) return [];
+        Elect(slot.Node.Name);
+        return slot.Predecessors;
     }
 
     /// <summary>Whether a later process of its node is known, and knows what this one had started.</summary>
-    public bool IsAnsweredFor(Incarnation on) => slots.Values.Any(s => s.Predecessors.Contains(on));
+    public bool IsAnsweredFor(Incarnation on) => byPredecessor.ContainsKey(on);
 
     /// <summary>Whether a process knows what an earlier one of its node had started.</summary>
     public bool AnswersFor(Incarnation on, Incarnation earlier) => slots.TryGetValue(on, out var slot) && slot.Predecessors.Contains(earlier);
@@ -64,54 +79,87 @@ internal sealed class KnownNodes
     public Incarnation Answering(Incarnation on)
     {
         // A process that is dead may be known still when the next one answers already.
-        foreach (var slot in slots.Values)
-            if (slot.Predecessors.Contains(on)) return slot.Node.Incarnation;
-        return on;
+        return byPredecessor.TryGetValue(on, out var later) ? later[^1].Node.Incarnation : on;
     }
 
     /// <summary>An order for a process that is not known is dropped: its ledger, when it comes, tells what it lacks.</summary>
     public void Order(Incarnation to, Order order)
     {
         if (!slots.TryGetValue(to, out var slot)) return;
+        if (slot.Orders.Count == 0) ordered.Add(slot);
         slot.Orders.Add(order);
-        if (order is Order.Arm) slot.Placed++;
+        if (order is Order.Arm && slot.Placed++ == slot.Counted) uncounted.Add(slot);
     }
 
     /// <summary>Takes what the executors last said of how busy they are.</summary>
     public void Note(NodeLoads loads)
     {
-        foreach (var slot in slots.Values)
+        foreach (var said in loads.Nodes)
         {
-            if (loads.Nodes.FirstOrDefault(n => n.Name == slot.Node.Name) is not { Armed: { } armed, Running: { } running } said) continue;
-            // What was placed meanwhile is in this report, or in the next one.
-            slot.Placed = 0;
-            slot.Node = slot.Node with { Busy = armed + running, Capacity = said.MaxRunning ?? 0 };
+            if (said is not { Armed: { } armed, Running: { } running } || !byName.TryGetValue(said.Name, out var named)) continue;
+            foreach (var slot in named)
+            {
+                // What was placed meanwhile is in this report, or in the next one.
+                slot.Placed = 0;
+                slot.Node = slot.Node with { Busy = armed + running, Capacity = said.MaxRunning ?? 0 };
+                uncounted.Add(slot);
+            }
         }
 
         Recount();
     }
 
     /// <summary>Counts in what has been placed since the last report.</summary>
-    public void Recount() => eligible = null;
+    public void Recount()
+    {
+        foreach (var slot in uncounted)
+        {
+            slot.Counted = slot.Placed;
+            Elect(slot.Node.Name);
+        }
 
-    private bool IsAble(Slot slot) => slot.Eligible && drains.Find(slot.Node.Name) is null;
-
-    private static NodeInfo Loaded(Slot slot) => slot.Placed == 0 ? slot.Node : slot.Node with { Busy = slot.Node.Busy + slot.Placed };
+        uncounted.Clear();
+    }
 
     public void SendOrders(IActorRef self)
     {
-        foreach (var slot in slots.Values)
+        foreach (var slot in ordered)
         {
             if (slot.Orders.Count == 0) continue;
             slot.Link.Tell(new SendOrders(slot.Session, [.. slot.Orders]), self);
             slot.Orders.Clear();
         }
+
+        ordered.Clear();
     }
 
-    private void Change(Action change)
+    // Of the processes of one name, the one that was last heard takes the work.
+    private void Elect(string name)
     {
-        change();
-        eligible = null;
+        if (drained.Contains(name) || byName.GetValueOrDefault(name)?.FindLast(s => s.Eligible) is not { } slot) eligible.Remove(name);
+        else eligible.Set(slot.Placed == 0 ? slot.Node : slot.Node with { Busy = slot.Node.Busy + slot.Placed });
+    }
+
+    private Slot? Forget(Incarnation on)
+    {
+        if (!slots.Remove(on, out var slot)) return null;
+        slot.Orders.Clear();
+        if (slot.Placed != slot.Counted) uncounted.Remove(slot);
+        Remove(byName, slot.Node.Name, slot);
+        foreach (var predecessor in slot.Predecessors) Remove(byPredecessor, predecessor, slot);
+        return slot;
+    }
+
+    private static void Add<TKey>(Dictionary<TKey, List<Slot>> index, TKey key, Slot slot)
+        where TKey : notnull
+    {
+        if (!index.TryAdd(key, [slot])) index[key].Add(slot);
+    }
+
+    private static void Remove<TKey>(Dictionary<TKey, List<Slot>> index, TKey key, Slot slot)
+        where TKey : notnull
+    {
+        if (index[key].Remove(slot) && index[key].Count == 0) index.Remove(key);
     }
 
     private sealed class Slot(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)
@@ -121,6 +169,9 @@ internal sealed class KnownNodes
 
         /// <summary>Attempts armed there by this partition since the node last said how busy it is.</summary>
         public int Placed { get; set; }
+
+        /// <summary>How many of those the list of eligible nodes shows.</summary>
+        public int Counted { get; set; }
 
         public IActorRef Link { get; } = link;
         public long Session { get; } = session;

@@ -9,6 +9,8 @@ public static class Placement
     /// <summary>For a node that has not said how many attempts it runs at once.</summary>
     private const int UsualCapacity = 200;
 
+    private const int LookedAt = 64;
+
     /// <summary>As many eligible nodes as the target asks for, or as there are; empty when none is.</summary>
     public static IReadOnlyList<NodeInfo> Choose(JobState job, PlanningContext context, ExecutionId execution)
     {
@@ -17,10 +19,9 @@ public static class Placement
         var eligible = Targeting.Eligible(target, context.Nodes);
         if (target.Nodes is not { } wanted || wanted >= eligible.Count) return eligible;
         if (wanted == 1) return [One(job, eligible, execution)];
-        if (target.Place == PlacementPolicy.LeastRunning)
-            return [.. eligible.OrderBy(n => Load(job, n)).ThenBy(n => StableHash.Of($"{execution} {n.Name}")).Take(wanted)];
-        var start = After(job.LastNode, eligible);
-        return [.. Enumerable.Range(0, wanted).Select(i => eligible[(start + i) % eligible.Count])];
+        return target.Place == PlacementPolicy.LeastRunning
+            ? LeastBusy(job, eligible, execution, wanted)
+            : Targeting.From(eligible, After(job.LastNode, eligible), wanted);
     }
 
     /// <summary>One eligible node that is not in <paramref name="taken"/>; null when there is none.</summary>
@@ -28,7 +29,7 @@ public static class Placement
     {
         var target = job.Definition.Target;
         if (target.Place == PlacementPolicy.Random) return Targeting.ChooseOther(target, context.Nodes, execution, taken);
-        var free = Targeting.Eligible(target, context.Nodes).Where(n => !taken.Contains(n.Name)).ToList();
+        var free = Targeting.Free(target, context.Nodes, taken);
         return free.Count == 0 ? null : One(job, free, execution);
     }
 
@@ -36,7 +37,7 @@ public static class Placement
     {
         if (job.Definition.Target.Place == PlacementPolicy.RoundRobin) return nodes[After(job.LastNode, nodes)];
         if (nodes.Count == 1) return nodes[0];
-        var hash = StableHash.Of(execution.ToString());
+        var hash = Targeting.HashOf(execution);
         var count = (ulong)nodes.Count;
         var first = hash % count;
         var second = (first + 1 + hash / count % (count - 1)) % count;
@@ -47,9 +48,22 @@ public static class Placement
     // The place of the first node behind the last one in order of name, in which they come; the first of all when there is none.
     private static int After(string last, IReadOnlyList<NodeInfo> nodes)
     {
-        for (var i = 0; i < nodes.Count; i++)
-            if (string.CompareOrdinal(nodes[i].Name, last) > 0) return i;
-        return 0;
+        var (low, high) = (0, nodes.Count);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            if (string.CompareOrdinal(nodes[middle].Name, last) > 0) high = middle;
+            else low = middle + 1;
+        }
+
+        return low % nodes.Count;
+    }
+
+    // Of very many only some are looked at, from where the hash says.
+    private static IReadOnlyList<NodeInfo> LeastBusy(JobState job, IReadOnlyList<NodeInfo> nodes, ExecutionId execution, int wanted)
+    {
+        var drawn = Targeting.From(nodes, (int)(Targeting.HashOf(execution) % (ulong)nodes.Count), Math.Min(nodes.Count, Math.Max(LookedAt, 2 * wanted)));
+        return [.. drawn.OrderBy(n => Load(job, n)).ThenBy(n => StableHash.Of($"{execution} {n.Name}")).Take(wanted)];
     }
 
     // What this job has open counts at once, before its node has reported it: so what one decision plans spreads, too.

@@ -81,6 +81,20 @@ internal static class ViewJsonNodes
         json.WriteString("warning"u8, node.Warning);
         json.WritePropertyName("drained"u8);
         Write(json, node.Drain);
+        if (node.IsLinked) json.WriteBoolean("linked"u8, true);
+    }
+
+    public static void Write(Utf8JsonWriter json, NodeGroup group)
+    {
+        json.WriteStartObject();
+        json.WriteString("value"u8, group.Value);
+        json.WriteNumber("nodes"u8, group.Nodes);
+        json.WriteNumber("up"u8, group.Up);
+        json.WriteNumber("drained"u8, group.Drained);
+        json.WriteNumber("armed"u8, group.Armed);
+        json.WriteNumber("running"u8, group.Running);
+        json.WriteNumber("queued"u8, group.Queued);
+        json.WriteEndObject();
     }
 
     public static void Write(Utf8JsonWriter json, ClusterView cluster, ImmutableArray<MembersSeen> seen)

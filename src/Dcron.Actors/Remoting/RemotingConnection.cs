@@ -9,7 +9,9 @@ using Dcron.Actors.Wire.Frames;
 namespace Dcron.Actors.Remoting;
 
 /// <summary>Carries frames to and from one peer, each behind its length. Whatever goes wrong ends this connection, and nothing else.</summary>
-internal sealed class TlsConnection(TlsTransport transport, TlsSession session, Admission admission, Address remote) : FrameHandle(transport.Address, remote)
+/// <param name="admission">Null: the cluster is open.</param>
+internal sealed class RemotingConnection(SocketTransport transport, PeerSocket peer, Admission? admission, Address remote)
+    : FrameHandle(transport.Address, remote)
 {
     private const int MaxWaitingBytes = 16 << 20;
 
@@ -30,21 +32,22 @@ internal sealed class TlsConnection(TlsTransport transport, TlsSession session, 
     private long waitingBytes;
     private volatile bool isClosing;
 
-    private string Who => $"{session.Peer.Name} ({RemoteAddress.Host})";
+    private string Who => peer.Tls is { } tls ? $"{tls.Peer.Name} ({RemoteAddress.Host})" : $"at {RemoteAddress.Host}";
 
     /// <summary>Ends with the connection, and never fails.</summary>
-    public async Task RunAsync()
+    /// <param name="opening">The length of the first frame, where that has been read.</param>
+    public async Task RunAsync(byte[]? opening)
     {
-        await Task.WhenAll(UntilEndAsync(ReceiveAsync()), UntilEndAsync(SendAsync()));
+        await Task.WhenAll(UntilEndAsync(ReceiveAsync(opening)), UntilEndAsync(SendAsync()));
         waiting.Writer.TryComplete();
-        session.Dispose();
+        peer.Dispose();
         closed.SetResult();
         _ = TellEndAsync();
     }
 
     public void EndIfRevoked()
     {
-        if (session.IsTrusted) return;
+        if (peer.Tls is not { IsTrusted: false }) return;
         transport.Refusals.Warn($"The connection with node {Who} is ended: its certificate is not trusted any more");
         _ = end.CancelAsync();
     }
@@ -78,42 +81,42 @@ internal sealed class TlsConnection(TlsTransport transport, TlsSession session, 
         catch (Exception e)
         {
             if (e is AuthenticationException or InvalidDataException) transport.Refusals.Warn($"Node {Who} is refused: {e.Message}");
-            else if (e is IOException && admission.IsUnanswered && !isClosing)
+            else if (e is IOException && admission is { IsUnanswered: true } && !isClosing)
                 transport.Refusals.Warn($"Node {Who} hangs up without an answer. If that lasts it refuses this node, and its log says why");
             else transport.Log.Debug("The connection with node {0} ends: {1}", Who, e.Message);
             await end.CancelAsync();
         }
     }
 
-    private async Task ReceiveAsync()
+    private async Task ReceiveAsync(byte[]? opening)
     {
         var akka = await ReadHandlerSource.Task.WaitAsync(TakenWithin, transport.Clock, end.Token);
         // Akka names its listener from within an actor, whose thread must not go on here.
         await Task.CompletedTask.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
-        var header = new byte[sizeof(uint)];
-        while (true)
+        var header = opening ?? new byte[sizeof(uint)];
+        for (var isRead = opening is not null; ; isRead = false)
         {
-            await session.Stream.ReadExactlyAsync(header, end.Token);
+            if (!isRead) await peer.Stream.ReadExactlyAsync(header, end.Token);
             var length = BinaryPrimitives.ReadUInt32LittleEndian(header);
             if (length > transport.MaximumPayloadBytes + WrappingBytes)
                 throw new InvalidDataException($"it sends a frame of {length} bytes, more than akka.remote.dot-netty.tcp.maximum-frame-size");
             var frame = new byte[length];
-            await session.Stream.ReadExactlyAsync(frame, end.Token);
+            await peer.Stream.ReadExactlyAsync(frame, end.Token);
             end.Token.ThrowIfCancellationRequested();
-            if (admission.Admits(frame)) akka.Notify(Received(frame));
+            if (admission?.Admits(frame) != false) akka.Notify(Received(frame));
         }
     }
 
     private async Task SendAsync()
     {
         var header = new byte[sizeof(int)];
-        var records = new BufferedStream(session.Stream, RecordBytes);
+        var records = new BufferedStream(peer.Stream, RecordBytes);
         while (await waiting.Reader.WaitToReadAsync(end.Token))
         {
             while (waiting.Reader.TryRead(out var frame))
             {
                 // One that has lied in gossip may keep silent, and just listen.
-                if (admission.RefuseAsMember() is { } lie) throw new AuthenticationException(lie);
+                if (admission?.RefuseAsMember() is { } lie) throw new AuthenticationException(lie);
                 BinaryPrimitives.WriteInt32LittleEndian(header, frame.Length);
                 await records.WriteAsync(header, end.Token);
                 await records.WriteAsync(frame, end.Token);
@@ -124,6 +127,6 @@ internal sealed class TlsConnection(TlsTransport transport, TlsSession session, 
         }
 
         // Closing with something unread would reset the connection, and the peer might lose the last frames.
-        session.EndSending();
+        peer.EndSending();
     }
 }

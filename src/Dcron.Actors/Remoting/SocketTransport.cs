@@ -6,37 +6,40 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
+using Dcron.Actors.Links;
 using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
 
 /// <summary>
-/// Akka's transport for a cluster with certificates; Akka creates it where <see cref="TlsRemoting"/> says so. Akka's own does not tell whose
-/// certificate a message came by, and ends the node when a handshake fails. This one stands in its place, with the same addresses and settings.
+/// Akka's transport for nodes with certificates and for those that take links; Akka creates it where <see cref="RemotingSetup"/> says so. Akka's own
+/// does not tell whose certificate a message came by, ends the node when a handshake fails, and shares its port with nothing. This one stands in its
+/// place, with the same addresses, settings and frames.
 /// </summary>
-internal sealed class TlsTransport : Transport
+internal sealed class SocketTransport : Transport
 {
     /// <summary>Callers that have not shown a certificate yet. The oldest makes way, so that silent ones neither use up sockets nor keep nodes out.</summary>
     internal const int MaxCallers = 256;
 
     private static readonly TimeSpan AcceptAgainAfter = TimeSpan.FromMilliseconds(100);
 
-    private readonly NodeTrust trust;
+    private readonly NodeTrust? trust;
+    private readonly Task<IActorRef>? hub;
     private readonly TimeSpan connectWithin;
     private readonly TaskCompletionSource<IAssociationEventListener> akka = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly ConcurrentDictionary<TlsConnection, bool> connections = [];
+    private readonly ConcurrentDictionary<RemotingConnection, bool> connections = [];
     private readonly Socket?[] callers = new Socket?[MaxCallers];
     private readonly CancellationTokenSource stop = new();
     private Task listening = Task.CompletedTask;
 
-    public TlsTransport(ActorSystem system, Config config)
+    public SocketTransport(ActorSystem system, Config config)
     {
-        var setup = system.Settings.Setup.Get<TlsRemoting>().Value;
-        (System, Config, trust, Clock) = (system, config, setup.Trust, setup.Clock);
+        var setup = system.Settings.Setup.Get<RemotingSetup>().Value;
+        (System, Config, trust, hub, Clock) = (system, config, setup.Trust, setup.Hub, setup.Clock);
         SchemeIdentifier = "tcp";
         MaximumPayloadBytes = config.GetByteSize("maximum-frame-size") ?? 0;
         connectWithin = config.GetTimeSpan("connection-timeout");
-        Log = Logging.GetLogger(system.EventStream, typeof(TlsTransport));
+        Log = Logging.GetLogger(system.EventStream, typeof(SocketTransport));
         Refusals = new RefusalLog(Log, Clock);
     }
 
@@ -61,7 +64,7 @@ internal sealed class TlsTransport : Transport
         Address = AddressOf(
             Config.GetString("public-hostname") is { Length: > 0 } publicHost ? publicHost : host,
             Config.GetInt("public-port") is > 0 and var publicPort ? publicPort : ((IPEndPoint)listener.LocalEndpoint).Port);
-        trust.Changed += EndRevoked;
+        trust?.Changed += EndRevoked;
         listening = Task.Run(() => AcceptAsync(listener), CancellationToken.None);
         return (Address, akka);
     }
@@ -70,7 +73,7 @@ internal sealed class TlsTransport : Transport
 
     public override async Task<bool> Shutdown()
     {
-        trust.Changed -= EndRevoked;
+        trust?.Changed -= EndRevoked;
         await stop.CancelAsync().ConfigureAwait(false);
         await Task.WhenAll([listening, .. connections.Keys.Select(c => c.CloseAsync())]).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return true;
@@ -81,23 +84,23 @@ internal sealed class TlsTransport : Transport
         using var patience = new CancellationTokenSource(connectWithin, Clock);
         await using var stopping = stop.Token.Register(patience.Cancel);
         Socket? socket = null;
-        TlsSession? session = null;
+        PeerSocket? peer = null;
         try
         {
             var host = remote.Host!.Trim('[', ']');
-            socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+            socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
             await socket.ConnectAsync(await ResolveAsync(host, patience.Token), remote.Port!.Value, patience.Token);
-            session = new TlsSession(socket, trust);
-            await session.DialAsync(host, patience.Token);
-            return Open(session, remote, dialled: remote);
+            peer = new PeerSocket(socket, trust);
+            if (peer.Tls is { } tls) await tls.DialAsync(host, patience.Token);
+            return Open(peer, remote, opening: null);
         }
         catch (Exception e)
         {
-            session?.Dispose();
+            peer?.Dispose();
             socket?.Dispose();
             var who = $"What listens at {remote.Host}:{remote.Port}";
             if (e is AuthenticationException) Refusals.Warn($"{who} is refused: {e.Message}");
-            else if (session is not null && !stop.IsCancellationRequested)
+            else if (peer is not null && !stop.IsCancellationRequested)
                 Refusals.Warn($"{who} does not finish a TLS handshake: it is no node, one without certificates, or one that stalls or ends");
 
             // To Akka it is a closed port: it leaves the address alone for a moment, and tries again.
@@ -115,7 +118,7 @@ internal sealed class TlsTransport : Transport
             {
                 var (socket, taken) = (await listener.AcceptSocketAsync(stop.Token), place);
                 Interlocked.Exchange(ref callers[taken], socket)?.Dispose();
-                _ = Task.Run(() => AnswerAsync(socket, taken), CancellationToken.None);
+                _ = trust is null ? AnswerAsync(socket, taken) : Task.Run(() => AnswerAsync(socket, taken), CancellationToken.None);
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
@@ -130,16 +133,24 @@ internal sealed class TlsTransport : Transport
         using var patience = new CancellationTokenSource(connectWithin, Clock);
         await using var stopping = stop.Token.Register(patience.Cancel);
         IPEndPoint? from = null;
-        TlsSession? session = null;
+        PeerSocket? peer = null;
         try
         {
             from = (IPEndPoint)socket.RemoteEndPoint!;
-            socket.NoDelay = true;
-            session = new TlsSession(socket, trust);
-            await session.AnswerAsync(patience.Token);
+            peer = new PeerSocket(socket, trust);
+            if (peer.Tls is { } tls) await tls.AnswerAsync(patience.Token);
             Interlocked.CompareExchange(ref callers[place], null, socket);
+            var opening = new byte[sizeof(uint)];
+            await peer.Stream.ReadExactlyAsync(opening, patience.Token);
+            if (Line.Opening.SequenceEqual(opening))
+            {
+                if (hub is null) peer.Dispose();
+                else (await hub.WaitAsync(patience.Token)).Tell(peer, ActorRefs.NoSender);
+                return;
+            }
+
             var listener = await akka.Task.WaitAsync(patience.Token);
-            listener.Notify(new InboundAssociation(Open(session, AddressOf(from.Address.ToString(), from.Port), dialled: null)));
+            listener.Notify(new InboundAssociation(Open(peer, AddressOf(from.Address.ToString(), from.Port), opening)));
         }
         catch (Exception e)
         {
@@ -147,18 +158,20 @@ internal sealed class TlsTransport : Transport
             if (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
                 Log.Debug("A caller from {0} did not finish its handshake: {1}", from, e.Message);
             else Refusals.Warn($"A caller from {from?.Address} is refused: {e.Message}");
-            session?.Dispose();
+            peer?.Dispose();
             socket.Dispose();
         }
     }
 
-    private TlsConnection Open(TlsSession session, Address remote, Address? dialled)
+    /// <param name="opening">What a caller has said first; null: this node has called.</param>
+    private RemotingConnection Open(PeerSocket peer, Address remote, byte[]? opening)
     {
-        var connection = new TlsConnection(this, session, new Admission(System, session, Address, dialled, Refusals), remote);
+        var admission = peer.Tls is { } tls ? new Admission(System, tls, Address, dialled: opening is null ? remote : null, Refusals) : null;
+        var connection = new RemotingConnection(this, peer, admission, remote);
         connections[connection] = true;
         // It may have been since its certificate was checked.
         connection.EndIfRevoked();
-        _ = connection.RunAsync().ContinueWith(ended => connections.TryRemove(connection, out _), TaskScheduler.Default);
+        _ = connection.RunAsync(opening).ContinueWith(ended => connections.TryRemove(connection, out _), TaskScheduler.Default);
         if (stop.IsCancellationRequested) _ = connection.CloseAsync();
         return connection;
     }

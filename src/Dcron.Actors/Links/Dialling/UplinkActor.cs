@@ -1,0 +1,257 @@
+using System.Collections.Immutable;
+using Akka;
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Trust;
+using Dcron.Core.Executions;
+using Dcron.Core.Links;
+using Dcron.Core.Trust;
+
+namespace Dcron.Actors.Links.Dialling;
+
+/// <summary>
+/// A linked executor's end of its link: keeps a line to every scheduler node, and hands the executor what comes by them. It knows the ticket of its
+/// process, so when it dies the node ends.
+/// </summary>
+internal sealed class UplinkActor : UntypedActor
+{
+    private const int WarnEverySeconds = 30;
+
+    /// <summary>Hung up on so often, and greeted by none, it ends: the cluster may have gone back to a release without links.</summary>
+    private const int MaxHangUps = 60;
+
+    private readonly ILoggingAdapter log = Context.GetLogger();
+    private readonly LinkPatience patience = LinkHosting.PatienceOf(Context.System);
+    private readonly Dictionary<string, HubEnd> hubs = [];
+    private readonly HubViews views = new();
+    private readonly CancellationTokenSource stop = new();
+    private readonly DcronSettings settings;
+    private readonly Uplink uplink;
+    private readonly TimeProvider clock;
+    private readonly WakeTimer everySecond;
+    private LinkCall call;
+    private ImmutableArray<string> hearsay = [];
+    private (HubEnd? By, long Term, long Session) hello;
+    private (IActorRef? Asker, long Version) trustWanted;
+    private int secondsAlone;
+    private int hangUps;
+    private bool isOut;
+
+    public UplinkActor(DcronSettings settings, LinkCall call, Uplink uplink, TimeProvider clock)
+    {
+        (this.settings, this.call, this.uplink, this.clock) = (settings, call, uplink, clock);
+        everySecond = new WakeTimer(clock, Self);
+    }
+
+    protected override void PreStart() => Tick();
+
+    protected override void PostRestart(Exception reason) => End($"its link has failed: {reason.Message}");
+
+    protected override void PostStop()
+    {
+        stop.Cancel();
+        everySecond.Dispose();
+        foreach (var hub in hubs.Values) hub.Line?.Dispose();
+    }
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Heard m: if (m.Hub.Line == m.Line) OnHeard(m.Hub, m.Message, m.Lane); break;
+            case Broken m: if (m.Hub.Line == m.Line) Close(m.Hub, m.Why); break;
+            case Wake: Tick(); break;
+            case Dial m: OnDialled(hubs[m.Address], m); break;
+            case TrustReport m: trustWanted = (Sender, m.Version); hello.By?.Hub.Tell(m); break;
+            case LinkFarewell m: Leave(m); break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    private void Tick()
+    {
+        if (isOut) return;
+        foreach (var hub in hubs.Values) hub.Line?.Tick(patience.Broken);
+        DialMissing();
+        secondsAlone = hubs.Values.Any(hub => hub.IsAdmitted) ? 0 : secondsAlone + 1;
+        if (secondsAlone % WarnEverySeconds == patience.Broken % WarnEverySeconds && secondsAlone > 0)
+            log.Warning("This node has no link, and goes on dialling. {0}.", string.Join("; ", hubs.Values.Select(TroubleOf)));
+        everySecond.At(clock.Now().AddSeconds(1));
+
+        static string TroubleOf(HubEnd hub) => $"{hub.Address}: {(hub.Line is null ? hub.Trouble?.TrimEnd('.') ?? "no answer" : "it waits for the scheduler")}";
+    }
+
+    private void DialMissing()
+    {
+        HashSet<string> wanted = [.. views.Hubs, .. views.Coming, .. hubs.Values.Any(hub => hub.Line is not null) ? [] : settings.Seeds.Concat(hearsay)];
+        foreach (var (address, hub) in hubs)
+            if (hub is { Line: null, IsDialled: false } && !wanted.Contains(address)) hubs.Remove(address);
+        foreach (var hub in wanted.Select(HubAt).Where(hub => hub is { Line: null, IsDialled: false }))
+        {
+            hub.IsDialled = true;
+            // A newcomer is alone in dialling; all others have lost the same line.
+            _ = DialAsync(hub.Address, call.Node.Ticket == 0 ? TimeSpan.Zero : views.Spread * Random.Shared.NextDouble(), stop.Token).PipeTo(Self);
+        }
+    }
+
+    private async Task<Dial> DialAsync(string address, TimeSpan after, CancellationToken cancel)
+    {
+        await Task.Delay(after, clock, cancel).ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
+        return await Dial.ToAsync(address, settings.Trust, clock, cancel);
+    }
+
+    private HubEnd HubAt(string address) => hubs.TryGetValue(address, out var hub) ? hub : hubs[address] = new HubEnd(Context.System, address);
+
+    private void OnDialled(HubEnd hub, Dial dial)
+    {
+        hub.IsDialled = false;
+        if (dial is Dial.Failed failed)
+        {
+            hub.Trouble = failed.Why;
+            if (failed.HungUp && secondsAlone > 0 && call.Node.Ticket != 0 && ++hangUps == MaxHangUps) End("no scheduler node takes its link any more");
+        }
+
+        if (dial is not Dial.Answered { Line: var line, View: var view }) return;
+        (hangUps, hearsay) = (0, view.Hubs);
+        // A seed may be another name of a node, or a load balancer: each scheduler node counts once, by its own address.
+        if (isOut || view.Self != hub.Address)
+        {
+            hub.Trouble = $"it is known as {view.Self}";
+            line.Dispose();
+            return;
+        }
+
+        var actor = Self;
+        line.Send(call);
+        hub.Line = line;
+        _ = Task.Run(() => ListenAsync(hub, line, actor));
+        OnView(hub, view);
+    }
+
+    private async Task ListenAsync(HubEnd hub, Line line, IActorRef actor)
+    {
+        Credentials? checkedBy = null;
+        try
+        {
+            while (true)
+            {
+                var (message, lane) = await line.ReadAsync();
+                if (settings.Trust?.Present is { } present && !ReferenceEquals(present, checkedBy))
+                    checkedBy = line.Peer.Tls!.IsTrusted ? present : throw new InvalidDataException("its certificate is not trusted any more");
+                // Before what follows: after its own revocation that is the end.
+                if (message is ClusterTrust told) uplink.Follow(told);
+                actor.Tell(new Heard(hub, line, message, lane), ActorRefs.NoSender);
+            }
+        }
+        catch (Exception e)
+        {
+            line.Dispose();
+            actor.Tell(new Broken(hub, line, e is InvalidDataException ? e.Message : "the line broke"), ActorRefs.NoSender);
+        }
+    }
+
+    private void OnHeard(HubEnd hub, object message, Lane lane)
+    {
+        switch (message)
+        {
+            case HubView m: OnView(hub, m); break;
+            case LinkAdmitted m: OnAdmitted(hub, m.Ticket); break;
+            case LinkRefused { IsFinal: true } m: End(m.Why); break;
+            case LinkRefused m: Close(hub, $"it refuses this node: {m.Why}"); break;
+            case ClusterTrust m: if (m.Version > trustWanted.Version) trustWanted.Asker?.Tell(m); break;
+            case Hello m: OnHello(hub, m); break;
+            case OrderBatch when hub != hello.By: break; // overtaken by a hello that came another way
+            case AskOutput: Context.ActorSelection(uplink.Executor.Path / OutputDesk.Name).Tell(message, hub.On(lane)); break;
+            case LeaveCluster m: OnLeave(m, hub.On(lane)); break;
+            default: uplink.Executor.Tell(message, hub.On(lane)); break;
+        }
+    }
+
+    private void OnView(HubEnd hub, HubView view)
+    {
+        const string membersOnly = "a scheduler node of the cluster takes no links, such as one of an earlier release";
+        if (view.Offer == LinkOffer.Later) Close(hub, "it is in no cluster now");
+        else if (view.Offer == LinkOffer.MembersOnly) End(membersOnly);
+        else
+        {
+            views.Note(view);
+            var isNews = views.Hubs.Concat(views.Coming).Any(address => !hubs.ContainsKey(address));
+            SetPeers();
+            if (isNews) DialMissing();
+        }
+    }
+
+    private void OnAdmitted(HubEnd hub, long ticket)
+    {
+        // It was taken out between the two, and what it holds may have run elsewhere.
+        if (call.Node.Ticket != 0 && call.Node.Ticket != ticket)
+        {
+            End("the cluster went on without it");
+            return;
+        }
+
+        if (secondsAlone >= patience.Broken) log.Info("This node has a link to {0}.", hub.Address);
+        (call, hub.IsAdmitted, secondsAlone) = (call with { Node = call.Node with { Ticket = ticket } }, true, 0);
+        SetPeers();
+    }
+
+    // Each session has one way, so that its orders stay in order.
+    private void OnHello(HubEnd hub, Hello said)
+    {
+        if ((said.Term, said.Session).CompareTo((hello.Term, hello.Session)) < 0) return;
+        (hello, call) = ((hub, said.Term, said.Session), call with { Term = said.Term });
+        uplink.Executor.Tell(said, hub.On(Lane.Scheduler));
+        uplink.Ready();
+    }
+
+    private void SetPeers()
+    {
+        // Executors differ in whose history they try first.
+        var histories = hubs.Values.Where(hub => hub.IsAdmitted).OrderBy(hub => Core.Jobs.StableHash.Of($"{hub.Address} {call.Node.Name}"));
+        uplink.Peers.Set([.. views.Hubs.Select(a => HubAt(a).Hub)], [.. views.Coming.Select(a => HubAt(a).Hub)], [.. histories.Select(hub => hub.History)]);
+    }
+
+    private void Close(HubEnd hub, string why)
+    {
+        hub.Line?.Dispose();
+        (hub.Line, hub.IsAdmitted, hub.Trouble) = (null, false, why);
+        views.Closed(hub.Address);
+        SetPeers();
+    }
+
+    private void OnLeave(LeaveCluster asked, IActorRef asker)
+    {
+        log.Info("This node leaves the cluster: {0}.", asked.Why);
+        asker.Tell(new Departing());
+        uplink.End(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
+    }
+
+    private void Leave(LinkFarewell farewell)
+    {
+        isOut = true;
+        var open = hubs.Values.Select(hub => hub.Line).OfType<Line>().ToList();
+        foreach (var line in open) line.Send(farewell);
+        _ = Task.WhenAll(open.Select(line => line.CloseAsync(clock))).PipeTo(Sender, success: () => Done.Instance);
+    }
+
+    private void End(string why)
+    {
+        if (isOut) return;
+        isOut = true;
+        log.Error("This node ends: {0}.", why);
+        foreach (var hub in hubs.Values.ToList()) Close(hub, why);
+        uplink.End(CoordinatedShutdown.ClusterDowningReason.Instance);
+    }
+
+    private sealed record Heard(HubEnd Hub, Line Line, object Message, Lane Lane);
+
+    private sealed record Broken(HubEnd Hub, Line Line, string Why);
+}
+
+/// <summary>What a link serves.</summary>
+/// <param name="Ready">A scheduler has said hello.</param>
+/// <param name="End">The node is to end.</param>
+/// <param name="Follow">Takes who belongs to the cluster; it may write files.</param>
+internal sealed record Uplink(IActorRef Executor, LinkedPeers Peers, Action Ready, Action<CoordinatedShutdown.Reason> End, Action<ClusterTrust> Follow);

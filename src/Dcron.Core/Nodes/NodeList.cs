@@ -1,0 +1,110 @@
+using System.Collections;
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Nodes;
+
+/// <summary>Executors in order of name, one of each, indexed so that choosing among thousands costs what choosing among three does. Not thread-safe.</summary>
+public sealed class NodeList : IReadOnlyList<NodeInfo>
+{
+    private readonly Group all = new([]);
+    private readonly Dictionary<string, Seat> byName = [];
+    private readonly Dictionary<Incarnation, Seat> byProcess = [];
+    private readonly Dictionary<(string, string), Group> byTag = [];
+    private readonly Dictionary<ImmutableSortedDictionary<string, string>, Group> byTags = new(
+        EqualityComparer<ImmutableSortedDictionary<string, string>>.Create((a, b) => a!.Count == b!.Count && Targeting.HasAll(a, b), HashOf));
+
+    public int Count => all.Count;
+
+    public NodeInfo this[int index] => all[index];
+
+    public NodeInfo? Find(string name) => byName.GetValueOrDefault(name)?.Node;
+
+    public NodeInfo? Find(Incarnation process) => byProcess.GetValueOrDefault(process)?.Node;
+
+    /// <summary>In the place of any of its name.</summary>
+    public void Set(NodeInfo node)
+    {
+        if (byProcess.TryGetValue(node.Incarnation, out var seat) && ReferenceEquals(seat.Node.Tags, node.Tags))
+        {
+            seat.Node = node;
+            return;
+        }
+
+        Remove(node.Name);
+        byName[node.Name] = byProcess[node.Incarnation] = seat = new Seat { Node = node };
+        all.Add(seat);
+        foreach (var (key, value) in node.Tags) (byTag.GetValueOrDefault((key, value)) ?? (byTag[(key, value)] = new Group([]))).Add(seat);
+        byTags.Clear();
+    }
+
+    public void Remove(string name)
+    {
+        if (!byName.Remove(name, out var seat)) return;
+        byProcess.Remove(seat.Node.Incarnation);
+        all.Remove(seat);
+        foreach (var (key, value) in seat.Node.Tags)
+        {
+            byTag[(key, value)].Remove(seat);
+            if (byTag[(key, value)].Count == 0) byTag.Remove((key, value));
+        }
+
+        byTags.Clear();
+    }
+
+    /// <summary>Those that have all these tags; good until the next change.</summary>
+    public IReadOnlyList<NodeInfo> With(ImmutableSortedDictionary<string, string> tags)
+    {
+        if (tags.IsEmpty) return all;
+        if (tags.Count > 1 && byTags.TryGetValue(tags, out var known)) return known;
+        var fewest = all;
+        foreach (var (key, value) in tags)
+        {
+            if (!byTag.TryGetValue((key, value), out var group)) return [];
+            if (group.Count < fewest.Count) fewest = group;
+        }
+
+        return tags.Count == 1 ? fewest : byTags[tags] = fewest.Having(tags);
+    }
+
+    public IEnumerator<NodeInfo> GetEnumerator() => all.GetEnumerator();
+
+    IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+
+    /// <summary>One of some nodes as a list, which is made once where they come from here.</summary>
+    internal static IReadOnlyList<NodeInfo> Only(IReadOnlyList<NodeInfo> nodes, int index) => nodes is Group group ? group.Only(index) : [nodes[index]];
+
+    private static int HashOf(ImmutableSortedDictionary<string, string> tags)
+    {
+        var hash = 0;
+        foreach (var (key, value) in tags) hash ^= HashCode.Combine(key, value);
+        return hash;
+    }
+
+    private sealed class Seat : IComparable<Seat>
+    {
+        public NodeInfo[] Alone { get; } = new NodeInfo[1];
+
+        public required NodeInfo Node { get => Alone[0]; set => Alone[0] = value; }
+
+        public int CompareTo(Seat? other) => string.CompareOrdinal(Node.Name, other?.Node.Name);
+    }
+
+    private sealed class Group(List<Seat> seats) : IReadOnlyList<NodeInfo>
+    {
+        public int Count => seats.Count;
+
+        public NodeInfo this[int index] => seats[index].Node;
+
+        public NodeInfo[] Only(int index) => seats[index].Alone;
+
+        public void Add(Seat seat) => seats.Insert(~seats.BinarySearch(seat), seat);
+
+        public void Remove(Seat seat) => seats.RemoveAt(seats.BinarySearch(seat));
+
+        public Group Having(ImmutableSortedDictionary<string, string> tags) => new(seats.FindAll(seat => Targeting.HasAll(seat.Node.Tags, tags)));
+
+        public IEnumerator<NodeInfo> GetEnumerator() => seats.Select(seat => seat.Node).GetEnumerator();
+
+        IEnumerator IEnumerable.GetEnumerator() => GetEnumerator();
+    }
+}

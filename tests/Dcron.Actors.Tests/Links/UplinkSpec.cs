@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
+using System.Threading.Channels;
+using Akka.Actor;
+using Dcron.Actors.Links;
+using Dcron.Actors.Links.Dialling;
+using Dcron.Actors.Links.Hub;
+using Dcron.Actors.Remoting;
+using Dcron.Actors.Wire;
+using Dcron.Core.Executions;
+using Dcron.Core.Links;
+using Dcron.Core.Nodes;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Actors.Tests.Links;
+
+/// <summary>An executor's end of its link, against two hubs on loopback that the test plays.</summary>
+public sealed class UplinkSpec : IAsyncDisposable
+{
+    private readonly TcpListener[] hubs = [new(IPAddress.Loopback, 0), new(IPAddress.Loopback, 0)];
+    private readonly CancellationTokenSource patience = new(TimeSpan.FromMinutes(2), TimeProvider.System);
+    private readonly Channel<object> heard = Channel.CreateUnbounded<object>();
+    private readonly List<Line> lines = [];
+    private readonly DcronSettings settings;
+    private ActorSystem? system;
+
+    public UplinkSpec()
+    {
+        foreach (var hub in hubs) hub.Start();
+        settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "web", Seeds = [$"{hubs[0].LocalEndpoint}"] };
+    }
+
+    [Fact]
+    public async Task Takes_orders_only_by_the_way_of_the_latest_hello_and_ends_at_a_second_ticket()
+    {
+        var self = Start();
+        var (old, present) = (await AnswerAsync(0, LinkOffer.Open), await AnswerAsync(1, LinkOffer.Open));
+        Assert.Equal(self, Assert.IsType<LinkCall>((await present.ReadAsync(NodeRoles.Executor, patience.Token)).Message).Node.Process);
+        present.Send(new LinkAdmitted(5));
+        present.Send(new Hello(1, self, Session: 2));
+        Assert.Equal(new Hello(1, self, Session: 2), await heard.Reader.ReadAsync(patience.Token));
+
+        foreach (var late in new object[] { new LinkAdmitted(5), new Hello(1, self, Session: 1), new OrderBatch(1, self, 1, []), new Pulse(1, self, 0) })
+            old.Send(late);
+        Assert.IsType<Pulse>(await heard.Reader.ReadAsync(patience.Token));
+
+        old.Send(new LinkAdmitted(9));
+        old.Send(new Pulse(1, self, 0));
+        Assert.IsType<CoordinatedShutdown.ClusterDowningReason>(await heard.Reader.ReadAsync(patience.Token));
+    }
+
+    [Theory]
+    [InlineData("executor", true)]
+    [InlineData("api setting:links=on", true)]
+    [InlineData("api", false)]
+    [InlineData("scheduler", false)]
+    public async Task Links_only_where_all_scheduler_and_api_nodes_know_links(string other, bool links)
+    {
+        var asking = LinkHosting.WhyNoLinkAsync(settings, _ => { }, TimeProvider.System, patience.Token);
+        await AnswerAsync(0, HubSight.OfferOf([["scheduler", "setting:links=on"], other.Split(' ')]));
+        Assert.Equal(links, await asking is null);
+    }
+
+    [Fact]
+    public async Task Becomes_a_member_of_a_cluster_that_has_the_transport_of_the_release_before()
+    {
+        system = ActorSystem.Create("dcron", "akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }");
+        var seed = $"127.0.0.1:{((ExtendedActorSystem)system).Provider.DefaultAddress.Port}";
+        var why = await LinkHosting.WhyNoLinkAsync(settings with { Seeds = [seed] }, _ => { }, TimeProvider.System, patience.Token);
+        Assert.Equal("none of its seeds takes a link", why);
+    }
+
+    [Fact]
+    public async Task No_order_comes_from_an_executor_or_within_a_clients_question()
+    {
+        var order = new OrderBatch(1, default, 1, []);
+        var dialling = Dial.ToAsync(settings.Seeds[0], trust: null, new FakeTimeProvider(), patience.Token);
+        var hub = await AnswerAsync(0, LinkOffer.Open);
+        using var executor = Assert.IsType<Dial.Answered>(await dialling).Line;
+        executor.Send(order);
+        await Assert.ThrowsAsync<InvalidDataException>(async () => await hub.ReadAsync(NodeRoles.Executor, patience.Token));
+
+        var row = WireTable.ByType[typeof(AskLinked)];
+        Assert.Throws<System.Runtime.Serialization.SerializationException>(() => row.Read(row.Write(new AskLinked("web", order))));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (system is not null) await system.Terminate();
+        foreach (var open in lines.Concat<IDisposable>(hubs).Append(patience)) open.Dispose();
+    }
+
+    private Incarnation Start()
+    {
+        system = ActorSystem.Create(
+            "dcron", "akka { loglevel = OFF, cluster { failure-detector.acceptable-heartbeat-pause = 3s, split-brain-resolver.stable-after = 5s } }");
+        var self = LinkHosting.NewProcess(settings, ImmutableSortedDictionary<string, string>.Empty);
+        var executor = new PassingRef(system, new RootActorPath(Address.AllSystems), (message, _) => heard.Writer.TryWrite(message));
+        var uplink = new Uplink(executor, new LinkedPeers(), () => { }, reason => heard.Writer.TryWrite(reason), _ => { });
+        system.ActorOf(Props.Create<UplinkActor>(settings, new LinkCall(self, 0, 0), uplink, new FakeTimeProvider()));
+        return self.Process;
+    }
+
+    private async Task<Line> AnswerAsync(int hub, LinkOffer offer)
+    {
+        var peer = new PeerSocket(await hubs[hub].AcceptSocketAsync(patience.Token), trust: null);
+        await peer.Stream.ReadExactlyAsync(new byte[Line.Opening.Length], patience.Token);
+        lines.Add(new Line(peer));
+        lines[^1].Send(new HubView($"{hubs[hub].LocalEndpoint}", 1, offer, [.. hubs.Select(h => $"{h.LocalEndpoint}")], [], TimeSpan.Zero));
+        return lines[^1];
+    }
+}

@@ -1,0 +1,67 @@
+using Dcron.Core.Links;
+using Dcron.Core.Membership;
+using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
+using static Dcron.Core.Tests.Links.RollCallSpec;
+
+namespace Dcron.Core.Tests.Links;
+
+public sealed class CallRulesSpec
+{
+    [Theory]
+    [InlineData("web", "executor", 1L << 40, "eu", "^$")]
+    [InlineData("payroll", "executor", 1L << 40, "eu", "set dcron.node.name = web")]
+    [InlineData("web\n", "executor", 1L << 40, "eu", "none of a node")]
+    [InlineData("web", "api", 1L << 40, "eu", "lacks the role executor")]
+    [InlineData("web", "executor", 17, "eu", "speaks for another node")]
+    [InlineData("web", "executor", 1L << 40, "e\tu", "control characters")]
+    public void Holds_a_caller_to_its_certificate(string name, string role, long process, string tag, string why)
+    {
+        var node = Web with { Name = name, Process = new Incarnation(process), Tags = Web.Tags.Add("dc", tag) };
+        Assert.Matches(why, CallRules.RefuseCaller(node, new NodeIdentity("c", "web", [role])) ?? "");
+    }
+
+    [Theory]
+    [InlineData("empty", false, false, null)]
+    [InlineData("empty", false, true, false)]
+    [InlineData("empty", true, false, true)]
+    [InlineData("on", true, true, null)]
+    [InlineData("barred", false, false, true)]
+    [InlineData("full", false, false, false)]
+    public void Holds_it_to_the_roll(string roll, bool wasAdmitted, bool isNameTaken, bool? isRefusedForGood)
+    {
+        var listed = roll == "full" ? Web with { Process = default, Address = new string('x', Roll.MaxBytes) } : Web;
+        var known = Roll.Empty.With(new RollChange(0, 1, roll == "empty" ? [] : [listed], roll == "barred" ? [new Bar(Web.Process, "")] : [], []));
+        Assert.Equal(isRefusedForGood, CallRules.Refuse(Web, known, wasAdmitted, _ => isNameTaken)?.IsFinal);
+    }
+
+    [Theory]
+    [InlineData("a 1 abc, b 1 abc, a", "abc")]
+    [InlineData("a 1 abc, b 1 bc, a", "bc")]
+    [InlineData("b 1 bc, a 1 abc, a", "bc")]
+    [InlineData("a 1 ab, b 1 abc, a 1 ab", "abc")]
+    [InlineData("a 1 a, a", "a")]
+    // A part that was left behind is not enough, also when the line to the new one has broken.
+    [InlineData("a 1 ab, x 2 x, x, a 1 ab", "xab")]
+    public void An_executor_needs_the_word_of_all_whom_its_hubs_see(string story, string needed)
+    {
+        var views = new HubViews();
+        foreach (var step in story.Split(", "))
+        {
+            if (step.Split(' ') is not [var hub, var term, var seen]) views.Closed(step);
+            else views.Note(new HubView(hub, int.Parse(term), LinkOffer.Open, [.. seen.Select(c => $"{c}")], [], TimeSpan.Zero));
+        }
+
+        Assert.Equal(needed, string.Concat(views.Hubs));
+    }
+
+    [Theory]
+    [InlineData(false, 0, true)]
+    [InlineData(false, 1, false)]
+    [InlineData(true, 0, false)]
+    public void One_from_before_a_founding_may_follow_scheduler_nodes_that_are_not_known_to_be_dead(bool allWereDead, long admittedUnder, bool may)
+    {
+        var list = MemberList.First("c", "dcron", new ListChange("", ListChangeKind.Founded, "a", "", default, []) { Free = allWereDead });
+        Assert.Equal(may, (Web with { ListNumber = admittedUnder }).MayFollowOthers(list));
+    }
+}
