@@ -18,7 +18,7 @@ public sealed class ShellRunner : IWorkRunner
     /// </summary>
     public static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
 
-    /// <summary>How often memory is looked at, where it is limited.</summary>
+    /// <summary>How often memory is looked at.</summary>
     public static readonly TimeSpan MemoryInterval = TimeSpan.FromSeconds(1);
 
     // A timer of .NET takes about 49 days at most.
@@ -79,6 +79,7 @@ public sealed class ShellRunner : IWorkRunner
 
         var stopped = await WaitAsync(child, run, stop);
         var exit = await child.Exited;
+        if (exit.Usage is { } usage) run.Used?.Invoke(usage);
         await FinishReadingAsync(pipes, run.Clock);
         await ended.CancelAsync();
         await feeding;

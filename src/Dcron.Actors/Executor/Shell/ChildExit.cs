@@ -1,3 +1,5 @@
+using Dcron.Core.Work;
+
 namespace Dcron.Actors.Executor.Shell;
 
 /// <summary>How a process ended: by itself with a code, or by a signal. Neither: nobody can tell.</summary>
@@ -5,7 +7,9 @@ internal readonly record struct ChildExit(int? Code, int? Signal)
 {
     public static readonly ChildExit Unknown = new(null, null);
 
-    /// <summary>From what waitpid tells.</summary>
+    public ResourceUsage? Usage { get; init; }
+
+    /// <summary>From what wait4 tells.</summary>
     public static ChildExit OfStatus(int status)
     {
         var signal = status & 0x7f;

@@ -31,7 +31,22 @@ internal static unsafe partial class LibC
     public static partial int fchown(int handle, uint user, uint group);
 
     [LibraryImport("libc")]
-    public static partial int waitpid(int pid, out int status, int options);
+    public static partial int wait4(int pid, out int status, int options, out Rusage used);
+
+    [LibraryImport("libc")]
+    public static partial int getrusage(int who, out Rusage used);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int open(string path, int flags);
+
+    [LibraryImport("libc")]
+    public static partial nint read(int handle, Span<byte> into, nint count);
+
+    [LibraryImport("libc")]
+    private static partial int close(int handle);
+
+    [LibraryImport("libc")]
+    private static partial int poll(int* handles, nuint count, int timeout);
 
     [LibraryImport("libc")]
     private static partial int waitid(int idType, uint id, byte* info, int options);
@@ -73,6 +88,25 @@ internal static unsafe partial class LibC
     public static partial int posix_spawnattr_setsigmask(byte* attributes, byte* signals);
 
     public const int NoHang = 1; // WNOHANG
+
+    /// <summary>The beginning of a file of Linux's /proc; empty: it is not there, which is too common for an exception.</summary>
+    public static ReadOnlySpan<byte> ReadProc(string path, Span<byte> into)
+    {
+        const int closeOnExec = 0x80000;
+        var handle = open(path, closeOnExec);
+        if (handle < 0) return [];
+        var count = (int)read(handle, into, into.Length);
+        _ = close(handle);
+        return into[..Math.Max(0, count)];
+    }
+
+    /// <summary>Whether nobody has this pipe open for writing any more, so that reading it never waits.</summary>
+    public static bool HasNoWriter(int pipe)
+    {
+        const int hungUp = 0x10 << 16; // POLLHUP in revents
+        var asked = stackalloc int[] { pipe, 0 };
+        return poll(asked, 1, 0) == 1 && (asked[1] & hungUp) != 0;
+    }
 
     /// <summary>The id of some child that has ended and was not reaped yet; 0: there is none.</summary>
     public static int AnyEnded() => Ended(idType: 0, 0);

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 
 namespace Dcron.Actors.Executor.Shell;
 
@@ -16,18 +17,12 @@ internal readonly record struct ProcessStat(int Pid, string State, int Group, in
     /// <summary>Null: there is no such process.</summary>
     public static ProcessStat? Of(int pid)
     {
-        try
-        {
-            var stat = File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"));
-            var fields = stat[(stat.LastIndexOf(')') + 2)..].Split(' ');
-            return new(pid, fields[StateField], (int)Number(fields[GroupField]), (int)Number(fields[SessionField]), Number(fields[StartField]), Number(fields[PagesField]));
-        }
-        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException or FormatException)
-        {
-            // Ended while it was looked for.
-            return null;
-        }
-    }
+        if (!OperatingSystem.IsLinux()) return null;
+        var stat = LibC.ReadProc(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"), stackalloc byte[1024]);
+        var fields = Encoding.ASCII.GetString(stat[(stat.LastIndexOf((byte)')') + 1)..]).Split(' ', PagesField + 2, StringSplitOptions.RemoveEmptyEntries);
+        if (fields.Length <= PagesField) return null;
+        return new(pid, fields[StateField], (int)Number(GroupField), (int)Number(SessionField), Number(StartField), Number(PagesField));
 
-    private static long Number(string text) => long.Parse(text, CultureInfo.InvariantCulture);
+        long Number(int field) => long.Parse(fields[field], CultureInfo.InvariantCulture);
+    }
 }

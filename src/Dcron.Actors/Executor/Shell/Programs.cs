@@ -30,10 +30,9 @@ internal static class Programs
 
     private static string Check(string file, string node)
     {
+        if (File.Exists(file) && LibC.access(file, LibC.CanExecute) == 0) return file;
         if (Directory.Exists(file)) throw new CannotStartException($"'{file}' on node {node} is a directory, not a program");
         if (!File.Exists(file)) throw new CannotStartException($"the program '{file}' does not exist on node {node}");
-        if (LibC.access(file, LibC.CanExecute) != 0)
-            throw new CannotStartException($"'{file}' on node {node} may not be executed by the node's user; check its permissions (chmod +x)");
-        return file;
+        throw new CannotStartException($"'{file}' on node {node} may not be executed by the node's user; check its permissions (chmod +x)");
     }
 }

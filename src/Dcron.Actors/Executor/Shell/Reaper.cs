@@ -6,7 +6,7 @@ namespace Dcron.Actors.Executor.Shell;
 
 /// <summary>
 /// Learns from SIGCHLD which children have ended. One for the whole process, because children and signals are. It only ever collects
-/// children that it was given, so that processes started by other means keep their exit codes.
+/// children that it was given, so that processes started by other means keep their exit codes. Each second it notes how much memory they hold.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
 internal static class Reaper
@@ -20,6 +20,7 @@ internal static class Reaper
         if (Volatile.Read(ref signal) is not null) return;
         var mine = PosixSignalRegistration.Create(PosixSignal.SIGCHLD, static _ => CollectEnded());
         if (Interlocked.CompareExchange(ref signal, mine, null) is not null) mine.Dispose();
+        else if (Session.IsKnown) _ = WeighAsync();
     }
 
     public static void Watch(UnixChild child)
@@ -27,6 +28,23 @@ internal static class Reaper
         Children[child.Pid] = child;
         // It may have ended before it was known here; its signal then found nobody.
         Collect(child);
+    }
+
+    private static async Task WeighAsync()
+    {
+        using var timer = new PeriodicTimer(ShellRunner.MemoryInterval, TimeProvider.System);
+        while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
+        {
+            if (Children.IsEmpty) continue;
+            try
+            {
+                foreach (var (session, bytes) in Session.MemoryOf(Children.ContainsKey)) Children.GetValueOrDefault(session)?.Held(bytes);
+            }
+            catch (IOException)
+            {
+                // The node is out of handles just now; the next second may do.
+            }
+        }
     }
 
     // Signals coalesce: one may stand for many children.

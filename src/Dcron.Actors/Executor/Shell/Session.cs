@@ -18,6 +18,10 @@ internal static class Session
     /// <summary>Bytes of memory that they hold, or held a moment ago. Pages that several share count for each.</summary>
     public static long Memory(int session) => Lately().GetValueOrDefault(session) * Environment.SystemPageSize;
 
+    /// <summary>The same of now, for those sessions that are wanted.</summary>
+    public static IEnumerable<KeyValuePair<int, long>> MemoryOf(Func<int, bool> isWanted) =>
+        All(isWanted).AggregateBy(p => p.Session, 0L, (bytes, p) => bytes + (p.Pages * Environment.SystemPageSize));
+
     public static bool HasProcesses(int session) => Processes(session).Any(p => p.Runs);
 
     /// <summary>The first processes of all sessions of this machine that still run; none where <see cref="IsKnown"/> is false.</summary>
@@ -43,15 +47,15 @@ internal static class Session
         }
     }
 
-    private static IEnumerable<ProcessStat> Processes(int session) => All(session).Where(p => p.Session == session);
+    private static IEnumerable<ProcessStat> Processes(int session) => All(its => its == session).Where(p => p.Session == session);
 
     // Asking for the session is far cheaper than reading a file for each process of the machine, and a run that replaces another waits for this.
-    private static IEnumerable<ProcessStat> All(int? session = null)
+    private static IEnumerable<ProcessStat> All(Func<int, bool>? isWanted = null)
     {
         foreach (var folder in Directory.EnumerateDirectories("/proc"))
         {
             if (!int.TryParse(Path.GetFileName(folder), NumberStyles.None, CultureInfo.InvariantCulture, out var pid)) continue;
-            if (session is not null && LibC.getsid(pid) is >= 0 and var its && its != session) continue;
+            if (isWanted is not null && LibC.getsid(pid) is >= 0 and var its && !isWanted(its)) continue;
             if (ProcessStat.Of(pid) is { } process) yield return process;
         }
     }

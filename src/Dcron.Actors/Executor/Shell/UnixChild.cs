@@ -1,5 +1,6 @@
 using System.IO.Pipes;
 using System.Runtime.Versioning;
+using Dcron.Core.Work;
 
 namespace Dcron.Actors.Executor.Shell;
 
@@ -12,8 +13,9 @@ internal sealed class UnixChild : ChildProcess
 {
     private readonly Lock gate = new();
     private readonly TaskCompletionSource<ChildExit> exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
-    private readonly AnonymousPipeServerStream output;
     private readonly AnonymousPipeServerStream? input;
+    private Stream output;
+    private long mostHeld;
     private bool reaped;
     private bool killRestAtExit;
 
@@ -38,6 +40,7 @@ internal sealed class UnixChild : ChildProcess
             var pid = Spawn(launch, output, input);
             var child = new UnixChild(pid, output, input);
             Reaper.Watch(child);
+            if (child.Exited.IsCompleted) child.output = Drained(output);
             (output, input) = (null, null);
             return child;
         }
@@ -58,6 +61,25 @@ internal sealed class UnixChild : ChildProcess
         using var outputEnd = output.ClientSafePipeHandle;
         using var inputEnd = input?.ClientSafePipeHandle;
         return PosixSpawn.Start(launch, outputEnd, inputEnd);
+    }
+
+    // On busy cores most short commands have ended by now. Waiting for a pipe makes a socket of it, which was a sixth of the runner's CPU.
+    private static Stream Drained(AnonymousPipeServerStream pipe)
+    {
+        var handle = (int)pipe.SafePipeHandle.DangerousGetHandle();
+        if (!LibC.HasNoWriter(handle)) return pipe;
+        var all = new MemoryStream();
+        Span<byte> some = stackalloc byte[1024];
+        while (LibC.read(handle, some, some.Length) is > 0 and var count) all.Write(some[..(int)count]);
+        pipe.Dispose();
+        all.Position = 0;
+        return all;
+    }
+
+    /// <summary>All of its processes were seen to hold so many bytes.</summary>
+    public void Held(long bytes)
+    {
+        lock (gate) mostHeld = Math.Max(mostHeld, bytes);
     }
 
     public override bool Terminate()
@@ -89,15 +111,17 @@ internal sealed class UnixChild : ChildProcess
         {
             if (reaped) return true;
             if (killRestAtExit && LibC.HasEnded(Pid)) Session.Signal(Pid, LibC.SigKill);
-            var answer = LibC.waitpid(Pid, out var status, LibC.NoHang);
+            var answer = LibC.wait4(Pid, out var status, LibC.NoHang, out var used);
             if (answer == 0) return false;
             reaped = true;
-            exit = answer == Pid ? ChildExit.OfStatus(status) : ChildExit.Unknown;
+            exit = answer == Pid ? ChildExit.OfStatus(status) with { Usage = UsageOf(used) } : ChildExit.Unknown;
         }
 
         exited.TrySetResult(exit);
         return true;
     }
+
+    private ResourceUsage UsageOf(Rusage used) => new(used.Cpu, Math.Max(mostHeld, used.PeakOfChild()) is > 0 and var peak ? peak : null);
 
     public override void Dispose()
     {
