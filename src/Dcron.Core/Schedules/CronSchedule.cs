@@ -30,6 +30,9 @@ public sealed class CronSchedule : Schedule
     /// <summary>The fields as Cronos reads them, also of a word such as <c>@daily</c>.</summary>
     internal string Expression { get; }
 
+    /// <summary>Its due times depend on the name of its job.</summary>
+    internal bool Spreads { get; private init; }
+
     public override DateTimeOffset? Next(DateTimeOffset after)
     {
         var second = after.UtcTicks - (after.UtcTicks % TimeSpan.TicksPerSecond);
@@ -41,17 +44,18 @@ public sealed class CronSchedule : Schedule
     {
         if (CronFields.Read(expression, problems) is not { } fields) return null;
 
+        var spelled = fields.ToString() is var anew && anew != text ? anew : text;
         // The upper half of the hash: the lower one chooses the job's partition.
         var cron = fields.Spreads
-            ? CronExpression.Parse(fields.ToString(), fields.Format, (int)(StableHash.Of(context.Job.ToString()) >> 33))
-            : CronExpression.Parse(fields.ToString(), fields.Format);
+            ? CronExpression.Parse(spelled, fields.Format, (int)(StableHash.Of(context.Job.ToString()) >> 33))
+            : CronExpression.Parse(spelled, fields.Format);
         if (cron.GetNextOccurrence(DateTime.UnixEpoch) is null)
         {
             problems.Add(new Problem(ScheduleParser.Field, $"'{text}' is never due: no day is in all of its fields", Example));
             return null;
         }
 
-        return new CronSchedule(text, context.TimeZone, fields.ToString(), cron, fields.Repeats, context.Zone);
+        return new CronSchedule(text, context.TimeZone, spelled, cron, fields.Repeats, context.Zone) { Spreads = fields.Spreads };
     }
 
     // Walks from one change of the zone's offset to the next; within such a stretch local time is plain arithmetic.

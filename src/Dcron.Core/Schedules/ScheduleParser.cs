@@ -26,11 +26,14 @@ public static class ScheduleParser
     /// <param name="problems">All that is wrong, under the fields <c>schedule</c> and <c>timezone</c>; empty on success.</param>
     public static bool TryParse(string? text, string? timeZone, JobId job, [NotNullWhen(true)] out Schedule? schedule, out IReadOnlyList<Problem> problems)
     {
+        (schedule, problems) = (SharedSchedules.Find(text ?? "", timeZone), []);
+        if (schedule is not null) return true;
         var found = new List<Problem>();
         var zone = ZoneClock.Read(timeZone, found);
         schedule = ReadAll((text ?? "").Trim(), new Context(timeZone?.Trim(), zone ?? ZoneClock.Utc, job), found);
         problems = found;
         if (found.Count > 0) schedule = null;
+        SharedSchedules.Offer(schedule);
         return schedule is not null;
     }
 
