@@ -55,11 +55,11 @@ internal static partial class NodeHost
         });
         builder.Services
             .AddSingleton(ring)
-            .AddDcronApi(new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure || config.ServesHttps)
+            .AddDcronApi(new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure)
             {
                 PublicUrl = config.PublicUrl,
                 RequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client"),
-            })
+            }.WithNamesOf(config))
             .AddDkronApi(new DkronSettings(config.Name, config.HttpOrigins))
             .AddSingleton(services => new JobProjection(services.GetRequiredService<DcronSettings>().ClientTimeout, TimeProvider.System))
             .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) => services.GetRequiredService<JobProjection>())

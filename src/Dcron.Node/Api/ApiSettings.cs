@@ -1,3 +1,5 @@
+using System.Security.Cryptography.X509Certificates;
+
 namespace Dcron.Node.Api;
 
 /// <summary>What the API has to know of the node's configuration.</summary>
@@ -7,6 +9,9 @@ public sealed record ApiSettings(string Host, bool AllowInsecure)
 {
     /// <summary><c>dcron.http.public-url</c>: where browsers reach the node behind a proxy; null: there is none.</summary>
     public Uri? PublicUrl { get; init; }
+
+    /// <summary>Requests addressed to its names are answered too; null: there is none.</summary>
+    public X509Certificate2? Certificate { get; init; }
 
     /// <summary><c>dcron.http.requests-per-client</c>.</summary>
     public int RequestsPerClient { get; init; } = 500;

@@ -20,6 +20,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     private const string NodeFile = "node.pem";
     private const string KeyFile = "authority.pem";
     private const string NextKeyFile = "authority-next.pem";
+    private const string WasRevoked = "was revoked at";
 
     private static readonly TimeSpan RenewWithin = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CatchUpAfter = TimeSpan.FromMinutes(1);
@@ -64,7 +65,29 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     }
 
     public static string Revoked(string node, DateTimeOffset at) =>
-        $"The node {node} was revoked at {at:u}. To bring the machine back, move its data folder away and join by a new invitation";
+        $"The node {node} {WasRevoked} {at:u}. To bring the machine back, move its data folder away and join by a new invitation";
+
+    /// <summary>Asks for a certificate only to hear it refused. Returns the words of a signer that knows this node as revoked; null: none does.</summary>
+    public async Task<string?> AskIfRevokedAsync(CancellationToken cancel)
+    {
+        var answers = await Task.WhenAll(Trust.Present.Cluster.Signers().Where(node => node.Name != Trust.Identity.Name).Select(RefusalOfAsync));
+        return Array.Find(answers, said => said.Contains($"The node {Trust.Identity.Name} {WasRevoked}", StringComparison.Ordinal));
+
+        async Task<string> RefusalOfAsync(TrustedNode signer)
+        {
+            try
+            {
+                using var key = OwnKey();
+                using var client = new SignerClient(signer.Https, WhyNoSigner, RenewWithin);
+                await client.PostAsync<Issued>(JoinProtocol.Renew, RenewRequest.Of(key, hosts), cancel);
+                return "";
+            }
+            catch (Exception e) when (e is StartException or TrustException or OperationCanceledException)
+            {
+                return e.Message;
+            }
+        }
+    }
 
     /// <summary>The new authority that the cluster asks for; null: it asks for none, or not this node.</summary>
     public TrustCommand.Propose? Proposal()

@@ -30,7 +30,8 @@ internal sealed class BrowserGuard(ApiSettings settings)
         || host.Equals("localhost", StringComparison.OrdinalIgnoreCase)
         || host.Equals(settings.Host, StringComparison.OrdinalIgnoreCase)
         || host.Equals(settings.PublicUrl?.Host, StringComparison.OrdinalIgnoreCase)
-        || IPAddress.TryParse(host, out _);
+        || IPAddress.TryParse(host, out _)
+        || (Uri.CheckHostName(host) == UriHostNameType.Dns && settings.Certificate?.MatchesHostname(host) == true);
 
     private ApiProblem? RefuseOrigin(HttpRequest request)
     {
