@@ -7,6 +7,7 @@ using Dcron.Node.Ops;
 using Dcron.Node.Stores;
 using Dcron.Node.Stores.Copy;
 using Dcron.Node.Stores.Managed;
+using Dcron.Node.Stores.Sql;
 using Dcron.Node.Trust;
 using ILogger = Serilog.ILogger;
 
@@ -41,25 +42,30 @@ internal static class NodeProcess
             await TrustAgent.PrepareAsync(config, log, signals.Told);
             SqliteFolder.CheckStart(config);
             await using var etcd = await ManagedEtcd.StartAsync(config, Revocations.Of(config), log, TimeProvider.System);
+            config = PostgreSqlStart.WithNamedSessions(config);
+            await using var abandoned = new AbandonedTransactions(config, log);
             var check = () => StoreCheck.RunAsync(config, CancellationToken.None);
             foreach (var warning in await (etcd?.WhenItServesAsync(check, signals.Told) ?? check())) log.Warning("{Warning}", warning);
+            config = await PostgreSqlStart.WithTablesLeftAloneAsync(config, signals.Told);
             using var sqlite = SqliteFolder.Hold(config);
             while (true)
             {
                 var reason = await RunHostAsync(config, log, ring, signals.Told);
-                if (TrustAgent.RevocationOf(config) is { } revoked)
+                var revoked = TrustAgent.RevocationOf(config);
+                if (reason is CoordinatedShutdown.ClusterDowningReason) revoked ??= await Farewell.AskIfRevokedAsync(config, Farewell.AskFor);
+                if (revoked is not null)
                 {
                     log.Error("dcrond ends: {Reason:l}", revoked);
                     return NodeExitCode.Configuration;
                 }
 
-                if (reason is not Rejoining || signals.Told.IsCancellationRequested) return ExitCodeOf(reason, log);
+                if (reason is not Rejoining || signals.Told.IsCancellationRequested) return ExitCodeOf(reason, config, log);
                 log.Information("dcrond joins its cluster again");
             }
         }
         catch (OperationCanceledException) when (signals.Told.IsCancellationRequested)
         {
-            return ExitCodeOf(null, log);
+            return ExitCodeOf(null, config, log);
         }
         catch (Exception e)
         {
@@ -88,12 +94,13 @@ internal static class NodeProcess
         return shutdown.ShutdownReason;
     }
 
-    private static NodeExitCode ExitCodeOf(CoordinatedShutdown.Reason? reason, ILogger log)
+    private static NodeExitCode ExitCodeOf(CoordinatedShutdown.Reason? reason, NodeConfig config, ILogger log)
     {
         switch (reason)
         {
             case CoordinatedShutdown.ClusterDowningReason:
-                log.Error("dcrond ends: the cluster went on without this node (it was unreachable, or in the smaller part). Start it again to join anew.");
+                log.Error(
+                    "dcrond ends: the cluster went on without this node (it was unreachable, or in the smaller part). {Advice:l}", Farewell.AdviceTo(config));
                 return NodeExitCode.Downed;
             case CoordinatedShutdown.ClusterJoinUnsuccessfulReason:
                 log.Error("dcrond ends: no seed node answered in time (akka.cluster.shutdown-after-unsuccessful-join-seed-nodes).");
