@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
@@ -45,30 +46,32 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
     /// <summary>Puts all of them. The refusal, if the body could not be read to its end: what came before stands.</summary>
     public async Task<ApiProblem?> TakeAsync(IAsyncEnumerable<JsonElement> documents, CancellationToken cancel)
     {
-        var underWay = new Queue<Task>();
+        var waves = new PutWaves();
         try
         {
-            await foreach (var document in documents.WithCancellation(cancel))
+            await using var reader = documents.GetAsyncEnumerator(cancel);
+            while (await NextAsync(reader, waves))
             {
-                if (underWay.Count == AtATime) await underWay.Dequeue();
+                var document = reader.Current;
                 if (JsonText.MemberOf(document, ExportedJobs.Calendar) is { } calendar)
                 {
                     // Jobs behind it may name it.
+                    waves.Send();
                     await TakeCalendarAsync(calendar, cancel);
                     continue;
                 }
 
-                underWay.Enqueue(TakeAsync(document, cancel));
+                if (Take(document, cancel) is { } put) await waves.AddAsync(put, JsonMarshal.GetRawUtf8Value(document).Length);
                 if (Volatile.Read(ref problemsKept) >= MaxProblems) throw new UnreadableException(TooManyProblems());
             }
         }
         catch (UnreadableException unreadable)
         {
-            await Task.WhenAll(underWay);
+            await waves.FinishAsync();
             return unreadable.Problem with { Detail = $"{unreadable.Problem.Detail} {Fate()}" };
         }
 
-        await Task.WhenAll(underWay);
+        await waves.FinishAsync();
         return slots.Count == 0 ? new ApiProblem(ProblemKind.InvalidJson, "The body has no job document; nothing was changed.") : null;
     }
 
@@ -127,13 +130,22 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
         return $"Of the documents before that {slots.Count - refused} were applied and {refused} refused; apply the whole again when it is mended, which changes nothing twice.";
     }
 
-    private Task TakeAsync(JsonElement document, CancellationToken cancel)
+    // What has come does not wait for a slow sender.
+    private static ValueTask<bool> NextAsync(IAsyncEnumerator<JsonElement> reader, PutWaves waves)
+    {
+        var next = reader.MoveNextAsync();
+        if (!next.IsCompleted) waves.Send();
+        return next;
+    }
+
+    // What puts it; null: it is refused.
+    private Func<Task>? Take(JsonElement document, CancellationToken cancel)
     {
         var (item, slot) = (slots.Count + 1, new Slot());
         slots.Add(slot);
         slot.Result = Read(document, item, out var definition, out var pause);
         if (definition is not null) slot.Asks = (definition.Target, definition.Schedule, SecretReferences.Warnings(definition.Work));
-        return slot.Result is null ? FillAsync() : Task.CompletedTask;
+        return slot.Result is null ? FillAsync : null;
 
         async Task FillAsync()
         {
