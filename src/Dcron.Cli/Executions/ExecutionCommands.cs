@@ -73,12 +73,13 @@ internal static class ExecutionCommands
             if (execution.Member(name) is { } given) facts.Add(name, given.ToString());
         facts.Print(terminal);
 
-        var grid = new Grid("Node", "Attempt", "Outcome", "Started", "Took", "Exit", "Reason");
+        var grid = new Grid("Node", "Attempt", "Outcome", "Started", "Took", "Exit", "CPU", "Memory", "Reason");
         foreach (var attempt in execution.Items("attempts"))
         {
             grid.Add(
                 attempt.Text("node"), attempt.Text("number"), AttemptText.Outcome(attempt),
-                attempt.Text("startedAt"), AttemptText.Took(attempt), attempt.Text("exitCode"), Reason(attempt));
+                attempt.Text("startedAt"), AttemptText.Took(attempt), attempt.Text("exitCode"),
+                AttemptText.Cpu(attempt), AttemptText.Memory(attempt), Reason(attempt));
         }
 
         if (grid.Count == 0) return;

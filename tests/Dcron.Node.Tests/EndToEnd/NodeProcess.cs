@@ -39,6 +39,8 @@ public sealed class NodeProcess : IAsyncDisposable
         get { lock (log) return log.ToString(); }
     }
 
+    public int Id => process.Id;
+
     public bool HasExited => process.HasExited;
 
     /// <param name="settings">As for <c>--set</c>.</param>

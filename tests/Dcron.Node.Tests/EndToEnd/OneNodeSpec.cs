@@ -95,6 +95,7 @@ public sealed partial class OneNodeSpec(OneNode node) : IClassFixture<OneNode>
         var shown = (await node.DcronAsync("execution", "show", id)).Out;
         Assert.Matches(@"(?m)^outcome +Succeeded$", shown);
         Assert.Matches($@"(?m)^{OneNode.Name} +1 +Succeeded ", shown);
+        Assert.Matches(@"(?i)Exit +CPU +Memory.*\n.*s +0 +[\d.]+s", shown);
         Assert.Equal(["hello", "trouble"], (await node.DcronAsync("execution", "output", id)).OutLines.Order());
         var history = (await node.DcronAsync("job", "history", "greet")).OutLines;
         Assert.Matches($@"^{id} +Succeeded +{OneNode.Name} +1 ", Assert.Single(history[1..]));

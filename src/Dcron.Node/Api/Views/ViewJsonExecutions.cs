@@ -87,6 +87,8 @@ internal static class ViewJsonExecutions
         if (attempt.Result?.ExitCode is { } code) json.WriteNumber("exitCode"u8, code);
         else json.WriteNull("exitCode"u8);
         json.WriteString("reason"u8, attempt.Reason);
+        if (attempt.Result?.Usage is { } usage) json.WriteNumber("cpuMs"u8, (long)usage.Cpu.TotalMilliseconds);
+        if (attempt.Result?.Usage?.PeakMemory is { } peak) json.WriteNumber("peakMemoryBytes"u8, peak);
         if (withOutput)
         {
             json.WriteString("output"u8, attempt.Output);
