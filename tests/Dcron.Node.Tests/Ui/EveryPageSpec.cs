@@ -29,6 +29,7 @@ public sealed class EveryPageSpec(UiCluster ui)
         await page.AssertAccessibleAsync();
         await page.AssertFocusIsSeenAsync();
         await page.AssertEveryLookAsync(name);
+        await page.AssertKeysReachAllAsync();
         await page.Page.SetViewportSizeAsync(390, 844);
         await page.AssertAccessibleAsync();
     }
