@@ -50,6 +50,9 @@ internal sealed record NodesKnown(ImmutableHashSet<Incarnation> Members)
     public MemberList? List { get; init; }
 }
 
+/// <summary>To a partition that has come up: these executors belong, and are being asked for their ledgers.</summary>
+internal sealed record NodesAwaited(ImmutableHashSet<Incarnation> Processes);
+
 /// <summary>Link to partition: what an executor reports of its jobs.</summary>
 internal sealed record NodeReports(Incarnation On, ImmutableArray<Report> Reports);
 

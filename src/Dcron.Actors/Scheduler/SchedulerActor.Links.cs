@@ -25,6 +25,8 @@ internal sealed partial class SchedulerActor
 
     private NodesKnown Known(Roll read) => new(members.MayAct(clock.Now()).Union(read.Nodes.Keys)) { List = list };
 
+    private NodesAwaited Awaited(Roll read) => new([.. members.MayAct(DateTimeOffset.MaxValue), .. read.Admitted.Values.Select(node => node.Process)]);
+
     private void OnRoll(RollKept kept)
     {
         var ends = kept.Ends.ToDictionary(end => end.Process, end => end.StoppedBy);
@@ -37,6 +39,7 @@ internal sealed partial class SchedulerActor
             Unlink(process, isFree ? new NodeGone(process, stoppedBy) : NodeGone.WithoutWord(process));
         }
 
+        if (roll is null) TellPartitions(Awaited(kept.Roll));
         roll = kept.Roll;
         SetTimer();
     }

@@ -104,6 +104,9 @@ public sealed class SteadyJob
         return false;
     }
 
+    /// <summary>Where it is armed.</summary>
+    public IEnumerable<Incarnation> Processes => armed.Select(fire => fire.On);
+
     /// <summary>Whether the execution has come to its end since the job is steady.</summary>
     public bool HasEnded(ExecutionId id) => succeeded > 0 && id.Suffix is "" && id.Due >= firstDue && id.Due <= Latest.Due;
 

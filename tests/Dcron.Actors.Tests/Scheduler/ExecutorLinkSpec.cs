@@ -2,9 +2,11 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.TestKit;
 using Akka.TestKit.Xunit;
+using Dcron.Actors.Links;
 using Dcron.Actors.Scheduler;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 using Dcron.Core.Work;
 using Microsoft.Extensions.Time.Testing;
@@ -259,6 +261,19 @@ public sealed class ExecutorLinkSpec : TestKit
 
         foreach (var p in new[] { 0, 1 })
             Assert.Equal(Entry(p), Assert.Single((await partitions[p].ExpectMsgAsync<NodeReady>()).Entries));
+    }
+
+    [Fact]
+    public async Task Starts_over_by_another_hub_and_hears_the_one_before_no_more()
+    {
+        var (before, hub) = (await HelloAsync(), CreateTestProbe());
+        link.Tell(new LinkRouted(new LinkedNode(Node.Incarnation, Node.Name, "", Node.Tags, "", TimeSpan.Zero), hub.Ref));
+        session = (await hub.ExpectMsgAsync<Hello>()).Session;
+        link.Tell(Ledger(previousTerm: 1), executor.Ref);
+        link.Tell(Ledger(previousTerm: 2), hub.Ref);
+
+        Assert.True(session > before.Session);
+        Assert.Equal(2, (await partitions[0].ExpectMsgAsync<NodeReady>()).PreviousTerm);
     }
 
     private async Task SettledAsync()

@@ -54,6 +54,25 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
         Assert.Equal((AttemptState.Unplaced, "it waits for a node: no eligible node: none of 1 executors has dc=eu"), (attempt.State, attempt.Reason));
     }
 
+    [Theory]
+    [InlineData(true, "n1 n2")]
+    [InlineData(false, "n1")]
+    public async Task A_new_one_waits_a_moment_for_all_executors_before_it_plans_a_job_for_all(bool secondReports, string nodes)
+    {
+        Settings = Settings with { TakesLinks = true };
+        var partition = await StartAsync();
+        partition.Tell(new NodesAwaited([N1.Incarnation, N2.Incarnation]));
+        Ready(partition);
+        await PutAsync(partition, Job("a", "14 0 12 * * *") with { Target = Target.AnyOneNode with { Nodes = null } });
+        Assert.Empty(Events.OfType<JobEvent.ExecutionPlanned>());
+
+        if (secondReports) Ready2(partition);
+        else await AdvanceToAsync(partition, Noon.AddSeconds(8));
+        await OrderAsync<Order.Arm>(Link1);
+
+        Assert.Equal(nodes.Split(' '), Events.OfType<JobEvent.ExecutionPlanned>().Single().Attempts.Select(attempt => attempt.Node));
+    }
+
     private static NodeView Said(string name, int busy) =>
         new(name, "", [], ImmutableSortedDictionary<string, string>.Empty, "up", busy, 0, 0, null) { MaxRunning = 200 };
 }

@@ -36,7 +36,10 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
         await cron.UntilAsync("lists the renewed certificate", async () =>
             (await cron.DcronAsync("node certificates -o json", "", knowing)).Out.Contains(second.SerialNumber, StringComparison.Ordinal));
 
+        Assert.Contains("web-1", Done(await cron.DcronAsync("node list --status linked", "", knowing)), StringComparison.Ordinal);
         Done(await cron.DcronAsync("node revoke web-1", "", knowing));
+        await cron.UntilLoggedAsync("Node web-1 is taken out of the cluster");
+        await web.UntilAsync("ends", () => Task.FromResult(web.Log.Contains("Draining", StringComparison.Ordinal)));
         await cron.UntilAsync("refuses both", () => Task.FromResult(new[] { first, second }.All(c => cron.Config.Trust!.Check(c).Identity is null)));
     }
 

@@ -6,6 +6,19 @@ namespace Dcron.Node.Tests.Ui;
 public sealed class NodesPageSpec(UiCluster ui)
 {
     [Fact]
+    public async Task Finds_nodes_by_group_and_by_name_and_keeps_that_in_its_address()
+    {
+        await using var page = await ui.OpenAsync("nodes?group=rack");
+        await page.Named(AriaRole.Link, "without this tag").ClickAsync();
+        await page.UntilSaysAsync("no rack");
+        await page.Page.GetByLabel("Find a node").PressSequentiallyAsync("n3");
+        await page.UntilSaysAsync("1 of 3 nodes");
+        await page.Page.WaitForFunctionAsync("() => location.search.includes('q=n3')");
+        await page.ReloadAsync();
+        await page.UntilSaysAsync("1 of 3 nodes");
+    }
+
+    [Fact]
     public async Task Takes_a_node_out_of_work_and_back()
     {
         await using var page = await ui.OpenAsync("nodes");

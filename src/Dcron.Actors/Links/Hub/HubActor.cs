@@ -8,6 +8,7 @@ using Dcron.Actors.Remoting;
 using Dcron.Core.Executions;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Links.Hub;
 
@@ -178,6 +179,8 @@ internal sealed partial class HubActor : UntypedActor
             IsLinked = true,
             Version = node.Version,
             MaxRunning = pulse?.Capacity,
+            Disagreement = node.Warrant == settings.Warrant ? null : $"its dcron.executor.warrant is {DurationText.Format(node.Warrant)}, "
+                + $"but {DurationText.Format(settings.Warrant)} on {settings.NodeName}; set it alike on all of them",
         };
     }
 

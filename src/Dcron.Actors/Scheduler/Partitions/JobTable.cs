@@ -31,6 +31,11 @@ internal sealed class JobTable
     /// <summary>Those with an attempt on this process that is not over.</summary>
     public IEnumerable<JobState> On(Incarnation on) => jobs.Values.Where(job => FindSteady(job.Name)?.IsOn(on) ?? IsOn(job, on)).Select(Present);
 
+    /// <summary>The process of each attempt that is open.</summary>
+    public IEnumerable<(JobId Job, Incarnation On)> Placements =>
+        jobs.Values.Where(job => !job.Open.IsEmpty).SelectMany(job => job.Open.SelectMany(open => open.Attempts), (job, attempt) => (job.Name, attempt.On))
+            .Concat(steady.SelectMany(job => job.Value.Processes, (job, on) => (job.Key, on)));
+
     public JobState? Find(JobId id) => FindSteady(id)?.State ?? jobs.GetValueOrDefault(id);
 
     public SteadyJob? FindSteady(JobId id) => steady.TryGetValue(id, out var job) ? job : null;
@@ -88,7 +93,7 @@ internal sealed class JobTable
 
     private JobState Present(JobState job) => FindSteady(job.Name)?.State ?? job;
 
-    private static bool IsOn(JobState job, Incarnation on)
+    public static bool IsOn(JobState job, Incarnation on)
     {
         foreach (var open in job.Open)
             foreach (var attempt in open.Attempts)

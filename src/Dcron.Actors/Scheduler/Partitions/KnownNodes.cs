@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
@@ -15,14 +16,24 @@ internal sealed class KnownNodes
     private readonly List<Slot> uncounted = [];
     private readonly NodeList eligible = new();
     private HashSet<string> drained = [];
+    private HashSet<Incarnation>? awaited;
+
+    /// <summary>How many executors belong, and have not told this partition their ledger yet; null: it has not heard who belongs.</summary>
+    public int? Awaited => awaited?.Count;
 
     /// <summary>Those that can take new work, by name; it follows every change.</summary>
     public IReadOnlyList<NodeInfo> Eligible => eligible;
+
+    public void Await(IEnumerable<Incarnation> processes) => awaited = [.. processes.Where(process => !slots.ContainsKey(process))];
+
+    public IEnumerable<JobId> ArmedInThisRound(Incarnation on) =>
+        slots.TryGetValue(on, out var slot) ? slot.Orders.OfType<Order.Arm>().Select(arm => arm.Attempt.Id.Execution.Job) : [];
 
     /// <param name="predecessors">Earlier processes of the node, for whose work it answers.</param>
     public void Ready(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)
     {
         Forget(node.Incarnation);
+        awaited?.ExceptWith(predecessors.Add(node.Incarnation));
         var slot = slots[node.Incarnation] = new Slot(node, link, session, predecessors);
         Add(byName, node.Name, slot);
         foreach (var predecessor in predecessors) Add(byPredecessor, predecessor, slot);
@@ -32,6 +43,7 @@ internal sealed class KnownNodes
     /// <param name="why">How it stands from here on.</param>
     public void Unavailable(Incarnation on, NodeStanding why)
     {
+        awaited?.Remove(on);
         if (!slots.TryGetValue(on, out var slot)) return;
         (slot.Eligible, slot.Why) = (false, why);
         Elect(slot.Node.Name);

@@ -18,6 +18,7 @@ internal sealed partial class PartitionRound
             case NodeLeaving m: Take(m); break;
             case NodeGone m: Take(m); break;
             case Drains m: Take(m); break;
+            case NodesAwaited m: Take(m); break;
             case NodesKnown m: Take(m); break;
             case ParentEnds m: Take(m); break;
             case EndsHeard m: Take(m); break;

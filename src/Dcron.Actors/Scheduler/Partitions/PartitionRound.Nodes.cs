@@ -6,6 +6,19 @@ namespace Dcron.Actors.Scheduler.Partitions;
 
 internal sealed partial class PartitionRound
 {
+    /// <summary>While more executors are about to report, what waits for one is looked at each second, and not in each round.</summary>
+    private const int FewNodes = 50;
+
+    private bool hasNewNodes;
+
+    private JobsByNode ByNode => field ??= new JobsByNode(partition.Jobs, partition.Nodes);
+
+    private void Take(NodesAwaited awaited)
+    {
+        partition.Nodes.Await(awaited.Processes);
+        (context, hasNewNodes) = (partition.Context(now), true);
+    }
+
     private void Take(NodeUnavailable unavailable)
     {
         MakeUnavailable(unavailable.On, unavailable.Removed ? NodeStanding.Gone : NodeStanding.Unreachable);
@@ -44,16 +57,18 @@ internal sealed partial class PartitionRound
         if (partition.Nodes.IsAnsweredFor(gone.On)) return;
         partition.Stopped.Gone(gone.On, now);
         MakeUnavailable(gone.On, NodeStanding.Gone);
+        var hasWork = HasOpenOn(gone.On);
         var predecessors = partition.Nodes.Gone(gone.On);
         context = partition.Context(now);
-        ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, waits: true));
-        if (HasOpenOn(gone.On)) partition.UncertainNodes.Add(gone, now + partition.Settings.DoubtGrace);
+        if (hasWork) ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, waits: true));
+        if (hasWork && HasOpenOn(gone.On)) partition.UncertainNodes.Add(gone, now + partition.Settings.DoubtGrace);
         foreach (var predecessor in predecessors) Take(new NodeGone(predecessor, gone.StoppedBy));
     }
 
-    /// <summary>Nodes that did not come back to say what they had started: it is lost.</summary>
+    /// <summary>After the messages. Nodes that have come get what waited; what is in doubt on those that did not come back is lost.</summary>
     public void TakeDoubts()
     {
+        if (hasNewNodes && !(context.AwaitsNodes && partition.Nodes.Awaited > FewNodes)) TakeDue([.. partition.Waiting]);
         foreach (var gone in partition.UncertainNodes.TakeDue(now))
             ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, waits: false));
     }
@@ -79,7 +94,7 @@ internal sealed partial class PartitionRound
 
     private void ForJobsOn(Incarnation on, Action<Decision> rule)
     {
-        foreach (var job in partition.Jobs.On(on).ToList())
+        foreach (var job in ByNode.On(on))
         {
             // What it waits for may be another thing now.
             partition.Feed.Note(job.Name);
@@ -87,7 +102,7 @@ internal sealed partial class PartitionRound
         }
     }
 
-    private bool HasOpenOn(Incarnation on) => partition.Jobs.On(on).Any();
+    private bool HasOpenOn(Incarnation on) => ByNode.On(on).Count > 0;
 
     // The next decision of this round sees what this one has placed.
     private void SeeLoads()

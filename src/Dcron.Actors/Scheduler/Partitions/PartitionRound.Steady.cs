@@ -9,6 +9,7 @@ internal sealed partial class PartitionRound
 {
     private bool PlanSteadily(JobId id)
     {
+        if (context.AwaitsNodes) return false;
         try
         {
             return partition.Quarantine.FaultOf(id) is null && partition.Jobs.MakeSteady(id, context) is { } job && PlanSteadily(id, job);

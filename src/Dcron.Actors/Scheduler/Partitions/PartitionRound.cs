@@ -86,13 +86,14 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     /// <summary>Brings an executor's ledger and the partition's plans together.</summary>
     private void Take(NodeReady ready)
     {
+        var there = ready.Predecessors.Prepend(ready.Node.Incarnation).SelectMany(ByNode.On).DistinctBy(job => job.Name).ToList();
         partition.Nodes.Ready(ready.Node, ready.Link, ready.Session, ready.Predecessors);
         partition.Stopped.Ready(ready.Node);
         NoteStanding(ready.Node.Incarnation);
         context = partition.Context(now);
         var held = ready.Entries.ToDictionary(e => e.Id);
         DisarmForgotten(ready);
-        foreach (var job in ready.Predecessors.Prepend(ready.Node.Incarnation).SelectMany(partition.Jobs.On).DistinctBy(job => job.Name).ToList())
+        foreach (var job in there)
         {
             foreach (var attempt in job.Open.SelectMany(o => o.Attempts))
             {
@@ -121,7 +122,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             ForJobsOn(predecessor, d => Results.NodeIsBack(d, predecessor, knownThere.Contains));
         }
 
-        TakeDue([.. partition.Waiting]);
+        hasNewNodes = true;
     }
 
     /// <summary>Asks again for what was revoked and not answered; false: nothing is.</summary>

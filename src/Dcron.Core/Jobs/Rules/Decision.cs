@@ -66,6 +66,14 @@ public sealed record PlanningContext(DateTimeOffset Now, TimeSpan ArmAhead, Time
     /// <summary>When this scheduler took the job over. Executors need a moment to report to it, so nothing is skipped for want of a node before the grace has passed from here.</summary>
     public DateTimeOffset Since { get; init; } = DateTimeOffset.MinValue;
 
+    /// <summary>Some executors have not reported to this new scheduler yet, and are about to.</summary>
+    public bool AwaitsNodes { get; init; }
+
+    /// <summary>
+    /// Whether a due time had better wait for those: else the first that report would get all the work, and a job for all nodes would run on them alone.
+    /// </summary>
+    internal bool IsTooEarlyFor(Target target, DateTimeOffset due) => AwaitsNodes && (target.Nodes != 1 || due > Now.AddSeconds(3));
+
     /// <summary>Executors that stop or have stopped, and have not come back.</summary>
     public ImmutableArray<StoppedNode> Stopped { get; init; } = [];
 

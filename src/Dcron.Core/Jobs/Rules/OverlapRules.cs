@@ -107,12 +107,8 @@ public static class OverlapRules
     }
 
     /// <summary>The node of a process, if it can take work of the job.</summary>
-    internal static NodeInfo? EligibleNode(JobDefinition job, PlanningContext context, Incarnation? on)
-    {
-        foreach (var node in context.Nodes)
-            if (node.Incarnation == on && Targeting.Matches(job.Target, node)) return node;
-        return null;
-    }
+    internal static NodeInfo? EligibleNode(JobDefinition job, PlanningContext context, Incarnation? on) =>
+        on is { } process && Targeting.Find(context.Nodes, process) is { } node && Targeting.Matches(job.Target, node) ? node : null;
 
     private static OpenExecution? Live(JobState job, AttemptId besides, OpenExecution own, bool others)
     {

@@ -80,6 +80,7 @@ public static class Planning
     internal static bool PlanOne(Decision decision, DateTimeOffset due, Trigger trigger)
     {
         var job = decision.Job;
+        if (due > decision.Now && decision.Context.IsTooEarlyFor(job.Definition.Target, due)) return false;
         if (due > decision.Now && OverlapRules.DecidedWhenDue(job, decision.Context)) return false;
         if (due <= decision.Now && OverlapRules.WhySkipped(job) is { } overlap) return SkipOne(decision, due, overlap);
 

@@ -221,7 +221,7 @@ public static class Results
     // At least once is not for ever: a job that takes its node down with it must not walk through the whole cluster.
     private const int MaxReruns = 3;
 
-    private static NodeInfo? SameNode(PlanningContext context, AttemptId id) => context.Nodes.FirstOrDefault(n => n.Name == id.Node);
+    private static NodeInfo? SameNode(PlanningContext context, AttemptId id) => Targeting.Find(context.Nodes, id.Node);
 
     /// <summary>
     /// Nodes that an attempt of an execution cannot go to: another of its number or a higher one has their name (also one that waits for

@@ -1,0 +1,75 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Akka.Actor;
+using Akka.Configuration;
+using Dcron.Actors;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Links;
+using Dcron.Actors.Links.Dialling;
+using Dcron.Core.Links;
+using Dcron.Node.Configuration;
+
+namespace Dcron.Benchmarks;
+
+/// <summary>Many linked executors in one process of this program. Each has the real actors and lines of its own, but no file of starts and no port.</summary>
+internal sealed class Crowd(string seed, int first, int count) : IDisposable
+{
+    public const string Verb = "as-crowd";
+    public const int Pools = 10;
+
+    private readonly Process process = Process.Start(
+        new ProcessStartInfo("dotnet", [typeof(Crowd).Assembly.Location, Verb, seed, $"{first}", $"{count}"])
+        {
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+        })!;
+
+    /// <summary>Until a scheduler has said hello to each.</summary>
+    public async Task UntilGreetedAsync()
+    {
+        using var patience = new CancellationTokenSource(Schedulers.Patience, TimeProvider.System);
+        if (await process.StandardOutput.ReadLineAsync(patience.Token) is not "" and var said) throw new BenchException(said ?? "a crowd has ended");
+    }
+
+    /// <summary>From here on only a new hello counts.</summary>
+    public Task ForgetAsync() => process.StandardInput.WriteLineAsync();
+
+    public void Dispose()
+    {
+        process.Kill();
+        process.WaitForExit();
+        process.Dispose();
+    }
+
+    /// <summary>The life of that process, which ends with its input.</summary>
+    public static int Run(string seed, int first, int count)
+    {
+        var config = NodeConfig.Load(["executor.conf"], [$"akka.cluster.seed-nodes={seed}"], new Hashtable());
+        var system = ActorSystem.Create(
+            "dcron", ConfigurationFactory.ParseString("akka { actor.provider = local, extensions = [], loglevel = ERROR }").WithFallback(config.Hocon));
+        var common = DcronSettings.From(config.Hocon) with { Seeds = config.Seeds, StartsFile = null };
+        var (greeted, missing) = (new ConcurrentDictionary<int, bool>(), count);
+        foreach (var number in Enumerable.Range(first, count))
+        {
+            var (settings, peers, clock) = (common with { NodeName = $"worker-{number:00000}" }, new LinkedPeers(), TimeProvider.System);
+            var self = LinkHosting.NewProcess(settings, config.Tags.Add("pool", $"p{number % Pools}").Add("rack", $"r{number / 40}"));
+            var executor = system.ActorOf(Props.Create<ExecutorActor>(settings, self.Process, peers, new Runners(new NoopRunner()), clock, new BootClock()));
+            var uplink = new Uplink(executor, peers, () => Greet(number), _ => Console.WriteLine($"{self.Name} was taken out"), _ => { });
+            system.ActorOf(Props.Create<UplinkActor>(settings, new LinkCall(self, 0, 0), uplink, clock));
+        }
+
+        while (Console.ReadLine() is not null)
+        {
+            missing = count;
+            greeted.Clear();
+        }
+
+        return 0;
+
+        void Greet(int number)
+        {
+            if (greeted.TryAdd(number, true) && Interlocked.Decrement(ref missing) == 0) Console.WriteLine();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+
+namespace Dcron.Benchmarks;
+
+/// <summary>Three nodes with the roles scheduler and api on one PostgreSQL. The scenario's own node is the youngest, and so outlives a takeover.</summary>
+internal sealed class Schedulers(NodeUnderTest asked) : IAsyncDisposable
+{
+    public static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    private static readonly TimeSpan CatchUpWithin = TimeSpan.FromSeconds(10);
+
+    private readonly NodeUnderTest second = asked.Another();
+    private StoreUnderTest? store;
+
+    /// <summary>The one that schedules at first.</summary>
+    public NodeUnderTest First { get; } = asked.Another();
+
+    public IReadOnlyList<NodeUnderTest> All => [First, second, asked];
+
+    public async Task StartAsync()
+    {
+        store = await StoreUnderTest.StartAsync(Store.PostgreSQL);
+        await First.StartAsync(SettingsOf("first"));
+        await second.StartAsync(SettingsOf("second"));
+        await asked.StartAsync(SettingsOf("third"));
+
+        string[] SettingsOf(string name) => [.. store.Settings, "akka.cluster.roles=scheduler,api", "dcron.cluster.alone=off", $"dcron.node.name={name}"];
+    }
+
+    /// <summary>No-op jobs, each due every second on one node of one pool.</summary>
+    public Task ApplyAsync(int jobs, int pools) => Jobs.ApplyAsync(asked, Enumerable.Range(0, jobs).Select(i => (
+        $"bench-{i:000000}", $$"""{"target": {"tags": {"pool": "p{{i % pools}}"} }, {{Jobs.Noop(Jobs.EachSecond)[1..]}}""")));
+
+    public Task UntilUpAsync(int executors) => asked.UntilAsync($"{executors} executors are up", Patience, async () => await CountUpAsync() == executors);
+
+    public async Task<int> CountUpAsync() => (await asked.Http.GetFromJsonAsync<JsonElement>("api/node-groups?by=pool&role=executor"))
+        .GetProperty("items").EnumerateArray().Sum(group => group.GetProperty("up").GetInt32());
+
+    /// <summary>Reports lateness, and what the scheduler nodes spend.</summary>
+    /// <param name="meanwhile">Is begun with the window.</param>
+    public async Task MeasureAsync(Report report, string stage, int jobs, Window window, Func<Task>? meanwhile = null)
+    {
+        await window.BeginsAsync();
+        var meters = All.Select(node => new CpuMeter(node.RunningId)).ToList();
+        var happening = meanwhile?.Invoke() ?? Task.CompletedTask;
+        await window.EndsAsync();
+        var perThousand = meters.ConvertAll(meter => meter.Cores * 1000 / jobs);
+        await happening;
+        await AddRunsAsync(report, stage, jobs, window);
+        report.Add($"{stage}: CPU a thousand fires, the scheduler's node", perThousand[0], "s");
+        report.Add($"{stage}: the same, all three", perThousand.Sum(), "s");
+    }
+
+    public async Task AddRunsAsync(Report report, string stage, int jobs, Window window)
+    {
+        var (runs, _) = await History.AwaitAsync(asked, window, jobs, CatchUpWithin);
+        report.Add($"{stage}: due times that ran", 100.0 * runs.Count / jobs / window.Seconds, "%", exactly: 100);
+        report.Add($"{stage}: late, p50", runs.P50, "ms");
+        report.Add($"{stage}: late, p99", runs.P99, "ms");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await asked.KillAsync();
+        await second.DisposeAsync();
+        await First.DisposeAsync();
+        if (store is not null) await store.DisposeAsync();
+    }
+}

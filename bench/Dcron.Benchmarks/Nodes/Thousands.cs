@@ -1,0 +1,78 @@
+using System.Diagnostics;
+
+namespace Dcron.Benchmarks;
+
+/// <summary>Thousands of simulated executors on real links: what they cost the scheduler nodes, idle and at work, and how a takeover goes.</summary>
+internal sealed class Thousands(int executors, int jobs, Timing timing) : Scenario
+{
+    /// <summary>With three lines each they stay below 4,096 open files.</summary>
+    private const int InAProcess = 1250;
+
+    public override string Title => $"links: {executors:#,0} simulated executors, {jobs:#,0} fires a second";
+
+    protected override async Task RunAsync(NodeUnderTest node, Report report)
+    {
+        await using var schedulers = new Schedulers(node);
+        await schedulers.StartAsync();
+        report.Add("without executors: RSS of the scheduler's node", Measures.ResidentMiB(schedulers.First.RunningId), "MiB");
+        var since = Stopwatch.StartNew();
+        var crowds = Enumerable.Range(0, executors).Chunk(InAProcess).Select(some => new Crowd(node.Address, some[0], some.Length)).ToList();
+        try
+        {
+            foreach (var crowd in crowds) await crowd.UntilGreetedAsync();
+            await schedulers.UntilUpAsync(executors);
+            report.Add("from their start until all are admitted", since.Elapsed.TotalSeconds, "s");
+            await MeasureIdleAsync(schedulers, report);
+            foreach (var path in new[] { "api/nodes", "api/nodes?q=r7&limit=100", "api/node-groups?by=rack", "nodes" }) await TimeAsync(node, path, report);
+
+            await schedulers.ApplyAsync(jobs, Math.Min(executors, Crowd.Pools));
+            await schedulers.MeasureAsync(report, "at work", jobs, timing.NextWindow());
+            report.Add("at work: RSS of the scheduler's node", Measures.ResidentMiB(schedulers.First.RunningId), "MiB");
+            await TakeOverAsync(schedulers, crowds, report);
+        }
+        finally
+        {
+            foreach (var crowd in crowds) crowd.Dispose();
+        }
+    }
+
+    private async Task MeasureIdleAsync(Schedulers schedulers, Report report)
+    {
+        await timing.SettleAsync();
+        var meters = schedulers.All.Take(2).Select(node => (node.RunningId, Cpu: new CpuMeter(node.RunningId))).ToList();
+        await timing.PassAsync();
+        foreach (var (name, (process, cpu)) in new[] { "the scheduler's node", "another scheduler node" }.Zip(meters))
+        {
+            report.Add($"idle: CPU of {name}, of one core", cpu.Cores * 100, "%");
+            report.Add($"idle: RSS of {name}", Measures.ResidentMiB(process), "MiB");
+        }
+    }
+
+    private async Task TakeOverAsync(Schedulers schedulers, List<Crowd> crowds, Report report)
+    {
+        foreach (var crowd in crowds) await crowd.ForgetAsync();
+        // Beyond what was armed before.
+        var window = new Timing(TimeSpan.Zero, timing.Seconds + (int)timing.Settle.TotalSeconds).NextWindow();
+        await window.BeginsAsync();
+        var since = Stopwatch.StartNew();
+        await schedulers.First.KillAsync();
+        foreach (var crowd in crowds) await crowd.UntilGreetedAsync();
+        report.Add("from kill -9 until the next scheduler has reached all", since.Elapsed.TotalSeconds, "s");
+        await window.EndsAsync();
+        await schedulers.AddRunsAsync(report, "takeover", jobs, window);
+        report.Add("takeover: executors that are up", await schedulers.CountUpAsync(), exactly: executors);
+    }
+
+    private static async Task TimeAsync(NodeUnderTest node, string path, Report report)
+    {
+        List<double> millis = [];
+        while (millis.Count < 5)
+        {
+            var since = Stopwatch.StartNew();
+            await node.Http.GetByteArrayAsync(path);
+            millis.Add(since.Elapsed.TotalMilliseconds);
+        }
+
+        report.Add($"GET /{path}", Measures.Percentile([.. millis.Order()], 0.5), "ms");
+    }
+}
