@@ -1,5 +1,7 @@
 using Dcron.Benchmarks;
 
+if (args is [Crowd.Verb, var seed, var first, var count]) return Crowd.Run(seed, int.Parse(first), int.Parse(count));
+
 var call = Call.Parse(args);
 if (call.Ended is { } ended) return ended;
 if (!OperatingSystem.IsLinux())

@@ -309,6 +309,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         if (follows.IsComplete)
             foreach (var (put, asker) in puts.TakeAll(clock.Now())) PutAfter(put, (AfterSchedule)put.Definition.Schedule, asker);
         // A partition that is started again has missed what was said meanwhile.
+        if (settings.TakesLinks && roll is { } linkedOnes) partition.Tell(Awaited(linkedOnes));
         foreach (var link in members.Links.Concat(linked.Values)) link.Tell(up);
         calendars.Tell(up);
         pauses.Tell(up);
