@@ -2,9 +2,8 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Akka.Persistence.Etcd.Tests.Servers;
 using Dcron.Node.Tests.Cli;
-using Dcron.Node.Tests.EndToEnd;
 
-namespace Dcron.Node.Tests.Links;
+namespace Dcron.Node.Tests.EndToEnd.Network;
 
 /// <summary>Real processes: two scheduler nodes, and two executors of which one knows only the first. One story, as starts are dear.</summary>
 [Collection(ClustersCollection.Name)]
