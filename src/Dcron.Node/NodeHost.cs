@@ -58,6 +58,7 @@ internal static partial class NodeHost
             .AddDcronApi(new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure)
             {
                 PublicUrl = config.PublicUrl,
+                PublicBadges = [.. config.Hocon.GetStringList("dcron.http.public-badges")],
                 RequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client"),
             }.WithNamesOf(config))
             .AddDkronApi(new DkronSettings(config.Name, config.HttpOrigins))

@@ -16,5 +16,8 @@ public sealed record ApiSettings(string Host, bool AllowInsecure)
     /// <summary><c>dcron.http.requests-per-client</c>.</summary>
     public int RequestsPerClient { get; init; } = 500;
 
+    /// <summary><c>dcron.http.public-badges</c>.</summary>
+    public IReadOnlyList<string> PublicBadges { get; init; } = [];
+
     public static readonly ApiSettings Loopback = new("localhost", AllowInsecure: false);
 }

@@ -40,7 +40,8 @@ public sealed class AskingCluster : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         Admin = AdminTokenFile.Write(Directory.CreateDirectory(Data).FullName, fingerprint: null);
-        await StartAsync("single.conf", "a", 0, "dcron.http.proxies=[\"127.0.0.1\"]", "dcron.auth.open-metrics=on");
+        await StartAsync(
+            "single.conf", "a", 0, "dcron.http.proxies=[\"127.0.0.1\"]", "dcron.auth.open-metrics=on", "dcron.http.public-badges=[\"team=payroll\"]");
         await StartAsync("api.conf", "b", 2, $"akka.cluster.seed-nodes=[\"akka.tcp://dcron@127.0.0.1:{ports[0]}\"]");
         await Until.TrueAsync("the first token counts", Patience, async () => (await SendAsync(Admin, "GET /api/jobs")).Status == 200);
     }

@@ -56,7 +56,8 @@ public sealed class ThreeNodes : IAsyncDisposable
             foreach (var i in order)
             {
                 var node = NodeProcess.Start(
-                    $"n{i + 1}", ports[i], ports[count + i], Path.Combine(cluster.Directory, $"n{i + 1}"), more, NodeProcess.Conf(store), file);
+                    $"n{i + 1}", ports[i], ports[count + i], Path.Combine(cluster.Directory, $"n{i + 1}"), [.. more, $"dcron.node.tags.node=n{i + 1}"],
+                    NodeProcess.Conf(store), file);
                 cluster.nodes[i] = node;
                 await beforeNext(node);
             }

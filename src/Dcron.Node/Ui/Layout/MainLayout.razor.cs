@@ -13,7 +13,6 @@ public sealed partial class MainLayout : IDisposable
 
     private DotNetObjectReference<MainLayout>? self;
     private ErrorBoundary? boundary;
-    private string text = "";
     private string theme = "system";
     private bool dark;
     private bool helping;
@@ -59,12 +58,6 @@ public sealed partial class MainLayout : IDisposable
         if (chord == "/") await Script.InvokeVoidAsync("dcron.focus", "#find");
         else if (chord == "?") await HelpAsync();
         else if (Place.Of(Visit.Caller).FirstOrDefault(p => chord[^1] == p.Key) is { } place) Navigation.NavigateTo(place.Address);
-    }
-
-    private void Search()
-    {
-        Navigation.NavigateTo(text.Trim().Length == 0 ? "jobs" : "jobs?q=" + Uri.EscapeDataString(text.Trim()));
-        text = "";
     }
 
     private async Task ChooseAsync(string choice)

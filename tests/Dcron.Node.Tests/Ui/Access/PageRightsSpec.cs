@@ -25,13 +25,16 @@ public sealed class PageRightsSpec
         ["/jobs/{Name}/edit"] = Right.Edit,
         ["/me"] = Right.See,
         ["/new"] = Right.Edit,
+        ["/night"] = Right.See,
         ["/nodes"] = Right.See,
         ["/not-found"] = Right.See,
         ["/spread"] = Right.Edit,
         ["/pauses"] = Right.See,
         ["/queue"] = Right.See,
+        ["/search"] = Right.See,
         ["/timeline"] = Right.See,
         ["/tokens"] = Right.OwnTokens,
+        ["/wall"] = Right.See,
     };
 
     private static readonly Type[] Components = [.. typeof(Routes).Assembly.GetTypes().Where(typeof(IComponent).IsAssignableFrom)];

@@ -25,13 +25,16 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
         ["/jobs/{Name}/edit"] = ("Nothing changed yet", []),
         ["/me"] = ("On the command line", [("Sign out", Right.See)]),
         ["/new"] = ("Create the job", []),
+        ["/night"] = ("Each due time is counted once", []),
         ["/nodes"] = ("Valid until", [("Take out of work", Right.Administer), ("Invite a node", Right.Administer), ("Revoke second", Right.Administer)]),
         ["/not-found"] = ("No page has this address", []),
         ["/spread"] = ("in the fullest minute", []),
         ["/pauses"] = ("What is held back", [("Pause a label", Right.Operate), ("Pause all jobs", Right.EditAll)]),
         ["/queue"] = ("There is no limit", []),
+        ["/search"] = ("Text that a run wrote", []),
         ["/timeline"] = ("web-shop", []),
         ["/tokens"] = ("this browser", [("New token", Right.OwnTokens)]),
+        ["/wall"] = ("nodes up", []),
     };
 
     [Fact]

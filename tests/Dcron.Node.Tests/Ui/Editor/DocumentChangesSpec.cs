@@ -1,5 +1,5 @@
 using System.Text.Json.Nodes;
-using Dcron.Node.Ui.Editor;
+using Dcron.Core.Documents;
 
 namespace Dcron.Node.Tests.Ui.Editor;
 

@@ -1,6 +1,6 @@
 using System.Text.Json.Nodes;
 
-namespace Dcron.Node.Ui.Editor;
+namespace Dcron.Core.Documents;
 
 /// <summary>One field of a document that two versions have differently.</summary>
 /// <param name="Before">Null: it was not there.</param>
@@ -11,7 +11,7 @@ public sealed record DocumentChange(IReadOnlyList<string> Path, JsonNode? Before
 }
 
 /// <summary>What somebody changed in a document, field by field, so that the same can be done to another version of it.</summary>
-internal static class DocumentChanges
+public static class DocumentChanges
 {
     public static IReadOnlyList<DocumentChange> Between(JsonObject before, JsonObject after)
     {

@@ -1,0 +1,90 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Jobs.Rules;
+
+namespace Dcron.Core.Night;
+
+/// <summary>What became of a due time. Each has exactly one, so their counts add up.</summary>
+public enum Fate
+{
+    /// <summary>It succeeded, at once or when it was run again.</summary>
+    Ran,
+
+    /// <summary>It failed, timed out, was lost, or was killed while it ran.</summary>
+    Failed,
+
+    /// <summary>It did not start, and nobody wanted that.</summary>
+    NeverRan,
+
+    /// <summary>It runs or waits.</summary>
+    Open,
+
+    /// <summary>A pause or a calendar left it out, or there was nothing to do.</summary>
+    LeftOut,
+
+    /// <summary>The history has nothing of it, or no longer.</summary>
+    Unknown,
+}
+
+/// <summary>One due time of one job, judged.</summary>
+public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
+{
+    private const string After = "after: ";
+
+    public DateTimeOffset Due => Entry.Due;
+
+    /// <summary>The execution in whose place a run for this due time goes.</summary>
+    public ExecutionId Place => new(Job, Due, Entry.Suffix);
+
+    public bool IsBad => Fate is Fate.Failed or Fate.NeverRan;
+
+    /// <summary>Somebody has asked for this due time afterwards.</summary>
+    public bool IsRerun => Entry is { Suffix: "", Execution.Suffix.Length: > 0 };
+
+    /// <summary>It did not run because of a job before it.</summary>
+    public bool IsDownstream => Fate == Fate.NeverRan && Entry.Reason.StartsWith(After, StringComparison.Ordinal);
+
+    /// <summary>What is downstream would run without what it depends on, and what is unknown may have run.</summary>
+    public bool CanRunAgain => IsBad && !IsDownstream;
+
+    /// <summary>The job that the reason names, as <see cref="Cause.Text"/> has it.</summary>
+    public JobId? Blamed => IsDownstream && Entry.Reason.Split('\'') is [After, var name, ..] && JobId.TryOf(name, out var job) ? job : null;
+
+    /// <summary>One for each due time. What ran after a run by hand has none; what ran after a backfill stands in for what was skipped.</summary>
+    public static IEnumerable<DueFate> Of(JobView job, IEnumerable<AccountingEntry> entries, DateTimeOffset now)
+    {
+        foreach (var same in entries.GroupBy(entry => entry.Due))
+        {
+            if (same.FirstOrDefault(entry => entry.Suffix.Length == 0) is not { } own) continue;
+            var latest = own.Outcome == nameof(Outcome.Skipped) ? same.Where(entry => entry.StartedAt is not null).MaxBy(entry => entry.StartedAt) ?? own : own;
+            yield return Of(job, latest, now);
+        }
+    }
+
+    private static DueFate Of(JobView job, AccountingEntry entry, DateTimeOffset now)
+    {
+        if (entry.Outcome == "Pending" && job.Pause is { } pause && entry.Due > pause.At)
+        {
+            var reason = "paused" + (pause.By.Length > 0 ? $" by {pause.By}" : "") + (pause.Reason.Length > 0 ? $": {pause.Reason}" : "");
+            return new DueFate(job.Definition.Name, pause.By == Runaway.By ? Fate.NeverRan : Fate.LeftOut, entry with { Reason = reason });
+        }
+
+        var fate = entry.Outcome switch
+        {
+            nameof(Outcome.Succeeded) => Fate.Ran,
+            nameof(Outcome.Failed) or nameof(Outcome.TimedOut) or nameof(Outcome.Lost) => Fate.Failed,
+            nameof(Outcome.Cancelled) => entry.StartedAt is null ? Fate.NeverRan : Fate.Failed,
+            nameof(Outcome.Skipped) => entry.Execution is null && IsIntended(entry.Reason) ? Fate.LeftOut : Fate.NeverRan,
+            "Open" or "Pending" => Fate.Open,
+            "Unknown" when entry.Due > now - ExecutionFacts.RecordUnderWay => Fate.Open,
+            _ => Fate.Unknown,
+        };
+        return new DueFate(job.Definition.Name, fate, entry);
+    }
+
+    // The history keeps only the words of a skip. Words that are not known here count as trouble, which is the safe side.
+    private static bool IsIntended(string reason) =>
+        Intended.Any(start => reason.StartsWith(start, StringComparison.Ordinal)) || reason.EndsWith("startsAt and expiresAt", StringComparison.Ordinal);
+
+    private static readonly string[] Intended = ["calendar '", "blackout '", "the job was paused", "misfire: the job was paused", After + "'"];
+}

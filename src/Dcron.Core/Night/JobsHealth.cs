@@ -1,0 +1,51 @@
+using System.Collections.Immutable;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Night;
+
+/// <param name="What">In a word or three, such as <c>timed out</c>.</param>
+/// <param name="At">When; null: it is a state, and no event.</param>
+public sealed record FailingJob(JobView Job, Fate Fate, string What, string Reason, DateTimeOffset? At);
+
+/// <summary>How some jobs are now, by their latest runs: what a badge and the wall screen show.</summary>
+/// <param name="Failing">Failures before what they kept from running, the latest first.</param>
+public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob> Failing)
+{
+    public int Well => Total - Paused - Failing.Length;
+
+    /// <param name="nodes">Empty: they are not known, and nothing is said of them.</param>
+    public static JobsHealth Of(IEnumerable<JobView> jobs, IReadOnlyCollection<NodeView> nodes)
+    {
+        var (total, paused, failing, byTags) = (0, 0, new List<FailingJob>(), new Dictionary<string, string?>());
+        foreach (var job in jobs)
+        {
+            total++;
+            if (job is { Fault: null, Pause.By: not Runaway.By }) paused++;
+            else if ((job.Fault ?? job.Pause?.Reason ?? WhyNobody(job.Definition.Target)) is { } why)
+                failing.Add(new(job, Fate.NeverRan, "cannot run", why, null));
+            else if (job.Last.FirstOrDefault(Counts) is { Outcome: not Outcome.Succeeded } last) failing.Add(Of(job, last));
+        }
+
+        return new JobsHealth(total, paused, [.. failing.OrderBy(job => job.Fate).ThenByDescending(job => job.At)]);
+
+        string? WhyNobody(Target target)
+        {
+            var tags = target.Tags.IsEmpty ? "" : string.Join('\n', target.Tags);
+            if (!byTags.TryGetValue(tags, out var why)) byTags[tags] = why = nodes.Count > 0 ? JobWarnings.WhyNobody(target, nodes) : null;
+            return why;
+        }
+    }
+
+    // A kill and an overlap say nothing of whether the job works.
+    private static bool Counts(LastOutcome last) => last.Outcome != Outcome.Cancelled && !last.Reason.StartsWith("overlap:", StringComparison.Ordinal);
+
+    private static FailingJob Of(JobView job, LastOutcome last) => new(
+        job,
+        last.Outcome == Outcome.Skipped ? Fate.NeverRan : Fate.Failed,
+        last.Outcome switch { Outcome.Skipped => "did not run", Outcome.TimedOut => "timed out", Outcome.Lost => "lost", _ => "failed" },
+        last.Reason,
+        last.At);
+}

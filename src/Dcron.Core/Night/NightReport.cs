@@ -1,0 +1,89 @@
+using System.Collections.Immutable;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Night;
+
+/// <summary>What became of all due times of a window, and why.</summary>
+/// <param name="Steps">The same counts over time, oldest first.</param>
+/// <param name="Groups">What needs a look first; at most <see cref="MaxGroups"/>.</param>
+/// <param name="Notes">What the counts or the groups leave out, in sentences.</param>
+/// <param name="IsComplete">False: some jobs could not be counted.</param>
+public sealed record NightReport(
+    NightQuestion Question, NightCounts Counts, ImmutableArray<NightStep> Steps, ImmutableArray<NightGroup> Groups,
+    ImmutableArray<string> Notes, bool IsComplete)
+{
+    public const int MaxGroups = 50;
+
+    /// <summary>Groups that need a look, those that are not listed included.</summary>
+    public int Causes { get; init; }
+
+    public bool IsQuiet => IsComplete && Causes == 0;
+
+    public string Verdict => Causes switch
+    {
+        0 when !IsComplete => "Not all jobs could be counted",
+        0 when Counts.Due == 0 => "Nothing was due",
+        0 => Counts[Fate.Ran] == Counts.Due ? "Everything ran" : "Nothing needs a look",
+        1 => "One thing needs a look",
+        _ => $"{Causes:N0} things need a look",
+    };
+}
+
+/// <summary>Due times by their fate.</summary>
+public sealed class NightCounts
+{
+    private readonly long[] counts = new long[(int)Fate.Unknown + 1];
+
+    public long Due => counts.Sum();
+
+    public long this[Fate fate] => counts[(int)fate];
+
+    /// <summary>The first three always, the others where there are any.</summary>
+    public IEnumerable<Fate> Told => Enum.GetValues<Fate>().Where(fate => fate <= Fate.NeverRan || this[fate] > 0);
+
+    public override string ToString() => string.Join(", ", Told.Select(fate => $"{this[fate]:N0} {fate.Word()}").Prepend($"{Due:N0} due"));
+
+    internal void Add(Fate fate) => counts[(int)fate]++;
+}
+
+public sealed record NightStep(DateTimeOffset From, NightCounts Counts);
+
+/// <summary>All due times that one cause has touched.</summary>
+/// <param name="Cause">A line of output, or the recorded reason; may be empty.</param>
+/// <param name="Roots">Where it began. The first stands for all: it kept most from running, and is the latest of those.</param>
+/// <param name="Downstream">What did not run because of them, the nearest first.</param>
+public sealed record NightGroup(string Cause, ImmutableArray<DueFate> Roots, ImmutableArray<DueFate> Downstream)
+{
+    /// <summary>So many due times are run again at once.</summary>
+    public const int MaxReruns = 1000;
+
+    public DueFate Root => Roots[0];
+
+    public ImmutableArray<JobId> Jobs { get; } = [.. Roots.Select(root => root.Job).Distinct()];
+
+    /// <summary>The due times from which the rest can be run: of each job the latest, as many as its followers remember.</summary>
+    public ImmutableArray<ExecutionId> Reruns { get; } =
+    [
+        .. Roots.Where(root => root.CanRunAgain).GroupBy(root => root.Job)
+            .SelectMany(job => job.OrderByDescending(root => root.Due).Take(FollowerInbox.MaxMissed)).Take(MaxReruns).Select(root => root.Place),
+    ];
+
+    public bool NeedsLook => Root.Fate is not (Fate.Ran or Fate.LeftOut) || !Downstream.IsEmpty;
+
+    /// <summary>For the due time of <see cref="Root"/>, in the order of running; empty: that job stands alone.</summary>
+    public ImmutableArray<ChainStep> Chain { get; init; } = [];
+
+    /// <summary>Of <see cref="Root"/>; null: it has not run, or not failed.</summary>
+    public RunComparison? Comparison { get; init; }
+
+    /// <summary>What has happened to the job of <see cref="Root"/> since, in sentences; may be empty.</summary>
+    public string Since { get; init; } = "";
+}
+
+/// <param name="Depth">Steps of one depth do not wait for each other.</param>
+/// <param name="Due">Null: the chain has not reached it.</param>
+public sealed record ChainStep(JobId Job, int Depth, DueFate? Due)
+{
+    public string State => Due is null ? "not reached" : NightWords.State(Due);
+}

@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Night;
+
+/// <summary>Counts the due times of a window, and keeps those of which there is more to say than their number.</summary>
+public sealed class NightTally
+{
+    private const int MaxSteps = 64;
+
+    // What began a moment ago is no news.
+    private static readonly TimeSpan LongOpen = TimeSpan.FromMinutes(15);
+    private static readonly int[] StepMinutes = [1, 2, 5, 10, 15, 30, 60, 120, 180, 360, 720, 1440];
+
+    private readonly NightQuestion question;
+    private readonly DateTimeOffset now;
+    private readonly long step;
+
+    public NightTally(NightQuestion question, DateTimeOffset now)
+    {
+        (this.question, this.now) = (question, now);
+        var (from, length) = (question.Window.From, question.Window.To - question.Window.From);
+        step = TimeSpan.TicksPerMinute * StepMinutes.FirstOrDefault(minutes => length.TotalMinutes <= minutes * MaxSteps, 7 * 1440);
+        // Steps begin at round times of the reader's clock.
+        var first = from.AddTicks(-(TimeZoneInfo.ConvertTime(from, question.Window.Zone).Ticks % step));
+        var count = 1 + (int)(Math.Max(0, (question.Window.Through - first).Ticks) / step);
+        Steps = [.. Enumerable.Range(0, count).Select(i => new NightStep(first.AddTicks(i * step), new NightCounts()))];
+    }
+
+    public NightCounts Counts { get; } = new();
+
+    public ImmutableArray<NightStep> Steps { get; }
+
+    /// <summary>Also of jobs that are not asked about, which may be the cause for one that is.</summary>
+    public List<DueFate> Notable { get; } = [];
+
+    /// <summary>Jobs with due times that are older than what their history keeps.</summary>
+    public SortedSet<JobId> Trimmed { get; } = [];
+
+    /// <summary>Jobs that could not be counted.</summary>
+    public SortedSet<JobId> Unread { get; } = [];
+
+    public void AddSuccesses(JobDefinition job, IEnumerable<DateTimeOffset> dueTimes)
+    {
+        if (!question.Covers(job)) return;
+        foreach (var due in dueTimes) Count(due, Fate.Ran);
+    }
+
+    public void Add(JobDefinition job, IEnumerable<DueFate> dueTimes)
+    {
+        var covered = question.Covers(job);
+        foreach (var due in dueTimes.Where(due => due.Due >= question.Window.From && due.Due < question.Window.To))
+        {
+            if (covered) Count(due.Due, due.Fate);
+            if (covered && due.Entry.Outcome == "Trimmed") Trimmed.Add(job.Name);
+            if (IsNotable(job, due)) Notable.Add(due);
+        }
+    }
+
+    private bool IsNotable(JobDefinition job, DueFate due) => due.Fate switch
+    {
+        Fate.Ran => due.IsRerun,
+        Fate.Open => due.IsRerun || now - (due.Entry.StartedAt ?? Schedules.Instants.Latest(due.Entry.DecidedAt, job.StartOf(due.Due))) > LongOpen,
+        _ => due.Entry.Outcome != "Trimmed",
+    };
+
+    private void Count(DateTimeOffset due, Fate fate)
+    {
+        Counts.Add(fate);
+        Steps[(int)((due - Steps[0].From).Ticks / step)].Counts.Add(fate);
+    }
+}

@@ -1,0 +1,69 @@
+using System.Diagnostics.CodeAnalysis;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Night;
+
+/// <summary>A time of the past: the due times at <paramref name="From"/> and later, and before <paramref name="To"/>.</summary>
+/// <param name="Title">What it was called, such as <c>Since Friday</c>.</param>
+/// <param name="Zone">In which it was meant, and in which its times are told.</param>
+public sealed record NightWindow(string Title, DateTimeOffset From, DateTimeOffset To, TimeZoneInfo Zone)
+{
+    public const string Default = "last night";
+    public const string Examples = "'last night', 'since Friday', 'yesterday', '12h' or '22:00 to 06:00'";
+
+    internal const int MaxDays = 366;
+
+    private const int MaxLength = 100;
+
+    /// <summary>The whole second before the first due time that counts.</summary>
+    public DateTimeOffset After => JobState.WholeSecond(From.AddTicks(-1));
+
+    /// <summary>The last due time that counts.</summary>
+    public DateTimeOffset Through => JobState.WholeSecond(To.AddTicks(-1));
+
+    /// <summary>Words that mean the same on any day and in any zone, for links.</summary>
+    public string Exact => $"{Instants.Text(From)} to {Instants.Text(To)}";
+
+    public string Span => $"{Tell(From)} to {Tell(To)}, {Zone.Id}";
+
+    public string Tell(DateTimeOffset at) => TimeZoneInfo.ConvertTime(at, Zone).ToString("ddd d MMM HH:mm");
+
+    /// <param name="problem">A sentence without its full stop.</param>
+    public static bool TryParse(
+        string words, DateTimeOffset now, TimeZoneInfo zone, [NotNullWhen(true)] out NightWindow? window, [NotNullWhen(false)] out string? problem)
+    {
+        var text = string.Join(' ', words.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries));
+        text = text.Length == 0 ? Default : text.Length > MaxLength ? text[..MaxLength] + "..." : text;
+        (window, now) = (null, JobState.WholeSecond(now));
+        if (new WindowWords(now, zone).Read(text.ToLowerInvariant()) is not var (from, to))
+        {
+            problem = text.All(char.IsAsciiDigit) ? $"{text} what? Say {text}m, {text}h or {text}d" : $"'{text}' is not understood as a time; say {Examples}";
+            return false;
+        }
+
+        problem = from > now ? $"'{text}' has not begun yet"
+            : to < from ? $"'{text}' ends before it begins"
+            : (Instants.Earlier(to, now) - from).TotalDays > MaxDays ? $"'{text}' is more than a year; ask for a shorter time"
+            : null;
+        if (problem is not null) return false;
+        window = new NightWindow(WindowWords.Title(text.ToLowerInvariant()), from, Instants.Earlier(to, now), zone);
+        return true;
+    }
+}
+
+/// <summary>Which due times a report is about. What is null does not matter.</summary>
+public sealed record NightQuestion(NightWindow Window)
+{
+    public JobLabel? Label { get; init; }
+
+    /// <summary>Name or e-mail address, whatever its case.</summary>
+    public string? Owner { get; init; }
+
+    /// <summary>Label and owner; empty: it is about all jobs.</summary>
+    public string Scope => string.Join(", ", new[] { Label?.ToString(), Owner }.OfType<string>());
+
+    public bool Covers(JobDefinition job) => Label?.IsOn(job) != false && (Owner is null || IsOwner(job.Owner.Name) || IsOwner(job.Owner.Email));
+
+    private bool IsOwner(string text) => text.Equals(Owner, StringComparison.OrdinalIgnoreCase);
+}

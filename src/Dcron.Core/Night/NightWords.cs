@@ -1,0 +1,73 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Night;
+
+/// <summary>The sentences that page, letter and command line share. Names of jobs stand in backticks.</summary>
+public static class NightWords
+{
+    private const int MaxNamed = 4;
+
+    public static string Word(this Fate fate) => fate switch
+    {
+        Fate.Ran => "ran",
+        Fate.Failed => "failed",
+        Fate.NeverRan => "never ran",
+        Fate.Open => "still open",
+        Fate.LeftOut => "left out",
+        _ => "not on record",
+    };
+
+    public static string State(DueFate due) => (due.Fate, due.Entry.Outcome) switch
+    {
+        (Fate.Failed, nameof(Outcome.TimedOut)) => "timed out",
+        (Fate.Failed, nameof(Outcome.Lost)) => "lost",
+        (Fate.Failed, nameof(Outcome.Cancelled)) => "killed",
+        (Fate.Open, _) => due.Entry.StartedAt is null ? "waiting" : "running",
+        _ => due.Fate.Word(),
+    };
+
+    /// <summary>Such as <c>`transform` failed</c>.</summary>
+    public static string Title(this NightGroup group)
+    {
+        var (root, many) = (group.Root, group.Jobs.Length > 1);
+        var (was, @is) = many ? ("were", "are") : ("was", "is");
+        var verb = root.Fate switch
+        {
+            Fate.Ran => $"{was} made up for",
+            Fate.Open => root.IsRerun ? $"{@is} being run again" : $"{@is} still {State(root)}",
+            Fate.NeverRan => "did not run",
+            Fate.Unknown => $"{@is} not on record",
+            _ => root.Entry.Outcome is nameof(Outcome.Failed) or nameof(Outcome.TimedOut) ? State(root) : $"{was} {State(root)}",
+        };
+        return $"{Names(group.Jobs)} {verb}" + (group.Roots.Length > group.Jobs.Length ? $" ({group.Roots.Length:N0} due times)" : "");
+    }
+
+    /// <summary>Such as <c>So `load` and `report` did not run.</c> Empty: nothing hung on it.</summary>
+    public static string Consequence(this NightGroup group)
+    {
+        List<JobId> jobs = [.. group.Downstream.Select(due => due.Job).Distinct()];
+        if (jobs.Count == 0) return "";
+        return group.Root.IsBad ? $"So {Names(jobs)} did not run." : $"{Names(jobs)} {(jobs.Count > 1 ? "have" : "has")} not run yet.";
+    }
+
+    public static string Sentence(this NightGroup group) =>
+        $"{group.Title()}{(group.Cause.Length > 0 ? ": " : "")}{group.Cause.TrimEnd('.')}. {group.Consequence()}".TrimEnd();
+
+    /// <summary>When it was due, and where and how it ended.</summary>
+    public static string Circumstances(this NightGroup group, NightWindow window)
+    {
+        var (first, last) = (window.Tell(group.Roots.Min(root => root.Due)), window.Tell(group.Roots.Max(root => root.Due)));
+        var entry = group.Root.Entry;
+        var node = entry.Node is { } name && group.Roots.All(root => root.Entry.Node == name) ? $" · on {name}" : "";
+        var reason = group.Root.Fate == Fate.Failed && entry.Reason.Length > 0 && entry.Reason != group.Cause ? $" · {entry.Reason}" : "";
+        return $"Due {first}{(first == last ? "" : $" to {last}")}{node}{reason}";
+    }
+
+    public static string Names(IReadOnlyList<JobId> jobs)
+    {
+        var names = jobs.Take(jobs.Count > MaxNamed ? MaxNamed - 1 : MaxNamed).Select(job => $"`{job}`").ToList();
+        if (jobs.Count > MaxNamed) names.Add($"{jobs.Count - names.Count:N0} more jobs");
+        return names.Count == 1 ? names[0] : $"{string.Join(", ", names.SkipLast(1))} and {names[^1]}";
+    }
+}

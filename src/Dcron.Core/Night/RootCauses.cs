@@ -1,0 +1,69 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Night;
+
+/// <summary>Why a due time went wrong.</summary>
+/// <param name="IsShared">Other jobs that say the same have the same trouble, which is not so for "exit code 1".</param>
+public sealed record Diagnosis(string Text, bool IsShared)
+{
+    /// <param name="attempt">The one that decided, with its output.</param>
+    /// <param name="isHttp">Its output is an answer, whose last line says nothing.</param>
+    public static Diagnosis Of(AttemptView attempt, bool isHttp) =>
+        !isHttp && OutputLines.Cause(OutputLines.Of(attempt.Output)) is { } line
+            ? new Diagnosis(line, IsShared: true)
+            : new Diagnosis(attempt.Reason, IsShared: attempt.Result?.ExitCode is null);
+}
+
+/// <summary>Follows what did not run up its chain, and puts together what began for the same reason.</summary>
+public static class RootCauses
+{
+    /// <summary>What needs a look first, and of that what touched most jobs.</summary>
+    /// <param name="diagnose">Null: no more is known than the recorded reason.</param>
+    public static List<NightGroup> Of(IReadOnlyList<DueFate> notable, JobChains chains, Func<DueFate, Diagnosis?> diagnose)
+    {
+        var known = notable.DistinctBy(due => (due.Job, due.Due)).ToDictionary(due => (due.Job, due.Due));
+        var traced = known.Values.Select(due => (Due: due, Root: RootOf(due, known, chains))).ToList();
+        var downstream = traced.Where(one => !ReferenceEquals(one.Due, one.Root)).ToLookup(one => one.Root.Place, one => one.Due);
+        var shapes = new Dictionary<(JobId, string), string>();
+        var groups = traced.Where(one => ReferenceEquals(one.Due, one.Root)).Select(one => one.Due)
+            .OrderByDescending(root => downstream[root.Place].Count()).ThenByDescending(root => root.Due).ThenBy(root => root.Job)
+            .GroupBy(KeyOf)
+            .Select(roots => new NightGroup(
+                Diagnose(roots.First()).Text,
+                [.. roots],
+                [.. roots.SelectMany(root => downstream[root.Place]).OrderBy(due => chains.DepthOf(due.Job)).ThenBy(due => due.Job)]));
+        return [.. groups.OrderBy(Rank).ThenByDescending(group => group.Jobs.Length + group.Downstream.DistinctBy(due => due.Job).Count())];
+
+        Diagnosis Diagnose(DueFate root) => diagnose(root) ?? root.Fate switch
+        {
+            Fate.Ran or Fate.Open => new Diagnosis(root.Entry.StartedAt is null && !root.IsRerun ? root.Entry.Reason : "", chains.StandsAlone(root.Job)),
+            _ => new Diagnosis(root.Entry.Reason, root.Entry.Outcome != nameof(Outcome.TimedOut) && !IsOverlap(root)),
+        };
+
+        (string, bool, string, JobId?) KeyOf(DueFate root)
+        {
+            var (text, isShared) = Diagnose(root);
+            if (!shapes.TryGetValue((root.Job, text), out var shape))
+                shapes[(root.Job, text)] = shape = OutputLines.Shape(text.Replace($"'{root.Job}'", "", StringComparison.Ordinal));
+            return (NightWords.State(root), root is { Fate: Fate.Open, IsRerun: true }, shape, isShared ? null : root.Job);
+        }
+    }
+
+    private static bool IsOverlap(DueFate due) => due.Entry.Reason.StartsWith("overlap:", StringComparison.Ordinal);
+
+    private static int Rank(NightGroup group) => group.Root.IsBad ? 0 : group.NeedsLook ? 1 : group.Root.Fate == Fate.Ran ? 2 : 3;
+
+    // The reason names what began it at the time. Where that has been mended since, what is still broken before the job is the cause now.
+    private static DueFate RootOf(DueFate due, Dictionary<(JobId, DateTimeOffset), DueFate> known, JobChains chains)
+    {
+        if (!due.IsDownstream) return due;
+        var blamed = due.Blamed is { } name ? known.GetValueOrDefault((name, due.Due)) : null;
+        if (blamed is { CanRunAgain: true }) return blamed;
+        var before = chains.Before([due.Job]).Select(job => known.GetValueOrDefault((job, due.Due))).OfType<DueFate>().ToList();
+        return before.Find(one => one.CanRunAgain)
+            ?? before.Find(one => one is { IsRerun: true, IsDownstream: false })
+            ?? before.Where(one => one.IsDownstream).MinBy(one => chains.DepthOf(one.Job))
+            ?? due;
+    }
+}
