@@ -1,4 +1,5 @@
 using System.Text;
+using Dcron.Actors.Executor.Shell;
 
 namespace Dcron.Actors.Executor;
 
@@ -7,6 +8,9 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
 {
     // UTF-8 goes in as it is: what is wrong with it is shown where it is read.
     private readonly Decoder? decoder = encoding is UTF8Encoding ? null : encoding.GetDecoder();
+
+    /// <summary>Gets the same as the outputs.</summary>
+    public MarkedLines? Lines { get; init; }
 
     public void Append(ReadOnlySpan<byte> bytes)
     {
@@ -18,6 +22,7 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
     public void End()
     {
         if (decoder is not null) Decode([], flush: true);
+        Lines?.End();
     }
 
     private void Decode(ReadOnlySpan<byte> bytes, bool flush)
@@ -30,5 +35,6 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
     private void Add(ReadOnlySpan<byte> utf8)
     {
         foreach (var output in outputs) output.Append(utf8);
+        Lines?.Append(utf8);
     }
 }

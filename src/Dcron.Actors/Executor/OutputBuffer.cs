@@ -40,6 +40,9 @@ public sealed class OutputBuffer
     /// <summary>What is written from now on is masked before it is kept: so no reader, and no cut, ever meets a part of a secret.</summary>
     internal void BeginMasking(SecretMask secrets) => mask = secrets;
 
+    /// <summary>For a writer that changes what it passes on; null: nothing is masked.</summary>
+    internal SecretMask? NewMask() => mask?.Anew();
+
     /// <summary>The work writes no more.</summary>
     internal void EndMasking()
     {

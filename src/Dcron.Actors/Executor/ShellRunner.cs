@@ -73,7 +73,7 @@ public sealed class ShellRunner : IWorkRunner
     private static async Task<RunEnd> AttendAsync(ChildProcess child, Launch launch, Run run, CancellationToken stop)
     {
         using var ended = new CancellationTokenSource();
-        var pipes = child.Output.Select(stream => new OutputPipe(stream, new EncodedOutput(launch.OutputEncoding, run.Output), run.Clock)).ToList();
+        var pipes = child.Output.Select((stream, i) => new OutputPipe(stream, OutputOf(launch, run, isStderr: i > 0), run.Clock)).ToList();
         var watching = WatchMemoryAsync(child, launch.MemoryLimit, run.Clock, ended.Token);
         var feeding = child.Input is { } input ? FeedAsync(input, launch.Stdin!, ended.Token) : Task.CompletedTask;
 
@@ -86,6 +86,10 @@ public sealed class ShellRunner : IWorkRunner
         // What ended well just before it was to be killed has ended well.
         return await watching is { } overuse && exit.Code is not 0 ? RunEnd.Failed(overuse, exit.Code) : End(exit, stopped, launch, run.Output);
     }
+
+    private static EncodedOutput OutputOf(Launch launch, Run run, bool isStderr) => launch.MarkStderr
+        ? new EncodedOutput(launch.OutputEncoding) { Lines = new MarkedLines(run.Output, isStderr ? ShellWork.StderrMark : "") }
+        : new EncodedOutput(launch.OutputEncoding, run.Output);
 
     /// <summary>Kills all of it once it holds too much. Returns why; null: it did not have to.</summary>
     private static async Task<string?> WatchMemoryAsync(ChildProcess child, long? limit, TimeProvider clock, CancellationToken ended)

@@ -19,6 +19,9 @@ internal sealed class SecretMask(byte[][] forms)
         return Encoding.UTF8.GetString([.. mask.Pass(Encoding.UTF8.GetBytes(text)), .. mask.End()]);
     }
 
+    /// <summary>Of the same secrets, for another stream.</summary>
+    public SecretMask Anew() => new(forms);
+
     /// <summary>What can be shown by now.</summary>
     public ReadOnlySpan<byte> Pass(ReadOnlySpan<byte> piece)
     {

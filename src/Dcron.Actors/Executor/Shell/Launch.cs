@@ -35,6 +35,9 @@ internal sealed record Launch(
 
     public Encoding OutputEncoding { get; init; } = Encoding.UTF8;
 
+    /// <inheritdoc cref="ShellWork.MarkStderr"/>
+    public bool MarkStderr { get; init; }
+
     /// <exception cref="CannotStartException"/>
     public static Launch Of(ShellWork work, Run run, NodeEnvironment node)
     {
@@ -53,6 +56,7 @@ internal sealed record Launch(
         if (work.MemoryLimit is not null && !Session.IsKnown)
             throw new CannotStartException($"node {run.Node} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node");
         launch = launch with { Stdin = work.Stdin is "" ? null : work.Stdin, MemoryLimit = work.MemoryLimit, OutputEncoding = EncodingOf(work, run.Node) };
+        if (work.MarkStderr) launch = launch with { MarkStderr = true };
         RefuseNul(launch);
         return Confined(launch, account, run.Rules.Limits, run.Node);
     }

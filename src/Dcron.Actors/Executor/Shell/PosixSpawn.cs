@@ -15,7 +15,7 @@ internal static unsafe class PosixSpawn
 
     /// <returns>The process id, which is also that of the group.</returns>
     /// <exception cref="CannotStartException"/>
-    public static int Start(Launch launch, SafePipeHandle output, SafePipeHandle? input)
+    public static int Start(Launch launch, SafePipeHandle output, SafePipeHandle? errors, SafePipeHandle? input)
     {
         var actions = stackalloc byte[256];
         Check(LibC.posix_spawn_file_actions_init(actions));
@@ -24,16 +24,18 @@ internal static unsafe class PosixSpawn
             if (input is null) Check(LibC.posix_spawn_file_actions_addopen(actions, 0, "/dev/null", 0, 0));
             else Check(LibC.posix_spawn_file_actions_adddup2(actions, Number(input), 0));
             Check(LibC.posix_spawn_file_actions_adddup2(actions, Number(output), 1));
-            Check(LibC.posix_spawn_file_actions_adddup2(actions, Number(output), 2));
+            Check(LibC.posix_spawn_file_actions_adddup2(actions, Number(errors ?? output), 2));
             if (launch.StreamsOf is var (user, group))
             {
                 _ = LibC.fchown(Number(output), user, group);
+                if (errors is not null) _ = LibC.fchown(Number(errors), user, group);
                 if (input is not null) _ = LibC.fchown(Number(input), user, group);
             }
 
             Check(LibC.posix_spawn_file_actions_addchdir_np(actions, launch.WorkingDirectory));
             var error = Start(launch, actions, out var pid);
             GC.KeepAlive(output);
+            GC.KeepAlive(errors);
             GC.KeepAlive(input);
             return error == 0 ? pid : throw new CannotStartException(Explain(launch, error));
         }

@@ -1,3 +1,5 @@
+using Dcron.Core.Work;
+
 namespace Dcron.Actors.Executor.Shell;
 
 /// <summary>
@@ -38,7 +40,7 @@ internal static class RunAs
     public static string? Failure(ChildExit exit, OutputBuffer output)
     {
         if (exit.Code is not (1 or 2 or 126 or 127) || output.Written > 4096) return null;
-        var text = output.ToText();
+        var text = output.ToText().Replace(ShellWork.StderrMark, "", StringComparison.Ordinal);
         var complaint = Complaints.FirstOrDefault(c => text.StartsWith(c, StringComparison.Ordinal));
         return complaint is null ? null : text[complaint.Length..].Trim();
     }

@@ -6,7 +6,7 @@ namespace Dcron.Actors.Executor.Shell;
 
 /// <summary>
 /// A process in a session, and so in a process group, of its own: the group can be signalled as a whole. Standard output and error are
-/// one pipe, so what it writes stays in order.
+/// one pipe, so what it writes stays in order, unless they are to be told apart.
 /// </summary>
 [UnsupportedOSPlatform("windows")]
 internal sealed class UnixChild : ChildProcess
@@ -15,6 +15,7 @@ internal sealed class UnixChild : ChildProcess
     private readonly TaskCompletionSource<ChildExit> exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly AnonymousPipeServerStream? input;
     private Stream output;
+    private Stream? errors;
     private long mostHeld;
     private bool reaped;
     private bool killRestAtExit;
@@ -23,7 +24,7 @@ internal sealed class UnixChild : ChildProcess
         (Pid, this.output, this.input) = (pid, output, input);
 
     public override int Pid { get; }
-    public override IReadOnlyList<Stream> Output => [this.output];
+    public override IReadOnlyList<Stream> Output => this.errors is null ? [this.output] : [this.output, this.errors];
     public override Stream? Input => this.input;
     public override Task<ChildExit> Exited => exited.Task;
 
@@ -32,16 +33,17 @@ internal sealed class UnixChild : ChildProcess
     public static new UnixChild Start(Launch launch)
     {
         Reaper.Prepare();
-        AnonymousPipeServerStream? output = null, input = null;
+        AnonymousPipeServerStream? output = null, errors = null, input = null;
         try
         {
             output = new AnonymousPipeServerStream(PipeDirection.In);
+            errors = launch.MarkStderr ? new AnonymousPipeServerStream(PipeDirection.In) : null;
             input = launch.Stdin is null ? null : new AnonymousPipeServerStream(PipeDirection.Out);
-            var pid = Spawn(launch, output, input);
-            var child = new UnixChild(pid, output, input);
+            var pid = Spawn(launch, output, errors, input);
+            var child = new UnixChild(pid, output, input) { errors = errors };
             Reaper.Watch(child);
             if (child.Exited.IsCompleted) child.output = Drained(output);
-            (output, input) = (null, null);
+            (output, errors, input) = (null, null, null);
             return child;
         }
         catch (IOException fault)
@@ -51,16 +53,18 @@ internal sealed class UnixChild : ChildProcess
         finally
         {
             output?.Dispose();
+            errors?.Dispose();
             input?.Dispose();
         }
     }
 
     // The child's ends of the pipes are closed here at once, or their ends would never be seen.
-    private static int Spawn(Launch launch, AnonymousPipeServerStream output, AnonymousPipeServerStream? input)
+    private static int Spawn(Launch launch, AnonymousPipeServerStream output, AnonymousPipeServerStream? errors, AnonymousPipeServerStream? input)
     {
         using var outputEnd = output.ClientSafePipeHandle;
+        using var errorsEnd = errors?.ClientSafePipeHandle;
         using var inputEnd = input?.ClientSafePipeHandle;
-        return PosixSpawn.Start(launch, outputEnd, inputEnd);
+        return PosixSpawn.Start(launch, outputEnd, errorsEnd, inputEnd);
     }
 
     // On busy cores most short commands have ended by now. Waiting for a pipe makes a socket of it, which was a sixth of the runner's CPU.
