@@ -15,7 +15,7 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync());
+        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), settings: """dcron.limits.labels { "pool=warehouse" = 1 }""");
         await DemoJobs.PutAsync(cluster.Nodes[0]);
         browser = await UiBrowser.StartAsync();
     }

@@ -10,6 +10,9 @@ namespace Dcron.Node.Ui.Calendars;
 /// <summary>A calendar while somebody changes it: its fields as they are typed. The server's own rules say what is wrong.</summary>
 public sealed class CalendarDraft
 {
+    /// <summary>The document that it began as: what somebody else has saved since is not to be overwritten unseen.</summary>
+    public string BegunAs { get; set; } = "";
+
     public string Description { get; set; } = "";
 
     public string Zone { get; set; } = "";
@@ -30,6 +33,7 @@ public sealed class CalendarDraft
 
     public static CalendarDraft Of(CalendarDefinition calendar) => new()
     {
+        BegunAs = CalendarDocument.ToJson(calendar),
         Description = calendar.Description,
         Zone = calendar.TimeZone ?? "",
         Dates = calendar.Dates.ToHashSet(),

@@ -145,10 +145,14 @@ public sealed partial class CalendarPage
 
     private async Task SaveAsync()
     {
-        var (wanted, present) = (shown!, await FindAsync());
-        if (problems.Count > 0) errand.Problem = $"The calendar is not saved: {problems[0]}";
-        else if (present != stored) (stored, errand.Problem) = (present, "Somebody has changed this calendar meanwhile. Save again to replace their version.");
-        else if (await Changer.ConfirmAsync(Proposal.PutCalendar(wanted), $"Calendar {id} is saved")) Begin(wanted);
+        stored = await FindAsync();
+        var (wanted, present) = (shown!, CalendarDocument.ToJson(Begun));
+        if (problems.Count > 0)
+            errand.Problem = $"The calendar is not saved: {problems[0]}";
+        else if (present != draft.BegunAs)
+            (draft.BegunAs, errand.Problem) = (present, "Somebody has changed this calendar meanwhile. Save again to replace their version.");
+        else if (await Changer.ConfirmAsync(Proposal.PutCalendar(wanted), $"Calendar {id} is saved"))
+            Begin(wanted);
     }
 
     private async Task DeleteAsync()

@@ -1,3 +1,4 @@
+using System.Net.Http.Json;
 using System.Text;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
@@ -34,6 +35,8 @@ public sealed class CalendarPageSpec(UiCluster ui)
 
         await page.Named(AriaRole.Link, "bank-holidays").PressAsync("Enter");
         await page.UntilSaysAsync("Applies to 1 job");
+        await page.GoAsync($"calendars/bank-holidays?year={year}");
+        await page.AssertEveryLookAsync("calendar");
         await page.Named(AriaRole.Button, "Delete").PressAsync("Enter");
         await page.Named(AriaRole.Button, "Delete calendar").PressAsync("Enter");
         await Expect(page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Alert)).ToContainTextAsync("transfers");
@@ -58,19 +61,21 @@ public sealed class CalendarPageSpec(UiCluster ui)
         await page.ReloadAsync();
         await page.UntilSaysAsync("4 days excluded");
 
-        await page.Named(AriaRole.Button, "Every Sunday").PressAsync("Space");
+        await page.Page.GetByTitle("Every Sunday").PressAsync("Space");
         await page.Named(AriaRole.Button, "Add a window").PressAsync("Enter");
         await page.EnterAsync("Lasting", "2");
         await page.UntilSaysAsync("2 what? 2s, 2m or 2h");
         await page.EnterAsync("Lasting", "2h");
         await page.EnterAsync("Time zone", "Europe/Berlin");
         await page.EnterAsync("Description", "When the bank takes no transfers");
-        await page.AssertEveryLookAsync("calendar");
+        using var theirs = await ui.Cluster.Nodes[0].Http.PutAsJsonAsync("/api/calendars/bank-holidays", new { dates = new[] { "05-01" } });
+        await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
+        await page.UntilSaysAsync("Somebody has changed this calendar meanwhile");
         await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
         await page.Named(AriaRole.Button, "Save calendar").PressAsync("Enter");
         await Expect(page.Page.GetByText("Not saved yet")).ToBeHiddenAsync();
         await page.MoveAsync("calendars", "Sundays, 2 yearly days, 2 single days, 1 window");
-        await page.AssertEveryLookAsync("calendars");
+        await page.ShootAsync("calendars");
     }
 
     private static async Task ImportAsync(UiPage page, string text, string told)
