@@ -90,7 +90,8 @@ internal sealed class CrashWatch : UntypedActor
     }
 
     /// <summary>What the clock of a node showed at most when its port was first found closed.</summary>
-    internal static DateTimeOffset StoppedBy(DateTimeOffset since, NodeClock? measured) => since + (measured is null ? Unmeasured : MostAhead(measured) + Drift);
+    internal static DateTimeOffset StoppedBy(DateTimeOffset since, NodeClock? measured) =>
+        since + (measured is null ? Unmeasured : MostAhead(measured) + Drift);
 
     // Pulses without an answer may have been on their way for any time. Taken for a slow clock, that would date the death before the last starts.
     private static TimeSpan MostAhead(NodeClock measured) =>

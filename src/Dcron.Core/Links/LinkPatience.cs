@@ -1,6 +1,6 @@
 namespace Dcron.Core.Links;
 
-/// <summary>How long silence on a link is borne, in seconds. They are counted as they pass: a process that was stopped holds that time against nobody.</summary>
+/// <summary>How long silence on a link is borne, in seconds. They are counted as they pass: a stopped process holds that time against nobody.</summary>
 /// <param name="Silent">A line that is quiet for longer does not count.</param>
 /// <param name="Absent">An executor none of whose lines has counted for longer is taken out.</param>
 public sealed record LinkPatience(int Silent, int Absent)

@@ -119,8 +119,11 @@ internal sealed partial class HubActor
         Close(line);
     }
 
-    private void Warn(Line line, string why) =>
-        refusals.Warn($"The link of {line.Peer.Tls?.Peer.Name ?? lines.GetValueOrDefault(line)?.Call.Node.Name ?? "a node"} ({line.Peer.Host}) is refused: {why}");
+    private void Warn(Line line, string why)
+    {
+        var name = line.Peer.Tls?.Peer.Name ?? lines.GetValueOrDefault(line)?.Call.Node.Name ?? "a node";
+        refusals.Warn($"The link of {name} ({line.Peer.Host}) is refused: {why}");
+    }
 
     private void Close(Line line)
     {

@@ -145,10 +145,11 @@ internal sealed class KnownNodes
         ordered.Clear();
     }
 
-    // Of the processes of one name, the one that was last heard takes the work.
+    // Of the processes of one name, the one that was last heard takes the work; but the ledger of a dead one may come after that of the next.
     private void Elect(string name)
     {
-        if (drained.Contains(name) || byName.GetValueOrDefault(name)?.FindLast(s => s.Eligible) is not { } slot) eligible.Remove(name);
+        var slot = byName.GetValueOrDefault(name)?.FindLast(s => s.Eligible && !IsAnsweredFor(s.Node.Incarnation));
+        if (slot is null || drained.Contains(name)) eligible.Remove(name);
         else eligible.Set(slot.Placed == 0 ? slot.Node : slot.Node with { Busy = slot.Node.Busy + slot.Placed });
     }
 
