@@ -163,10 +163,31 @@ internal static class States
 
     public static EarlierDefinition ToCore(this Proto.EarlierDefinition earlier) => new(earlier.Revision, Instant(earlier.UntilAt), [.. earlier.Document.Span]);
 
-    public static Proto.DeletedJob ToProto(this DeletedJob job) =>
-        new() { Job = job.Name.Value, At = Millis(job.At), Pause = job.Pause?.ToProto(), Definitions = { job.Definitions.Write(ToProto) } };
+    public static Proto.DeletedJob ToProto(this DeletedJob job)
+    {
+        var proto = new Proto.DeletedJob
+        {
+            Job = job.Name.Value,
+            At = Millis(job.At),
+            Pause = job.Pause?.ToProto(),
+            Definitions = { job.Definitions.Write(ToProto) },
+            Record = job.Record?.ToProto(job.Name),
+        };
+        if (job.KeptFor is { } kept) proto.KeptMillis = (long)kept.TotalMilliseconds;
+        return proto;
+    }
 
-    public static DeletedJob ToCore(this Proto.DeletedJob job) => new(Job(job.Job), Instant(job.At), job.Pause?.ToCore(), job.Definitions.Read(ToCore));
+    public static DeletedJob ToCore(this Proto.DeletedJob job) => new(Job(job.Job), Instant(job.At), job.Pause?.ToCore(), job.Definitions.Read(ToCore))
+    {
+        Record = job.Record?.ToCore(Job(job.Job)),
+        KeptFor = job.HasKeptMillis ? TimeSpan.FromMilliseconds(job.KeptMillis) : null,
+    };
+
+    public static Proto.TrackRecord ToProto(this TrackRecord record, JobId job) =>
+        new() { Tally = record.Counters.ToProto(), Last = { record.Last.Write(o => o.ToProto(job)) }, Ended = record.Recent.Packed };
+
+    public static TrackRecord ToCore(this Proto.TrackRecord record, JobId job) =>
+        new(record.Tally.ToCore(), record.Last.Read(o => o.ToCore(job)), new RecentOutcomes(record.Ended));
 
     // Nothing counted is left out: most of a hundred thousand jobs may never have run.
     public static Proto.Tally? ToProto(this Counters counters)

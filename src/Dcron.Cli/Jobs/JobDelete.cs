@@ -12,7 +12,7 @@ internal static class JobDelete
         var consent = new Consent();
         return new Verb(
             "delete",
-            "Deletes jobs. What runs ends by itself; the history stays readable, and 'dcron job restore' brings them back for 7 days.",
+            "Deletes jobs. What runs ends by itself; the history stays readable, and 'dcron job restore' brings them back from the trash.",
             "dcron job delete nightly-backup",
             options,
             async (parsed, session, cancel) =>

@@ -16,7 +16,7 @@ internal static class JobRestore
         var since = new Option<string?>("--since") { Description = "All that were deleted since then: a time, or how long ago, such as 2h.", HelpName = "TIME" };
         return new Verb(
             "restore",
-            "Brings back jobs that were deleted in the last 7 days, with their pause and their revisions.",
+            "Brings jobs back from the trash, with their pause, their last outcomes and their revisions.",
             "dcron job restore nightly-backup",
             options,
             async (parsed, session, cancel) =>

@@ -2,18 +2,30 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Jobs;
 
-/// <summary>A deleted job as it is kept for a while, to be brought back.</summary>
+/// <summary>A deleted job as it lies in the trash, to be brought back.</summary>
 /// <param name="At">When it was deleted.</param>
 /// <param name="Pause">Its own pause; null: it had none.</param>
 /// <param name="Definitions">What it was defined as, the last one first.</param>
 public sealed record DeletedJob(JobId Name, DateTimeOffset At, Pause? Pause, ImmutableArray<EarlierDefinition> Definitions)
 {
+    /// <summary>By the settings of the scheduler that tells of it; null: that is of a release which has none, and keeps it a week.</summary>
+    public TimeSpan? KeptFor { get; init; }
+
+    /// <summary>Null: it never ran.</summary>
+    public TrackRecord? Record { get; init; }
+
     /// <summary>After this it is gone for good; where very many are deleted, the oldest go earlier.</summary>
-    public static readonly TimeSpan Kept = TimeSpan.FromDays(7);
+    public DateTimeOffset KeptUntil => At + (KeptFor ?? TimeSpan.FromDays(7));
 
     /// <summary>What it takes to keep it, nearly all of it documents.</summary>
-    public int Bytes => 200 + Definitions.Sum(d => d.Document.Length);
+    public int Bytes => 200 + Definitions.Sum(d => d.Document.Length) + (Record?.Last.Sum(last => 50 + last.Reason.Length) ?? 0);
 
     public static DeletedJob Of(JobState job, DateTimeOffset at) =>
-        new(job.Name, at, job.Pause is { Rule: null } own ? own : null, [EarlierDefinition.Of(job.Revision, at, job.Definition), .. job.EarlierDefinitions]);
+        new(job.Name, at, job.Pause is { Rule: null } own ? own : null, [EarlierDefinition.Of(job.Revision, at, job.Definition), .. job.EarlierDefinitions])
+        {
+            Record = job.Last.IsEmpty && job.Counters == Counters.None ? null : new TrackRecord(job.Counters, job.Last, job.Recent),
+        };
 }
+
+/// <summary>How the runs of a job have ended, as its <see cref="JobState"/> had it.</summary>
+public sealed record TrackRecord(Counters Counters, ImmutableArray<LastOutcome> Last, RecentOutcomes Recent);

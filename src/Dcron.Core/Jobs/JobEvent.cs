@@ -15,6 +15,9 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
 
         /// <summary>What a job that is brought back was defined as before.</summary>
         public ImmutableArray<EarlierDefinition> Earlier { get; init; } = [];
+
+        /// <summary>How the runs of a job that is brought back had ended; null: it had none.</summary>
+        public TrackRecord? Record { get; init; }
     }
 
     /// <summary>The calendars that apply to it are others, or say something else. Due times up to <c>At</c> belong to what they said before.</summary>

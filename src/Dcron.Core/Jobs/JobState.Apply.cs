@@ -59,6 +59,9 @@ public sealed partial record JobState
                 Open = state is null ? [] : [.. state.Open.Select(o => o with { Withdrawn = true })],
                 ParentOutbox = state?.ParentOutbox ?? ParentOutbox.None,
                 EarlierDefinitions = e.Earlier,
+                Counters = e.Record?.Counters ?? Counters.None,
+                Last = e.Record?.Last ?? [],
+                Recent = e.Record?.Recent ?? RecentOutcomes.None,
             };
             return created.AdvanceTo(created.Cursor, e.At);
         }

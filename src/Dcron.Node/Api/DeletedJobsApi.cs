@@ -19,15 +19,15 @@ internal static class DeletedJobsApi
     {
         api.MapGet("/jobs:deleted", ListAsync).Needs(Right.See)
             .Describe("listDeletedJobs", """
-                Jobs that were deleted in the last 7 days and can be restored, by name. Of a name that was deleted more than once it
-                is the last one. Ephemeral jobs are not kept, and where very many are deleted (over 4 MiB of definitions in one
-                partition) the oldest go earlier.
+                Jobs that lie in the trash and can be restored, by name. They do for `dcron.trash.max-age`, 30 days unless it is set. Of a name that
+                was deleted more than once it is the last one. Ephemeral jobs are not kept, and where very many are deleted (over 16 MiB of
+                definitions in one partition) the oldest go earlier.
                 """)
             .Takes(Parameter.Limit, Parameter.Cursor)
             .AnswersList("DeletedJob");
         api.MapPost("/jobs/{name}/restore", RestoreAsync).Needs(Right.Edit)
             .Describe("restoreJob", """
-                Brings a deleted job back: its definition, its own pause and its revisions. Due times that passed meanwhile are not
+                Brings a deleted job back: its definition, its own pause, its last outcomes and its revisions. Due times that passed meanwhile are not
                 made up for. Refused where somebody has put another job of that name meanwhile.
                 """)
             .Answers(200, "Job", "The job is there already.")
@@ -58,7 +58,7 @@ internal static class DeletedJobsApi
                 await JobsApi.AnswerAsync(http, client, warner, job, new JobReply.Accepted(JobChange.None, present.Revision, [])),
             JobReply.NotFound => new ApiProblem(
                 ProblemKind.JobNotFound,
-                $"No job '{job}' was deleted in the last {DeletedJob.Kept.TotalDays:0} days; GET /api/jobs:deleted lists those that can be restored."),
+                $"No job '{job}' is in the trash; GET /api/jobs:deleted lists those that can be restored."),
             JobReply.Changed => new ApiProblem(
                 ProblemKind.Refused, $"There is another job '{job}' by now. GET /api/jobs:deleted has the definition of the deleted one, which can be put in its place."),
             var reply => await JobsApi.AnswerAsync(http, client, warner, job, reply),
@@ -70,7 +70,7 @@ internal static class DeletedJobsApi
         json.WriteStartObject();
         json.WriteString("name"u8, job.Name.Value);
         json.WriteTime("deletedAt"u8, job.At);
-        json.WriteTime("keptUntil"u8, job.At + DeletedJob.Kept);
+        json.WriteTime("keptUntil"u8, job.KeptUntil);
         json.WriteNumber("revision"u8, job.Definitions[0].Revision);
         ViewJsonJobs.WritePause(json, job.Pause);
         json.WritePropertyName("definition"u8);

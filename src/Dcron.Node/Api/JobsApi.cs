@@ -48,7 +48,7 @@ internal static class JobsApi
             .AnswersNothing(304, "It is defined as `If-None-Match` says.")
             .Refuses(ProblemKind.JobNotFound);
         api.MapDelete("/jobs/{name}", DeleteAsync).Needs(Right.Edit)
-            .Describe("deleteJob", "Deletes the job. What runs goes on, and its history stays until it is trimmed. `jobs:deleted` has the job for 7 days.")
+            .Describe("deleteJob", "Deletes the job. What runs goes on, and its history stays until it is trimmed. `jobs:deleted`, the trash, has the job.")
             .Takes(Preconditions.IfMatch)
             .Answers(200, "JobDeleted")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.PreconditionFailed);

@@ -16,7 +16,7 @@ internal static class AgreedKeys
         ["dcron.limits.cluster", "dcron.scheduler.runaway.factor", "dcron.scheduler.runaway.floor"];
 
     private static readonly string[] TimesOfSchedulers =
-        ["dcron.scheduler.arm-ahead", "dcron.scheduler.doubt-grace", "dcron.scheduler.no-node-grace"];
+        ["dcron.scheduler.arm-ahead", "dcron.scheduler.doubt-grace", "dcron.scheduler.no-node-grace", "dcron.trash.max-age"];
 
     // The scheduler must know for how long an executor may start work by itself.
     private static readonly string[] TimesOfAll = ["dcron.executor.warrant"];

@@ -8,7 +8,9 @@ public sealed class DeletedJobsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
-    private readonly DeletedJobs deleted = new();
+    private static readonly TimeSpan Kept = TimeSpan.FromDays(12);
+
+    private readonly DeletedJobs deleted = new(Kept);
 
     [Fact]
     public void Keeps_the_last_one_of_each_name_in_order_of_name()
@@ -24,11 +26,12 @@ public sealed class DeletedJobsSpec
     }
 
     [Fact]
-    public void Forgets_them_after_a_week()
+    public void Forgets_them_after_the_time_that_is_set()
     {
         deleted.Add(Job("a", 0));
-        var later = Noon + DeletedJob.Kept;
+        var later = Noon + Kept;
 
+        Assert.Equal(later, deleted.Find(JobId.Of("a"), Noon)?.KeptUntil);
         Assert.NotNull(deleted.Find(JobId.Of("a"), later));
         Assert.Null(deleted.Find(JobId.Of("a"), later.AddSeconds(1)));
         Assert.Empty(deleted.Snapshot(later.AddSeconds(1)));

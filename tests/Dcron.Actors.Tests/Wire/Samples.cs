@@ -148,6 +148,8 @@ internal static partial class Samples
     private static readonly NodeView Stranger = new("node-2", "127.0.0.1:4054", [], ImmutableSortedDictionary<string, string>.Empty, "joining", null, null, null, null);
 
     private static readonly EarlierDefinition Earlier = new(3, At, [.. "{}"u8]);
+    private static readonly TrackRecord Track = new(
+        new Counters(0, 1, null, At), [new LastOutcome(ExecutionId.Scheduled(Backup, Noon), Outcome.Failed, "full", At)], RecentOutcomes.Of([Outcome.Failed]));
     private static readonly DeletedJob Gone = new(Backup, At, new Pause(At, "it deletes too much") { By = "ada" }, [Earlier]);
 
     public static readonly ImmutableArray<(string Name, object Value)> All =
@@ -183,6 +185,8 @@ internal static partial class Samples
         ("pe.empty", new PartitionEvents([])),
         .. Outputs,
         ("pe.restored", new PartitionEvents([new JobEvent.Put(Backup, At, Plain, 4) { Restored = true, Earlier = [Earlier] }])),
+        ("pe.record", new PartitionEvents([new JobEvent.Put(Backup, At, Plain, 4) { Restored = true, Record = Track }])),
+        ("ps.trash", new PartitionSnapshot([], [], []) { Deleted = [Gone with { Record = Track, KeptFor = TimeSpan.FromDays(30) }] }),
         ("ps.deleted", new PartitionSnapshot([], [], []) { Deleted = [Gone] }),
         ("ps.ended", new PartitionSnapshot([], [], []) { Ended = [new EndedExecution(Busy.Open[0], At)] }),
         ("ps", new PartitionSnapshot([Busy, Fresh], [Record, NeverRan], [Skip, SkipInZone])),

@@ -7,9 +7,11 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// The deleted jobs of a partition that can be brought back, the latest of each name. Apart from the jobs, so that nothing which looks at all of
 /// those meets them. They follow from the events and are kept in snapshots; beyond a number of bytes the oldest are dropped.
 /// </summary>
-internal sealed class DeletedJobs
+/// <param name="kept">For how long; it holds also for those that were deleted under another setting.</param>
+internal sealed class DeletedJobs(TimeSpan kept)
 {
-    public const int MaxBytes = 4 * 1024 * 1024;
+    public const int MaxBytes = 16 * 1024 * 1024;
+    private const int PageBytes = 256 * 1024;
 
     private readonly SortedDictionary<JobId, DeletedJob> jobs = [];
     private readonly SortedSet<(DateTimeOffset At, JobId Name)> oldest = [];
@@ -26,10 +28,10 @@ internal sealed class DeletedJobs
     public void Add(DeletedJob job)
     {
         Remove(job.Name);
-        jobs[job.Name] = job;
+        jobs[job.Name] = job with { KeptFor = kept };
         oldest.Add((job.At, job.Name));
         bytes += job.Bytes;
-        while (bytes > MaxBytes || job.At - oldest.Min.At > DeletedJob.Kept) Remove(oldest.Min.Name);
+        while (bytes > MaxBytes || job.At - oldest.Min.At > kept) Remove(oldest.Min.Name);
     }
 
     public DeletedJob? Find(JobId job, DateTimeOffset now) => jobs.TryGetValue(job, out var deleted) && !IsOver(deleted, now) ? deleted : null;
@@ -43,7 +45,7 @@ internal sealed class DeletedJobs
         {
             if (limit == 0) break;
             if ((after is { } last && job.Name <= last) || IsOver(job, now)) continue;
-            if (page.Count == limit || size > MaxBytes / 16) return (page.DrainToImmutable(), true);
+            if (page.Count == limit || size > PageBytes) return (page.DrainToImmutable(), true);
             page.Add(job with { Definitions = job.Definitions[..1] });
             size += page[^1].Bytes;
         }
@@ -53,7 +55,7 @@ internal sealed class DeletedJobs
 
     public ImmutableArray<DeletedJob> Snapshot(DateTimeOffset now) => [.. oldest.Select(one => jobs[one.Name]).Where(job => !IsOver(job, now))];
 
-    private static bool IsOver(DeletedJob job, DateTimeOffset now) => now - job.At > DeletedJob.Kept;
+    private bool IsOver(DeletedJob job, DateTimeOffset now) => now - job.At > kept;
 
     private void Remove(JobId job)
     {

@@ -49,7 +49,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public ClosedExecutions Closed { get; } = new();
 
-    public DeletedJobs Deleted { get; } = new();
+    public DeletedJobs Deleted { get; } = new(settings.TrashMaxAge);
 
     /// <summary>Ends that somebody outside of the cluster has yet to hear of.</summary>
     public OwedEnds Ends { get; } = new();

@@ -64,6 +64,7 @@ public static partial class JobDecisions
             {
                 Restored = put.Restores is not null,
                 Earlier = put.Restores?.Definitions.RemoveAt(0) ?? [],
+                Record = put.Restores?.Record,
             });
             Pauses.Begin(decision, put.Paused);
             Pauses.Follow(decision);
