@@ -4,6 +4,7 @@ using System.CommandLine.Invocation;
 using Dcron.Cli.Audit;
 using Dcron.Cli.Bulk;
 using Dcron.Cli.Calendars;
+using Dcron.Cli.Changes;
 using Dcron.Cli.Cluster;
 using Dcron.Cli.Completion;
 using Dcron.Cli.Contexts;
@@ -69,6 +70,7 @@ internal static class CommandLine
             options.Output,
             options.Timeout,
             JobCommands.Build(options),
+            ChangeCommands.Build(options),
             CalendarCommands.Build(options),
             CrontabCommands.Build(options),
             ExportVerb.Build(options),

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using System.Globalization;
 using Dcron.Core.Calendars;
+using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Changes;
@@ -10,6 +12,12 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
 {
     /// <summary>Jobs that were asked for and to which it cannot be done.</summary>
     public ImmutableArray<Remark> LeftOut { get; init; } = [];
+
+    /// <summary>Another as soon as it is about other things, or about jobs that are or would be defined otherwise.</summary>
+    public string Fingerprint() => Steps
+        .Select(step => step is ChangeStep.Job job ? Document(job.Before) + Document(job.After) : step.Thing)
+        .Aggregate(StableHash.Of(Title), (sum, text) => unchecked(sum + StableHash.Of(text)))
+        .ToString("x16", CultureInfo.InvariantCulture);
 
     public static Proposal Edit(JobView present, JobDefinition wanted) =>
         new($"Edit {wanted.Name}", present.Definition.Equals(wanted) ? [] : [new ChangeStep.Job(wanted.Name, present.Definition, wanted)]);
@@ -55,6 +63,8 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
         var all = steps.ToImmutableArray();
         return all is [var one] ? OfOne(order, one) : new Proposal($"{order} {all.Length:N0} jobs", all);
     }
+
+    private static string Document(JobDefinition? job) => job is null ? "" : JobDocument.ToJson(job);
 
     private static Proposal OfOne(string order, ChangeStep step) => new($"{order} {step.Thing}", [step]);
 

@@ -50,6 +50,7 @@ public static class DcronApi
         RevisionsApi.Map(api);
         DeletedJobsApi.Map(api);
         JobsBulkApi.Map(api);
+        ChangesApi.Map(api);
         ExecutionsApi.Map(api);
         HistoryApi.Map(api);
         BackfillApi.Map(api);

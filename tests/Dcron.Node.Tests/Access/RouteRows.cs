@@ -122,6 +122,15 @@ internal static class RouteRows
         new(Operators, "POST /v1/jobs/{job}/toggle"),
         new(Operators, "POST /v1/jobs/{job}/toggle?again"),
 
+        // Changes, and their undo.
+        new(Operators, "POST /api/changes", """{"action": "resume", "jobs": ["JOB"]}"""),
+        new(Operators, "POST /api/changes?dryRun=true", """{"action": "pause", "all": true}"""),
+        new(Editors, "POST /api/changes", """{"action": "edit", "jobs": ["JOB"], "set": {"retries": 1}}"""),
+        new(EditorsOfAll, "POST /api/changes?dryRun=true", """{"action": "calendar", "calendar": {"name": "c", "dates": ["2030-01-01"]}}"""),
+        new(Administrators, "POST /api/changes", """{"action": "drain", "node": "none"}"""),
+        new(Operators, "GET /api/changes"),
+        new(Operators, "POST /api/changes/{id}/undo"),
+
         // Changing jobs.
         new(Editors, "POST /api/jobs/{name}/run", """{"environment": {"A": "b"}}"""),
         new(Editors, "POST /api/jobs/{name}/run", """{"arguments": ["a"]}"""),

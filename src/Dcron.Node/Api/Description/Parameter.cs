@@ -19,6 +19,7 @@ internal sealed record Parameter(string Name, string In, string Text, string Sch
     {
         ["jobs"] = new("name", "path", $"The job's name: {JobId.Rule}.", """{"type": "string"}""", "backup"),
         ["calendars"] = new("name", "path", $"The calendar's name: {CalendarId.Rule}.", """{"type": "string"}""", "holidays"),
+        ["changes"] = new("id", "path", "The `id` of a change, or `latest` for the caller's own latest.", """{"type": "string"}""", "latest"),
         ["executions"] = new("id", "path", "The `id` of an execution, as lists give it.", """{"type": "string"}""", "backup.20261124T070000Z"),
         ["nodes"] = new("name", "path", "The node's name.", """{"type": "string"}""", "a"),
         ["tokens"] = new("id", "path", "The `id` of a token, or the name of an API token.", """{"type": "string"}""", "dashboard"),

@@ -46,6 +46,8 @@ internal sealed record ProblemKind(string Name, int Status, string Title, string
         "There is no such pause; it may have ended by itself.");
     public static readonly ProblemKind BackfillNotFound = new("backfill-not-found", 404, "The job has had no backfill",
         "The job has had no backfill.");
+    public static readonly ProblemKind ChangeNotFound = new("change-not-found", 404, "No such change",
+        "The change was made through another node, before this one started, or by a caller with wider rights; or it is no longer among the latest.");
     public static readonly ProblemKind PathNotFound = new("path-not-found", 404, "Nothing is at this path",
         "Nothing is at this path.");
     public static readonly ProblemKind MethodNotAllowed = new("method-not-allowed", 405, "The path does not take this method",
@@ -71,7 +73,7 @@ internal sealed record ProblemKind(string Name, int Status, string Title, string
     [
         InvalidName, InvalidQuery, InvalidJson, InvalidDocument, BadRequest, ForeignHost, CrossOrigin, JobNotFound, ExecutionNotFound, AttemptNotFound, NodeNotFound, ClusterRefused, CalendarNotFound, CalendarRefused,
         PauseNotFound, BackfillNotFound, PathNotFound, MethodNotAllowed, Refused, OpsRefused, PreconditionFailed, BodyTooLarge, UnsupportedMediaType, TooManyRequests, Internal, SchedulerUnavailable,
-        Unauthenticated, Forbidden, TooManyAttempts, TokenNotFound, TokenRefused,
+        Unauthenticated, Forbidden, TooManyAttempts, TokenNotFound, TokenRefused, ChangeNotFound,
     ];
 
     public string Type => "urn:dcron:problem:" + Name;

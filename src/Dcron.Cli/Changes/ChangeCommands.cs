@@ -1,0 +1,136 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Dcron.Cli.Api;
+using Dcron.Cli.Jobs;
+using Dcron.Cli.Output;
+
+namespace Dcron.Cli.Changes;
+
+/// <summary>Changes that are shown before they are made, and can be undone.</summary>
+internal static class ChangeCommands
+{
+    private delegate JsonNode Body(ParseResult parsed, Terminal terminal);
+
+    public static Command Build(GlobalOptions options) => Noun.Of(
+        "change",
+        "Changes that show what they do in the next day before they are made, and can be undone.",
+        Edit(options),
+        Pause(options),
+        OfJobs("resume", "Resumes many jobs.", "--label team=billing", options, (_, _) => new JsonObject()),
+        OfJobs("delete", "Puts many jobs into the trash.", "--search old-import", options, (_, _) => new JsonObject()),
+        Spread(options),
+        Calendar(options),
+        Drain(options),
+        List(options),
+        Undo(options));
+
+    private static Verb Edit(GlobalOptions options)
+    {
+        var edit = new EditOptions();
+        var verb = OfJobs(
+            "edit", "Sets tags, zone, timeout, retries, jitter, minute, labels or owner of many jobs.", "--label team=billing --set-timeout 10m", options,
+            (parsed, _) => new JsonObject { ["set"] = edit.Read(parsed) });
+        edit.AddTo(verb);
+        return verb;
+    }
+
+    private static Verb Pause(GlobalOptions options)
+    {
+        var pause = new PauseOptions();
+        var verb = OfJobs(
+            "pause", "Pauses many jobs, each by itself.", "--search backup --until 2h", options,
+            (parsed, terminal) => JsonNode.Parse(pause.Body(parsed, terminal) ?? "{}")!);
+        pause.AddTo(verb);
+        return verb;
+    }
+
+    private static Verb Spread(GlobalOptions options)
+    {
+        var hour = new Option<string?>("--hour") { Description = "When the overfull hour begins the next time.", HelpName = "TIME", Required = true };
+        var verb = OfJobs(
+            "spread", "Gives the jobs of an overfull hour later minutes of it.", "--all --hour 2027-01-31T02:00:00Z", options,
+            (parsed, terminal) => new JsonObject { ["hour"] = TimeText.Read(hour.Name, parsed.GetValue(hour), terminal, ahead: true) });
+        verb.Add(hour);
+        return verb;
+    }
+
+    private static Verb Calendar(GlobalOptions options)
+    {
+        var file = new Argument<string>("FILE") { Description = "One calendar document, JSON or YAML; '-' reads standard input." };
+        var verb = Of("calendar", "Creates or replaces a calendar.", "holidays.yaml", options, (parsed, terminal) =>
+        {
+            var path = parsed.GetRequiredValue(file);
+            return JobFile.Parse(InputFile.ReadText(path, terminal), InputFile.NameOf(path), "calendar document") is [var one]
+                ? new JsonObject { ["calendar"] = JsonNode.Parse(one.Json.GetRawText()) }
+                : throw Failure.WrongCall($"{InputFile.NameOf(path)} has several calendars; give one, or use 'dcron calendar apply'.");
+        });
+        verb.Add(file);
+        return verb;
+    }
+
+    private static Verb Drain(GlobalOptions options)
+    {
+        var (node, reason) = (new Argument<string>("NODE") { Description = "The node's name." }, new ReasonOptions());
+        var verb = Of(
+            "drain", "Takes a node out of work.", "worker-3 --dry-run", options,
+            (parsed, terminal) => JsonNode.Parse(reason.Body(parsed, terminal, ("node", parsed.GetRequiredValue(node)))!)!);
+        verb.Add(node);
+        reason.AddTo(verb);
+        return verb;
+    }
+
+    private static Verb List(GlobalOptions options) => new(
+        "list", "Lists the changes that the node can undo, the latest first.", "dcron change list", options,
+        async (_, session, cancel) =>
+        {
+            var changes = (await session.Api.GetAsync(ChangeFlow.Path, cancel)).Items("items").ToAsyncEnumerable();
+            await session.PrintListAsync(changes, "id", async all =>
+            {
+                var grid = new Grid("Id", "At", "By", "State", "Change");
+                await foreach (var one in all) grid.Add(one.Text("id"), one.Text("at"), one.Text("by"), one.Text("state"), one.Text("title"));
+                grid.Print(session.Terminal);
+            });
+        });
+
+    private static Verb Undo(GlobalOptions options)
+    {
+        var id = new Argument<string>("ID") { Description = "As 'dcron change list' has it, or your own latest.", DefaultValueFactory = _ => "latest" };
+        var flow = new ChangeFlow();
+        return flow.AddTo(new Verb(
+            "undo", "Takes a change back, but for what somebody has changed since.", "dcron change undo 4f1d09ab37", options,
+            (parsed, session, cancel) => flow.UndoAsync(parsed.GetRequiredValue(id), parsed, session, cancel))
+        { id });
+    }
+
+    private static Verb OfJobs(string action, string description, string example, GlobalOptions options, Body read)
+    {
+        var names = JobName.Several(options, ArgumentArity.ZeroOrMore);
+        var search = new Option<string?>("--search") { Description = "Jobs with these words in name, description, labels or command.", HelpName = "WORDS" };
+        var label = new Option<string?>("--label") { Description = "Jobs with this label.", HelpName = "NAME=VALUE" };
+        var all = new Option<bool>("--all") { Description = "All jobs." };
+        var verb = Of(action, description, example, options, (parsed, terminal) =>
+        {
+            var (body, named) = (read(parsed, terminal), parsed.GetValue(names) ?? []);
+            if (new[] { named.Length > 0, (parsed.GetValue(search) ?? parsed.GetValue(label)) is not null, parsed.GetValue(all) }.Count(said => said) != 1)
+                throw Failure.WrongCall("Which jobs? Say it in one way: by their names, by --search and --label, or by --all.");
+            (body["q"], body["label"], body["all"]) = (parsed.GetValue(search), parsed.GetValue(label), parsed.GetValue(all));
+            if (named.Length > 0) body["jobs"] = new JsonArray([.. named.Select(name => (JsonNode)name)]);
+            return body;
+        });
+        verb.Add(names);
+        foreach (var option in new Option[] { search, label, all }) verb.Add(option);
+        return verb;
+    }
+
+    private static Verb Of(string action, string description, string example, GlobalOptions options, Body read)
+    {
+        var flow = new ChangeFlow();
+        return flow.AddTo(new Verb(action, description, $"dcron change {action} {example}", options, (parsed, session, cancel) =>
+        {
+            var body = read(parsed, session.Terminal);
+            body["action"] = action;
+            body["by"] ??= session.Terminal.Account;
+            return flow.MakeAsync(body, parsed, session, cancel);
+        }));
+    }
+}

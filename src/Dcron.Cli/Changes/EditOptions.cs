@@ -1,0 +1,59 @@
+using System.CommandLine;
+using System.Text.Json.Nodes;
+using Dcron.Core.Changes;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Cli.Changes;
+
+/// <summary>What an edit of many jobs sets.</summary>
+internal sealed class EditOptions
+{
+    private readonly Option<string[]> tags = new("--set-tag") { Description = "A tag that their node must have; may be repeated.", HelpName = "NAME=VALUE" };
+    private readonly Option<string[]> noTags = new("--remove-tag") { Description = "A tag that it need not have; may be repeated.", HelpName = "NAME" };
+    private readonly Option<string[]> labels = new("--set-label") { Description = "A label; may be repeated.", HelpName = "NAME=VALUE" };
+    private readonly Option<string[]> noLabels = new("--remove-label") { Description = "A label to take off; may be repeated.", HelpName = "NAME" };
+    private readonly Option<string?> zone = new("--set-timezone") { Description = "Such as Europe/Berlin.", HelpName = "ZONE" };
+    private readonly Option<string?> minute = new("--set-minute") { Description = "0 to 59, or H for one by each job's name.", HelpName = "MINUTE" };
+    private readonly Option<string?> timeout = new("--set-timeout") { Description = "Such as 10m, or none.", HelpName = "DURATION" };
+    private readonly Option<string?> jitter = new("--set-jitter") { Description = "Such as 5m, or none.", HelpName = "DURATION" };
+    private readonly Option<int?> retries = new("--set-retries") { Description = "Attempts after the first.", HelpName = "N" };
+    private readonly Option<string?> owner = new("--set-owner") { Description = "Such as 'Ops <ops@example.org>', or none.", HelpName = "OWNER" };
+
+    private Option[] All => [tags, noTags, labels, noLabels, zone, minute, timeout, jitter, retries, owner];
+
+    public void AddTo(Verb verb)
+    {
+        foreach (var option in All) verb.Add(option);
+    }
+
+    /// <exception cref="Failure">Nothing is set, or a tag or a label has no value.</exception>
+    public JsonObject Read(ParseResult parsed) => All.All(option => parsed.GetResult(option) is null)
+        ? throw Failure.WrongCall($"What is to change? Give one or more of {string.Join(", ", All.Select(option => option.Name))}.")
+        : new JsonObject
+        {
+            ["tags"] = Pairs(parsed, tags),
+            ["removeTags"] = Names(parsed, noTags),
+            ["labels"] = Pairs(parsed, labels),
+            ["removeLabels"] = Names(parsed, noLabels),
+            ["timezone"] = parsed.GetValue(zone),
+            ["minute"] = parsed.GetValue(minute),
+            ["timeout"] = parsed.GetValue(timeout),
+            ["jitter"] = parsed.GetValue(jitter),
+            ["retries"] = parsed.GetValue(retries),
+            ["owner"] = parsed.GetValue(owner) is { } line ? OwnerText.Read(line) : null,
+        };
+
+    private static JsonArray Names(ParseResult parsed, Option<string[]> option) => new([.. (parsed.GetValue(option) ?? []).Select(name => (JsonNode)name)]);
+
+    private static JsonObject Pairs(ParseResult parsed, Option<string[]> option)
+    {
+        var pairs = new JsonObject();
+        foreach (var text in parsed.GetValue(option) ?? [])
+        {
+            if (!JobLabel.TryParse(text, out var pair)) throw Failure.WrongCall($"{option.Name} takes NAME=VALUE, not '{text}'.");
+            pairs[pair.Name] = pair.Value;
+        }
+
+        return pairs;
+    }
+}

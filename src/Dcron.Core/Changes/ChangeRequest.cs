@@ -1,0 +1,114 @@
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using Dcron.Core.Access;
+using Dcron.Core.Calendars;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>A change as a program asks for it. Each action takes its own members, and refuses the others.</summary>
+public sealed record ChangeRequest(string Action)
+{
+    private const int MaxNamed = 50_000;
+
+    private static readonly Dictionary<string, Right> Actions = new()
+    {
+        ["edit"] = Right.Edit,
+        ["pause"] = Right.Operate,
+        ["resume"] = Right.Operate,
+        ["delete"] = Right.Edit,
+        ["spread"] = Right.Edit,
+        ["calendar"] = Right.EditAll,
+        ["drain"] = Right.Administer,
+    };
+
+    public Right Needs => Actions[Action];
+
+    /// <summary>Null: those that <see cref="Search"/> and <see cref="Label"/> find.</summary>
+    public ImmutableArray<JobId>? Jobs { get; private init; }
+
+    public string? Search { get; private init; }
+    public JobLabel? Label { get; private init; }
+    public JobEdit? Edit { get; private init; }
+    public DateTimeOffset? Hour { get; private init; }
+    public CalendarDefinition? Calendar { get; private init; }
+    public string? Node { get; private init; }
+    public string Reason { get; private init; } = "";
+    public string By { get; private init; } = "";
+    public DateTimeOffset? Until { get; private init; }
+
+    /// <summary>Only if the proposal still has this <see cref="Proposal.Fingerprint"/>; null: whatever it is.</summary>
+    public string? Fingerprint { get; private init; }
+
+    public static bool TryRead(JsonElement root, DateTimeOffset now, [NotNullWhen(true)] out ChangeRequest? request, out IReadOnlyList<Problem> problems)
+    {
+        var found = new JobDocumentProblems();
+        var read = JobDocumentObject.Open(root, "", found, """{"action": "pause", "jobs": ["backup"]}""") is { } document ? Read(document, now) : null;
+        problems = found.ToList();
+        request = problems.Count == 0 ? read : null;
+        return request is not null;
+    }
+
+    private static ChangeRequest? Read(JobDocumentObject document, DateTimeOffset now)
+    {
+        var word = new JobDocumentText(256);
+        if (document.Text("action", word) is not { } action || !Actions.ContainsKey(action))
+        {
+            document.Wrong("action", $"must be one of {string.Join(", ", Actions.Keys)}", "edit");
+            return null;
+        }
+
+        var request = new ChangeRequest(action)
+        {
+            By = document.Text("by", new JobDocumentText(100, Empty: true)) ?? "",
+            Fingerprint = document.Text("fingerprint", word),
+            Reason = action is "pause" or "drain" ? document.Text("reason", new JobDocumentText(500, Empty: true)) ?? "" : "",
+            Until = action is "pause" && document.Instant("until") is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end.ToUnixTimeMilliseconds()) : null,
+            Edit = Wants("edit", "set") && document.Child("set", JobDocumentReader.EditExample) is { } set ? JobDocumentReader.ReadEdit(set) : null,
+            Hour = Wants("spread", "hour") ? document.Instant("hour") : null,
+            Calendar = Wants("calendar", "calendar") ? ReadCalendar(document) : null,
+            Node = Wants("drain", "node") ? document.Text("node", word) : null,
+        };
+        if (request.Until <= now) document.Wrong("until", "must lie ahead");
+        if (request.Hour is { } hour && (hour < now.AddHours(-1) || hour > now.AddYears(1) || hour.Ticks % TimeSpan.TicksPerMinute != 0))
+            document.Wrong("hour", "must be the whole minute at which an hour of the coming year begins");
+        if (action is not ("calendar" or "drain")) request = WithJobs(request, document);
+        document.Close();
+        return request;
+
+        bool Wants(string of, string member)
+        {
+            if (action == of && !document.Has(member)) document.Wrong(member, "is missing");
+            return action == of && document.Has(member);
+        }
+    }
+
+    // To forget a filter must not mean all jobs.
+    private static ChangeRequest WithJobs(ChangeRequest request, JobDocumentObject document)
+    {
+        if (new[] { document.Has("jobs"), document.Has("q") || document.Has("label"), document.Flag("all") == true }.Count(said => said) != 1)
+            document.Wrong("jobs", "must be said in one way: by their names, by q and label, or by all", """["backup"]""");
+        var names = document.Texts("jobs", MaxNamed, new JobDocumentText(4 * JobId.MaxLength, "backup"), """["backup"]""");
+        var jobs = ImmutableArray.CreateBuilder<JobId>();
+        foreach (var (i, name) in (names ?? []).Index())
+        {
+            if (JobId.TryOf(name, out var job)) jobs.Add(job);
+            else document.Wrong($"jobs[{i}]", $"is not a job name, which is {JobId.WhyNot(name)}", "backup");
+        }
+
+        var (search, text) = (document.Text("q", new JobDocumentText(1000, "backup")), document.Text("label", new JobDocumentText(1200, "team=billing")));
+        JobLabel? label = JobLabel.TryParse(text ?? "", out var read) ? read : null;
+        if (text is not null && label is null) document.Wrong("label", "must be name=value", "team=billing");
+        if (search?.Trim() is "") document.Wrong("q", "has no word", "backup");
+        return request with { Jobs = names is null ? null : [.. jobs.Distinct()], Search = search, Label = label };
+    }
+
+    private static CalendarDefinition? ReadCalendar(JobDocumentObject document)
+    {
+        if (CalendarDocument.TryRead(document.Take("calendar")!.Value, null, out var calendar, out var problems)) return calendar;
+        foreach (var problem in problems) document.Wrong("calendar", problem.ToString());
+        return null;
+    }
+}
