@@ -15,6 +15,7 @@ using Dcron.Cli.Executions;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Login;
 using Dcron.Cli.Migration;
+using Dcron.Cli.Night;
 using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
 using Dcron.Cli.Pbm;
@@ -80,6 +81,7 @@ internal static class CommandLine
             ClusterCommands.Build(options),
             TokenCommands.Build(options),
             TokenCommands.WhoAmI(options),
+            NightVerb.Build(options),
             QueueVerb.Build(options),
             SchedulePreview.Build(options),
             EventsCommands.Build(options),

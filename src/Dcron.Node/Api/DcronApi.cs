@@ -5,6 +5,7 @@ using Dcron.Node.Api.Http;
 using Dcron.Node.Audit;
 using Dcron.Node.Changes;
 using Dcron.Node.Events;
+using Dcron.Node.Night;
 using Dcron.Node.Ops;
 using Dcron.Node.Trust;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -53,6 +54,8 @@ public static class DcronApi
         ChangesApi.Map(api);
         ExecutionsApi.Map(api);
         HistoryApi.Map(api);
+        NightApi.Map(api);
+        BadgeApi.Map(api);
         BackfillApi.Map(api);
         ScheduleApi.Map(api);
         PreviewApi.Map(api);

@@ -21,6 +21,7 @@ internal static class RouteRows
     private static readonly (Who Who, string Path)[] Pages =
     [
         (Viewers, "/"), (Viewers, "/jobs"), (Viewers, "/jobs/{Name}"), (Viewers, "/executions/{Name}"), (Viewers, "/timeline"), (Viewers, "/deleted"),
+        (Viewers, "/night"), (Viewers, "/search"), (Viewers, "/wall"),
         (Viewers, "/nodes"), (Viewers, "/cluster"), (Viewers, "/me"), (Viewers, "/tokens"), (Viewers, "/not-found"),
         (Editors, "/new"), (Editors, "/jobs/{Name}/edit"), (Editors, "/import"),
         (Operators, "/changes"), (Editors, "/spread"),
@@ -34,6 +35,7 @@ internal static class RouteRows
         new(Anybody, "GET /health/ready"),
         new(Anybody, "GET /health"),
         new(Anybody, "GET /ui/{**page}"),
+        new(Anybody, "GET /api/badge:public"),
         new(Anybody, "GET /openapi/v1.json"),
         new(Anybody, "GET /docs/scalar.js"),
         new(Anybody, "GET /docs/scalar.aspnetcore.js"),
@@ -68,6 +70,8 @@ internal static class RouteRows
         new(Viewers, "GET /api/executions/{id}"),
         new(Viewers, "GET /api/executions/{id}/output"),
         new(Viewers, "GET /api/executions/{id}/output?follow=true"),
+        new(Viewers, "GET /api/night?when=1h"),
+        new(Viewers, "GET /api/badge"),
         new(Viewers, "GET /api/timeline"),
         new(Viewers, "GET /api/events"),
         new(Viewers, "GET /api/queue"),
@@ -109,6 +113,7 @@ internal static class RouteRows
 
         // Running what is there.
         new(Operators, "POST /api/jobs/{name}/run"),
+        new(Operators, "POST /api/night:rerun", """{"dueTimes": ["none.20261124T070000Z"]}"""),
         new(Operators, "POST /api/executions/{id}/kill"),
         new(Operators, "POST /api/jobs/{name}/pause"),
         new(Operators, "POST /api/jobs/{name}/resume"),
