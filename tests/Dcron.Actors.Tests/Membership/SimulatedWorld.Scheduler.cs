@@ -42,7 +42,8 @@ internal sealed partial class SimulatedWorld
             Over();
             if (!isWritten) return;
             node.Term = new Term(recovered + 1, Now);
-            foreach (var executor in processes.Where(p => p.HadWarrant && !node.View.ContainsKey(p.Self.Process)))
+            // It does not wait until those who are down have been removed.
+            foreach (var executor in processes.Where(p => p.HadWarrant && node.View.GetValueOrDefault(p.Self.Process, Standing.Down) == Standing.Down))
                 if (list.IsFree(executor.Self.Process)) node.Term.GivesUp[executor.Self.Process] = Now + Warrant;
         }
 

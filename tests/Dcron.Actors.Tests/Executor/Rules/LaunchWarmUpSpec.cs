@@ -1,0 +1,20 @@
+using Dcron.Actors.Executor;
+using Dcron.Actors.Executor.Shell;
+
+namespace Dcron.Actors.Tests.Executor.Rules;
+
+public sealed class LaunchWarmUpSpec
+{
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("allow.kinds = [http]", null)]
+    public async Task Starts_a_shell_only_where_the_node_allows_that(string rule, int? exitCode)
+    {
+        using var node = new RuledNode();
+        var settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
+
+        var end = await LaunchWarmUp.RunAsync(Runners.All(node.Rules(rule)), settings, TimeProvider.System);
+
+        Assert.Equal(exitCode, end.ExitCode);
+    }
+}

@@ -1,0 +1,29 @@
+using Akka.Actor;
+using Akka.TestKit.Xunit;
+using Dcron.Actors.Membership;
+using Dcron.Core.Membership;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Actors.Tests.Membership;
+
+public sealed class JournalWarmUpSpec(ITestOutputHelper output)
+    : TestKit(Patient.Settings + "akka.persistence.snapshot-store.plugin = akka.persistence.snapshot-store.inmem", output)
+{
+    [Fact]
+    public async Task Opens_the_journal_once_the_founder_has_had_its_time_even_by_a_clock_that_is_off()
+    {
+        var clock = new FakeTimeProvider();
+        var warmUp = await WatchAsync(Sys.ActorOf(Props.Create(() => new JournalWarmUp(clock))));
+        warmUp.Tell(MemberList.First("c", "payroll", new ListChange("first", ListChangeKind.Founded, "a", "", clock.GetUtcNow().AddDays(1), [])));
+        await warmUp.Ask<ActorIdentity>(new Identify(null));
+        Assert.Null(await JournalAsync());
+
+        clock.Advance(JournalWarmUp.AfterFounding);
+
+        await ExpectTerminatedAsync(warmUp);
+        Assert.NotNull(await JournalAsync());
+    }
+
+    private async Task<IActorRef?> JournalAsync() =>
+        (await Sys.ActorSelection("/system/akka.persistence.journal.inmem").Ask<ActorIdentity>(new Identify(null))).Subject;
+}
