@@ -47,6 +47,8 @@ internal sealed class Cluster : IAsyncDisposable
                 $"dcron.security.allow-insecure={(network.IsReal ? "on" : "off")}",
                 .. schedules ? [layout.SchedulersExecute ? "akka.cluster.roles=[scheduler, executor, api]" : "akka.cluster.roles=[scheduler, api]", .. store.Configuration.Settings] : new[] { $"dcron.node.tags.zone={(cluster.nodes.Count % 2 == 0 ? "a" : "b")}", $"dcron.node.tags.host={machine.Name}" },
             ];
+            // The others are linked, as executors are by themselves.
+            if (!schedules && (cluster.nodes.Count - layout.Schedulers) % 2 == 1) command.AddRange(["--set", "dcron.node.connection=member"]);
             command.AddRange(settings.SelectMany(s => new[] { "--set", s }));
             var shifted = fakeTime is not null && machine.Name is "s3" or "e5" ? Path.Combine(folder, $"{machine.Name}.clock") : null;
             var process = new ManagedProcess(machine.Name, [.. network.On(machine, command)], await EnvironmentAsync(fakeTime, shifted), Path.Combine(logs, $"{machine.Name}.log"), events)
