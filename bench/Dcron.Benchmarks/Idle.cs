@@ -11,7 +11,7 @@ internal sealed class Idle(int jobs, Timing timing) : Scenario
         await using var executor = node.Another();
         executor.Begin(["akka.cluster.roles=executor", "dcron.node.name=worker", $"akka.cluster.seed-nodes={node.Address}"]);
         await executor.UntilAsync("the executor is known", TimeSpan.FromMinutes(2), async () =>
-            (await node.Http.GetStringAsync("api/cluster")).Contains("\"worker\"", StringComparison.Ordinal));
+            (await node.Http.GetStringAsync("api/nodes")).Contains("\"worker\"", StringComparison.Ordinal));
         var minute = TimeProvider.System.GetUtcNow().AddMinutes(30).Minute;
         await Jobs.ApplyAsync(node, Enumerable.Range(0, jobs).Select(i => ($"hourly-{i:000000}", Jobs.Noop($"{minute} * * * *"))));
         await timing.SettleAsync();

@@ -112,13 +112,18 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         throw new BenchException($"after {within.TotalSeconds:0} s still not: {what}");
     }
 
-    /// <summary>Starts a program as it was published, or where DCRON_PUBLISHED names no folder, as it lies beside this one; its output is redirected.</summary>
+    /// <summary>Starts a program, with its output redirected.</summary>
     public static Process Launch(string program, IEnumerable<string> arguments) => Process.Start(
         new ProcessStartInfo("dotnet", [Executable(program), .. arguments]) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
 
-    public static string Executable(string program) => Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published
-        ? Path.Combine(Path.GetFullPath(published), Path.GetFileNameWithoutExtension(program), program)
-        : Path.Combine(AppContext.BaseDirectory, program);
+    /// <summary>As it was published, or where DCRON_PUBLISHED names no folder, as it lies beside this one. CI publishes no command line.</summary>
+    public static string Executable(string program)
+    {
+        var beside = Path.Combine(AppContext.BaseDirectory, program);
+        if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is not { Length: > 0 } published) return beside;
+        var path = Path.Combine(Path.GetFullPath(published), Path.GetFileNameWithoutExtension(program), program);
+        return program == "dcron.dll" && !File.Exists(path) ? beside : path;
+    }
 
     public static void Listen(Process process, Action<string> take)
     {

@@ -43,7 +43,7 @@ internal sealed class Tls(int jobs, Timing timing) : Scenario
         await scheduler.StartAsync(first);
         if (withTls) await executor.JoinAsync(scheduler, second);
         executor.Begin(second);
-        await executor.UntilAsync("the executor is a member", Patience, async () =>
-            (await scheduler.Http.GetStringAsync("api/cluster")).Contains("\"worker\"", StringComparison.Ordinal));
+        await executor.UntilAsync("the executor is known", Patience, async () =>
+            (await scheduler.Http.GetStringAsync("api/nodes")).Contains("\"worker\"", StringComparison.Ordinal));
     }
 }
