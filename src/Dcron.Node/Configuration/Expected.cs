@@ -34,9 +34,12 @@ internal sealed partial record Expected(string What, string Example, Func<string
         : Text;
 
     // Zero needs no unit.
-    [GeneratedRegex(@"^0$|^\d+(\.\d+)?\s*(ms|millis|milliseconds?|s|seconds?|m|minutes?|h|hours?|d|days?)$", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    /// <summary>For patterns that every start meets: the engine without backtracking would be compiled first, some 300 methods.</summary>
+    internal const int MatchTimeout = 60_000;
+
+    [GeneratedRegex(@"^0$|^\d+(\.\d+)?\s*(ms|millis|milliseconds?|s|seconds?|m|minutes?|h|hours?|d|days?)$", RegexOptions.ExplicitCapture, MatchTimeout)]
     private static partial Regex DurationPattern();
 
-    [GeneratedRegex(@"^\d+\s*(B|KiB|MiB|GiB|kB|MB|GB)$", RegexOptions.ExplicitCapture | RegexOptions.NonBacktracking)]
+    [GeneratedRegex(@"^\d+\s*(B|KiB|MiB|GiB|kB|MB|GB)$", RegexOptions.ExplicitCapture, MatchTimeout)]
     private static partial Regex ByteSizePattern();
 }

@@ -331,12 +331,12 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
 
     private static bool IsLoopback(string host) => host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));
 
-    [GeneratedRegex("^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", RegexOptions.NonBacktracking)]
+    [GeneratedRegex("^[A-Za-z0-9][A-Za-z0-9._-]{0,63}$", RegexOptions.None, Expected.MatchTimeout)]
     private static partial Regex Word();
 
-    [GeneratedRegex("[^a-z0-9._-]", RegexOptions.NonBacktracking)]
+    [GeneratedRegex("[^a-z0-9._-]", RegexOptions.None, Expected.MatchTimeout)]
     private static partial Regex NotForName();
 
-    [GeneratedRegex(@"^akka\.tcp://dcron@[^@:/\s]+:\d{1,5}$|^akka\.tcp://dcron@\[[0-9A-Fa-f:]+\]:\d{1,5}$", RegexOptions.NonBacktracking | RegexOptions.ExplicitCapture)]
+    [GeneratedRegex(@"^akka\.tcp://dcron@[^@:/\s]+:\d{1,5}$|^akka\.tcp://dcron@\[[0-9A-Fa-f:]+\]:\d{1,5}$", RegexOptions.ExplicitCapture, Expected.MatchTimeout)]
     private static partial Regex Seed();
 }

@@ -39,7 +39,9 @@ internal static partial class Secrets
     /// <summary>A line for people, with the passwords of addresses and connection strings in it masked.</summary>
     public static string HideInText(string text) => NamedValue().Replace(HideInAddress(text), "${name}" + Mask);
 
-    private static string HideInAddress(string text) => UserInfo().Replace(text, "${user}" + Mask + "@");
+    // Every start comes by here, and few need the pattern, which is dear to make.
+    private static string HideInAddress(string text) =>
+        text.LastIndexOf('@') is > 0 and var at && text.AsSpan(0, at).Count(':') > 1 ? UserInfo().Replace(text, "${user}" + Mask + "@") : text;
 
     private static Setting Replace(Setting setting, Func<string, string> hide) => setting with
     {
