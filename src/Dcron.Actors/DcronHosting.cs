@@ -11,6 +11,7 @@ using Dcron.Actors.Executor;
 using Dcron.Actors.Executor.Shell;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.History;
+using Dcron.Actors.History.Packs;
 using Dcron.Actors.Links.Hub;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
@@ -60,6 +61,7 @@ public static class DcronHosting
             if (roles.Contains(NodeRoles.Scheduler))
             {
                 var executions = store ?? throw new ArgumentNullException(nameof(store), "A scheduler node needs a store for the history.");
+                if (executions is PackedHistory packed) packed.Rule = PackingRule.In(system, settings.HistoryPackAbove, clock);
                 system.ActorOf(Props.Create(() => new HistoryActor(executions, clock, settings.HistoryMaxAge)), ClusterPeers.HistoryName);
                 StartWatchdog(system, peers, clock);
                 StartScheduler(system, settings, clock);

@@ -23,6 +23,7 @@ public sealed record DcronSettings
     public required int MaxRunning { get; init; }
     public required int OutputLimit { get; init; }
     public required TimeSpan HistoryMaxAge { get; init; }
+    public int HistoryPackAbove { get; init; }
     public TimeSpan TrashMaxAge { get; init; } = TimeSpan.FromDays(30);
     public required TimeSpan ClientTimeout { get; init; }
     public required bool DeathCertificate { get; init; }
@@ -69,6 +70,7 @@ public sealed record DcronSettings
         MaxRunning = config.GetInt("dcron.executor.max-running"),
         OutputLimit = (int)(config.GetByteSize("dcron.executor.output-limit") ?? 262_144),
         HistoryMaxAge = config.GetTimeSpan("dcron.history.max-age"),
+        HistoryPackAbove = config.GetInt("dcron.history.pack-above"),
         TrashMaxAge = config.GetTimeSpan("dcron.trash.max-age"),
         ClientTimeout = config.GetTimeSpan("dcron.client.timeout"),
         Runaway = new RunawayLimits(config.GetInt("dcron.scheduler.runaway.factor"), config.GetInt("dcron.scheduler.runaway.floor")),

@@ -32,6 +32,9 @@ public sealed class HistoryActor : UntypedActor
     private readonly WriteQueue queue = new(maxBytes: 64L * 1024 * 1024);
     private readonly TrimPlan trims = new();
     private readonly Deletions deletions = new();
+
+    /// <summary>Of the write in flight; kept, since a new one each time would be most of what a packed end allocates.</summary>
+    private readonly Dictionary<AttemptId, AttemptRecord> best = [];
     private readonly ITimer minutes;
     private readonly ITimer retry;
 
@@ -39,7 +42,8 @@ public sealed class HistoryActor : UntypedActor
     private bool isOpen;
     private bool isBusy;
     private bool isBackingOff;
-    private bool trimmedLast;
+    private bool isTrimming;
+    private bool isUntidy;
     private bool hasOlder;
     private long refused;
     private (long Count, string Latest) unwritten = (0, "");
@@ -79,13 +83,26 @@ public sealed class HistoryActor : UntypedActor
             case FindExecution m: Read(async () => HistoryReplies.Of(await store.FindAsync(m.Id, stopping))); break;
             case ReadRange m: Read(async () => HistoryReplies.Of(m, await store.ReadRangeAsync(m.Job, m.After, m.Through, stopping))); break;
             case DeleteHistory m: deletions.Add(m.Job, Sender); Work(); break;
-            case AskHistoryHealth: Sender.Tell(new HistoryHealth(failure?.Reason, failure?.Since, failure?.Times ?? 0, queue.Count) { Refused = unwritten.Count, LatestRefusal = unwritten.Latest }); break;
-            case Done m when ReferenceEquals(m.By, this): isBusy = false; m.Then(); Work(); break;
+            case AskHistoryHealth: Sender.Tell(Health()); break;
+            case Done m when ReferenceEquals(m.By, this): Finish(m); break;
             case Done: break; // of an instance before a restart; its batches come again
             case RetryDue: isBackingOff = false; Work(); break;
             case MinutePassed: EachMinute(); break;
             default: Unhandled(message); break;
         }
+    }
+
+    private HistoryHealth Health() => new(failure?.Reason, failure?.Since, failure?.Times ?? 0, queue.Count)
+    {
+        Refused = unwritten.Count, LatestRefusal = unwritten.Latest, ReadsPacks = true,
+    };
+
+    private void Finish(Done done)
+    {
+        if (done.WasTrimming) isTrimming = false;
+        else isBusy = false;
+        done.Then();
+        Work();
     }
 
     private void Take(long number, object ack, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips)
@@ -105,23 +122,18 @@ public sealed class HistoryActor : UntypedActor
         }, stopping).PipeTo(Sender, Self, failure: e => new HistoryFailed(Innermost(e)));
     }
 
-    /// <summary>Starts the next thing the store has to do, if it is idle: open, write, trim. Trimming takes turns with writing.</summary>
+    /// <summary>Starts the next thing the store has to do, if it is idle: open, write, trim. Trimming begins between writes, and none waits for it.</summary>
     private void Work()
     {
         if (isBusy || isBackingOff) return;
-        var canTrim = deletions.Any || hasOlder || trims.HasTurns;
+        if (isOpen && !isTrimming && writing.Count == 0 && (deletions.Any || isUntidy || hasOlder || trims.HasTurns)) Trim();
         if (!isOpen) Open();
-        else if (writing.Count > 0 || (!queue.IsEmpty && !(canTrim && !trimmedLast))) Write();
-        else if (canTrim) Trim();
+        else if (writing.Count > 0 || !queue.IsEmpty) Write();
     }
 
     private void Open()
     {
-        var task = Task.Run(async () =>
-        {
-            await store.InitializeAsync(stopping);
-            return true;
-        }, stopping);
+        var task = Run(store.InitializeAsync);
         opening = task;
         Start(task, _ => Opened(), Failed);
     }
@@ -134,7 +146,6 @@ public sealed class HistoryActor : UntypedActor
 
     private void Write()
     {
-        trimmedLast = false;
         if (writing.Count == 0) writing = queue.Take();
         var (batches, began) = (writing, clock.GetTimestamp());
         Start(Task.Run(async () =>
@@ -183,24 +194,28 @@ public sealed class HistoryActor : UntypedActor
 
     private void Trim()
     {
-        trimmedLast = true;
         var now = clock.GetUtcNow();
         if (deletions.Any)
         {
             var job = deletions.Next;
-            Start(
+            StartTrimming(
                 Task.Run(() => store.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [job] = Deletions.Nothing }, now, RowsPerStep, stopping), stopping),
                 left => { if (left.Count == 0) deletions.Answer(job, new HistoryDeleted(job)); },
                 reason => deletions.Answer(job, new HistoryFailed(reason)));
         }
+        else if (isUntidy)
+        {
+            isUntidy = false;
+            StartTrimming(Run(store.TidyAsync), _ => { }, reason => log.Warning("The history could not be tidied; it is tried again in a minute. {0}", reason));
+        }
         else if (trims.HasTurns)
         {
-            var jobs = trims.Take(JobsPerStep);
-            Start(Task.Run(() => store.TrimAsync(jobs, now, RowsPerJob, stopping), stopping), trims.Again, reason => TrimFailed(reason, jobs.Keys));
+            var jobs = trims.TakeBuckets(JobsPerStep);
+            StartTrimming(Task.Run(() => store.TrimAsync(jobs, now, RowsPerJob, stopping), stopping), trims.Again, reason => TrimFailed(reason, jobs.Keys));
         }
         else
         {
-            Start(
+            StartTrimming(
                 Task.Run(() => store.TrimOlderAsync(now - maxAge, RowsPerStep, stopping), stopping),
                 deleted => hasOlder = deleted >= RowsPerStep,
                 reason => TrimFailed(reason, []));
@@ -221,22 +236,33 @@ public sealed class HistoryActor : UntypedActor
         if (refused > 0) log.Warning("The history refused {0} batches within a minute, since it holds all it can; their senders repeat them", refused);
         refused = 0;
         hasOlder |= maxAge > TimeSpan.Zero;
-        trims.Plan(clock.GetUtcNow());
+        isUntidy = true;
+        trims.Plan(clock.GetUtcNow(), store.RestsFromTrimming);
         Work();
     }
 
-    private void Start<T>(Task<T> task, Action<T> then, Action<string> failed)
+    private Task<bool> Run(Func<CancellationToken, Task> work) => Task.Run(async () =>
     {
-        isBusy = true;
-        _ = task.PipeTo(Self, Self, success: result => new Done(this, () => then(result)), failure: e => new Done(this, () => failed(Innermost(e))));
+        await work(stopping);
+        return true;
+    }, stopping);
+
+    private void StartTrimming<T>(Task<T> task, Action<T> then, Action<string> failed) => Start(task, then, failed, trimming: true);
+
+    private void Start<T>(Task<T> task, Action<T> then, Action<string> failed, bool trimming = false)
+    {
+        if (trimming) isTrimming = true;
+        else isBusy = true;
+        _ = task.PipeTo(Self, Self, result => new Done(this, trimming, () => then(result)), e => new Done(this, trimming, () => failed(Innermost(e))));
     }
 
-    private static List<AttemptRecord> Coalesced(List<WriteQueue.Batch> batches)
+    private List<AttemptRecord> Coalesced(List<WriteQueue.Batch> batches)
     {
-        var best = new Dictionary<AttemptId, AttemptRecord>();
         foreach (var attempt in batches.SelectMany(b => b.Attempts))
-            best[attempt.Id] = best.TryGetValue(attempt.Id, out var earlier) ? Evidence.Better(earlier, attempt) : attempt;
-        return [.. best.Values];
+            if (!best.TryAdd(attempt.Id, attempt)) best[attempt.Id] = Evidence.Better(best[attempt.Id], attempt);
+        List<AttemptRecord> records = [.. best.Values];
+        best.Clear();
+        return records;
     }
 
     private static List<SkipRecord> Coalesced(IEnumerable<SkipRecord> skips)
@@ -249,7 +275,7 @@ public sealed class HistoryActor : UntypedActor
     private static string Innermost(Exception e) => e is AggregateException { InnerException: { } inner } ? Innermost(inner) : e.Message;
 
     /// <summary>What the store was doing has ended; <paramref name="Then"/> runs in the actor.</summary>
-    private sealed record Done(HistoryActor By, Action Then) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+    private sealed record Done(HistoryActor By, bool WasTrimming, Action Then) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
 
     private sealed record RetryDue : INoSerializationVerificationNeeded, IDeadLetterSuppression
     {

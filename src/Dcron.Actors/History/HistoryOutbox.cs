@@ -9,8 +9,8 @@ namespace Dcron.Actors.History;
 /// Holds a bounded number of bytes: beyond it output is dropped, oldest first, and the record says so; facts go last. Not thread-safe.
 /// </summary>
 /// <remarks>
-/// A batch is at most 1,000 records and 1 MiB, and a single record at most 3 MiB, so that its message fits the largest frame of remoting
-/// (<c>maximum-frame-size</c>, 4 MB): a message beyond that is never delivered.
+/// A batch is at most 1,000 records that need a row and 1 MiB (5,000 plain ends), and a single record at most 3 MiB, so that its message fits the
+/// largest frame of remoting (<c>maximum-frame-size</c>, 4 MB): a message beyond that is never delivered.
 /// </remarks>
 public sealed class HistoryOutbox
 {
@@ -88,7 +88,7 @@ public sealed class HistoryOutbox
         return unanswered.ConvertAll(f => new OutboxSend(target, f.Batch));
     }
 
-    private List<AttemptId> Add(Entry entry)
+    private IReadOnlyList<AttemptId> Add(Entry entry)
     {
         waiting.Enqueue(entry);
         Bytes += entry.Bytes;
@@ -100,6 +100,7 @@ public sealed class HistoryOutbox
             Bytes += oldest.Bytes;
         }
 
+        if (Bytes <= factBound) return [];
         var givenUp = new List<AttemptId>();
         while (Bytes > factBound && waiting.TryDequeue(out var oldest))
         {
@@ -120,13 +121,14 @@ public sealed class HistoryOutbox
 
     private Flight Form()
     {
-        var entries = new List<Entry>();
-        var bytes = 0;
-        while (entries.Count < MaxBatchRecords && waiting.TryPeek(out var next) && (entries.Count == 0 || bytes + next.Bytes <= MaxBatchBytes))
+        var entries = new List<Entry>(Math.Min(waiting.Count, MaxBatchRecords));
+        var (bytes, rows) = (0, 0);
+        while (rows < MaxBatchRecords && waiting.TryPeek(out var next) && (entries.Count == 0 || bytes + next.Bytes <= MaxBatchBytes))
         {
             waiting.Dequeue().Sent = true;
             entries.Add(next);
             bytes += next.Bytes;
+            if (next.Attempt is null || RecordSize.NeedsRow(next.Attempt)) rows++;
         }
 
         // Both queues are in the same order, so what was sent stands in front.

@@ -69,4 +69,7 @@ public sealed record HistoryHealth(string? Failing, DateTimeOffset? Since, int F
 
     /// <summary>What became of the latest of them, in words; empty: there is none.</summary>
     public string LatestRefusal { get; init; } = "";
+
+    /// <summary>False: it is of a release that would not see packed ends.</summary>
+    public bool ReadsPacks { get; init; }
 }

@@ -6,7 +6,7 @@ namespace Dcron.Actors.History;
 
 /// <summary>
 /// Where the history lives: finished attempts with their output, and skipped due times. Only <see cref="HistoryActor"/> calls it, one
-/// write at a time. Every method throws when the store does not answer; nothing is half written.
+/// write and one trimming at a time. Every method throws when the store does not answer; no record is half written.
 /// </summary>
 public interface IExecutionStore
 {
@@ -14,7 +14,7 @@ public interface IExecutionStore
     Task InitializeAsync(CancellationToken cancel);
 
     /// <summary>
-    /// Upserts all of it in one transaction: attempts by <see cref="AttemptId"/>, skips by job and range. An attempt that is recorded
+    /// Upserts all of it: attempts by <see cref="AttemptId"/>, skips by job and range. An attempt that is recorded
     /// already is replaced only by a record whose <see cref="Evidence"/> is at least as good.
     /// </summary>
     /// <exception cref="RecordRefusedException">The store works, but does not take one of them. Nothing was written.</exception>
@@ -51,12 +51,18 @@ public interface IExecutionStore
     Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel);
 
     /// <summary>
-    /// Deletes records of jobs beyond the policy of each, oldest first, at most <paramref name="most"/> rows of each job, all in one
-    /// transaction; returns the jobs that have more to delete. Skips are kept by the same number and age as executions. How far was
+    /// Deletes records of jobs beyond the policy of each, oldest first, at most <paramref name="most"/> rows of each job and any number
+    /// of packed ends; returns the jobs that have more to delete. Skips are kept by the same number and age as executions. How far was
     /// deleted is remembered: see <see cref="RecordedRange.TrimmedThrough"/>.
     /// </summary>
     Task<IReadOnlyCollection<JobId>> TrimAsync(IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel);
 
     /// <summary>Deletes whatever ended before <paramref name="before"/>, of any job, at most <paramref name="most"/> rows; returns how many.</summary>
     Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel);
+
+    /// <summary>Whether trimming this job costs so much that it had better wait; it is asked again each minute.</summary>
+    bool RestsFromTrimming(JobId job) => false;
+
+    /// <summary>What the store has to do for its own sake; called each minute.</summary>
+    Task TidyAsync(CancellationToken cancel) => Task.CompletedTask;
 }

@@ -1,4 +1,5 @@
 using System.Text;
+using Dcron.Actors.History.Packs;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 
@@ -11,6 +12,9 @@ internal static class RecordSize
     public const int MaxMessage = 3 * 1024 * 1024;
 
     private const int Fixed = 160;
+
+    /// <summary>False: it is packed where there are many of its kind, and then costs a store next to nothing.</summary>
+    public static bool NeedsRow(AttemptRecord record) => !(PackEntry.Concerns(record) && PackEntry.IsPlain(record));
 
     public static int Of(AttemptRecord record) => WithoutOutput(record) + Encoding.UTF8.GetByteCount(record.Output);
 

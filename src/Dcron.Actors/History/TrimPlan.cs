@@ -1,3 +1,4 @@
+using Dcron.Actors.History.Packs;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 
@@ -39,14 +40,25 @@ internal sealed class TrimPlan
     }
 
     /// <summary>Gives a turn to every job whose time has come, and forgets those that have been quiet for long.</summary>
-    public void Plan(DateTimeOffset now)
+    /// <param name="rests">Which jobs have to wait for a later plan.</param>
+    public void Plan(DateTimeOffset now, Func<JobId, bool>? rests = null)
     {
+        var due = new List<JobId>();
         foreach (var (job, entry) in written)
         {
             if (entry.HasTurn) continue;
             if (entry.Rows == 0 && now - entry.Since > Quiet) written.Remove(job);
-            else if (entry.Rows > 0 && (entry.Rows >= entry.Keep.Keep / 10 || now - entry.Since >= AtLatest)) Enqueue(job, entry);
+            else if (entry.Rows > 0 && (entry.Rows >= entry.Keep.Keep / 10 || now - entry.Since >= AtLatest)) due.Add(job);
         }
+
+        foreach (var job in due.Where(job => rests?.Invoke(job) != true).OrderBy(Shelves.BucketOf)) Enqueue(job, written[job]);
+    }
+
+    /// <summary>So many jobs and the rest of the last one's bucket, whose packs are then looked through once for all of them.</summary>
+    public Dictionary<JobId, HistoryPolicy> TakeBuckets(int jobs)
+    {
+        var bucket = Shelves.BucketOf(turns.Take(jobs).Last());
+        return Take(jobs + turns.Skip(jobs).TakeWhile(job => Shelves.BucketOf(job) == bucket).Count());
     }
 
     public Dictionary<JobId, HistoryPolicy> Take(int most)

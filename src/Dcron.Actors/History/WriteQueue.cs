@@ -10,6 +10,9 @@ namespace Dcron.Actors.History;
 internal sealed class WriteQueue(long maxBytes)
 {
     private const int MaxRows = 4_000;
+
+    /// <summary>Packed ends included: a list of more would lie on the large object heap.</summary>
+    private const int MaxRecords = 10_000;
     private const long MaxWriteBytes = 8L * 1024 * 1024;
 
     private readonly Queue<Batch> waiting = new();
@@ -36,12 +39,13 @@ internal sealed class WriteQueue(long maxBytes)
     public List<Batch> Take()
     {
         var taken = new List<Batch>();
-        var rows = 0;
-        var size = 0L;
-        while (waiting.TryPeek(out var next) && (taken.Count == 0 || (rows + next.Rows <= MaxRows && size + next.Bytes <= MaxWriteBytes)))
+        var (rows, records, size) = (0, 0, 0L);
+        bool Fits(Batch next) => rows + next.Rows <= MaxRows && records + next.Attempts.Count <= MaxRecords && size + next.Bytes <= MaxWriteBytes;
+        while (waiting.TryPeek(out var next) && (taken.Count == 0 || Fits(next)))
         {
             taken.Add(waiting.Dequeue());
             rows += next.Rows;
+            records += next.Attempts.Count;
             size += next.Bytes;
         }
 
@@ -60,6 +64,6 @@ internal sealed class WriteQueue(long maxBytes)
     /// <param name="Ack">What its sender is told once it is durable.</param>
     internal sealed record Batch(IActorRef Sender, long Number, object Ack, IReadOnlyList<AttemptRecord> Attempts, IReadOnlyList<SkipRecord> Skips, long Bytes)
     {
-        public int Rows => Attempts.Count + Skips.Count;
+        public int Rows { get; } = Attempts.Count(RecordSize.NeedsRow) + Skips.Count;
     }
 }

@@ -124,13 +124,17 @@ internal static class Records
     public static Proto.HistoryHealth ToProto(this HistoryHealth health)
     {
         var proto = new Proto.HistoryHealth { Failures = health.Failures, Waiting = health.Waiting, Refused = health.Refused, LatestRefusal = health.LatestRefusal };
+        proto.ReadsPacks = health.ReadsPacks;
         if (health.Failing is { } reason) proto.Failing = reason;
         if (health.Since is { } since) proto.SinceAt = Millis(since);
         return proto;
     }
 
     public static HistoryHealth ToCore(this Proto.HistoryHealth health) =>
-        new(health.HasFailing ? health.Failing : null, Instant(health.HasSinceAt, health.SinceAt), health.Failures, health.Waiting) { Refused = health.Refused, LatestRefusal = health.LatestRefusal };
+        new(health.HasFailing ? health.Failing : null, Instant(health.HasSinceAt, health.SinceAt), health.Failures, health.Waiting)
+        {
+            Refused = health.Refused, LatestRefusal = health.LatestRefusal, ReadsPacks = health.ReadsPacks,
+        };
 
     private static Proto.RecordedExecution ToProto(RecordedExecution execution)
     {

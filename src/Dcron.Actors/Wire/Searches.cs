@@ -17,6 +17,7 @@ internal static class Searches
         if (query.Trigger is { } trigger) proto.Trigger = Word(trigger);
         if (query.From is { } from) proto.FromAt = Millis(from);
         if (query.To is { } to) proto.ToAt = Millis(to);
+        if (query.Output is { } output) proto.Output = output;
         if (search.Cursor is { } cursor) proto.Cursor = cursor;
         return proto;
     }
@@ -31,6 +32,7 @@ internal static class Searches
             Trigger = search.Trigger == Proto.Trigger.Unspecified ? null : Word(search.Trigger),
             From = Instant(search.HasFromAt, search.FromAt),
             To = Instant(search.HasToAt, search.ToAt),
+            Output = search.HasOutput ? search.Output : null,
         };
         return new SearchExecutions(query, search.HasCursor ? search.Cursor : null, search.Limit);
     }

@@ -35,16 +35,20 @@ public sealed class ChartBuilder
     }
 
     /// <summary>Counts one execution. One that was not due within the steps is left out.</summary>
-    public void Add(RecordedExecution execution)
+    /// <param name="count">-1 takes back one that is counted before or afterwards.</param>
+    public void Add(RecordedExecution execution, int count = 1)
     {
         var due = execution.Id.Due;
         if (due < from || due >= End) return;
         var late = execution.Attempts[0].Trigger == Trigger.Backfill ? null : Lateness.Of(execution);
-        Add((int)((due - from).Ticks / step.Ticks), ExecutionViews.Decisive(execution).Result.Outcome, (long?)late?.TotalMilliseconds, 1);
+        Add((int)((due - from).Ticks / step.Ticks), ExecutionViews.Decisive(execution).Result.Outcome, (long?)late?.TotalMilliseconds, count);
     }
 
     public HistoryChart Build() =>
-        new(step, [.. steps.Select((s, i) => new ChartStep(from + (step * i), s.Outcomes.ToImmutableSortedDictionary(), Summary(s.Lateness)))]);
+        new(step, [.. steps.Select((s, i) => new ChartStep(from + (step * i), Counted(s.Outcomes), Summary(Counted(s.Lateness))))]);
+
+    private static ImmutableSortedDictionary<T, int> Counted<T>(Dictionary<T, int> counts)
+        where T : notnull => counts.Where(count => count.Value > 0).ToImmutableSortedDictionary();
 
     /// <summary>To three digits, so that few different ones are counted however late things were. A database does the same: see its query.</summary>
     private static long Rounded(long milliseconds)
@@ -54,7 +58,7 @@ public sealed class ChartBuilder
         return milliseconds / unit * unit;
     }
 
-    private static ChartLateness? Summary(SortedDictionary<long, int> lateness)
+    private static ChartLateness? Summary(ImmutableSortedDictionary<long, int> lateness)
     {
         if (lateness.Count == 0) return null;
         var total = lateness.Values.Sum(count => (long)count);
@@ -73,6 +77,6 @@ public sealed class ChartBuilder
         public Dictionary<Outcome, int> Outcomes { get; } = [];
 
         /// <summary>How many were this many milliseconds late.</summary>
-        public SortedDictionary<long, int> Lateness { get; } = [];
+        public Dictionary<long, int> Lateness { get; } = [];
     }
 }

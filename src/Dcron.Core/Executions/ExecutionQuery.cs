@@ -24,6 +24,13 @@ public sealed record ExecutionQuery
     /// <summary>Due then or earlier.</summary>
     public DateTimeOffset? To { get; init; }
 
+    /// <summary>The output of one of its attempts has this text, in whatever case.</summary>
+    public string? Output { get; init; }
+
+    /// <summary>Apart from <see cref="Matches"/>, since what is listed has no output.</summary>
+    public bool MatchesOutput(RecordedExecution execution) =>
+        Output is null || execution.Attempts.Any(a => a.Output.Contains(Output, StringComparison.OrdinalIgnoreCase));
+
     public bool Matches(RecordedExecution execution) =>
         (Job is not { } job || execution.Id.Job == job)
         && (Node is null || execution.Attempts.Any(a => a.Id.Node == Node))

@@ -26,6 +26,7 @@ internal sealed class KnownKeys
         ["dcron.store.etcd.snapshots"] = Expected.Between(0, 1000),
         ["dcron.scheduler.partitions"] = Expected.Between(1, 1024),
         ["dcron.limits.cluster"] = Expected.Between(0, 1_000_000),
+        ["dcron.history.pack-above"] = Expected.Between(0, 1_000_000),
         ["dcron.executor.max-running"] = Expected.Between(1, 1_000_000),
         ["dcron.scheduler.runaway.factor"] = Expected.Between(1, 1000),
         ["dcron.scheduler.runaway.floor"] = Expected.Between(0, 1_000_000),

@@ -20,6 +20,9 @@ internal sealed class FakeStore : IExecutionStore
     /// <summary>What reads answer with.</summary>
     public Func<RecordedExecution?> Found { get; set; } = () => null;
 
+    /// <summary>Tidying ends with it.</summary>
+    public Func<Task> Tidying { get; set; } = () => Task.CompletedTask;
+
     public bool HasWrites => writes.Reader.Count > 0;
 
     public Task<Write> NextWriteAsync() => NextAsync(writes);
@@ -70,6 +73,8 @@ internal sealed class FakeStore : IExecutionStore
         olderTrims.Writer.TryWrite(before);
         return Task.FromResult(0);
     }
+
+    public Task TidyAsync(CancellationToken cancel) => Tidying();
 
     private static Task<T> NextAsync<T>(Channel<T> channel) => channel.Reader.ReadAsync().AsTask().WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System);
 

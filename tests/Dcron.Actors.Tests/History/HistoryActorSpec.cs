@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.TestKit;
 using Akka.TestKit.Xunit;
 using Dcron.Actors.History;
+using Dcron.Actors.History.Packs;
 using Dcron.Actors.Scheduler;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
@@ -217,6 +218,35 @@ public sealed class HistoryActorSpec : TestKit
         Assert.Equal(Noon.AddMinutes(1), now);
         Assert.Equal((Backup, new HistoryPolicy(6, null)), jobs.Select(j => (j.Key, j.Value)).Single());
         Assert.Equal(Noon.AddMinutes(1).AddDays(-90), await store.NextOlderTrimAsync());
+    }
+
+    [Fact]
+    public async Task Lets_no_write_wait_for_what_it_does_each_minute()
+    {
+        var (began, ends) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), new TaskCompletionSource());
+        store.Tidying = () => began.TrySetResult() ? ends.Task : Task.CompletedTask;
+        await HealthAsync();
+        clock.Advance(TimeSpan.FromMinutes(1));
+        await began.Task.WaitAsync(TimeSpan.FromSeconds(60), TimeProvider.System);
+
+        Record(1, Attempt(0));
+        (await store.NextWriteAsync()).Ends.SetResult();
+
+        await ExpectAsync<AttemptsRecorded>();
+        ends.SetResult();
+        await store.NextOlderTrimAsync();
+    }
+
+    [Fact]
+    public async Task Is_told_from_one_of_the_release_before_which_reads_no_packs()
+    {
+        Assert.True(await PackingRule.AllReadPacksAsync([history]));
+        Assert.False(await PackingRule.AllReadPacksAsync([]));
+
+        var asking = PackingRule.AllReadPacksAsync([history, sender.Ref]);
+        await ExpectAsync<AskHistoryHealth>();
+        sender.Reply(new HistoryHealth(null, null, 0, 0));
+        Assert.False(await asking);
     }
 
     private void Record(long number, params AttemptRecord[] attempts) => history.Tell(new RecordAttempts(Node, number, [.. attempts]), sender);

@@ -71,6 +71,13 @@ public sealed class HistoryOutboxSpec
     }
 
     [Fact]
+    public void Sends_plain_ends_by_the_thousands()
+    {
+        for (var i = 0; i < 8_000; i++) outbox.Add(Attempt(i, output: ""));
+        Assert.Equal(2, outbox.Due(Noon).Count);
+    }
+
+    [Fact]
     public void Keeps_batches_below_their_bytes()
     {
         for (var i = 0; i < 10; i++) outbox.Add(Attempt(i, output: new string('x', 400_000)));

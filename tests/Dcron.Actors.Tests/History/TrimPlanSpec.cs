@@ -1,4 +1,5 @@
 using Dcron.Actors.History;
+using Dcron.Actors.History.Packs;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using static Dcron.Actors.Tests.History.HistoryRecords;
@@ -77,6 +78,20 @@ public sealed class TrimPlanSpec
         plan.Plan(Noon.AddDays(2));
         plan.Again([JobId.Of("quiet")]);
         Assert.False(plan.HasTurns);
+    }
+
+    [Fact]
+    public void Hands_out_the_jobs_of_a_bucket_together_and_those_that_rest_at_a_later_plan()
+    {
+        for (var i = 0; i < 2_000; i++) plan.Wrote(Of("job-" + i), Noon);
+        plan.Plan(Noon, rests: job => job.Value == "job-7");
+        var steps = new List<Dictionary<JobId, HistoryPolicy>>();
+        while (plan.HasTurns) steps.Add(plan.TakeBuckets(20));
+
+        Assert.Equal(1_999, steps.Sum(step => step.Count));
+        Assert.Distinct(steps.SelectMany(step => step.Keys.Select(Shelves.BucketOf).Distinct()));
+        plan.Plan(Noon.AddMinutes(1));
+        Assert.Equal([JobId.Of("job-7")], plan.TakeBuckets(20).Keys);
     }
 
     private bool TurnAt(DateTimeOffset now)

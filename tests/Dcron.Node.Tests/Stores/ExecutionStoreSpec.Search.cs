@@ -11,6 +11,38 @@ public abstract partial class ExecutionStoreSpec
     private static readonly JobId Other = JobId.Of("other");
 
     [Fact]
+    public async Task Finds_by_a_text_in_the_output_of_any_attempt_in_whatever_case()
+    {
+        await WriteAsync([.. Enumerable.Range(1, 250).Select(i => Attempt(Noon.AddSeconds(i), output: i % 100 == 0 ? "Übel: 5%" : "übel: 50"))]);
+        await WriteAsync(Attempt(Noon, outcome: Outcome.Failed, output: new string('x', 2_000) + "ÜBEL: 5%"), Attempt(Noon, number: 2));
+
+        var found = new List<RecordedExecution>();
+        string? cursor = null;
+        do
+        {
+            var page = await store.SearchAsync(new ExecutionQuery { Output = "übel: 5%" }, cursor, 2, Cancel);
+            found.AddRange(page.Items);
+            cursor = page.Next;
+        }
+        while (cursor is not null);
+
+        Assert.Equal([(200, 1), (100, 1), (0, 2)], found.Select(e => ((int)(e.Id.Due - Noon).TotalSeconds, e.Attempts.Length)));
+        Assert.All(found.SelectMany(e => e.Attempts), a => Assert.Equal("", a.Output));
+    }
+
+    [Theory]
+    [InlineData(5_000_000_000)]
+    [InlineData(null)]
+    public async Task Finds_an_attempt_with_what_its_processes_used(long? peak)
+    {
+        var written = Attempt(Noon, output: "");
+        written = written with { Result = written.Result with { Usage = new(TimeSpan.FromMilliseconds(1_234), peak) } };
+        await WriteAsync(written);
+        Assert.Equal(written, (await store.FindAsync(written.Id.Execution, Cancel))!.Attempts[0]);
+        Assert.Equal(written, (await store.SearchAsync(ExecutionQuery.All, null, 1, Cancel)).Items[0].Attempts[0]);
+    }
+
+    [Fact]
     public async Task Finds_executions_of_all_jobs_newest_due_first_with_all_their_attempts_and_without_output()
     {
         await WriteAsync(

@@ -1,7 +1,9 @@
 using System.Collections;
 using Akka.Persistence.Etcd.Tests.Servers;
 using Dcron.Actors.Companions;
+using Dcron.Actors.History.Packs;
 using Dcron.Core.Audit;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Node.Configuration;
 using Dcron.Node.Stores;
@@ -115,6 +117,8 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         return said.ToString();
     }
 
+    private static AttemptRecord Packed(int second) => Records.Attempt(Records.Noon.AddSeconds(second), JobId.Of("packed"), output: "");
+
     private static async Task RefusedAsync(string words, Func<Task> act)
     {
         var said = (await Assert.ThrowsAsync<StartException>(act)).Message;
@@ -134,6 +138,9 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         var history = HistoryStore.Of(to);
         await using var opened = (IAsyncDisposable)history;
         Assert.Equal(LongOutput + "!", (await history.FindAsync(Records.Attempt(Records.Noon, Moved).Id.Execution, default))?.Attempts[0].Output);
+        var packed = await history.ReadRangeAsync(JobId.Of("packed"), Records.Noon.AddDays(-1), Records.Noon.AddDays(1), default);
+        Assert.Equal([Packed(1), Packed(2)], packed.Executions.SelectMany(e => e.Attempts));
+        Assert.Equal(Records.Noon, packed.TrimmedThrough);
         var range = await history.ReadRangeAsync(Moved, Records.Noon, Records.Noon.AddDays(1), default);
         Assert.Equal(("paused", 1000L), (Assert.Single(range.Skips).Reason, range.TrimmedThrough!.Value.ToUnixTimeMilliseconds()));
 
@@ -157,6 +164,11 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         await history.InitializeAsync(default);
         var skip = Records.Skip(Records.Noon, Records.Noon.AddHours(1), job: Moved);
         await history.WriteAsync([Records.Attempt(Records.Noon, Moved, output: LongOutput)], [skip], default);
+        var packing = new PackedHistory(history, TimeProvider.System) { Rule = new(0, () => Task.FromResult(true), TimeProvider.System) };
+        await packing.WriteAsync([Packed(0), Packed(1)], [], default);
+        await packing.TidyAsync(default);
+        await packing.WriteAsync([Packed(2)], [], default);
+        await packing.TrimAsync(new Dictionary<JobId, HistoryPolicy> { [JobId.Of("packed")] = new(2, null) }, Records.Noon, 1, default);
         Change("history.db", "INSERT INTO dcron_trimmed VALUES ('moved', 1000); DELETE FROM dcron_attempts WHERE job <> 'moved'");
 
         await using var audit = AuditStore.Of(On(old));

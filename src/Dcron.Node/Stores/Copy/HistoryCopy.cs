@@ -1,4 +1,6 @@
-using Dcron.Actors.History;
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Dcron.Actors.History.Packs;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Node.Configuration;
@@ -14,7 +16,7 @@ internal sealed class HistoryCopy(NodeConfig to) : ICopyPart
     private const int Page = 100;
 
     private readonly SqliteHistory source = new(to.DataDir);
-    private readonly IExecutionStore target = HistoryStore.Of(to);
+    private readonly IRowStore target = HistoryStore.Of(to).Rows;
     private int shortened;
 
     public string Name => "history";
@@ -26,10 +28,11 @@ internal sealed class HistoryCopy(NodeConfig to) : ICopyPart
     /// <exception cref="StartException">etcd would drop the oldest of it.</exception>
     public static async Task PrepareAsync(NodeConfig to, CancellationToken cancel)
     {
-        // Names, numbers and the JSON around them take less than this for each row.
+        // Names, numbers and the JSON around them take less than this for each row. Packs get half of the room.
         const string size = """
             SELECT (SELECT total(500 + length(CAST(output || reason || coalesce(request, '') AS BLOB))) FROM dcron_attempts)
                  + (SELECT total(500 + length(reason)) FROM dcron_skips)
+                 + (SELECT 2 * total(200 + length(data)) FROM dcron_packs)
             """;
         await using var source = new SqliteHistory(to.DataDir);
         var bytes = await source.WriteAsync(async transaction =>
@@ -52,6 +55,9 @@ internal sealed class HistoryCopy(NodeConfig to) : ICopyPart
         await PagesAsync<TrimmedRow>(
             page => target is EtcdExecutionStore etcd ? etcd.MarkTrimmedAsync(page, cancel) : ((SqlExecutionStore)target).MarkTrimmedAsync(page, cancel),
             cancel);
+        var packs = new SqlPackStore(source);
+        if (await packs.HorizonAsync(cancel) is { } horizon) await target.Packs.ExtendAsync(horizon, cancel);
+        await foreach (var some in AllAsync(packs, cancel).Chunk(Page).WithCancellation(cancel)) await target.Packs.ReplaceAsync([], some, cancel);
     }
 
     public async Task<string> CheckAsync(CancellationToken cancel)
@@ -60,14 +66,31 @@ internal sealed class HistoryCopy(NodeConfig to) : ICopyPart
         var attempts = await PagesAsync<AttemptRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
         var skips = await PagesAsync<SkipRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
         await PagesAsync<TrimmedRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
+        var packs = await PrintsAsync(new SqlPackStore(source), cancel);
+        if (!packs.SetEquals(await PrintsAsync(target.Packs, cancel))) throw ICopyPart.Differs("a pack of executions");
         return $"attempts with their output {attempts}, skips {skips}"
+            + (packs.Count > 0 ? $", packs of executions {packs.Count}" : "")
             + (shortened > 0 ? $"; runs by hand whose arguments and environment are too long for etcd, and left out: {shortened}" : "");
     }
 
     public async ValueTask DisposeAsync()
     {
         await source.DisposeAsync();
-        await ((IAsyncDisposable)target).DisposeAsync();
+        await target.DisposeAsync();
+    }
+
+    private static async IAsyncEnumerable<Pack> AllAsync(IPackStore packs, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        if (await packs.HorizonAsync(cancel) is not { } horizon) yield break;
+        for (var shelf = 0; shelf < Shelves.Count; shelf++)
+            await foreach (var pack in packs.ReadAsync(shelf, Pack.Earliest, horizon, cancel)) yield return pack;
+    }
+
+    private static async Task<HashSet<string>> PrintsAsync(IPackStore packs, CancellationToken cancel)
+    {
+        var prints = new HashSet<string>();
+        await foreach (var p in AllAsync(packs, cancel)) prints.Add($"{p.Shelf} {p.First} {p.Last} {Convert.ToBase64String(SHA256.HashData(p.Data.Span))}");
+        return prints;
     }
 
     private static AttemptRecord RecordOf(AttemptRow row) => AttemptRow.Group([row]).Single().Attempts[0];

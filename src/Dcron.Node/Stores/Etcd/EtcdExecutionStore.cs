@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using Akka.Persistence.Etcd.Client;
 using Dcron.Actors.History;
+using Dcron.Actors.History.Packs;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Node.Stores.Sql;
@@ -14,9 +15,12 @@ namespace Dcron.Node.Stores.Etcd;
 /// The history in etcd, under <c>h/</c> of the key prefix, ordered by job and due time. Safe for use by several nodes at once. A batch is
 /// several transactions: each attempt is written with its output or not at all, and a batch that failed half-way is repeated by its sender.
 /// </summary>
-public sealed class EtcdExecutionStore : IExecutionStore, IAsyncDisposable
+public sealed partial class EtcdExecutionStore : IRowStore
 {
     private const string Schema = "2";
+
+    /// <summary>The same once ends are packed, which a release that knows no later one would miss without a word.</summary>
+    internal const string PackedSchema = "3";
 
     // How far the history may outgrow its bound, per node, before it is measured again.
     private const int Slack = 20;
@@ -29,11 +33,13 @@ public sealed class EtcdExecutionStore : IExecutionStore, IAsyncDisposable
     private readonly EtcdHistoryReader reader;
     private readonly EtcdHistorySearch search;
     private readonly EtcdHistoryTrimming trimming;
+    private readonly EtcdPackStore packs;
     private readonly long maxBytes;
     private long unmeasured;
+    private long packedWhenMeasured;
 
     /// <param name="settings">The section <c>akka.persistence.etcd</c>.</param>
-    /// <param name="maxBytes">The oldest history goes, of whatever job, when all of it is larger.</param>
+    /// <param name="maxBytes">The oldest history goes, of whatever job, when all of it is larger; packs may take half of that.</param>
     public EtcdExecutionStore(EtcdSettings settings, long maxBytes, TimeProvider clock)
     {
         (this.settings, this.maxBytes) = (settings, maxBytes);
@@ -43,6 +49,7 @@ public sealed class EtcdExecutionStore : IExecutionStore, IAsyncDisposable
         reader = new EtcdHistoryReader(connection, keys);
         search = new EtcdHistorySearch(connection, keys, reader);
         trimming = new EtcdHistoryTrimming(connection, keys, reader);
+        packs = new EtcdPackStore(connection, keys, reader, maxBytes / 2);
         unmeasured = maxBytes;
     }
 
@@ -51,8 +58,8 @@ public sealed class EtcdExecutionStore : IExecutionStore, IAsyncDisposable
     {
         // Read first: an etcd at its quota refuses even to look at a transaction that might write, and the history can be read all the same.
         var found = await FindSchemaAsync(cancel) ?? await CreateSchemaAsync(cancel);
-        return found == Schema ? true : throw new StoreUnavailableException(
-            $"The history in {settings} has schema version {found}, made by a newer dcrond; this one knows version {Schema}. Run the newer release, or use another akka.persistence.etcd.key-prefix.");
+        return found is Schema or PackedSchema ? true : throw new StoreUnavailableException(
+            $"The history in {settings} has schema version {found}, made by a newer dcrond; this one knows version {PackedSchema}. Run the newer release, or use another akka.persistence.etcd.key-prefix.");
     });
 
     public async Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
@@ -72,7 +79,7 @@ public sealed class EtcdExecutionStore : IExecutionStore, IAsyncDisposable
         var attemptRows = attempts.GroupBy(a => a.Id).Select(g => AttemptRow.Of(g.Aggregate(Evidence.Better)));
         var skipRows = skips.GroupBy(s => (s.Job, s.After, s.Through, s.Suffix)).Select(g => SkipRow.Of(g.Last())).ToList();
         unmeasured += await writer.WriteAsync(attemptRows, skipRows, cancel);
-        if (unmeasured > maxBytes / Slack) await StayBelowAsync(cancel);
+        if (unmeasured + packs.Bytes - packedWhenMeasured > maxBytes / Slack) await StayBelowAsync(cancel);
         return true;
     });
 
@@ -94,10 +101,11 @@ public sealed class EtcdExecutionStore : IExecutionStore, IAsyncDisposable
     public Task<Page<RecordedExecution>> SearchAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel)
     {
         var behind = cursor is null ? (ExecutionId?)null : ExecutionId.Parse(cursor);
-        return ExplainedAsync(() => search.FindAsync(query, behind, limit, cancel));
+        return ExplainedAsync(() => search.FindAsync(query, query.Matches, behind, limit, cancel));
     }
 
-    public Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel) => ExplainedAsync(() => search.ChartAsync(asked, cancel));
+    public async Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel) =>
+        (await ExplainedAsync(() => search.CountAsync(new ChartBuilder(asked.From, asked.To, asked.Step), asked, cancel))).Build();
 
     public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) => ExplainedAsync(() => reader.FindAsync(id, cancel));
 
@@ -146,11 +154,12 @@ public sealed class EtcdExecutionStore : IExecutionStore, IAsyncDisposable
     // A twentieth more than needed goes, so that not each batch has to do it.
     private async Task StayBelowAsync(CancellationToken cancel)
     {
-        await trimming.TrimToSizeAsync(maxBytes, maxBytes - (maxBytes / Slack), cancel);
-        unmeasured = 0;
+        var room = maxBytes - packs.Bytes;
+        await trimming.TrimToSizeAsync(room, room - (maxBytes / Slack), cancel);
+        (unmeasured, packedWhenMeasured) = (0, maxBytes - room);
     }
 
-    private async Task<T> ExplainedAsync<T>(Func<Task<T>> work)
+    internal static async Task<T> ExplainedAsync<T>(Func<Task<T>> work)
     {
         try
         {

@@ -1,5 +1,8 @@
 using System.Globalization;
 using System.Text;
+using Dcron.Actors.History.Packs;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
 using Dcron.Node.Stores.Sql;
 using Google.Protobuf;
 
@@ -8,7 +11,8 @@ namespace Dcron.Node.Stores.Etcd;
 /// <summary>
 /// The keys of the history in etcd. An attempt is <c>a/PATH</c> with its output at <c>o/PATH/N</c>, where PATH is
 /// <c>job/due.suffix/node/number</c>; a skip is <c>s/job/through/after</c>, with <c>/suffix</c> where it has one; <c>n/TIME/...</c> has both, newest due time first;
-/// <c>t/job</c> is how far was trimmed. Numbers have leading zeros, so that keys sort as they do.
+/// <c>t/job</c> is how far was trimmed. A pack is <c>d/shelf/TIME/id</c> with its head at <c>p/...</c>, newest due time first.
+/// Numbers have leading zeros, so that keys sort as they do.
 /// </summary>
 internal sealed class EtcdHistoryKeys(string prefix)
 {
@@ -17,6 +21,24 @@ internal sealed class EtcdHistoryKeys(string prefix)
     private const long LongestDue = 999_999_999_999;
 
     public ByteString Version => Key("version");
+
+    public ByteString Horizon => Key("horizon");
+
+    public ByteString PackHead(Pack pack) => Key($"p/{pack.Shelf:D3}/{Backwards(pack.Last)}/{pack.Id:x}");
+
+    public ByteString PackData(Pack pack) => Key($"d/{pack.Shelf:D3}/{Backwards(pack.Last)}/{pack.Id:x}");
+
+    /// <summary>The first head of a shelf of which nothing is due later.</summary>
+    public ByteString PackHeadsFrom(int shelf, long due) => Key($"p/{shelf:D3}/{Backwards(Math.Max(due, Pack.Earliest))}");
+
+    public string PathOfAttempt(ByteString key) => key.ToStringUtf8()[(prefix.Length + "a/".Length)..];
+
+    /// <summary>The execution in the path of an attempt.</summary>
+    public static ExecutionId IdOf(string path)
+    {
+        var (job, due) = DueOf(isSkip: false, path);
+        return new ExecutionId(JobId.Of(job), DateTimeOffset.FromUnixTimeMilliseconds(due), path.Split('/')[1].Split('.')[1]);
+    }
 
     public static string Path(AttemptRow row) =>
         string.Create(CultureInfo.InvariantCulture, $"{Execution(row.Job, row.Due, row.Suffix)}{row.Node}/{row.Number:D6}");

@@ -18,27 +18,43 @@ internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKe
     private const int MaxLookedAt = 100_000;
     private const int PerTransaction = 100;
 
-    public async Task<Page<RecordedExecution>> FindAsync(ExecutionQuery query, ExecutionId? behind, int limit, CancellationToken cancel)
+    /// <summary>Looking into an output takes a request, and counts as so many entries.</summary>
+    private const int OutputCost = 500;
+
+    /// <summary>As the keys of the entries sort.</summary>
+    public static readonly Comparer<ExecutionId> OrderOfAll = Comparer<ExecutionId>.Create((a, b) =>
+        a.Due != b.Due ? b.Due.CompareTo(a.Due)
+        : a.Job != b.Job ? string.CompareOrdinal(a.Job.Value + "/", b.Job.Value + "/") : string.CompareOrdinal(a.Suffix, b.Suffix));
+
+    public async Task<Page<RecordedExecution>> FindAsync(
+        ExecutionQuery query, Func<RecordedExecution, bool> matches, ExecutionId? behind, int limit, CancellationToken cancel)
     {
         var found = new List<RecordedExecution>();
         var (looked, last) = (0, default(ExecutionId));
         await foreach (var execution in NewestFirstAsync(query.Job, behind, query.From, query.To, EtcdHistoryReader.Rows, cancel))
         {
-            if (query.Matches(execution)) found.Add(execution);
+            var fits = matches(execution);
+            if (fits && query.Output is not null)
+            {
+                looked += OutputCost;
+                fits = await reader.FindAsync(execution.Id, cancel) is { } whole && query.MatchesOutput(whole);
+            }
+
+            if (fits) found.Add(execution);
             if (found.Count > limit) return new Page<RecordedExecution>([.. await WholeAsync(found[..limit], cancel)], found[limit - 1].Id.ToString());
             last = execution.Id;
-            if (++looked == MaxLookedAt) return new Page<RecordedExecution>([.. await WholeAsync(found, cancel)], last.ToString());
+            if (++looked >= MaxLookedAt) return new Page<RecordedExecution>([.. await WholeAsync(found, cancel)], last.ToString());
         }
 
         return new Page<RecordedExecution>([.. await WholeAsync(found, cancel)], null);
     }
 
-    public async Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel)
+    public async Task<ChartBuilder> CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel)
     {
-        var (chart, except) = (new ChartBuilder(asked.From, asked.To, asked.Step), asked.Except.ToHashSet());
+        var except = asked.Except.ToHashSet();
         await foreach (var execution in NewestFirstAsync(asked.Job, null, asked.From, chart.End, EtcdHistoryReader.SmallRows, cancel))
             if (!except.Contains(execution.Id)) chart.Add(execution);
-        return chart.Build();
+        return chart;
     }
 
     // The attempts of an execution are neighbours.

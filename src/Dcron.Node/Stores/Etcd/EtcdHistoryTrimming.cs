@@ -1,5 +1,6 @@
 using System.Globalization;
 using Akka.Persistence.Etcd.Client;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Node.Stores.Sql;
 using Etcdserverpb;
@@ -26,6 +27,23 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             doomed.AddRange(await TooOldAsync(job.Value, now - age, doomed, most - doomed.Count, cancel));
         await DeleteAsync(doomed, cancel);
         return doomed.Count;
+    }
+
+    /// <summary>Deletes each of these executions and the older ones of its job.</summary>
+    /// <returns>The jobs that have more of them.</returns>
+    public async Task<IReadOnlyCollection<JobId>> TrimThroughAsync(IEnumerable<ExecutionId> newest, int most, CancellationToken cancel)
+    {
+        var (doomed, more) = (new List<Doomed>(), new List<JobId>());
+        foreach (var id in newest)
+        {
+            var end = EtcdHistoryKeys.EndOf(keys.Attempt(EtcdHistoryKeys.Execution(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix)));
+            var ofJob = await AttemptsAsync(keys.Attempts(id.Job.Value), end, _ => true, most, cancel);
+            if (ofJob.Count >= most) more.Add(id.Job);
+            doomed.AddRange(ofJob);
+        }
+
+        await DeleteAsync(doomed, cancel);
+        return more;
     }
 
     /// <summary>Deletes what was due and ended before, of any job.</summary>

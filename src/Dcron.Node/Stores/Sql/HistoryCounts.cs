@@ -25,7 +25,7 @@ internal static class HistoryCounts
         GROUP BY 1, 2, 3
         """;
 
-    public static async Task<HistoryChart> ReadAsync(DataConnection db, ChartBuilder chart, ReadChart asked, CancellationToken cancel)
+    public static async Task<ChartBuilder> ReadAsync(DataConnection db, ChartBuilder chart, ReadChart asked, CancellationToken cancel)
     {
         var (from, end) = (asked.From.ToUnixTimeSeconds(), chart.End.ToUnixTimeSeconds());
         List<DataParameter> parameters = [new("from", from), new("step", (long)asked.Step.TotalSeconds), new("end", end)];
@@ -43,7 +43,7 @@ internal static class HistoryCounts
         var left = asked.Except.ToHashSet();
         foreach (var execution in await UnlikeAsync(db, from, end, asked.Job?.Value, cancel))
             if (!left.Contains(execution.Id)) chart.Add(execution);
-        return chart.Build();
+        return chart;
     }
 
     // One that ended in two ways has an attempt that did not succeed: those are few, and have an index.

@@ -9,7 +9,10 @@ internal abstract class HistoryDatabase : IAsyncDisposable
 {
     /// <summary>All but <c>output</c> and the key: what an upsert replaces.</summary>
     private static readonly string[] Replaced =
-        ["evidence", "trigger", "revision", "outcome", "exit_code", "reason", "started", "finished", "output_cut", "output", "planned", "request", "to_start"];
+    [
+        "evidence", "trigger", "revision", "outcome", "exit_code", "reason", "started", "finished", "output_cut", "output", "planned", "request", "to_start",
+        "cpu", "peak_memory",
+    ];
 
     protected static readonly string AttemptColumns = "job, due, suffix, node, number, " + string.Join(", ", Replaced);
 
@@ -53,7 +56,7 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     protected abstract DataConnection Linq(DbConnection connection);
 
     /// <exception cref="StoreUnavailableException">Nothing was changed.</exception>
-    public Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel) => ExplainedAsync(async () =>
+    public virtual Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel) => ExplainedAsync(async () =>
     {
         await using var connection = await OpenAsync(cancel);
         await using var transaction = await connection.BeginTransactionAsync(cancel);
@@ -84,6 +87,15 @@ internal abstract class HistoryDatabase : IAsyncDisposable
         await using var linq = Linq(connection);
         return await read(linq);
     });
+
+    /// <exception cref="StoreUnavailableException">The database did not answer.</exception>
+    public Task<List<T>> QueryAsync<T>(string sql, Func<DbDataReader, T> read, CancellationToken cancel, params (string Name, object Value)[] parameters) =>
+        ExplainedAsync(async () =>
+        {
+            await using var connection = await OpenAsync(cancel);
+            await using var command = connection.Command(sql, parameters);
+            return await command.RowsAsync(read, cancel);
+        });
 
     private async Task<T> ExplainedAsync<T>(Func<Task<T>> work)
     {

@@ -8,6 +8,9 @@ internal static class HistorySchema
     /// <summary>What the first release made, with which the list begins.</summary>
     private const int First = 4;
 
+    /// <summary>The tables of version 5 once ends are packed, which a release that knows no later one would miss without a word.</summary>
+    private const int Packed = 6;
+
     // The primary key serves pages of one job, newest first, read backwards; the columns that a list needs stand before the output,
     // so that a list never reads the pages on which output overflows. One index is for all that looks across jobs, with all that counting
     // needs: each more would make every write slower. What did not succeed is little, and has one of its own. (text) is the database's text
@@ -58,24 +61,70 @@ internal static class HistorySchema
         "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
     ];
 
+    // What the release before can live with has a version of its own, which that does not read: its nodes start beside new ones.
+    private static string[][] AdditionsOf(HistoryDatabase database) =>
+    [
+        [
+            "CREATE TABLE dcron_horizon (id integer NOT NULL PRIMARY KEY, due bigint NOT NULL)",
+            """
+            CREATE TABLE dcron_packs (
+              shelf integer NOT NULL, last_due bigint NOT NULL, id bigint NOT NULL, first_due bigint NOT NULL, version bigint NOT NULL, data bytea NOT NULL,
+              PRIMARY KEY (shelf, last_due, id))
+            """,
+            .. database.ReadsThroughOutput ? WithUsageBeforeOutput : ["ALTER TABLE dcron_attempts ADD COLUMN cpu bigint, ADD COLUMN peak_memory bigint"],
+        ],
+    ];
+
+    private static readonly string[] WithUsageBeforeOutput =
+    [
+        "ALTER TABLE dcron_attempts RENAME TO dcron_attempts_5",
+        """
+        CREATE TABLE dcron_attempts (
+          job (text) NOT NULL, due bigint NOT NULL, suffix (text) NOT NULL, node (text) NOT NULL, number integer NOT NULL,
+          evidence integer NOT NULL, trigger integer NOT NULL, revision bigint NOT NULL, outcome integer NOT NULL, exit_code integer,
+          reason text NOT NULL, started bigint, finished bigint NOT NULL, to_start bigint, planned bigint, cpu bigint, peak_memory bigint,
+          request text, output_cut bigint NOT NULL, output text NOT NULL,
+          PRIMARY KEY (job, due, suffix, node, number))
+        """,
+        """
+        INSERT INTO dcron_attempts
+        SELECT job, due, suffix, node, number, evidence, trigger, revision, outcome, exit_code, reason, started, finished, to_start, planned, NULL, NULL,
+          request, output_cut, output FROM dcron_attempts_5
+        """,
+        "DROP TABLE dcron_attempts_5",
+        "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
+        ByDueTimeWithStarts,
+    ];
+
+    public static Task MarkPackedAsync(DbTransaction transaction, CancellationToken cancel) =>
+        transaction.ExecuteAsync("UPDATE dcron_schema SET version = @version WHERE part = 'history' AND version < @version", cancel, ("version", Packed));
+
     /// <summary>Brings the database to the present version, within the transaction given.</summary>
     /// <exception cref="StoreUnavailableException">A newer release has made it.</exception>
     public static async Task UpgradeAsync(DbTransaction transaction, HistoryDatabase database, CancellationToken cancel)
     {
-        var versions = VersionsOf(database);
-        var present = First + versions.Length - 1;
         await transaction.ExecuteAsync("CREATE TABLE IF NOT EXISTS dcron_schema (part varchar(40) NOT NULL PRIMARY KEY, version integer NOT NULL)", cancel);
-        var found = Convert.ToInt32(await transaction.ScalarAsync("SELECT version FROM dcron_schema WHERE part = 'history'", cancel) ?? 0);
-        if (found > present)
+        var found = await UpgradeAsync(transaction, database, "history", First, VersionsOf(database), cancel);
+        if (found > Packed)
         {
             throw new StoreUnavailableException(
-                $"The history in {database.Where} has schema version {found}, made by a newer dcrond; this one knows version {present}. Run the newer release, or use another database.");
+                $"The history in {database.Where} has schema version {found}, made by a newer dcrond; this one knows version {Packed}. Run the newer release, or use another database.");
         }
 
-        if (found == present) return;
-        foreach (var statement in versions.Skip(found - First + 1).SelectMany(statements => statements))
+        await UpgradeAsync(transaction, database, "history-additions", 1, AdditionsOf(database), cancel);
+    }
+
+    /// <returns>The version that was found.</returns>
+    private static async Task<int> UpgradeAsync(
+        DbTransaction transaction, HistoryDatabase database, string part, int first, string[][] versions, CancellationToken cancel)
+    {
+        var present = first + versions.Length - 1;
+        var found = Convert.ToInt32(await transaction.ScalarAsync("SELECT version FROM dcron_schema WHERE part = @part", cancel, ("part", part)) ?? 0);
+        if (found >= present) return found;
+        foreach (var statement in versions.Skip(found - first + 1).SelectMany(statements => statements))
             await transaction.ExecuteSlowAsync(statement.Replace("(text)", database.TextType), cancel);
-        await transaction.ExecuteAsync("DELETE FROM dcron_schema WHERE part = 'history'", cancel);
-        await transaction.ExecuteAsync("INSERT INTO dcron_schema (part, version) VALUES ('history', @version)", cancel, ("version", present));
+        await transaction.ExecuteAsync("DELETE FROM dcron_schema WHERE part = @part", cancel, ("part", part));
+        await transaction.ExecuteAsync("INSERT INTO dcron_schema (part, version) VALUES (@part, @version)", cancel, ("part", part), ("version", present));
+        return found;
     }
 }

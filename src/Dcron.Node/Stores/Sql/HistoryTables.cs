@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dcron.Actors.History;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Work;
 using LinqToDB.Mapping;
 
 namespace Dcron.Node.Stores.Sql;
@@ -27,6 +28,8 @@ internal sealed record AttemptRow
     [Column("finished")] public required long Finished { get; init; }
     [Column("to_start")] public long? ToStart { get; init; }
     [Column("planned")] public long? Planned { get; init; }
+    [Column("cpu")] public long? Cpu { get; init; }
+    [Column("peak_memory")] public long? PeakMemory { get; init; }
 
     /// <summary>What a run by hand was asked for with, as JSON.</summary>
     [Column("request")] public string? Request { get; init; }
@@ -52,6 +55,8 @@ internal sealed record AttemptRow
         Finished = record.Result.FinishedAt.ToUnixTimeMilliseconds(),
         ToStart = record.ToStartAt?.ToUnixTimeMilliseconds(),
         Planned = record.PlannedAt?.ToUnixTimeMilliseconds(),
+        Cpu = (long?)record.Result.Usage?.Cpu.TotalMilliseconds,
+        PeakMemory = record.Result.Usage?.PeakMemory,
         Request = record.Request is { } request ? StoredRequest.Write(request) : null,
         OutputCut = record.OutputCut,
         Output = StoredText.Of(record.Output),
@@ -67,7 +72,10 @@ internal sealed record AttemptRow
             ExitCode,
             Reason,
             Started is { } started ? DateTimeOffset.FromUnixTimeMilliseconds(started) : null,
-            DateTimeOffset.FromUnixTimeMilliseconds(Finished)),
+            DateTimeOffset.FromUnixTimeMilliseconds(Finished))
+        {
+            Usage = Cpu is { } cpu ? new ResourceUsage(TimeSpan.FromMilliseconds(cpu), PeakMemory) : null,
+        },
         Output,
         OutputCut,
         HistoryPolicy.Default)

@@ -19,7 +19,7 @@ internal static class HistoryTrimming
             "SELECT DISTINCT due, suffix FROM dcron_attempts WHERE job = @job ORDER BY due DESC, suffix DESC LIMIT 1 OFFSET @keep",
             r => (Due: r.GetInt64(0), Suffix: r.GetString(1)), cancel, name, ("keep", keep.Keep));
         if (excess is [var (due, suffix)])
-            deleted += await AttemptsAsync(transaction, OfJob, most - deleted, cancel, name, ("due", due), ("suffix", suffix));
+            deleted += await ThroughAsync(transaction, job, due, suffix, most, cancel);
 
         var excessSkips = await transaction.QueryAsync(
             "SELECT through FROM dcron_skips WHERE job = @job ORDER BY through DESC LIMIT 1 OFFSET @keep", r => r.GetInt64(0), cancel, name, ("keep", keep.Keep));
@@ -37,6 +37,9 @@ internal static class HistoryTrimming
 
         return deleted;
     }
+
+    public static Task<int> ThroughAsync(DbTransaction transaction, JobId job, long due, string suffix, int most, CancellationToken cancel) =>
+        AttemptsAsync(transaction, OfJob, most, cancel, ("job", job.Value), ("due", due), ("suffix", suffix));
 
     public static async Task<int> TrimOlderAsync(DbTransaction transaction, DateTimeOffset before, int most, CancellationToken cancel)
     {

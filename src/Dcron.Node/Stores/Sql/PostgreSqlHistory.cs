@@ -22,7 +22,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         INSERT INTO dcron_attempts ({AttemptColumns})
         SELECT * FROM unnest(@job::text[], @due::bigint[], @suffix::text[], @node::text[], @number::int[], @evidence::int[], @trigger::int[],
           @revision::bigint[], @outcome::int[], @exit_code::int[], @reason::text[], @started::bigint[], @finished::bigint[], @output_cut::bigint[], @output::text[],
-          @planned::bigint[], @request::text[], @to_start::bigint[])
+          @planned::bigint[], @request::text[], @to_start::bigint[], @cpu::bigint[], @peak_memory::bigint[])
         {OnAttemptConflict}
         """;
 
@@ -86,6 +86,8 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         Add(command, "planned", NpgsqlDbType.Bigint, attempts, r => r.Planned);
         Add(command, "request", NpgsqlDbType.Text, attempts, r => r.Request);
         Add(command, "to_start", NpgsqlDbType.Bigint, attempts, r => r.ToStart);
+        Add(command, "cpu", NpgsqlDbType.Bigint, attempts, r => r.Cpu);
+        Add(command, "peak_memory", NpgsqlDbType.Bigint, attempts, r => r.PeakMemory);
         await command.ExecuteNonQueryAsync(cancel);
     }
 

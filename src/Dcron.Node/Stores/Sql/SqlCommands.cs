@@ -29,6 +29,11 @@ internal static class SqlCommands
         this DbTransaction transaction, string sql, Func<DbDataReader, T> read, CancellationToken cancel, params (string Name, object Value)[] parameters)
     {
         await using var command = transaction.Command(sql, parameters);
+        return await command.RowsAsync(read, cancel);
+    }
+
+    public static async Task<List<T>> RowsAsync<T>(this DbCommand command, Func<DbDataReader, T> read, CancellationToken cancel)
+    {
         await using var reader = await command.ExecuteReaderAsync(cancel);
         var rows = new List<T>();
         while (await reader.ReadAsync(cancel)) rows.Add(read(reader));
@@ -37,8 +42,14 @@ internal static class SqlCommands
 
     private static DbCommand Command(this DbTransaction transaction, string sql, (string Name, object Value)[] parameters)
     {
-        var command = transaction.Connection!.CreateCommand();
+        var command = transaction.Connection!.Command(sql, parameters);
         command.Transaction = transaction;
+        return command;
+    }
+
+    public static DbCommand Command(this DbConnection connection, string sql, (string Name, object Value)[] parameters)
+    {
+        var command = connection.CreateCommand();
         command.CommandText = sql;
         foreach (var (name, value) in parameters)
         {

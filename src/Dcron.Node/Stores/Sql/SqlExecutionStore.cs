@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Actors.History;
+using Dcron.Actors.History.Packs;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using LinqToDB;
@@ -9,11 +10,11 @@ using LinqToDB.Data;
 namespace Dcron.Node.Stores.Sql;
 
 /// <summary>The history in an SQL database: SQLite for one node, PostgreSQL for a cluster. Safe for use by several threads and nodes at once.</summary>
-public sealed class SqlExecutionStore : IExecutionStore, IAsyncDisposable
+public sealed partial class SqlExecutionStore : IRowStore
 {
     private readonly HistoryDatabase database;
 
-    private SqlExecutionStore(HistoryDatabase database) => this.database = database;
+    private SqlExecutionStore(HistoryDatabase database) => (this.database, Packs) = (database, new SqlPackStore(database));
 
     /// <summary>In the file <c>history.db</c> of an existing folder.</summary>
     public static SqlExecutionStore OnSqlite(string dataDir) => new(new SqliteHistory(dataDir));
@@ -67,10 +68,11 @@ public sealed class SqlExecutionStore : IExecutionStore, IAsyncDisposable
         return database.ReadAsync(db => HistorySearch.FindAsync(db, query, behind, limit, cancel), cancel);
     }
 
-    public Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel)
+    public async Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel)
     {
-        var builder = new ChartBuilder(asked.From, asked.To, asked.Step);
-        return database.ReadAsync(db => HistoryCounts.ReadAsync(db, builder, asked, cancel), cancel);
+        var chart = new ChartBuilder(asked.From, asked.To, asked.Step);
+        await CountAsync(chart, asked, cancel);
+        return chart.Build();
     }
 
     public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel)
@@ -160,6 +162,8 @@ public sealed class SqlExecutionStore : IExecutionStore, IAsyncDisposable
             ToStart = a.ToStart,
             Planned = a.Planned,
             Request = a.Request,
+            Cpu = a.Cpu,
+            PeakMemory = a.PeakMemory,
             OutputCut = a.OutputCut,
             Output = "",
         });

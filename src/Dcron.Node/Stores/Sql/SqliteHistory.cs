@@ -23,6 +23,7 @@ internal sealed class SqliteHistory : HistoryDatabase
 
     private readonly string file;
     private readonly string connectionString;
+    private readonly SemaphoreSlim writer = new(1);
     private volatile bool isWal;
 
     /// <param name="dataDir">An existing folder.</param>
@@ -57,6 +58,20 @@ internal sealed class SqliteHistory : HistoryDatabase
         }
     }
 
+    // Writing and trimming take turns here: whoever finds the file locked sleeps for 150 ms, and may find it locked again.
+    public override async Task<T> WriteAsync<T>(Func<DbTransaction, Task<T>> write, CancellationToken cancel)
+    {
+        await writer.WaitAsync(cancel);
+        try
+        {
+            return await base.WriteAsync(write, cancel);
+        }
+        finally
+        {
+            writer.Release();
+        }
+    }
+
     // A transaction of Microsoft.Data.Sqlite takes the write lock when it begins.
     public override Task LockSchemaAsync(DbTransaction transaction, CancellationToken cancel) => Task.CompletedTask;
 
@@ -70,6 +85,7 @@ internal sealed class SqliteHistory : HistoryDatabase
     {
         using var connection = new SqliteConnection(connectionString);
         SqliteConnection.ClearPool(connection);
+        writer.Dispose();
         return ValueTask.CompletedTask;
     }
 
@@ -134,6 +150,8 @@ internal sealed class SqliteHistory : HistoryDatabase
         to[15].Value = row.Planned ?? (object)DBNull.Value;
         to[16].Value = row.Request ?? (object)DBNull.Value;
         to[17].Value = row.ToStart ?? (object)DBNull.Value;
+        to[18].Value = row.Cpu ?? (object)DBNull.Value;
+        to[19].Value = row.PeakMemory ?? (object)DBNull.Value;
     }
 
     private static void Values(SkipRow row, SqliteParameterCollection to)

@@ -1,0 +1,39 @@
+using System.Buffers;
+
+namespace Dcron.Actors.History.Packs;
+
+/// <summary>Makes packs of entries: a new one begins where shelf or slice changes, or the last is full.</summary>
+/// <param name="order">Of the first pack; each further one has the next.</param>
+internal sealed class PackBuilder(long order) : IDisposable
+{
+    /// <summary>Fits a request to etcd even where nothing repeats, and mostly stays off the large object heap.</summary>
+    private const int MaxLength = 256 * 1024;
+
+    private readonly byte[] buffer = ArrayPool<byte>.Shared.Rent(MaxLength);
+    private readonly List<Pack> packs = [];
+    private int shelf, length;
+    private long first, last;
+
+    public void Add(int to, scoped PackEntry entry)
+    {
+        var due = entry.Due;
+        if (to != shelf || Pack.SliceStart(due) != Pack.SliceStart(last) || length + entry.Bytes.Length > MaxLength) Close();
+        (shelf, first, last) = length == 0 ? (to, due, due) : (to, Math.Min(first, due), Math.Max(last, due));
+        entry.Bytes.CopyTo(buffer.AsSpan(length));
+        length += entry.Bytes.Length;
+    }
+
+    public List<Pack> Build()
+    {
+        Close();
+        return packs;
+    }
+
+    public void Dispose() => ArrayPool<byte>.Shared.Return(buffer);
+
+    private void Close()
+    {
+        if (length > 0) packs.Add(new Pack(shelf, first, last, Random.Shared.NextInt64(), PackData.Compress(buffer.AsSpan(0, length), order + packs.Count)));
+        length = 0;
+    }
+}

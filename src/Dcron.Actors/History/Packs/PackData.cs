@@ -1,0 +1,68 @@
+using System.Buffers;
+using System.Buffers.Binary;
+using System.IO.Compression;
+
+namespace Dcron.Actors.History.Packs;
+
+/// <summary>The data of a pack of ends, a storage contract: a byte for the format, its order, the length of its entries, and those in Brotli.</summary>
+internal static class PackData
+{
+    private const byte Format = 1;
+    private const int Head = 13;
+
+    /// <summary>Of two entries for one attempt that in the pack of the greater order counts, and within a pack the later.</summary>
+    public static long OrderOf(Pack pack) => BinaryPrimitives.ReadInt64LittleEndian(pack.Data.Span[1..]);
+
+    public static int LengthOf(Pack pack) => BinaryPrimitives.ReadInt32LittleEndian(pack.Data.Span[9..]);
+
+    public static Entries EntriesOf(Pack pack) => new(pack);
+
+    public static byte[] Compress(ReadOnlySpan<byte> entries, long order)
+    {
+        var buffer = ArrayPool<byte>.Shared.Rent(Head + BrotliEncoder.GetMaxCompressedLength(entries.Length));
+        buffer[0] = Format;
+        BinaryPrimitives.WriteInt64LittleEndian(buffer.AsSpan(1), order);
+        BinaryPrimitives.WriteInt32LittleEndian(buffer.AsSpan(9), entries.Length);
+        if (!BrotliEncoder.TryCompress(entries, buffer.AsSpan(Head), out var length, quality: 1, window: 18))
+            throw new InvalidOperationException($"{entries.Length} bytes of the history could not be compressed.");
+        var data = buffer[..(Head + length)];
+        ArrayPool<byte>.Shared.Return(buffer);
+        return data;
+    }
+
+    /// <returns>How many bytes.</returns>
+    public static int Decompress(Pack pack, Span<byte> to) =>
+        pack.Data.Span[0] == Format && BrotliDecoder.TryDecompress(pack.Data.Span[Head..], to, out var length) && length == LengthOf(pack)
+            ? length
+            : throw new InvalidDataException(
+                $"Pack {pack.Id} of the history (shelf {pack.Shelf}, due through {DateTimeOffset.FromUnixTimeSeconds(pack.Last):u}) is damaged. "
+                + "Restore the history from a backup, or delete that pack from the store.");
+
+    /// <summary>For one <c>foreach</c>.</summary>
+    internal ref struct Entries
+    {
+        private readonly byte[] buffer;
+        private readonly long slice;
+        private ReadOnlySpan<byte> rest;
+
+        public Entries(Pack pack)
+        {
+            (buffer, slice) = (ArrayPool<byte>.Shared.Rent(LengthOf(pack)), Pack.SliceStart(pack.Last));
+            rest = buffer.AsSpan(0, Decompress(pack, buffer));
+        }
+
+        public PackEntry Current { get; private set; }
+
+        public readonly Entries GetEnumerator() => this;
+
+        public bool MoveNext()
+        {
+            if (rest.IsEmpty) return false;
+            Current = new PackEntry(rest, slice);
+            rest = rest[Current.Bytes.Length..];
+            return true;
+        }
+
+        public readonly void Dispose() => ArrayPool<byte>.Shared.Return(buffer);
+    }
+}

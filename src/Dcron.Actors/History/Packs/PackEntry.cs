@@ -1,0 +1,122 @@
+using System.Buffers.Binary;
+using System.Text;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Work;
+
+namespace Dcron.Actors.History.Packs;
+
+/// <summary>
+/// The bytes of one end in a pack: a storage contract. An entry needs no other, so it is moved from pack to pack without being read, and what repeats is
+/// left to compression.
+/// </summary>
+/// <remarks>
+/// The lengths of the entry, the job's name and the node's, two bytes each; a byte each for flags with trigger, second within the slice, and bucket; both
+/// names; then zigzag varints: revision, exit code, and in milliseconds planned and to start since due, started since to start, finished since started;
+/// then, where they are known, milliseconds of CPU and bytes of memory.
+/// </remarks>
+internal readonly ref struct PackEntry(ReadOnlySpan<byte> bytes, long slice)
+{
+    public const int MaxLength = 2_048;
+
+    private const int Head = 9;
+    private const int LongestNode = 255;
+    private const int TriggerBits = 0x0F, HasExitCode = 0x10, HasPlanned = 0x20, HasToStart = 0x40, Tombstone = 0x80;
+
+    public ReadOnlySpan<byte> Bytes { get; } = bytes[..BinaryPrimitives.ReadUInt16LittleEndian(bytes)];
+
+    /// <summary>It only says that a later record of the attempt is in a row, and that earlier entries are void.</summary>
+    public bool IsTombstone => (Bytes[6] & Tombstone) != 0;
+
+    public long Due => slice + Bytes[7];
+
+    public int Bucket => Bytes[8];
+
+    public ReadOnlySpan<byte> Job => Bytes.Slice(Head, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[2..]));
+
+    public ReadOnlySpan<byte> Node => Bytes.Slice(Head + Job.Length, BinaryPrimitives.ReadUInt16LittleEndian(Bytes[4..]));
+
+    /// <summary>Whether it may have the id and the <see cref="Evidence"/> of a packed end: then packs have to say which is the later.</summary>
+    public static bool Concerns(AttemptRecord record) =>
+        record is { Id: { Number: 1, Execution.Suffix: "" or null }, Result: { Outcome: not Outcome.Lost, StartedAt: not null }, Output: "" }
+        && record.Id.Node.Length <= LongestNode && !record.Id.Node.AsSpan().ContainsAnyExceptInRange(' ', '\uD7FF');
+
+    /// <summary>Of one that <see cref="Concerns"/> packs: whether an entry says all of it.</summary>
+    public static bool IsPlain(AttemptRecord record) => record is
+    {
+        Trigger: Trigger.Schedule or Trigger.CatchUp or Trigger.After,
+        Result: { Outcome: Outcome.Succeeded, Reason: "" },
+        OutputCut: 0,
+        Request: null,
+    };
+
+    /// <summary>Writes a plain end, or the tombstone for another.</summary>
+    /// <returns>How many bytes.</returns>
+    public static int Write(AttemptRecord record, Span<byte> to)
+    {
+        var (execution, result) = (record.Id.Execution, record.Result);
+        var due = execution.Due.ToUnixTimeSeconds();
+        var (toStart, started) = (record.ToStartAt?.ToUnixTimeMilliseconds() ?? due * 1000, result.StartedAt!.Value.ToUnixTimeMilliseconds());
+        var job = Encoding.UTF8.GetBytes(execution.Job.Value, to[Head..]);
+        var node = Encoding.UTF8.GetBytes(record.Id.Node, to[(Head + job)..]);
+        var at = Head + job + node;
+        Write(record.Revision, to, ref at);
+        Write(result.ExitCode ?? 0, to, ref at);
+        Write(record.PlannedAt?.ToUnixTimeMilliseconds() - (due * 1000) ?? 0, to, ref at);
+        Write(toStart - (due * 1000), to, ref at);
+        Write(started - toStart, to, ref at);
+        Write(result.FinishedAt.ToUnixTimeMilliseconds() - started, to, ref at);
+        if (result.Usage is { } usage) Write((long)usage.Cpu.TotalMilliseconds, to, ref at);
+        if (result.Usage?.PeakMemory is { } peak) Write(peak, to, ref at);
+
+        BinaryPrimitives.WriteUInt16LittleEndian(to, (ushort)at);
+        BinaryPrimitives.WriteUInt16LittleEndian(to[2..], (ushort)job);
+        BinaryPrimitives.WriteUInt16LittleEndian(to[4..], (ushort)node);
+        to[6] = (byte)((IsPlain(record) ? (int)record.Trigger : Tombstone)
+            | (result.ExitCode is null ? 0 : HasExitCode) | (record.PlannedAt is null ? 0 : HasPlanned) | (record.ToStartAt is null ? 0 : HasToStart));
+        to[7] = (byte)(due - Pack.SliceStart(due));
+        to[8] = (byte)Shelves.BucketOf(execution.Job);
+        return at;
+    }
+
+    public PackedEnd Read(JobId job, string node, long order)
+    {
+        var (flags, at) = (Bytes[6], Head + Job.Length + Node.Length);
+        var (revision, exitCode) = (Read(ref at), (int)Read(ref at));
+        var (planned, toStart) = ((Due * 1000) + Read(ref at), (Due * 1000) + Read(ref at));
+        var started = toStart + Read(ref at);
+        return new PackedEnd
+        {
+            Job = job,
+            Due = Due,
+            Node = node,
+            Order = order,
+            IsTombstone = IsTombstone,
+            Trigger = (Trigger)(flags & TriggerBits),
+            Revision = revision,
+            ExitCode = (flags & HasExitCode) == 0 ? null : exitCode,
+            Planned = (flags & HasPlanned) == 0 ? null : planned,
+            ToStart = (flags & HasToStart) == 0 ? null : toStart,
+            Started = started,
+            Finished = started + Read(ref at),
+            Usage = at < Bytes.Length ? new ResourceUsage(TimeSpan.FromMilliseconds(Read(ref at)), at < Bytes.Length ? Read(ref at) : null) : null,
+        };
+    }
+
+    private static void Write(long number, Span<byte> to, ref int at)
+    {
+        var rest = (ulong)((number << 1) ^ (number >> 63));
+        for (; rest >= 0x80; rest >>= 7) to[at++] = (byte)(rest | 0x80);
+        to[at++] = (byte)rest;
+    }
+
+    private long Read(ref int at)
+    {
+        var number = 0UL;
+        for (var shift = 0; ; shift += 7)
+        {
+            number |= (Bytes[at] & 0x7FUL) << shift;
+            if (Bytes[at++] < 0x80) return (long)(number >> 1) ^ -(long)(number & 1);
+        }
+    }
+}

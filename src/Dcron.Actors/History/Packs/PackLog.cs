@@ -1,0 +1,79 @@
+using System.Buffers;
+using Dcron.Core.Executions;
+
+namespace Dcron.Actors.History.Packs;
+
+/// <summary>
+/// Writes packs. A write is one pack in the log, whatever jobs it is about. Since every read has to look through the log, it is folded now and then: sorted
+/// into one pack for each bucket.
+/// </summary>
+internal sealed class PackLog(IPackStore store, TimeProvider clock)
+{
+    /// <summary>Some 100,000 ends, which are 400 a bucket.</summary>
+    private const int FoldAtLength = 3 * 1024 * 1024;
+
+    /// <summary>Leaves room behind each write for the orders of the packs that it is folded into.</summary>
+    private const long OrderStep = 1_024;
+
+    private readonly Lock counting = new();
+    private long order;
+    private (int Packs, long Length) unfolded;
+
+    /// <summary>By what this node wrote; others see to theirs.</summary>
+    public bool IsFull => unfolded.Packs >= IPackStore.MaxReplaced || unfolded.Length >= FoldAtLength;
+
+    /// <param name="records">Of which each <see cref="PackEntry.Concerns"/> packs, in the order in which they came.</param>
+    public Task AppendAsync(List<AttemptRecord> records, CancellationToken cancel)
+    {
+        List<Pack> packs;
+        lock (counting)
+        {
+            order = Math.Max(order + OrderStep, clock.GetUtcNow().UtcTicks);
+            packs = Packed(records, order);
+            order += packs.Count;
+            unfolded = (unfolded.Packs + packs.Count, unfolded.Length + packs.Sum(PackData.LengthOf));
+        }
+
+        return store.ReplaceAsync([], packs, cancel);
+    }
+
+    public async Task FoldAsync(CancellationToken cancel)
+    {
+        var log = await store.ReadAsync(Shelves.Log, Pack.Earliest, Pack.Latest, cancel).ToListAsync(cancel);
+        foreach (var some in log.OrderBy(PackData.OrderOf).GroupBy(p => Pack.SliceStart(p.Last)).SelectMany(slice => slice.Chunk(IPackStore.MaxReplaced)))
+            if (!await store.ReplaceAsync(some, ByBucket(some), cancel)) break; // another node is at it
+        lock (counting) unfolded = default;
+    }
+
+    private static List<Pack> Packed(List<AttemptRecord> records, long order)
+    {
+        static long SliceOf(AttemptRecord record) => Pack.SliceStart(record.Id.Execution.Due.ToUnixTimeSeconds());
+        var slice = SliceOf(records[0]);
+        using var builder = new PackBuilder(order);
+        Span<byte> bytes = stackalloc byte[PackEntry.MaxLength];
+        foreach (var record in records.TrueForAll(r => SliceOf(r) == slice) ? records : [.. records.OrderBy(SliceOf)])
+            builder.Add(Shelves.Log, new PackEntry(bytes[..PackEntry.Write(record, bytes)], SliceOf(record)));
+        return builder.Build();
+    }
+
+    private static List<Pack> ByBucket(Pack[] log)
+    {
+        var bytes = ArrayPool<byte>.Shared.Rent(log.Sum(PackData.LengthOf));
+        var (length, slice) = (0, Pack.SliceStart(log[0].Last));
+        foreach (var pack in log) length += PackData.Decompress(pack, bytes.AsSpan(length));
+
+        var places = new List<int>?[Shelves.Buckets];
+        for (var at = 0; at < length;)
+        {
+            var entry = new PackEntry(bytes.AsSpan(at), slice);
+            (places[entry.Bucket] ??= []).Add(at);
+            at += entry.Bytes.Length;
+        }
+
+        using var builder = new PackBuilder(PackData.OrderOf(log[^1]));
+        foreach (var (bucket, ofBucket) in places.Index())
+            foreach (var at in ofBucket ?? []) builder.Add(bucket, new PackEntry(bytes.AsSpan(at), slice));
+        ArrayPool<byte>.Shared.Return(bytes);
+        return builder.Build();
+    }
+}

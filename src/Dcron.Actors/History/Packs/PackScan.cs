@@ -1,0 +1,84 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.History.Packs;
+
+/// <summary>
+/// One read of the executions in packs, bucket by bucket. Ends move from the log to buckets, and from there to rows: who reads in that order misses none.
+/// </summary>
+/// <param name="jobs">Null: of all jobs.</param>
+internal sealed class PackScan(IPackStore store, IEnumerable<JobId>? jobs, long from, long through)
+{
+    private readonly PackedNames names = new(jobs);
+
+    /// <summary>By bucket, due time and job: what was read, and of which packs that are still to be read may hold more.</summary>
+    private readonly SortedList<long, Dictionary<int, PackedEnd>>?[] open = new SortedList<long, Dictionary<int, PackedEnd>>?[Shelves.Buckets];
+
+    /// <summary>The earliest due time that is wanted; a reader that has found enough raises it.</summary>
+    public long From { get; set; } = from;
+
+    /// <summary>What packs hold of these executions.</summary>
+    public static async Task<Dictionary<ExecutionId, PackedEnd>> FindAsync(IPackStore store, IEnumerable<ExecutionId> ids, CancellationToken cancel)
+    {
+        var found = new Dictionary<ExecutionId, PackedEnd>();
+        var wanted = ids.Where(id => id.Suffix == "").ToHashSet();
+        foreach (var near in wanted.Select(id => (id.Job, Due: id.Due.ToUnixTimeSeconds())).GroupBy(id => Pack.SliceStart(id.Due)))
+        {
+            var dues = near.ToLookup(id => Shelves.BucketOf(id.Job), id => id.Due);
+            var scan = new PackScan(store, near.Select(id => id.Job), near.Min(id => id.Due), near.Max(id => id.Due));
+            await foreach (var end in scan.ReadAsync(bucket => (dues[bucket].Min(), dues[bucket].Max()), cancel))
+                if (wanted.Contains(end.Id)) found[end.Id] = end;
+        }
+
+        return found;
+    }
+
+    /// <summary>Each execution once; within a bucket the newest due time first.</summary>
+    public IAsyncEnumerable<PackedEnd> ReadAsync(CancellationToken cancel) => ReadAsync(_ => (From, through), cancel);
+
+    private async IAsyncEnumerable<PackedEnd> ReadAsync(Func<int, (long From, long Through)> rangeOf, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        if (From > through) yield break;
+        await foreach (var pack in store.ReadAsync(Shelves.Log, From, through, cancel)) Open(pack);
+        foreach (var bucket in names.Buckets)
+        {
+            var range = rangeOf(bucket);
+            await foreach (var pack in store.ReadAsync(bucket, range.From, range.Through, cancel))
+            {
+                foreach (var end in Close(bucket, after: pack.Last)) yield return end;
+                if (pack.Last < From) break;
+                Open(pack);
+            }
+
+            foreach (var end in Close(bucket, after: long.MinValue)) yield return end;
+            open[bucket] = null;
+        }
+    }
+
+    private void Open(Pack pack)
+    {
+        var order = PackData.OrderOf(pack);
+        foreach (var entry in PackData.EntriesOf(pack))
+        {
+            if (entry.Due < From || entry.Due > through || names.JobOf(entry) is not (>= 0 and var job)) continue;
+            var seconds = open[entry.Bucket] ??= [];
+            if (!seconds.TryGetValue(entry.Due, out var second)) seconds[entry.Due] = second = [];
+            ref var known = ref CollectionsMarshal.GetValueRefOrAddDefault(second, job, out _);
+            var end = entry.Read(names.Jobs[job], names.NodeOf(entry), order);
+            end.Other = known;
+            known = end;
+        }
+    }
+
+    private IEnumerable<PackedEnd> Close(int bucket, long after)
+    {
+        while (open[bucket] is { Keys: [.., var due] } seconds && due > after && due >= From)
+        {
+            foreach (var end in seconds[due].Values)
+                if (end.Counts) yield return end;
+            seconds.Remove(due);
+        }
+    }
+}

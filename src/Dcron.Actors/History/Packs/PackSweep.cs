@@ -1,0 +1,90 @@
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.History.Packs;
+
+/// <summary>One try at deleting from the packs of a bucket what its jobs do not keep. After it no execution of theirs is both in packs and in rows.</summary>
+/// <param name="jobs">Null: all of the bucket.</param>
+/// <param name="through">Later due times are not looked at.</param>
+internal sealed class PackSweep(IRowStore rows, int bucket, IEnumerable<JobId>? jobs, long through, Func<JobId, Retention> retentionOf)
+{
+    private const int RowsPerWrite = 2_000;
+
+    private readonly PackedNames names = new(jobs);
+    private readonly Dictionary<int, SweptJob> swept = [];
+
+    /// <summary>Those that had anything in packs.</summary>
+    public IReadOnlyCollection<SweptJob> Jobs => swept.Values;
+
+    /// <summary>Bytes of entries on the bucket's shelf that were looked through.</summary>
+    public long Length { get; private set; }
+
+    /// <returns>False: another node changed the same packs meanwhile.</returns>
+    public async Task<bool> TryAsync(CancellationToken cancel)
+    {
+        var packs = new List<Pack>();
+        foreach (var shelf in new[] { Shelves.Log, bucket })
+        {
+            await foreach (var pack in rows.Packs.ReadAsync(shelf, Pack.Earliest, through, cancel))
+                if (Count(pack)) packs.Add(pack);
+        }
+
+        if (packs.Count == 0) return true;
+        var inRows = (await rows.IdsAsync([.. Jobs.Select(j => j.Job)], Pack.Earliest, through, cancel)).ToLookup(id => id.Job);
+        foreach (var job in Jobs) job.CountOff(inRows[job.Job]);
+
+        var (readThrough, leavesThrough) = (Jobs.Max(j => j.ReadThrough), Jobs.Max(j => j.LeavesThrough));
+        foreach (var pack in packs.Where(p => p.First <= readThrough)) Read(pack);
+        foreach (var some in Jobs.SelectMany(j => j.Decide()).Chunk(RowsPerWrite)) await rows.WriteAsync(some, [], cancel);
+
+        var marks = Jobs.Where(j => j.Deleted is not null).ToDictionary(j => j.Job.Value, j => j.Deleted!.Value);
+        if (!await TrimMarks.RaiseAsync(rows.Packs, bucket, marks, cancel)) return false;
+
+        // The earlier first, so that what a tombstone made void does not outlast it.
+        var changes = packs.Where(p => p.First <= leavesThrough).OrderBy(PackData.OrderOf).Select(p => (Old: p, Left: Rest(p))).Where(c => c.Left != c.Old);
+        foreach (var some in changes.GroupBy(c => c.Old.Shelf).SelectMany(shelf => shelf.Chunk(IPackStore.MaxReplaced)))
+            if (!await rows.Packs.ReplaceAsync([.. some.Select(c => c.Old)], [.. some.Select(c => c.Left).OfType<Pack>()], cancel)) return false;
+        return true;
+    }
+
+    private bool Count(Pack pack)
+    {
+        if (pack.Shelf == bucket) Length += PackData.LengthOf(pack);
+        var any = false;
+        foreach (var entry in PackData.EntriesOf(pack))
+        {
+            if (JobOf(entry) is not { } job) continue;
+            job.Count(entry);
+            any = true;
+        }
+
+        return any;
+    }
+
+    private void Read(Pack pack)
+    {
+        var order = PackData.OrderOf(pack);
+        foreach (var entry in PackData.EntriesOf(pack)) JobOf(entry)?.Read(entry, names, order);
+    }
+
+    /// <returns>What is left of it, under its key, so that no reader misses it; null: nothing.</returns>
+    private Pack? Rest(Pack pack)
+    {
+        using var builder = new PackBuilder(PackData.OrderOf(pack));
+        var isWhole = true;
+        foreach (var entry in PackData.EntriesOf(pack))
+        {
+            if (JobOf(entry)?.Leaves(entry, names) == true) isWhole = false;
+            else builder.Add(pack.Shelf, entry);
+        }
+
+        if (isWhole) return pack;
+        return builder.Build().SingleOrDefault() is { } rest ? pack with { First = rest.First, Data = rest.Data } : null;
+    }
+
+    private SweptJob? JobOf(PackEntry entry)
+    {
+        if (entry.Bucket != bucket || entry.Due > through || names.JobOf(entry) is not (>= 0 and var number)) return null;
+        if (!swept.TryGetValue(number, out var job)) swept[number] = job = new SweptJob(names.Jobs[number], retentionOf(names.Jobs[number]));
+        return job;
+    }
+}

@@ -1,0 +1,63 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Work;
+
+namespace Dcron.Actors.History.Packs;
+
+/// <summary>An entry that was read, and by <see cref="Other"/> all others of its execution. Due in Unix seconds, the rest in milliseconds.</summary>
+internal sealed class PackedEnd
+{
+    public required JobId Job { get; init; }
+    public required long Due { get; init; }
+    public required string Node { get; init; }
+    public required long Order { get; init; }
+    public required bool IsTombstone { get; init; }
+    public required Trigger Trigger { get; init; }
+    public required long Revision { get; init; }
+    public required int? ExitCode { get; init; }
+    public required long? Planned { get; init; }
+    public required long? ToStart { get; init; }
+    public required long Started { get; init; }
+    public required long Finished { get; init; }
+    public required ResourceUsage? Usage { get; init; }
+
+    /// <summary>The entry of the same execution that was read before this one: of another node, or sent twice. Mostly there is none.</summary>
+    public PackedEnd? Other { get; set; }
+
+    public ExecutionId Id => ExecutionId.Scheduled(Job, DateTimeOffset.FromUnixTimeSeconds(Due));
+
+    /// <summary>Whether any end of the execution counts.</summary>
+    public bool Counts => Other is null ? !IsTombstone : Latest().Any(end => !end.IsTombstone);
+
+    /// <summary>The latest entry of each node.</summary>
+    public IEnumerable<PackedEnd> Latest()
+    {
+        if (Other is null) return [this];
+        var all = new List<PackedEnd>();
+        for (var end = this; end is not null; end = end.Other) all.Add(end);
+        return all.OrderByDescending(end => end.Order).DistinctBy(end => end.Node);
+    }
+
+    public IEnumerable<AttemptRecord> Records() => Latest().Where(end => !end.IsTombstone).Select(end => end.ToRecord());
+
+    /// <summary>The whole execution.</summary>
+    /// <param name="inRows">What rows hold of it, with output, which is evidence; null: nothing.</param>
+    public RecordedExecution With(RecordedExecution? inRows)
+    {
+        if (inRows is null && Other is null) return new RecordedExecution(Id, [ToRecord()]);
+        var best = (inRows?.Attempts ?? []).Concat(Records()).GroupBy(a => a.Id, (_, records) => records.Aggregate(Evidence.Better));
+        return new RecordedExecution(Id, [.. best.OrderBy(a => a.Id.Node, StringComparer.Ordinal).ThenBy(a => a.Id.Number)]);
+    }
+
+    private static DateTimeOffset? Instant(long? millis) => millis is null ? null : DateTimeOffset.FromUnixTimeMilliseconds(millis.Value);
+
+    private AttemptRecord ToRecord()
+    {
+        var result = new AttemptResult(Outcome.Succeeded, ExitCode, "", Instant(Started), DateTimeOffset.FromUnixTimeMilliseconds(Finished)) { Usage = Usage };
+        return new(new AttemptId(Id, Node, 1), Trigger, Revision, result, "", 0, HistoryPolicy.Default)
+        {
+            ToStartAt = Instant(ToStart),
+            PlannedAt = Instant(Planned),
+        };
+    }
+}

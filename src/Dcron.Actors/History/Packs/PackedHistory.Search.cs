@@ -1,0 +1,118 @@
+using Dcron.Core.Executions;
+
+namespace Dcron.Actors.History.Packs;
+
+// Reads across jobs.
+public sealed partial class PackedHistory
+{
+    private const int MaxSearchTurns = 20;
+    private const int MostCandidates = 1_000;
+
+    public async Task<Page<RecordedExecution>> SearchAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel)
+    {
+        var behind = cursor is null ? (ExecutionId?)null : ExecutionId.Parse(cursor);
+        if (await packs.HorizonAsync(cancel) is not { } horizon || query.From?.ToUnixTimeSeconds() > horizon)
+            return await rows.SearchAsync(query, cursor, limit, cancel);
+
+        var found = new List<RecordedExecution>();
+        for (var (turn, most) = (0, limit + 1); turn < (query.Output is null ? MaxSearchTurns : 1); turn++, most = Math.Min(2 * most, MostCandidates))
+        {
+            (var candidates, behind) = await CandidatesAsync(query, behind, horizon, most, cancel);
+            found.AddRange(candidates.Where(query.Matches));
+            if (found.Count > limit) return new Page<RecordedExecution>([.. found.Take(limit)], found[limit - 1].Id.ToString());
+            if (behind is null) break;
+        }
+
+        return new Page<RecordedExecution>([.. found], behind?.ToString());
+    }
+
+    public async Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel)
+    {
+        var chart = new ChartBuilder(asked.From, asked.To, asked.Step);
+        if (await packs.HorizonAsync(cancel) is { } horizon) await CountAsync(chart, asked, Math.Min(horizon, chart.End.ToUnixTimeSeconds() - 1), cancel);
+        await rows.CountAsync(chart, asked, cancel);
+        return chart.Build();
+    }
+
+    /// <returns>Whole executions in order, with all that match up to the one that is named; null: up to the end.</returns>
+    private async Task<(List<RecordedExecution> Found, ExecutionId? Last)> CandidatesAsync(
+        ExecutionQuery query, ExecutionId? behind, long horizon, int most, CancellationToken cancel)
+    {
+        // Of an execution that matches, the node may be in a pack and the outcome in a row, or the other way round: rows are asked for one of the two.
+        var maySucceed = query.Outcomes.IsEmpty || query.Outcomes.Contains(Outcome.Succeeded);
+        var ofRows = query with
+        {
+            Node = maySucceed && query.Output is null ? query.Node : null,
+            Outcomes = maySucceed && (query.Node ?? query.Output) is not null ? [] : query.Outcomes,
+        };
+        var page = await rows.CandidatesAsync(ofRows, behind, most, cancel);
+        var (order, last) = (rows.OrderOf(query), page.Next is null ? (ExecutionId?)null : ExecutionId.Parse(page.Next));
+
+        var mayBePlain = maySucceed && query is { Output: null, Trigger: not (Trigger.Manual or Trigger.Backfill) };
+        var packed = mayBePlain ? await FirstPackedAsync(query, behind, last, horizon, most, cancel) : [];
+        if (packed.Count == most) last = packed[^1].Id;
+
+        var found = new Dictionary<ExecutionId, RecordedExecution>();
+        var withRows = packed.Count == 0 ? [] : await rows.IdsAsync(packed.Select(end => end.Job).ToHashSet(), packed[^1].Due, packed[0].Due, cancel);
+        foreach (var end in packed) found[end.Id] = await WithoutOutputAsync(end, withRows.Contains(end.Id), cancel);
+
+        var others = page.Items.Where(e => !found.ContainsKey(e.Id) && (last is null || order.Compare(e.Id, last.Value) <= 0)).ToList();
+        var parts = await PackScan.FindAsync(packs, others.Select(e => e.Id).Where(id => id.Due.ToUnixTimeSeconds() <= horizon), cancel);
+        foreach (var execution in await JoinAsync(parts.Values, others, cancel)) found[execution.Id] = execution;
+
+        // The row that has the text may have lost against a packed end.
+        foreach (var (id, part) in query.Output is null ? [] : parts)
+            if (!query.MatchesOutput(part.With(await rows.FindAsync(id, cancel)))) found.Remove(id);
+        return ([.. found.Values.OrderBy(e => e.Id, order)], last);
+    }
+
+    /// <summary>The first so many behind one execution and through another, in order, of which a packed end is as asked for.</summary>
+    private async Task<List<PackedEnd>> FirstPackedAsync(
+        ExecutionQuery query, ExecutionId? behind, ExecutionId? last, long horizon, int most, CancellationToken cancel)
+    {
+        var order = rows.OrderOf(query);
+        var from = new[] { query.From?.AddTicks(TimeSpan.TicksPerSecond - 1), last?.Due }.Max()?.ToUnixTimeSeconds() ?? Pack.Earliest;
+        var through = Math.Min(horizon, new[] { query.To, behind?.Due }.Min()?.ToUnixTimeSeconds() ?? horizon);
+        var scan = new PackScan(packs, query.Job is { } job ? [job] : null, from, through);
+        var first = new PriorityQueue<PackedEnd, ExecutionId>(Comparer<ExecutionId>.Create((a, b) => order.Compare(b, a)));
+        await foreach (var end in scan.ReadAsync(cancel))
+        {
+            var id = end.Id;
+            if (!Fits(end) || (behind is not null && order.Compare(id, behind.Value) <= 0) || (last is not null && order.Compare(id, last.Value) > 0)) continue;
+            if (first.Count < most) first.Enqueue(end, id);
+            else first.EnqueueDequeue(end, id);
+            if (first.Count == most) scan.From = first.Peek().Due;
+        }
+
+        return [.. first.UnorderedItems.OrderBy(item => item.Priority, order).Select(item => item.Element)];
+
+        bool Fits(PackedEnd? end)
+        {
+            for (; end is not null; end = end.Other)
+                if ((query.Node is null || end.Node == query.Node) && (query.Trigger is null || end.Trigger == query.Trigger)) return true;
+            return false;
+        }
+    }
+
+    private async Task CountAsync(ChartBuilder chart, ReadChart asked, long through, CancellationToken cancel)
+    {
+        var (from, step, except) = (asked.From.ToUnixTimeSeconds(), (long)asked.Step.TotalSeconds, asked.Except.ToHashSet());
+        var jobs = asked.Job is { } job ? new[] { job } : null;
+
+        // Of all jobs there may be millions of rows: only times that have packs are asked for, and of each row only a hash is held.
+        var withRows = new Dictionary<long, HashSet<int>>();
+        await foreach (var end in new PackScan(packs, jobs, from, through).ReadAsync(cancel))
+        {
+            if (except.Count > 0 && except.Contains(end.Id)) continue;
+            var (first, last) = jobs is null ? (Math.Max(from, Pack.SliceStart(end.Due)), Math.Min(through, Pack.SliceEnd(end.Due))) : (from, through);
+            if (!withRows.TryGetValue(first, out var hashes))
+                withRows[first] = hashes = [.. (await rows.IdsAsync(jobs, first, last, cancel)).Select(id => id.GetHashCode())];
+
+            // The rows will count their part as if it were the whole.
+            var inRows = hashes.Count > 0 && hashes.Contains(end.Id.GetHashCode()) ? await rows.FindAsync(end.Id, cancel) : null;
+            if (inRows is not null) chart.Add(inRows, count: -1);
+            if (inRows is not null || end.Other is not null) chart.Add(end.With(inRows));
+            else chart.Add((int)((end.Due - from) / step), Outcome.Succeeded, end.Started - (end.ToStart ?? end.Due * 1000), 1);
+        }
+    }
+}

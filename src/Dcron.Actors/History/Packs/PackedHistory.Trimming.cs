@@ -1,0 +1,84 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.History.Packs;
+
+public sealed partial class PackedHistory
+{
+    private const int JobsPerTransaction = 20;
+    private const int MaxSweeps = 5;
+
+    // Trimming one job means looking through its bucket, which then rests: so all of it takes a twentieth of a core at most. Below some 8 million
+    // packed ends the rest is over before the next minute's plan.
+    private const int SweptBytesPerSecond = 20_000;
+    private const int LongestRestSeconds = 3_600;
+
+    private readonly long[] restsUntil = new long[Shelves.Buckets];
+
+    public bool RestsFromTrimming(JobId job) => clock.GetTimestamp() < restsUntil[Shelves.BucketOf(job)];
+
+    public async Task<IReadOnlyCollection<JobId>> TrimAsync(
+        IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel)
+    {
+        var (more, done) = (new HashSet<JobId>(), new HashSet<JobId>());
+        foreach (var bucket in await packs.HorizonAsync(cancel) is null ? [] : jobs.Keys.GroupBy(Shelves.BucketOf))
+        {
+            var sweep = await SweepAsync(bucket.Key, bucket, Pack.Latest, job => Retention.Of(jobs[job], now), cancel);
+            restsUntil[bucket.Key] = clock.GetTimestamp() + (Math.Min(sweep.Length / SweptBytesPerSecond, LongestRestSeconds) * clock.TimestampFrequency);
+            foreach (var some in sweep.Jobs.Select(j => j.ExcessRow).OfType<ExecutionId>().Chunk(JobsPerTransaction))
+                more.UnionWith(await rows.TrimThroughAsync(some, most, cancel));
+
+            // Asking the rows job by job, mostly in vain, would cost more than all the rest.
+            var skips = await rows.CountSkipsAsync([.. sweep.Jobs.Select(j => j.Job)], cancel);
+            bool LosesSkips(SweptJob j) => skips.TryGetValue(j.Job, out var of) && (of.Count > j.Retention.Keep || of.Oldest < j.Retention.EndedBefore);
+            done.UnionWith(sweep.Jobs.Where(j => !j.HasOldRow && !LosesSkips(j)).Select(j => j.Job));
+        }
+
+        foreach (var some in jobs.Where(job => !done.Contains(job.Key)).Chunk(JobsPerTransaction))
+            more.UnionWith(await rows.TrimAsync(some.ToDictionary(), now, most, cancel));
+        return more;
+    }
+
+    public async Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel)
+    {
+        if (await packs.HorizonAsync(cancel) is not null) await SweepAllAsync(before.ToUnixTimeSeconds(), before.ToUnixTimeMilliseconds(), cancel);
+        return await rows.TrimOlderAsync(before, most, cancel);
+    }
+
+    public async Task TidyAsync(CancellationToken cancel)
+    {
+        if (await packs.HorizonAsync(cancel) is null) return;
+        await FoldAsync(cancel);
+        if (await packs.ExcessAsync(cancel) is { } through) await SweepAllAsync(through, long.MaxValue, cancel);
+    }
+
+    private async Task SweepAllAsync(long dueThrough, long endedBefore, CancellationToken cancel)
+    {
+        // Else the log would be written again for each bucket.
+        if (await packs.ReadAsync(Shelves.Log, Pack.Earliest, dueThrough, cancel).AnyAsync(cancel)) await FoldAsync(cancel);
+        for (var bucket = 0; bucket < Shelves.Buckets; bucket++)
+        {
+            if (await packs.ReadAsync(bucket, Pack.Earliest, dueThrough, cancel).AnyAsync(cancel))
+                await SweepAsync(bucket, jobs: null, dueThrough, _ => new Retention(int.MaxValue, dueThrough + 1, endedBefore), cancel);
+        }
+    }
+
+    private async Task<PackSweep> SweepAsync(int bucket, IEnumerable<JobId>? jobs, long through, Func<JobId, Retention> retentionOf, CancellationToken cancel)
+    {
+        await rearranging.WaitAsync(cancel);
+        try
+        {
+            for (var turn = 0; turn < MaxSweeps; turn++)
+            {
+                var sweep = new PackSweep(rows, bucket, jobs, through, retentionOf);
+                if (await sweep.TryAsync(cancel)) return sweep;
+            }
+
+            throw new InvalidOperationException($"Other nodes changed the same part of the history {MaxSweeps} times in a row while it was trimmed.");
+        }
+        finally
+        {
+            rearranging.Release();
+        }
+    }
+}

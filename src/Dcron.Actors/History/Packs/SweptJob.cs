@@ -1,0 +1,119 @@
+using System.Numerics;
+using System.Runtime.InteropServices;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.History.Packs;
+
+/// <summary>What stays: the newest so many executions, but no attempt that was due before one second and ended before one millisecond.</summary>
+internal readonly record struct Retention(int Keep, long DueBefore, long EndedBefore)
+{
+    public static Retention Of(HistoryPolicy policy, DateTimeOffset now) => policy.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age
+        ? new(policy.Keep, (now - age).ToUnixTimeSeconds(), (now - age).ToUnixTimeMilliseconds())
+        : new(policy.Keep, long.MinValue, long.MinValue);
+}
+
+/// <summary>Decides which entries of one job leave the packs. Most are only counted, as a bit each; those of which more has to be known are read.</summary>
+internal sealed class SweptJob(JobId job, Retention retention)
+{
+    private readonly Dictionary<long, ulong> dueBits = [];
+    private readonly HashSet<long> tombstones = [];
+    private readonly HashSet<long> alsoInRows = [];
+    private readonly Dictionary<long, PackedEnd> read = [];
+    private readonly HashSet<(long Due, string Node)> leaving = [];
+    private long excessThrough = long.MinValue;
+
+    public JobId Job => job;
+
+    public Retention Retention => retention;
+
+    /// <summary>The newest execution in rows that is one too many; null: none is.</summary>
+    public ExecutionId? ExcessRow { get; private set; }
+
+    /// <summary>Whether a row may be too old.</summary>
+    public bool HasOldRow { get; private set; }
+
+    /// <summary>No later due time has to be read.</summary>
+    public long ReadThrough { get; private set; } = long.MinValue;
+
+    /// <summary>No later due time leaves.</summary>
+    public long LeavesThrough => Math.Max(ReadThrough, excessThrough);
+
+    /// <summary>The latest due time that is deleted from packs.</summary>
+    public long? Deleted { get; private set; }
+
+    public void Count(PackEntry entry)
+    {
+        if (entry.IsTombstone) tombstones.Add(entry.Due);
+        else CollectionsMarshal.GetValueRefOrAddDefault(dueBits, entry.Due >> 6, out _) |= 1UL << (int)(entry.Due & 63);
+        if (entry.IsTombstone || entry.Due < retention.DueBefore) ReadThrough = Math.Max(ReadThrough, entry.Due);
+    }
+
+    /// <summary>Counts off the newest executions of packs and rows together.</summary>
+    public void CountOff(IEnumerable<ExecutionId> inRows)
+    {
+        var rows = new Queue<ExecutionId>(inRows.OrderByDescending(id => id.Due).ThenByDescending(id => id.Suffix, StringComparer.Ordinal));
+        HasOldRow = rows.Any(id => id.Due.ToUnixTimeSeconds() < retention.DueBefore);
+        var room = retention.Keep;
+        foreach (var due in NewestFirst())
+        {
+            if (CountRowsFrom(due))
+            {
+                alsoInRows.Add(due);
+                ReadThrough = Math.Max(ReadThrough, due);
+            }
+            else if (--room < 0 && Deleted is null)
+            {
+                Deleted = excessThrough = due;
+            }
+        }
+
+        CountRowsFrom(long.MinValue);
+
+        // True: the scheduled execution of that due time is one of them.
+        bool CountRowsFrom(long due)
+        {
+            while (rows.TryPeek(out var row) && row.Due.ToUnixTimeSeconds() >= due)
+            {
+                if (--room < 0) ExcessRow ??= row;
+                if (rows.Dequeue().Suffix == "" && row.Due.ToUnixTimeSeconds() == due) return true;
+            }
+
+            return false;
+        }
+    }
+
+    public void Read(PackEntry entry, PackedNames names, long order)
+    {
+        if (entry.Due >= retention.DueBefore && !tombstones.Contains(entry.Due) && !alsoInRows.Contains(entry.Due)) return;
+        var end = entry.Read(job, names.NodeOf(entry), order);
+        end.Other = read.GetValueOrDefault(end.Due);
+        read[end.Due] = end;
+    }
+
+    /// <summary>Decides about what was read.</summary>
+    /// <returns>
+    /// The ends that are to become rows, since their execution has one. Else a record that has lost against another would count again when that is deleted.
+    /// </returns>
+    public List<AttemptRecord> Decide()
+    {
+        foreach (var end in read.Values.SelectMany(execution => execution.Latest()))
+        {
+            var staysInRows = end.IsTombstone || alsoInRows.Contains(end.Due);
+            var isOld = end.Due < retention.DueBefore && end.Finished < retention.EndedBefore;
+            if (staysInRows || isOld) leaving.Add((end.Due, end.Node));
+            if (!staysInRows && isOld) Deleted = Math.Max(Deleted ?? end.Due, end.Due);
+        }
+
+        return [.. alsoInRows.SelectMany(due => read[due].Records())];
+    }
+
+    public bool Leaves(PackEntry entry, PackedNames names) =>
+        entry.Due <= excessThrough || (entry.Due <= ReadThrough && leaving.Contains((entry.Due, names.NodeOf(entry))));
+
+    private IEnumerable<long> NewestFirst()
+    {
+        foreach (var word in dueBits.Keys.OrderDescending())
+            for (var bits = dueBits[word]; bits != 0; bits ^= 1UL << BitOperations.Log2(bits)) yield return (word << 6) + BitOperations.Log2(bits);
+    }
+}

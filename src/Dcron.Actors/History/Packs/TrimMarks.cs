@@ -1,0 +1,44 @@
+using System.Text.Json;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.History.Packs;
+
+/// <summary>The latest due time that was deleted from packs, by job: for a whole bucket in one pack, as JSON.</summary>
+internal static class TrimMarks
+{
+    /// <summary>Far below what etcd takes; a pack that has reached it gets no further jobs.</summary>
+    private const int MaxJobs = 1_000;
+
+    public static async Task<DateTimeOffset?> OfAsync(IPackStore store, JobId job, CancellationToken cancel) =>
+        (await ReadAsync(store, Shelves.BucketOf(job), cancel)).Max(
+            pack => Marks(pack).TryGetValue(job.Value, out var due) ? DateTimeOffset.FromUnixTimeSeconds(due) : (DateTimeOffset?)null);
+
+    /// <returns>False: another node did so at the same time.</returns>
+    public static async Task<bool> RaiseAsync(IPackStore store, int bucket, Dictionary<string, long> dues, CancellationToken cancel)
+    {
+        if (dues.Count == 0) return true;
+        var packs = (await ReadAsync(store, bucket, cancel)).ConvertAll(pack => (Pack: (Pack?)pack, Marks: Marks(pack)));
+        var changed = new HashSet<int>();
+        foreach (var (job, due) in dues)
+        {
+            var at = packs.FindIndex(p => p.Marks.ContainsKey(job));
+            if (at < 0 && packs.TrueForAll(p => p.Marks.Count >= MaxJobs)) packs.Add((null, []));
+            if (at < 0) at = packs.FindIndex(p => p.Marks.Count < MaxJobs);
+            packs[at].Marks[job] = Math.Max(due, packs[at].Marks.GetValueOrDefault(job, due));
+            changed.Add(at);
+        }
+
+        foreach (var (old, marks) in changed.Select(at => packs[at]))
+        {
+            var pack = old ?? new Pack(Shelves.MarksOf(bucket), 0, 0, Random.Shared.NextInt64(), default);
+            if (!await store.ReplaceAsync(old is null ? [] : [old], [pack with { Data = JsonSerializer.SerializeToUtf8Bytes(marks) }], cancel)) return false;
+        }
+
+        return true;
+    }
+
+    private static ValueTask<List<Pack>> ReadAsync(IPackStore store, int bucket, CancellationToken cancel) =>
+        store.ReadAsync(Shelves.MarksOf(bucket), 0, 0, cancel).ToListAsync(cancel);
+
+    private static Dictionary<string, long> Marks(Pack pack) => JsonSerializer.Deserialize<Dictionary<string, long>>(pack.Data.Span) ?? [];
+}

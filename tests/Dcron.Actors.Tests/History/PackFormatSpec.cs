@@ -1,0 +1,42 @@
+using Dcron.Actors.History.Packs;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Tests.History;
+
+/// <summary>Stores hold such bytes: they never change.</summary>
+public sealed class PackFormatSpec
+{
+    private const string Entry =
+        "1C00" + "0600" + "0200" + "71" + "05" + "76" + "6261636B7570" + "6E31" + "06" + "00" + "AFEA01" + "14" + "04" + "10" + "0E" + "8001";
+
+    // The head, and the entry as a block of Brotli that is not compressed.
+    private const string Data = "01" + "0900000000000000" + "1C000000" + "8B0D80" + Entry + "03";
+
+    private static readonly DateTimeOffset Due = DateTimeOffset.FromUnixTimeSeconds(1_800_000_005);
+
+    private static readonly AttemptRecord Record = new(
+        new AttemptId(ExecutionId.Scheduled(JobId.Of("backup"), Due), "n1", 1), Trigger.Schedule, 3,
+        new AttemptResult(Outcome.Succeeded, 0, "", Due.AddMilliseconds(12), Due.AddMilliseconds(20)) { Usage = new(TimeSpan.FromMilliseconds(7), 64) },
+        "", 0, HistoryPolicy.Default) { PlannedAt = Due.AddSeconds(-15), ToStartAt = Due.AddMilliseconds(10) };
+
+    [Fact]
+    public void Writes_and_reads_an_end_as_the_first_release_with_packs_did()
+    {
+        var bytes = new byte[PackEntry.MaxLength];
+        Assert.Equal(Entry, Convert.ToHexString(bytes, 0, PackEntry.Write(Record, bytes)));
+        Assert.Equal([Record], Read(Data));
+    }
+
+    [Fact]
+    public void Names_a_pack_that_is_damaged() =>
+        Assert.StartsWith("Pack 77 of the history (shelf 1, ", Assert.Throws<InvalidDataException>(() => Read(Data[..^8])).Message, StringComparison.Ordinal);
+
+    private static List<AttemptRecord> Read(string data)
+    {
+        var (names, records) = (new PackedNames(null), new List<AttemptRecord>());
+        foreach (var entry in PackData.EntriesOf(new Pack(1, Due.ToUnixTimeSeconds(), Due.ToUnixTimeSeconds(), 77, Convert.FromHexString(data))))
+            records.AddRange(entry.Read(names.Jobs[names.JobOf(entry)], names.NodeOf(entry), 0).Records());
+        return records;
+    }
+}
