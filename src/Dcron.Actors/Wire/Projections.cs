@@ -20,6 +20,7 @@ internal static class Projections
         Gone = { told.Gone.Write(job => job.Value) },
         Whole = told.Whole,
         Mark = told.Mark,
+        Withheld = told.Withheld,
         Left = { told.Left.Write(e => e.ToProto(default)) },
         Unrecorded = { told.Unrecorded.Write(id => id.ToProto(default)) },
     };
@@ -29,6 +30,7 @@ internal static class Projections
         {
             Whole = told.Whole,
             Mark = told.Mark,
+            Withheld = told.Withheld,
             Left = told.Left.Read(e => e.ToCore(default)),
             Unrecorded = told.Unrecorded.Read(id => id.ToCore(default)),
         };
