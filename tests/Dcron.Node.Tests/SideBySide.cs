@@ -1,17 +1,21 @@
 using Dcron.Node.Tests;
+using Dcron.Node.Tests.EndToEnd;
+using Dcron.Node.Tests.Ui;
 using Xunit.Sdk;
 using Xunit.v3;
 
-// The three collections with a name start nodes, and wait for them most of the time; the fourth place is for all others.
+// The three longest collections start nodes, and wait for them most of the time; the fourth place is for all others.
 [assembly: CollectionBehavior(MaxParallelThreads = 4)]
 [assembly: TestCollectionOrderer(typeof(SideBySide))]
 
 namespace Dcron.Node.Tests;
 
-/// <summary>Collections with a name take minutes, so they begin first.</summary>
+/// <summary>Collections with a name take minutes, so they begin first, and the longest before the others.</summary>
 public sealed class SideBySide : ITestCollectionOrderer
 {
+    private static readonly string[] Longest = [ClustersCollection.Name, EndToEndCollection.Name, UiCollection.Name];
+
     public IReadOnlyCollection<TTestCollection> OrderTestCollections<TTestCollection>(IReadOnlyCollection<TTestCollection> testCollections)
         where TTestCollection : ITestCollection =>
-        [.. testCollections.OrderBy(collection => collection.TestCollectionClassName is null)];
+        [.. testCollections.OrderBy(c => !Longest.Contains(c.TestCollectionDisplayName)).ThenBy(c => c.TestCollectionClassName is null)];
 }

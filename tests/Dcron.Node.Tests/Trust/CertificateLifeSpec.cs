@@ -26,6 +26,7 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
         Done(await b.DcronAsync("job apply -f -", Job));
         Done(await b.DcronAsync("job run there --follow"));
         Assert.DoesNotContain("A message of node", a.Log + b.Log + worker.Log, StringComparison.Ordinal);
+        await RevokeANodeThatDoesNotHearOfItAsync();
     }
 
     public async ValueTask DisposeAsync()
@@ -67,6 +68,20 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
         await a.UntilAsync("knows itself revoked", () => Task.FromResult(TrustAgent.RevocationOf(a.Config) is not null));
         await a.StopAsync();
         Assert.Matches("was revoked", (await Assert.ThrowsAsync<StartException>(() => a.StartAsync())).Message);
+    }
+
+    private async Task RevokeANodeThatDoesNotHearOfItAsync()
+    {
+        var patience = TimeSpan.FromMinutes(1);
+        await worker.StopAsync();
+        Assert.Null(await Farewell.AskIfRevokedAsync(worker.Config, patience));
+
+        Done(await b.DcronAsync("node revoke worker --timeout 2m"));
+
+        Assert.Null(TrustAgent.RevocationOf(worker.Config));
+        await worker.UntilAsync("is told when it asks", async () =>
+            (await Farewell.AskIfRevokedAsync(worker.Config, patience))?.EndsWith("join by a new invitation.", StringComparison.Ordinal) == true);
+        Assert.Matches("^Unless .* revoked", Farewell.AdviceTo(worker.Config));
     }
 
     private static void Expire(TestMachine machine, TestMachine signer)

@@ -80,6 +80,25 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
         Assert.Equal(config.Trust!.Certificate, listener.CertificateFor(JoinProtocol.ServerName).TargetCertificate);
     }
 
+    [Fact]
+    public async Task Name_the_only_further_hosts_that_a_node_answers_to_which_asks_nobody()
+    {
+        var own = Give(cron, "cron.example.org");
+        await cron.StartAsync([
+            .. cron.Own, "--set", "dcron.cluster.alone=on",
+            "--set", $"dcron.http.tls.certificate={In(cron, "chain.pem")}", "--set", $"dcron.http.tls.key={In(cron, "key.pem")}"]);
+        using var handler = new SocketsHttpHandler { UseProxy = false };
+        handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => own.Equals(shown);
+        using var http = new HttpClient(handler);
+
+        foreach (var (host, isRefused) in new[] { ("localhost", false), ("cron.example.org", false), ("rebound.example", true) })
+        {
+            http.DefaultRequestHeaders.Host = host;
+            using var answer = await http.GetAsync(new Uri($"https://{cron.Address}/api/nodes"));
+            Assert.Equal((host, isRefused), (host, answer.StatusCode == HttpStatusCode.Forbidden));
+        }
+    }
+
     public async ValueTask DisposeAsync()
     {
         await web.DisposeAsync();
@@ -105,6 +124,7 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
     {
         var names = new SubjectAlternativeNameBuilder();
         names.AddIpAddress(IPAddress.Loopback);
+        if (name.Contains('.')) names.AddDnsName(name);
         var own = Make(name, Between, [names.Build(), .. more]);
         // As Windows writes it: a byte order mark, and its line ends.
         File.WriteAllText(In(machine, "root.pem"), "\uFEFF" + Pem.Of([Root]).ReplaceLineEndings("\r\n"));
