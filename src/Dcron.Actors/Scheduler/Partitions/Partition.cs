@@ -112,12 +112,15 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     // Work starts on whole seconds; planning half a second before one keeps out of its way.
     private static readonly TimeSpan BesideStarts = TimeSpan.FromMilliseconds(500);
 
+    private static readonly TimeSpan NodesReportWithin = TimeSpan.FromSeconds(8);
+
     public PlanningContext Context(DateTimeOffset now)
     {
         var armAhead = Settings.ArmAhead > TimeSpan.Zero ? Settings.ArmAhead + BesideStarts : TimeSpan.Zero;
         return new PlanningContext(now, armAhead, Settings.NoNodeGrace, Nodes.Eligible)
         {
             Since = Since,
+            AwaitsNodes = Settings.TakesLinks && Nodes.Awaited != 0 && !now.Reaches(Since + NodesReportWithin, NodesReportWithin),
             HasStarted = HasStarted,
             Stopped = Stopped.At(now),
             Calendars = Jobs.Calendars,
