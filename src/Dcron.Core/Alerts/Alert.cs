@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Alerts;
+
+/// <summary>What has changed. The numbers are a wire and storage contract: append only.</summary>
+public enum AlertKind
+{
+    Failed = 1,
+    Lost = 2,
+    NoNode = 3,
+    Skipped = 4,
+    Overdue = 5,
+    Late = 6,
+    TooLong = 7,
+    TooShort = 8,
+    NodeGone = 9,
+    NoScheduler = 10,
+    StoreTrouble = 11,
+    Recovered = 12,
+    Test = 13,
+}
+
+/// <summary>The news that a trouble has begun, or is over.</summary>
+/// <param name="Subject">The name of the job, the node or the cluster.</param>
+public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, string Cause)
+{
+    /// <summary>Given when it enters an <see cref="AlertBook"/>; later ones sort after it.</summary>
+    public string Id { get; init; } = "";
+
+    /// <summary>Of a recovery: what is over.</summary>
+    public ImmutableArray<AlertKind> Was { get; init; } = [];
+
+    public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
+    public Owner Owner { get; init; } = Owner.None;
+
+    /// <summary>Empty: it is about none.</summary>
+    public string Execution { get; init; } = "";
+
+    /// <summary>Where that ran, or the node that is gone or back; empty: none, or it is not known.</summary>
+    public string Node { get; init; } = "";
+
+    /// <summary>Its last lines.</summary>
+    public string Output { get; init; } = "";
+
+    /// <summary>Jobs that run after this one, however far down the chain; the nearest of them.</summary>
+    public ImmutableArray<string> Downstream { get; init; } = [];
+
+    /// <summary>What begins, or what ends.</summary>
+    public ImmutableArray<AlertKind> Troubles => Was.IsEmpty ? [Kind] : Was;
+
+    public bool IsAboutJob => Troubles[0] is not (AlertKind.NodeGone or AlertKind.NoScheduler or AlertKind.StoreTrouble or AlertKind.Test);
+
+    /// <summary>Empty: it is about none.</summary>
+    public string Job => IsAboutJob || Kind == AlertKind.Test ? Subject : "";
+
+    /// <summary>The page of the web UI that tells more.</summary>
+    public string Page =>
+        Execution.Length > 0 ? "executions/" + Uri.EscapeDataString(Execution)
+        : IsAboutJob ? "jobs/" + Uri.EscapeDataString(Subject)
+        : Troubles[0] switch { AlertKind.NodeGone => "nodes", AlertKind.Test => "alerts", _ => "cluster" };
+
+    /// <summary>As it is stored: a job's labels alone may be megabytes.</summary>
+    internal Alert Shortened()
+    {
+        var room = 2000;
+        var beyond = Labels.OrderBy(label => label.Value.Length).Where(label => (room -= label.Key.Length + label.Value.Length) < 0);
+        return this with { Cause = AlertWords.Cut(Cause, 500), Labels = Labels.RemoveRange([.. beyond.Select(label => label.Key)]) };
+    }
+}
+
+/// <summary>What has been told of one job, node or letter, so that it is not told again.</summary>
+/// <param name="Key">The name of a job; all others have a slash.</param>
+/// <param name="Seen">Whatever happened up to here has been judged.</param>
+/// <param name="Open">The troubles that have begun and are not over.</param>
+public sealed record Watch(string Key, DateTimeOffset Seen, ImmutableArray<Alert> Open)
+{
+    public bool IsOfJob => !Key.Contains('/', StringComparison.Ordinal);
+
+    public Alert? Find(AlertKind kind) => Open.FirstOrDefault(alert => alert.Kind == kind);
+}
+
+/// <summary>A change of an <see cref="AlertBook"/>, or all of it. Each item takes the place of the one with its key or id.</summary>
+public sealed record AlertEntry
+{
+    public ImmutableArray<Watch> Watches { get; init; } = [];
+
+    /// <summary>Keys of watches.</summary>
+    public ImmutableArray<string> Forgotten { get; init; } = [];
+
+    public ImmutableArray<Alert> Alerts { get; init; } = [];
+
+    public ImmutableArray<Delivery> Deliveries { get; init; } = [];
+
+    /// <summary>Null: it stays.</summary>
+    public DateTimeOffset? Floor { get; init; }
+
+    public bool IsEmpty => Watches.IsEmpty && Forgotten.IsEmpty && Alerts.IsEmpty && Deliveries.IsEmpty && Floor is null;
+
+    public static AlertEntry Of(IReadOnlyCollection<AlertEntry> parts) => new()
+    {
+        Watches = [.. parts.SelectMany(part => part.Watches)],
+        Forgotten = [.. parts.SelectMany(part => part.Forgotten)],
+        Alerts = [.. parts.SelectMany(part => part.Alerts)],
+        Deliveries = [.. parts.SelectMany(part => part.Deliveries)],
+        Floor = parts.Max(part => part.Floor),
+    };
+}

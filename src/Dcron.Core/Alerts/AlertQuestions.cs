@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Alerts;
+
+/// <summary>Whatever the keeper of alerts is asked; each is answered by <see cref="AlertsShown"/>.</summary>
+public abstract record AlertQuestion;
+
+/// <param name="Labels">Only alerts of jobs that had all of these.</param>
+/// <param name="Job">Only those of this job; empty: all.</param>
+/// <param name="Before">Only those before the one with this id; empty: the latest.</param>
+public sealed record ShowAlerts(ImmutableArray<JobLabel> Labels, string Job, string Before, int Limit) : AlertQuestion;
+
+/// <summary>The answer has the deliveries that were made for it, and the channels.</summary>
+/// <param name="Channel">Empty: all.</param>
+/// <param name="Job">Whose labels and owner these are; empty: it is about none.</param>
+public sealed record TestAlert(string Channel, string Job, ImmutableSortedDictionary<string, string> Labels, Owner Owner) : AlertQuestion;
+
+/// <summary>What a node has told by itself while scheduler or store were away, to be shown with all else.</summary>
+public sealed record RecordAlerts(ImmutableArray<Alert> Alerts, ImmutableArray<Delivery> Deliveries) : AlertQuestion;
+
+/// <param name="Gets">In words.</param>
+public sealed record ChannelView(string Name, string Type, string Gets);
+
+/// <summary>An <see cref="AlertBook"/> as it is shown, the latest first.</summary>
+public sealed record AlertsShown
+{
+    /// <summary>Of alerts, and of open troubles: the answer travels in one message.</summary>
+    public const int MaxShown = 100;
+
+    /// <summary>None: nobody is told anything, and nothing is watched.</summary>
+    public ImmutableArray<ChannelView> Channels { get; init; } = [];
+
+    public ImmutableArray<Alert> Open { get; init; } = [];
+
+    public int OpenCount { get; init; }
+
+    public ImmutableArray<Alert> Alerts { get; init; } = [];
+
+    /// <summary>There are earlier alerts.</summary>
+    public bool More { get; init; }
+
+    /// <summary>Each names only those of its alerts that are shown.</summary>
+    public ImmutableArray<Delivery> Deliveries { get; init; } = [];
+
+    public IEnumerable<Delivery> DeliveriesOf(Alert alert) => Deliveries.Where(delivery => delivery.Alerts.Contains(alert.Id));
+
+    public static AlertsShown Of(AlertPolicy policy) => new() { Channels = [.. policy.Channels.Select(c => new ChannelView(c.Name, c.Type, c.Describe()))] };
+
+    public static AlertsShown Of(AlertBook book, AlertPolicy policy, ShowAlerts asked, DateTimeOffset now)
+    {
+        var open = book.Watches.Values.SelectMany(watch => watch.Open).Where(Fits).ToList();
+        var alerts = book.Alerts.Values.Where(a => Fits(a) && (asked.Before.Length == 0 || string.CompareOrdinal(a.Id, asked.Before) < 0)).ToList();
+        ImmutableArray<Alert> page = [.. alerts.TakeLast(Math.Min(asked.Limit, MaxShown)).Reverse()];
+        var ids = page.Select(alert => alert.Id).ToHashSet();
+        var waits = Dispatch.Turns(book, policy, now).ToDictionary(t => t.Delivery.Id, t => t.At > now ? $"{t.Why} until {Instants.Text(t.At)}" : "");
+        return Of(policy) with
+        {
+            Open = [.. open.OrderByDescending(alert => alert.At).ThenBy(alert => alert.Subject, StringComparer.Ordinal).Take(MaxShown)],
+            OpenCount = open.Count,
+            Alerts = page,
+            More = alerts.Count > page.Length,
+            Deliveries = [.. book.Deliveries.Values.Reverse().Take(2 * AlertBook.DeliveriesKept).Select(Show)],
+        };
+
+        bool Fits(Alert alert) =>
+            (asked.Job.Length == 0 || alert.Job == asked.Job)
+            && asked.Labels.All(label => alert.Labels.GetValueOrDefault(label.Name) == label.Value);
+
+        Delivery Show(Delivery delivery)
+        {
+            string[] details = [delivery.Detail, delivery.IsOver ? "" : waits.GetValueOrDefault(delivery.Id, "waits behind an earlier message")];
+            return delivery with { Alerts = [.. delivery.Alerts.Where(ids.Contains)], Detail = string.Join("; ", details.Where(text => text.Length > 0)) };
+        }
+    }
+}

@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Alerts;
+
+/// <summary>What alerts are called, for programs and for people.</summary>
+public static partial class AlertWords
+{
+    private const int MaxOutput = 1500;
+
+    /// <summary>Those that can begin and end.</summary>
+    public static readonly ImmutableArray<AlertKind> Troubles = [.. Enum.GetValues<AlertKind>().Except([AlertKind.Recovered, AlertKind.Test])];
+
+    /// <summary>Such as <c>too-long</c>.</summary>
+    public static string Word(this AlertKind kind) => JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString());
+
+    public static string Word(this DeliveryState state) => state.ToString().ToLowerInvariant();
+
+    public static string Headline(Alert alert) => Headline(alert, 1);
+
+    /// <summary>Of so many jobs or nodes, to which happened what happened to this one.</summary>
+    public static string Headline(Alert alert, int count)
+    {
+        var (job, node) = count == 1 ? (alert.Subject, "Node " + alert.Subject) : ($"{count} jobs", $"{count} nodes");
+        var (are, were, s) = count == 1 ? ("is", "was", "s") : ("are", "were", "");
+        return (alert.Troubles[0], Over: alert.Kind == AlertKind.Recovered) switch
+        {
+            (AlertKind.Failed, false) => $"{job} failed",
+            (AlertKind.Lost, false) => $"{job} {were} lost",
+            (AlertKind.NoNode, false) => $"{job} found no node",
+            (AlertKind.Skipped, false) => $"{job} did not run",
+            (AlertKind.Overdue, false) => $"{job} {are} not done in time",
+            (AlertKind.Overdue, true) => $"{job} {are} done now",
+            (AlertKind.Late, false) => $"{job} {are} late",
+            (AlertKind.Late, true) => $"{job} start{s} in time again",
+            (AlertKind.TooLong, false) => $"{job} run{s} too long",
+            (AlertKind.TooShort, false) => $"{job} ended too soon",
+            (AlertKind.TooLong or AlertKind.TooShort, true) => $"{job} take{s} the expected time again",
+            (AlertKind.NodeGone, false) => $"{node} {are} gone",
+            (AlertKind.NodeGone, true) => $"{node} {are} back",
+            (AlertKind.NoScheduler, false) => "No scheduler answers",
+            (AlertKind.NoScheduler, true) => "A scheduler answers again",
+            (AlertKind.StoreTrouble, false) => "The store is in trouble",
+            (AlertKind.StoreTrouble, true) => "The store works again",
+            (AlertKind.Test, _) => alert.Subject.Length == 0 ? "A test alert" : $"A test alert for {job}",
+            _ => $"{job} work{s} again",
+        };
+    }
+
+    /// <summary>One line for a message of these alerts, bad news first.</summary>
+    public static string Title(IReadOnlyList<Alert> alerts, int omitted)
+    {
+        var kinds = alerts.OrderBy(a => a.Kind).GroupBy(a => Headline(a, 2)).Select(same => Headline(same.First(), same.DistinctBy(a => a.Subject).Count()));
+        return Cut(string.Join("; ", kinds), 200) + (omitted > 0 ? $"; {omitted} more" : "");
+    }
+
+    /// <summary>Alerts that say the same but for their subject, bad news first; of one subject the earlier first, so that its last word is true.</summary>
+    public static List<List<Alert>> ByReason(IEnumerable<Alert> alerts) =>
+    [
+        .. from ofSubject in alerts.GroupBy(alert => alert.Subject)
+           from turn in ofSubject.Index()
+           orderby turn.Index, turn.Item.Kind
+           group turn.Item by (turn.Index, Headline(turn.Item, 2), ReasonOf(turn.Item)) into same
+           select same.ToList(),
+    ];
+
+    /// <summary>The end of an output, without what is meant for a terminal.</summary>
+    public static string LastLines(string output, int lines)
+    {
+        var plain = ForTerminals().Replace(Tail(output.TrimEnd(), 4 * MaxOutput).ReplaceLineEndings("\n"), "");
+        return Tail(string.Join('\n', plain.TrimEnd().Split('\n').TakeLast(lines)), MaxOutput);
+
+        static string Tail(string text, int most) => text.Length <= most ? text : "…" + text[^(char.IsLowSurrogate(text[^most]) ? most - 1 : most)..];
+    }
+
+    public static string Cut(string text, int most) => text.Length <= most ? text : text[..(char.IsLowSurrogate(text[most]) ? most - 1 : most)] + "…";
+
+    internal static string Rounded(TimeSpan length) => DurationText.Format(
+        length.TotalSeconds < 10 ? TimeSpan.FromMilliseconds(Math.Max(0, (long)length.TotalMilliseconds)) : TimeSpan.FromSeconds((long)length.TotalSeconds));
+
+    // Times and counts differ from job to job where the reason is the same; an exit code does not.
+    private static string ReasonOf(Alert alert)
+    {
+        if (alert.Kind == AlertKind.Recovered || alert.Subject.Length == 0) return "";
+        var lastLine = alert.Output[(alert.Output.LastIndexOf('\n') + 1)..].Replace(alert.Subject, "", StringComparison.Ordinal);
+        return $"{alert.Cause.Replace($"'{alert.Subject}'", "", StringComparison.Ordinal)}\n{string.Concat(lastLine.Where(c => !char.IsAsciiDigit(c)))}";
+    }
+
+    [GeneratedRegex(@"\x1b\[[0-?]*[ -/]*[@-~]|[\p{Cc}-[\n\t]]", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex ForTerminals();
+}

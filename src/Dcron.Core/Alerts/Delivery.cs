@@ -1,0 +1,52 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Alerts;
+
+/// <summary>The numbers are a wire and storage contract: append only.</summary>
+public enum DeliveryState
+{
+    /// <summary>It has not been tried, and more alerts may join it.</summary>
+    Waiting = 1,
+
+    /// <summary>It is under way, or is tried again; what it says changes no more.</summary>
+    Sending = 2,
+
+    Delivered = 3,
+    Failed = 4,
+}
+
+/// <summary>One message to one channel, and how far it has come.</summary>
+/// <param name="To">The e-mail of an owner; empty: whoever the channel names.</param>
+public sealed record Delivery(string Id, string Channel, string To, DateTimeOffset CreatedAt)
+{
+    /// <summary>Their ids; none in a letter.</summary>
+    public ImmutableArray<string> Alerts { get; init; } = [];
+
+    /// <summary>Alerts for which it had no room.</summary>
+    public int Omitted { get; init; }
+
+    public string Title { get; init; } = "";
+
+    public DeliveryState State { get; init; } = DeliveryState.Waiting;
+
+    public DateTimeOffset ChangedAt { get; init; } = CreatedAt;
+
+    public DateTimeOffset? FirstTriedAt { get; init; }
+
+    public int Tries { get; init; }
+
+    /// <summary>What the receiver said last, or what it waits for. Never an address or a secret of the channel.</summary>
+    public string Detail { get; init; } = "";
+
+    /// <summary>It waits for nothing, and is tried once.</summary>
+    public bool IsTest { get; init; }
+
+    public bool IsOver => State is DeliveryState.Delivered or DeliveryState.Failed;
+}
+
+/// <summary>How one try has ended.</summary>
+/// <param name="State"><see cref="DeliveryState.Sending"/>: it is worth another.</param>
+public sealed record Receipt(DeliveryState State, string Detail);
+
+/// <summary>A delivery with what it tells.</summary>
+public sealed record AlertMessage(Delivery Delivery, ImmutableArray<Alert> Alerts);

@@ -1,0 +1,101 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+using static Dcron.Core.Alerts.AlertWords;
+
+namespace Dcron.Core.Alerts;
+
+/// <summary>Whether a job meets its <see cref="Expectations"/>.</summary>
+public static class ExpectationRules
+{
+    /// <summary>What is usual is the median of at most so many successes.</summary>
+    public const int LearntFrom = 20;
+
+    private const int LearntAfter = 5;
+
+    // A job of two seconds that takes five has met a busy machine, not a trouble.
+    private static readonly TimeSpan Noise = TimeSpan.FromSeconds(30);
+
+    /// <summary>The last one that has passed; null: the job has none.</summary>
+    public static DateTimeOffset? Deadline(JobDefinition job, DateTimeOffset now) =>
+        job.Expect.DoneBy is { } time ? DayTime.Last(time, ZoneOf(job), now) : null;
+
+    /// <summary>The last due time in the day before a deadline; a job that runs after others has theirs. Null: nothing was due.</summary>
+    /// <param name="upstream">All that it runs after, however far up.</param>
+    public static DateTimeOffset? Owed(JobSight job, DateTimeOffset deadline, IReadOnlyDictionary<JobId, JobSight> upstream)
+    {
+        var through = deadline.AddSeconds(-1);
+        var after = Instants.Later(Deadline(job.Definition, through)!.Value.AddSeconds(-1), job.CreatedAt);
+        var found = new Dictionary<JobId, DateTimeOffset?>();
+        return after < through ? DueOf(job) : null;
+
+        DateTimeOffset? DueOf(JobSight? step)
+        {
+            if (step is null or { IsPaused: true } or { Definition.Schedule: AfterSchedule { On: AfterOn.Failure } }) return null;
+            if (!found.TryAdd(step.Name, null)) return found[step.Name];
+            var definition = step.Definition;
+            if (definition.Schedule is not AfterSchedule join)
+                return found[step.Name] = DueTimes.Latest(definition, after, through, 1) is [var last] ? last : null;
+            var parents = join.Jobs.Select(parent => DueOf(upstream.GetValueOrDefault(parent))).ToList();
+            var due = join.Join == AfterJoin.Any ? parents.Max() : parents.Contains(null) ? null : parents.Min();
+            var counts = due is { } at && definition.WhyExcluded(at) is null && !(at < definition.StartsAt) && !(at >= definition.ExpiresAt);
+            return found[step.Name] = counts ? due : null;
+        }
+    }
+
+    /// <summary>False: this trouble is that of an expectation which the job does not have.</summary>
+    internal static bool Holds(Expectations expect, AlertKind kind) => kind switch
+    {
+        AlertKind.Overdue => expect.DoneBy is not null,
+        AlertKind.Late => expect.StartsWithin is not null,
+        AlertKind.TooLong => expect.RunsAtMost is not null,
+        AlertKind.TooShort => expect.RunsAtLeast is not null,
+        _ => true,
+    };
+
+    internal static string? WhyOverdue(JobSight job)
+    {
+        if (job.Owed is not { } due || job.Last.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due)) return null;
+        // Later ends may have pushed the success out of sight.
+        if (job.Last.Length == JobState.LastKept && job.Last[^1].Execution.Due > due) return null;
+        var state = job.Last.FirstOrDefault(end => end.Execution.Due >= due) is { } ended ? Cause.Of(job.Name, ended.Outcome).Text : "it has not ended";
+        return $"the run of {Instants.Text(due)} was to be done by {DayTime.Text(job.Definition.Expect.DoneBy!.Value)} {ZoneOf(job.Definition)}; {state}";
+    }
+
+    /// <summary>For each expectation the run that decides, with how it breaks it; null: it meets it.</summary>
+    internal static IEnumerable<(AlertKind Kind, RunTimes Run, string? Broken)> Verdicts(JobSight job)
+    {
+        var (expect, runs) = (job.Definition.Expect, job.Runs.OrderByDescending(run => run.SeenAt).ThenBy(run => run.Id.Due).ToList());
+        if (expect.StartsWithin is { } within && runs.Find(run => run.Delay > within || run is { Delay: not null, Outcome: not null }) is { } start)
+        {
+            var what = start.Length is null ? "it has not started" : $"it started {Rounded(start.Delay!.Value)} late, not";
+            yield return (AlertKind.Late, start, start.Delay > within ? $"{what} within {Rounded(within)}" : null);
+        }
+
+        if (expect.RunsAtMost is { } most && runs.Find(run => run.Outcome == Outcome.Succeeded || IsLong(run)) is { } slow)
+            yield return (AlertKind.TooLong, slow, IsLong(slow) ? Took(slow, most, "at most") : null);
+        if (expect.RunsAtLeast is { } least && runs.Find(run => run.Outcome == Outcome.Succeeded) is { } fast)
+            yield return (AlertKind.TooShort, fast, IsShort(fast) ? Took(fast, least, "at least") : null);
+
+        bool IsLong(RunTimes run) => expect.RunsAtMost!.Fixed is { } bound
+            ? run.Length > bound
+            : run.Length > Noise && Usual(runs, run) is { } usual && run.Length > 2 * usual && run.Length > usual + Noise;
+
+        bool IsShort(RunTimes run) => expect.RunsAtLeast!.Fixed is { } bound
+            ? run.Length < bound
+            : Usual(runs, run) is { } usual && run.Length < usual / 4 && run.Length < usual - Noise;
+
+        string Took(RunTimes run, RunLength bound, string side) =>
+            $"it {(run.Outcome is null ? "has run" : "ran")} for {Rounded(run.Length!.Value)}; "
+            + (bound.Fixed is null ? $"usual is {Rounded(Usual(runs, run)!.Value)}" : $"expected is {side} {bound}");
+    }
+
+    private static TimeSpan? Usual(List<RunTimes> latestFirst, RunTimes before)
+    {
+        var earlier = latestFirst.Where(run => run is { Outcome: Outcome.Succeeded, Length: not null } && run.SeenAt < before.SeenAt);
+        var lengths = earlier.Take(LearntFrom).Select(run => run.Length).Order().ToList();
+        return lengths.Count < LearntAfter ? null : lengths[lengths.Count / 2];
+    }
+
+    private static string ZoneOf(JobDefinition job) => job.Expect.TimeZone ?? job.Schedule.TimeZone ?? "UTC";
+}

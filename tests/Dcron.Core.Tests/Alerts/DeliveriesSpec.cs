@@ -1,0 +1,192 @@
+using System.Collections.Immutable;
+using Dcron.Core.Alerts;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Schedules;
+using Dcron.Core.Tests.Jobs;
+
+namespace Dcron.Core.Tests.Alerts;
+
+public sealed class DeliveriesSpec
+{
+    private static readonly AlertChannel Plain = new("c", "webhook", 60);
+    private static readonly ImmutableSortedDictionary<string, string> NoPairs = ImmutableSortedDictionary<string, string>.Empty;
+
+    private readonly List<(int Second, AlertMessage Message)> sent = [];
+    private AlertBook book = new("test");
+    private AlertChannel channel = Plain;
+    private DeliveryState answer = DeliveryState.Delivered;
+    private int second;
+
+    private DateTimeOffset Now => Story.Noon.AddSeconds(second);
+
+    private AlertPolicy Policy => new([channel], TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(1), 10);
+
+    private IEnumerable<string> Sent => sent.Select(one => $"{one.Second} {one.Message.Delivery.Title}");
+
+    [Fact]
+    public void Routes_by_job_label_owner_and_kind_and_a_recovery_as_its_trouble()
+    {
+        var failed = Failed("payroll-eu") with { Labels = NoPairs.Add("team", "hr"), Owner = new Owner("HR", "a@example.org, b@example.org") };
+        (AlertChannel Channel, bool Job, bool Node)[] rows =
+        [
+            (Plain, true, true), (Plain with { Jobs = ["x", "payroll-*"] }, true, false), (Plain with { Jobs = ["payroll"] }, false, false),
+            (Plain with { Labels = [new("team", "hr")] }, true, false), (Plain with { Labels = [new("team", "hr"), new("dc", "eu")] }, false, false),
+            (Plain with { ExceptLabels = [new("team", "hr")] }, false, true), (Plain with { Owners = ["B@example.org"] }, true, false),
+            (Plain with { Owners = ["Ops"] }, false, false), (Plain with { Kinds = [AlertKind.Lost] }, false, false),
+            (Plain with { Owners = ["hr"], Kinds = [AlertKind.Failed, AlertKind.NodeGone] }, true, true),
+        ];
+
+        Assert.All(rows, row => Assert.Equal(
+            (row.Job, row.Job, row.Node),
+            (row.Channel.Wants(failed), row.Channel.Wants(Over(failed)), row.Channel.Wants(new Alert(AlertKind.NodeGone, "n1", Now, "")))));
+    }
+
+    [Fact]
+    public void Tells_each_owner_of_their_own_jobs()
+    {
+        channel = Plain with { To = ["ops@example.org", "owner"] };
+        Raise(Failed("a") with { Owner = new Owner("", "a@example.org") }, Failed("b") with { Owner = new Owner("", "ops@example.org") }, Failed("c"));
+        Until(10);
+
+        Assert.Equal([("", "3 jobs failed"), ("a@example.org", "a failed")], sent.Select(one => (one.Message.Delivery.To, one.Message.Delivery.Title)));
+    }
+
+    [Fact]
+    public void Makes_one_message_of_300_jobs_that_fail_for_one_reason()
+    {
+        foreach (var some in Enumerable.Range(0, 300).Chunk(100))
+        {
+            Raise([.. some.Select(i => Failed($"job{i}") with { Output = $"12:00:{i % 60} job{i}: no database" })]);
+            Until(second + 4);
+        }
+
+        Raise(Failed("other") with { Output = "disk full" });
+        Until(30);
+        Assert.Equal(["17 301 jobs failed"], Sent);
+        Assert.Equal([300, 1], AlertWords.ByReason(sent[0].Message.Alerts).Select(same => same.Count));
+    }
+
+    [Fact]
+    public void Tries_again_with_the_same_id_and_lets_no_recovery_overtake()
+    {
+        answer = DeliveryState.Sending;
+        Raise(Failed("a"), Over(Failed("a")));
+        Until(10);
+        answer = DeliveryState.Delivered;
+        Until(30);
+
+        Assert.Equal(["5 a failed", "7 a failed", "11 a failed", "12 a works again"], Sent);
+        Assert.Equal(2, sent.DistinctBy(one => one.Message.Delivery.Id).Count());
+    }
+
+    [Theory]
+    [InlineData(DeliveryState.Sending, 6)]
+    [InlineData(DeliveryState.Failed, 1)]
+    public void Gives_up_visibly(DeliveryState said, int tries)
+    {
+        answer = said;
+        Raise(Failed("a"));
+        Until(300);
+
+        Assert.Equal([(DeliveryState.Failed, tries, "so it said")], Show().Deliveries.Select(d => (d.State, d.Tries, d.Detail)));
+    }
+
+    [Fact]
+    public void Holds_all_in_quiet_hours_and_leaves_room_beside_a_job_that_flaps()
+    {
+        channel = Plain with { Quiet = QuietHours.Parse("22:00-13:01", "Europe/Berlin") };
+        Raise(Failed("first"));
+        Raise([.. Enumerable.Range(0, 600).SelectMany(_ => new[] { Failed("flaps"), Over(Failed("flaps")) }), Failed("payroll")]);
+        Assert.Equal("held by quiet hours until 2026-03-02T12:01:00Z", Assert.Single(Show().Deliveries).Detail);
+        second = 58;
+        Until(62);
+
+        Assert.Equal(["60 3 jobs failed; flaps works again; 1190 more"], Sent);
+        Assert.Equal(AlertBook.AlertsKept, book.Alerts.Count);
+    }
+
+    [Fact]
+    public void Gathers_what_is_beyond_the_rate_and_loses_none_of_it()
+    {
+        for (var i = 0; i < 30; i++)
+        {
+            Raise(Failed($"job{i}"));
+            Until(second + 6);
+        }
+
+        Assert.StartsWith("held by the limit of 60 an hour", Show().Deliveries[0].Detail);
+        Until(200);
+        Assert.Equal([65, 125, 185], sent.Skip(10).Select(one => one.Second));
+        Assert.Equal(30, sent.Sum(one => one.Message.Alerts.Length));
+    }
+
+    [Fact]
+    public void Sends_each_alert_by_itself_where_it_is_not_to_group()
+    {
+        channel = Plain with { Groups = false };
+        Raise(Failed("a"), Failed("b"));
+        Until(5);
+
+        Assert.Equal(["1 a failed", "2 b failed"], Sent);
+    }
+
+    [Fact]
+    public void Sends_a_letter_once_at_its_time_and_one_for_all_that_were_missed()
+    {
+        channel = Plain with { Letter = ScheduleParser.Parse("1 12 * * *", null, JobId.Of("letter")) };
+        Raise(Failed("a"));
+        Until(70);
+        second = 300_000;
+        Until(300_010);
+
+        Assert.Equal(["60 The night's letter", "300001 The night's letter"], Sent);
+    }
+
+    [Fact]
+    public void Tells_of_a_node_that_stays_away_and_was_not_drained()
+    {
+        var troubles = new ClusterTroubles();
+        var (a, b, c) = (Node("a"), Node("b"), Node("c"));
+        NodeView[][] views = [[a, b, c], [a with { Status = "unreachable" }, c with { Drain = new Drain("c", "", "", Now) }], [b], [b], [b], [a, b]];
+        foreach (var view in views)
+        {
+            book.Apply(Routing.Route(book, troubles.JudgeNodes(book.Watches, view, Policy.NodeGrace, Now), Policy, Now));
+            Until(second + 30);
+        }
+
+        Assert.Equal(["95 Node a is gone", "155 Node a is back"], Sent);
+
+        static NodeView Node(string name) => new(name, "", [], NoPairs, "up", null, null, null, null);
+    }
+
+    [Theory]
+    [InlineData("a\r\n\u001b[31mb\u001b[0m\r\nc\u0007\n\n", 2, "b\nc")]
+    [InlineData("a\nb", 0, "")]
+    public void Keeps_the_last_lines_as_plain_text(string output, int lines, string kept) => Assert.Equal(kept, AlertWords.LastLines(output, lines));
+
+    private static Alert Over(Alert alert) => alert with { Kind = AlertKind.Recovered, Was = [alert.Kind] };
+
+    private Alert Failed(string job) => new(AlertKind.Failed, job, Now, "exit code 1");
+
+    private AlertsShown Show() => AlertsShown.Of(book, Policy, new ShowAlerts([], "", "", 10), Now);
+
+    private void Raise(params Alert[] alerts) => book.Apply(Routing.Route(book, new AlertEntry { Alerts = [.. alerts] }, Policy, Now));
+
+    // Each second is a takeover: whatever matters has to be in the book.
+    private void Until(int last)
+    {
+        while (second < last)
+        {
+            second++;
+            (var whole, book) = (book.Whole, new AlertBook("test"));
+            book.Apply(whole);
+            book.Apply(Routing.Letters(book, Policy, Now));
+            foreach (var tried in Dispatch.Due(book, Policy, new HashSet<string>(), Now).Deliveries)
+            {
+                sent.Add((second, book.MessageOf(tried)));
+                book.Apply(new AlertEntry { Deliveries = [Dispatch.Settle(tried, new Receipt(answer, "so it said"), Policy, Now)] });
+            }
+        }
+    }
+}
