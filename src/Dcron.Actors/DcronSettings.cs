@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Configuration;
+using Dcron.Actors.Alerts;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Trust;
 using Dcron.Core.Jobs;
@@ -43,6 +44,9 @@ public sealed record DcronSettings
 
     /// <summary>Its certificate, and whose it believes; null: it is a node of an open cluster.</summary>
     public NodeTrust? Trust { get; init; }
+
+    /// <summary>Who is told of troubles; null: nobody, and none are looked for.</summary>
+    public Alerting? Alerts { get; init; }
 
     /// <summary>What people call the cluster.</summary>
     public string ClusterName { get; init; } = "dcron";

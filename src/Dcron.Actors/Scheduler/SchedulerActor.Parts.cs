@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Access;
+using Dcron.Actors.Alerts;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Scheduler.Keepers;
 using Dcron.Actors.Scheduler.Partitions;
@@ -17,6 +18,7 @@ internal sealed partial class SchedulerActor
     private IActorRef calendars = ActorRefs.Nobody;
     private IActorRef pauses = ActorRefs.Nobody;
     private IActorRef trust = ActorRefs.Nobody;
+    private IActorRef? alerts;
 
     private IActorRef Tokens => field ??= StartTokens();
 
@@ -29,8 +31,15 @@ internal sealed partial class SchedulerActor
         StartRoll();
         Func<IEnumerable<string>> linkedNames = () => roll?.Admitted.Keys ?? [];
         if (settings.Trust is { } own) trust = Context.ActorOf(Props.Create(() => new TrustKeeper(term, own, linkedNames, time)).Supervised(), "trust");
+        if (settings.Alerts is { } alerting) alerts = StartAlerts(alerting);
         Func<IReadOnlyList<ICanTell>> watchdogs = () => new ClusterPeers(system).Watchdogs();
         Context.ActorOf(Props.Create(() => new SchedulerBeats(term, settings.NodeName, self, partitions, watchdogs, time)), "beats");
+    }
+
+    private IActorRef StartAlerts(Alerting alerting)
+    {
+        var (time, term, since, sights) = (clock, state.Term, Since, new PartitionSights(partitions, settings.ClientTimeout));
+        return Context.ActorOf(Props.Create(() => new AlertKeeper(term, since, sights, alerting, time)).Supervised(), "alerts");
     }
 
     private IActorRef StartTokens()

@@ -4,6 +4,7 @@ using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Persistence;
 using Dcron.Actors.Access;
+using Dcron.Actors.Alerts;
 using Dcron.Actors.Links;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
@@ -14,6 +15,7 @@ using Dcron.Actors.Telemetry;
 using Dcron.Actors.Trust;
 using Dcron.Actors.Updates;
 using Dcron.Core.Access;
+using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
 using Dcron.Core.Jobs;
 using Dcron.Core.Membership;
@@ -171,6 +173,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case TokenCommand or FollowTokens or OnBehalf: Tokens.Forward(message); break;
             case TrustCommand or TrustReport: trust.Forward(message); break;
             case SetPause or LiftPause: pauses.Forward(message); break;
+            case AlertQuestion when alerts is null: Sender.Tell(new AlertsShown()); break;
+            case AlertQuestion or JobNews: alerts?.Forward(message); break;
             case DrainNode m: Change(DrainRules.Decide(state.Drains, m, clock.Now())); break;
             case UndrainNode m: Change(DrainRules.Decide(state.Drains, m)); break;
             case ShowScheduler: Sender.Tell(Show()); break;
@@ -313,6 +317,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         foreach (var link in members.Links.Concat(linked.Values)) link.Tell(up);
         calendars.Tell(up);
         pauses.Tell(up);
+        alerts?.Tell(up);
         if (KnownAt <= clock.Now() && roll is { } read) partition.Tell(Known(read));
         SettleStart();
     }

@@ -13,6 +13,7 @@ using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Trust;
 using Dcron.Actors.Watchdog;
 using Dcron.Core.Access;
+using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
@@ -44,7 +45,7 @@ internal static class WireSenders
         typeof(JobCommand), typeof(FindJob), typeof(ListJobs), typeof(AskOpen), typeof(AskEarlier), typeof(FollowJobs), typeof(AskQueue),
         typeof(SetPause), typeof(LiftPause), typeof(CalendarCommand), typeof(FindCalendar), typeof(ListCalendars),
         typeof(ListExecutions), typeof(SearchExecutions), typeof(ReadChart), typeof(FindExecution), typeof(ReadRange), typeof(DeleteHistory),
-        typeof(AskHistoryHealth), typeof(AskOutput), typeof(AskLinked), typeof(WriteAudit), typeof(ReadAudit),
+        typeof(AskHistoryHealth), typeof(AskOutput), typeof(AskLinked), typeof(WriteAudit), typeof(ReadAudit), typeof(AlertQuestion),
         typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
         typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand), typeof(TrustCommand),
     ];
@@ -60,7 +61,7 @@ internal static class WireSenders
         typeof(CalendarReply), typeof(CalendarFound), typeof(CalendarsListed), typeof(AttemptsRecorded), typeof(SchedulerRecorded),
         typeof(ExecutionsListed), typeof(ChartRead), typeof(ExecutionFound), typeof(RangeRead), typeof(HistoryDeleted), typeof(HistoryFailed),
         typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid),
-        typeof(AuditAnswer), typeof(TokenAnswer),
+        typeof(AuditAnswer), typeof(AlertsShown), typeof(TokenAnswer),
         typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
 
         // Who belongs to the cluster.
@@ -70,7 +71,7 @@ internal static class WireSenders
         // What is stored.
         typeof(PartitionEvents), typeof(PartitionSnapshot), typeof(KeeperSnapshot), typeof(TermEntered), typeof(TermBegan), typeof(ClusterCreated),
         typeof(SchedulerSnapshot), typeof(ParentsNoted), typeof(JobState), typeof(JobDefinition), typeof(AttemptRecord), typeof(SkipRecord),
-        typeof(PauseRules), typeof(CalendarEntry), typeof(TokenEntry),
+        typeof(PauseRules), typeof(CalendarEntry), typeof(TokenEntry), typeof(AlertEntry),
     ];
 
     /// <summary>Any one of the roles will do. None: the type is in no list.</summary>

@@ -157,6 +157,9 @@ internal static class WireTable
         Row("vn", Views.ToProto, Proto.NodeView.Parser, Views.ToCore),
         Row("vc", Views.ToProto, Proto.ClusterView.Parser, Views.ToCore),
 
+        // Alerts.
+        .. AlertRows.All,
+
         // The audit.
         Row("auw", Audits.ToProto, Proto.WriteAudit.Parser, Audits.ToCore),
         Row("aur", Audits.ToProto, Proto.ReadAudit.Parser, Audits.ToCore),

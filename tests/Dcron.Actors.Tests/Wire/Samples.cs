@@ -177,6 +177,7 @@ internal static partial class Samples
         .. Calendars,
         .. Followed,
         .. OfAudit(),
+        .. OfAlerts(),
         .. OfTrust(),
         .. Accesses,
         .. Operations,

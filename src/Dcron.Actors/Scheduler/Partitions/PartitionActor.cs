@@ -3,6 +3,7 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Persistence;
+using Dcron.Actors.Alerts;
 using Dcron.Actors.History;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Notices;
@@ -249,6 +250,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         foreach (var send in partition.Outbox.Due(now)) history.Tell(new RecordFromScheduler(send.Batch.Number, send.Batch.Attempts, send.Batch.Skips), Self);
         AskHistory(now);
         if (partition.Settings.Notifies) Notify(updates, now);
+        if (partition.Settings.Alerts is not null && JobNews.Of(round.Events) is { } news) scheduler.Tell(news);
         if (round.Revoked) repeatRevocationsAt ??= now + RepeatRevocationAfter;
         var untold = partition.Feed.Tell(partition, term, now, Self);
         timer.At(Instants.Earliest(partition.Queue.Next, partition.Feed.Next, partition.Held.NextDeadline, partition.UncertainNodes.Next, partition.Outbox.Count > 0 ? now + HistoryOutbox.AnswerWithin : null, repeatRevocationsAt, partition.UndeliveredEnds.RepeatAt, partition.Inquiries.Next, partition.Ends.RepeatAt, partition.Closed.Next));

@@ -1,0 +1,29 @@
+using Akka.Actor;
+using Dcron.Actors.Client;
+using Dcron.Core.Alerts;
+
+namespace Dcron.Actors.Alerts;
+
+/// <summary>The way to the keeper of alerts.</summary>
+public interface IAlertClient
+{
+    /// <exception cref="SchedulerUnavailableException">It did not answer in time.</exception>
+    Task<AlertsShown> AskAsync(AlertQuestion question, CancellationToken cancel);
+}
+
+/// <param name="scheduler">The singleton's proxy.</param>
+public sealed class AlertClient(IActorRef scheduler, TimeSpan timeout) : IAlertClient
+{
+    public async Task<AlertsShown> AskAsync(AlertQuestion question, CancellationToken cancel)
+    {
+        try
+        {
+            return await scheduler.Ask<AlertsShown>(question, timeout, cancel);
+        }
+        catch (AskTimeoutException e)
+        {
+            throw new SchedulerUnavailableException(
+                $"No scheduler told of its alerts within {timeout.TotalSeconds:0} s. A takeover may be under way, or its journal may not answer.", e);
+        }
+    }
+}

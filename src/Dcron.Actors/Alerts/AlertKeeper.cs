@@ -1,0 +1,166 @@
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.Client;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Core.Alerts;
+
+namespace Dcron.Actors.Alerts;
+
+/// <summary>
+/// Keeps the book of alerts, and has its messages sent; a child of the scheduler where a channel is set up. An alert is in the journal with the
+/// trouble that it begins or ends, and each try before it is made. When it dies, the next one looks at all jobs anew and sends what is owed.
+/// </summary>
+internal sealed class AlertKeeper : ClusterKeeper
+{
+    private const int SnapshotEvery = 200;
+
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private readonly AlertBook book = new("scheduler");
+    private readonly HashSet<string> underWay = [];
+    private readonly List<Action> forLookout = [];
+    private readonly CancellationTokenSource life = new();
+    private readonly AlertMeters meters = new();
+    private readonly DateTimeOffset since;
+    private readonly Alerting alerting;
+    private readonly Lookout lookout;
+    private readonly TimeProvider clock;
+    private readonly WakeTimer timer;
+    private bool looking;
+
+    /// <param name="since">When the term began: a cluster that gets its first channel is not told of its past.</param>
+    public AlertKeeper(long term, DateTimeOffset since, PartitionSights partitions, Alerting alerting, TimeProvider clock) : base("alerts", term)
+    {
+        (this.since, this.alerting, this.clock) = (since, alerting, clock);
+        lookout = new Lookout(partitions, alerting, clock);
+        timer = new WakeTimer(clock, Self);
+    }
+
+    private AlertPolicy Policy => alerting.Policy;
+
+    protected override void PostStop()
+    {
+        timer.Dispose();
+        life.Cancel();
+        life.Dispose();
+        meters.Dispose();
+        base.PostStop();
+    }
+
+    protected override bool Recover(object entry)
+    {
+        if (entry is not AlertEntry recorded) return false;
+        book.Apply(recorded);
+        return true;
+    }
+
+    protected override void Enter() => Write(new AlertEntry { Floor = book.Floor ?? since }, () => timer.At(clock.Now()));
+
+    protected override bool Take(object message)
+    {
+        switch (message)
+        {
+            case Wake: OnWake(); break;
+            case JobNews m: Hear(m); break;
+            case PartitionUp m: forLookout.Add(() => lookout.Rescan(m.Index)); break;
+            case Looked m: Raise(m); break;
+            case Tried m: Settle(m); break;
+            case ShowAlerts m: Sender.Tell(AlertsShown.Of(book, Policy, m, clock.Now())); break;
+            case TestAlert m: Answer(Routing.Test(book, m, Policy, clock.Now()), Sender); break;
+            case RecordAlerts m: Answer(new AlertEntry { Alerts = m.Alerts, Deliveries = m.Deliveries.RemoveAll(d => !d.IsOver) }, Sender); break;
+            default: return false;
+        }
+
+        return true;
+    }
+
+    private void OnWake()
+    {
+        timer.At(clock.Now() + Second);
+        if (!looking) Look();
+        Write(Routing.Letters(book, Policy, clock.Now()), Send);
+    }
+
+    // Whether it is told already is asked only then: the look that is under way may end the trouble.
+    private void Hear(JobNews news) => forLookout.Add(() =>
+    {
+        foreach (var (job, setback) in news.Jobs)
+            if (setback is not { IsExecution: true } || book.Watches.GetValueOrDefault(job.Value)?.Find(setback.Kind) is null) lookout.Note(job, setback);
+    });
+
+    private void Look()
+    {
+        forLookout.ForEach(tell => tell());
+        forLookout.Clear();
+        looking = true;
+        var (watches, floor, cancel) = (book.Watches, book.Floor ?? since, life.Token);
+        _ = Task.Run(() => lookout.LookAsync(watches, floor, cancel), cancel)
+            .PipeTo(Self, Self, success: found => new Looked(found, null), failure: e => new Looked(new AlertEntry(), e));
+    }
+
+    private void Raise(Looked look)
+    {
+        if (look.Failure is not (null or AskTimeoutException or SchedulerUnavailableException or OperationCanceledException))
+            Log.Error(look.Failure, "Jobs could not be looked at for alerts; it is tried again.");
+        Write(Routing.Route(book, look.Found, Policy, clock.Now()), () =>
+        {
+            AlertMeters.Raised(look.Found.Alerts);
+            looking = false;
+            if (look.Failure is null && lookout.IsBehind) Look();
+            Send();
+        });
+    }
+
+    private void Send()
+    {
+        var due = Dispatch.Due(book, Policy, underWay, clock.Now());
+        Write(due, () =>
+        {
+            foreach (var delivery in due.Deliveries)
+            {
+                underWay.Add(delivery.Id);
+                var (message, cancel) = (book.MessageOf(delivery), life.Token);
+                _ = Task.Run(() => alerting.Post.SendAsync(message, cancel), cancel).PipeTo(
+                    Self, Self, receipt => new Tried(delivery, receipt), _ => new Tried(delivery, new Receipt(DeliveryState.Sending, "it was interrupted")));
+            }
+        });
+    }
+
+    private void Settle(Tried tried)
+    {
+        if (!underWay.Remove(tried.Delivery.Id)) return;
+        var settled = Dispatch.Settle(tried.Delivery, tried.Receipt, Policy, clock.Now());
+        AlertMeters.Tried(settled);
+        if (settled.State == DeliveryState.Failed) Log.Error("Channel {0} is not told \"{1}\": {2}", settled.Channel, settled.Title, settled.Detail);
+        Write(new AlertEntry { Deliveries = [settled] }, Send);
+    }
+
+    private void Answer(AlertEntry entry, IActorRef asker) => Write(entry, () =>
+    {
+        asker.Tell(AlertsShown.Of(Policy) with { Deliveries = entry.Deliveries });
+        Send();
+    });
+
+    private void Write(AlertEntry entry, Action then)
+    {
+        if (entry.IsEmpty)
+        {
+            then();
+            return;
+        }
+
+        Persist(entry, _ =>
+        {
+            book.Apply(entry);
+            meters.Note(book);
+            if (LastSequenceNr % SnapshotEvery == 0) SaveState(book.Whole);
+            then();
+        });
+    }
+
+    private sealed record Looked(AlertEntry Found, Exception? Failure) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
+    private sealed record Tried(Delivery Delivery, Receipt Receipt) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+}

@@ -1,0 +1,38 @@
+using System.Diagnostics.Metrics;
+using Dcron.Core.Alerts;
+
+namespace Dcron.Actors.Alerts;
+
+/// <summary>What a node has told, and for as long as it keeps the book of alerts, how that stands.</summary>
+public sealed class AlertMeters : IDisposable
+{
+    private static readonly Meter Counters = new("Dcron.Alerts");
+    private static readonly Counter<long> Alerts = Counters.CreateCounter<long>("dcron.alerts.raised", unit: null, "Alerts, by kind.");
+    private static readonly Counter<long> Tries = Counters.CreateCounter<long>("dcron.alerts.tries", unit: null, "Tries to deliver, by channel and result.");
+    private static readonly Counter<long> Beats = Counters.CreateCounter<long>("dcron.alerts.heartbeats", unit: null, "Calls of the heartbeat, by result.");
+
+    private readonly Meter gauges = new("Dcron.Alerts.Book");
+    private volatile int open;
+    private volatile int owed;
+
+    internal AlertMeters()
+    {
+        gauges.CreateObservableGauge("dcron.alerts.open", () => open, unit: null, "Troubles of jobs and nodes that are not over.");
+        gauges.CreateObservableGauge("dcron.alerts.undelivered", () => owed, unit: null, "Messages that wait, or are tried again.");
+    }
+
+    public static void Raised(IEnumerable<Alert> alerts)
+    {
+        foreach (var alert in alerts) Alerts.Add(1, Tag("kind", alert.Kind.Word()));
+    }
+
+    public static void Tried(Delivery settled) => Tries.Add(1, Tag("channel", settled.Channel), Tag("result", settled.IsOver ? settled.State.Word() : "retry"));
+
+    public static void Beat(bool arrived) => Beats.Add(1, Tag("result", arrived ? "delivered" : "failed"));
+
+    public void Dispose() => gauges.Dispose();
+
+    internal void Note(AlertBook book) => (open, owed) = (book.Watches.Values.Sum(w => w.Open.Length), book.Deliveries.Values.Count(d => !d.IsOver));
+
+    private static KeyValuePair<string, object?> Tag(string name, string value) => new(name, value);
+}

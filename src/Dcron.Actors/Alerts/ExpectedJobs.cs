@@ -1,0 +1,77 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Client;
+using Dcron.Core.Alerts;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Actors.Alerts;
+
+/// <summary>The jobs of which something is expected, and what is needed to judge that: their last runs, and what was due before their deadline.</summary>
+internal sealed class ExpectedJobs(PartitionSights partitions, Func<IDcronClient> client)
+{
+    private const int ReadsInLook = 50;
+
+    private readonly Dictionary<JobId, Known> jobs = [];
+
+    public IEnumerable<JobId> Names => jobs.Keys;
+
+    public void Forget(JobId job) => jobs.Remove(job);
+
+    /// <summary>Reads the history of those that have ended since it was last read; who has waited longest goes first.</summary>
+    public IEnumerable<Func<CancellationToken, Task>> Reads(IEnumerable<JobSight> sights, DateTimeOffset now) =>
+        sights.Where(job => job.Definition.Expect is not { StartsWithin: null, RunsAtMost: null, RunsAtLeast: null })
+            .Select(job => (Job: job, Known: KnownOf(job.Name)))
+            .Where(x => x.Known.Through != x.Job.Last.FirstOrDefault())
+            .OrderBy(x => x.Known.ReadAt)
+            .Take(ReadsInLook)
+            .Select(x => (Func<CancellationToken, Task>)(cancel => ReadAsync(x.Job, x.Known, now, cancel)));
+
+    public async Task<JobSight> CompleteAsync(JobSight job, DateTimeOffset now, CancellationToken cancel)
+    {
+        if (job.Definition.Expect == Expectations.None)
+        {
+            Forget(job.Name);
+            return job;
+        }
+
+        var known = KnownOf(job.Name);
+        if (ExpectationRules.Deadline(job.Definition, now) is { } deadline && deadline != known.Deadline)
+            (known.Owed, known.Deadline) = (ExpectationRules.Owed(job, deadline, await UpstreamAsync(job, cancel)), deadline);
+        var ended = known.Through == job.Last.FirstOrDefault() ? known.Ended : [];
+        return job with { Owed = known.Owed, Runs = [.. ended.UnionBy(job.Runs, run => run.Id)] };
+    }
+
+    private Known KnownOf(JobId job) => jobs.TryGetValue(job, out var known) ? known : jobs[job] = new Known();
+
+    private async Task ReadAsync(JobSight job, Known known, DateTimeOffset now, CancellationToken cancel)
+    {
+        known.ReadAt = now;
+        // The list begins with those that are open, and not all others are successes.
+        var page = await client().ListExecutionsAsync(job.Name, null, job.Runs.Length + (2 * ExpectationRules.LearntFrom), cancel);
+        known.Ended = [.. page.Items.Where(run => run.Outcome is not null).Select(run => RunTimes.Of(run, job.Definition, now))];
+        known.Through = job.Last.FirstOrDefault();
+    }
+
+    private async Task<Dictionary<JobId, JobSight>> UpstreamAsync(JobSight job, CancellationToken cancel)
+    {
+        Dictionary<JobId, JobSight> found = [];
+        for (List<JobSight> level = [job]; level.Count > 0;)
+        {
+            var parents = level.Select(step => step.Definition.Schedule).OfType<AfterSchedule>().SelectMany(after => after.Jobs);
+            level = [.. (await partitions.ReadAsync(parents, cancel)).Values.Where(parent => found.TryAdd(parent.Name, parent))];
+        }
+
+        return found;
+    }
+
+    private sealed class Known
+    {
+        public ImmutableArray<RunTimes> Ended { get; set; } = [];
+
+        /// <summary>The job's latest end when <see cref="Ended"/> was read.</summary>
+        public LastOutcome? Through { get; set; }
+        public DateTimeOffset ReadAt { get; set; }
+        public DateTimeOffset? Deadline { get; set; }
+        public DateTimeOffset? Owed { get; set; }
+    }
+}

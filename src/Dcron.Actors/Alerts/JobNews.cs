@@ -1,0 +1,23 @@
+using Akka.Actor;
+using Dcron.Core.Alerts;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Alerts;
+
+/// <summary>A partition to the keeper of alerts, of what is durable: look at these jobs. Successes are no news.</summary>
+internal sealed record JobNews(List<(JobId Job, Setback? Setback)> Jobs) : INoSerializationVerificationNeeded
+{
+    /// <summary>Null: there is none.</summary>
+    public static JobNews? Of(IReadOnlyList<JobEvent> events)
+    {
+        JobNews? news = null;
+        for (var i = 0; i < events.Count; i++)
+        {
+            var setback = Setback.Of(events[i]);
+            if (setback is not null || (events[i] is JobEvent.Put put && put.Definition.Expect != Expectations.None))
+                (news ??= new JobNews([])).Jobs.Add((events[i].Job, setback));
+        }
+
+        return news;
+    }
+}
