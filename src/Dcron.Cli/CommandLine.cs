@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using Dcron.Cli.Alerts;
 using Dcron.Cli.Audit;
 using Dcron.Cli.Bulk;
 using Dcron.Cli.Calendars;
@@ -85,6 +86,7 @@ internal static class CommandLine
             QueueVerb.Build(options),
             SchedulePreview.Build(options),
             EventsCommands.Build(options),
+            AlertCommands.Build(options),
             AuditVerb.Build(options),
             MigrateCommands.Build(options),
             StoreCommands.Build(options),

@@ -1,6 +1,7 @@
 using System.Collections;
 using System.CommandLine;
 using Dcron.Node.Configuration;
+using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.Setup;
 using Dcron.Node.Stores;
 
@@ -37,6 +38,8 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
             options.Config, optional, options.Set, options.DataDir, print, setup.Init(), setup.Join(), setup.AdminToken(),
             new StoreCommands(options, environment, clock).Create(),
         };
+        DkronFlags[] webhooks = [new("webhook", "after each run"), new("pre-webhook", "when a run begins")];
+        foreach (var flag in webhooks.SelectMany(hook => hook.Options)) root.Add(flag);
         // Without an action of its own it would ask for a verb.
         root.SetAction(_ => { });
 
@@ -59,7 +62,8 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
             return new NodeCommandLine([], [], false, NodeExitCode.Configuration);
         }
 
-        return new NodeCommandLine([.. first, .. options.FilesOf(result)], options.SettingsOf(result), result.GetValue(print), null);
+        string[] settings = [.. options.SettingsOf(result), .. webhooks.SelectMany(hook => hook.SettingsOf(result))];
+        return new NodeCommandLine([.. first, .. options.FilesOf(result)], settings, result.GetValue(print), null);
     }
 
     // A service must not come up empty and open because init was run in another folder.

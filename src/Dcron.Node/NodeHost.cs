@@ -6,10 +6,12 @@ using Akka.Persistence.Etcd;
 using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Sql;
 using Dcron.Actors;
+using Dcron.Actors.Alerts;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
 using Dcron.Core.Nodes;
 using Dcron.Node.Access;
+using Dcron.Node.Alerts;
 using Dcron.Node.Api;
 using Dcron.Node.Audit;
 using Dcron.Node.Configuration;
@@ -88,9 +90,10 @@ internal static partial class NodeHost
             .AddSingleton(TimeProvider.System)
             // Not AddSystemd: it reports READY when the host has started, and a node is ready only as a member of its cluster.
             .AddSingleton<ISystemdNotifier, SystemdNotifier>()
-            .AddSingleton(DcronSettings.From(config.Hocon) with
+            .AddSingleton(services => DcronSettings.From(config.Hocon) with
             {
                 Notifies = config.Webhooks.Any && config.Has(NodeRoles.Scheduler),
+                Alerts = services.GetService<Alerting>(),
                 KeepsList = config.KeepsList,
                 Seeds = config.Seeds,
                 Trust = config.Trust,
@@ -105,6 +108,7 @@ internal static partial class NodeHost
                 services.GetService<JobProjection>()))
             .AddDcronAccess(config, fingerprint: () => config.Trust?.Fingerprint)
             .AddDcronAudit(config)
+            .AddDcronAlerts(config)
             .AddDcronTrust(config)
             .AddSingleton<FirstStart>()
             .AddHostedService<ReadyNotice>();

@@ -1,4 +1,5 @@
 using Dcron.Node.Access;
+using Dcron.Node.Alerts;
 using Dcron.Node.Api.Bulk;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
@@ -24,6 +25,7 @@ public static class DcronApi
         services.AddVisits();
         services.AddSingleton<ChangeLog>().AddScoped<ChangeDesk>();
         services.AddScoped<AuditReader>();
+        services.AddScoped<AlertDesk>();
         services.TryAddSingleton<LogRing>();
         services.AddScoped(OpsApi.ConsoleOf);
         services.AddScoped<NodeAdmission>();
@@ -66,6 +68,7 @@ public static class DcronApi
         DeparturesApi.Map(api);
         PausesApi.Map(api);
         QueueApi.Map(api);
+        AlertsApi.Map(api);
         AuditApi.Map(api);
         EventsApi.Map(api);
         OpsApi.Map(api);

@@ -3,6 +3,7 @@ using System.Globalization;
 using Akka.Configuration;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
+using Dcron.Node.Alerts;
 
 namespace Dcron.Node.Configuration;
 
@@ -31,6 +32,7 @@ internal static class AgreedKeys
             foreach (var key in OfSchedulers) told[key] = Number(Text(settings, key));
             foreach (var key in TimesOfSchedulers) told[key] = Duration(Text(settings, key));
             told[Labels] = LabelsOf(settings);
+            told[AlertSettings.Section] = AlertKeys.Receivers(settings);
             told["store"] = StoreOf(settings);
         }
 

@@ -57,7 +57,7 @@ internal sealed class KnownKeys
         if (setting.IsEmptySection || Expects(setting.Path) is not { } expected) return null;
         var wantsList = expected == Expected.List;
         if (wantsList == setting.List is not null && (setting.List is not null || expected.Accepts(setting.Text ?? ""))) return null;
-        return new Problem(setting.Path, $"'{setting.Show()}' ({setting.Origin}) is wrong: expected {expected.What}", expected.Example);
+        return new Problem(setting.Path, $"'{Secrets.Hide(setting).Show()}' ({setting.Origin}) is wrong: expected {expected.What}", expected.Example);
     }
 
     /// <summary>The known key that looks most like this one; null: none looks like it.</summary>

@@ -4,6 +4,7 @@ using System.Net;
 using Akka.Configuration;
 using Dcron.Actors.Trust;
 using Dcron.Node.Access;
+using Dcron.Node.Alerts;
 using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.SignIn;
 using Dcron.Node.Stores.Etcd;
@@ -54,6 +55,8 @@ internal sealed record NodeConfig
     public required SignInSettings SignIn { get; init; }
 
     public required DkronWebhooks Webhooks { get; init; }
+
+    public required AlertSettings Alerts { get; init; }
 
     /// <summary>Other addresses than loopback are accepted, in binding and in what HTTP requests are addressed to.</summary>
     public required bool AllowInsecure { get; init; }

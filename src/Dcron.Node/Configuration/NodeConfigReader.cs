@@ -8,6 +8,7 @@ using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Node.Access;
+using Dcron.Node.Alerts;
 using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.Links;
 using Dcron.Node.SignIn;
@@ -56,6 +57,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         var crontab = Text("dcron.first-start.crontab") is { Length: > 0 } path ? FullPath(path) : null;
         var (publicUrl, origins) = (PublicUrl(), Origins());
         var webhooks = new DkronWebhooks(Webhook("dcron.dkron.pre-webhook-"), Webhook("dcron.dkron.webhook-"));
+        var alerts = new AlertSettingsReader(settings, problems).Read();
         var access = AccessSettings.Read(settings, secured, problems, warnings);
         var signIn = new SignInSettingsReader(settings, problems).Read(access.Required, https: secured || httpsFiles is not null);
         if (!secured) CheckBindings(http, httpIsGuarded: httpsFiles is not null && access.Required);
@@ -86,6 +88,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
             HttpsFiles = httpsFiles,
             Given = given,
             Webhooks = webhooks,
+            Alerts = alerts,
             AllowInsecure = AllowInsecure,
             RemotingHost = Text(RemotingHostKey),
             RemotingPort = remotingPort,

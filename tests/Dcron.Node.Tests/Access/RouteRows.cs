@@ -25,7 +25,7 @@ internal static class RouteRows
         (Viewers, "/nodes"), (Viewers, "/cluster"), (Viewers, "/me"), (Viewers, "/tokens"), (Viewers, "/not-found"),
         (Editors, "/new"), (Editors, "/jobs/{Name}/edit"), (Editors, "/import"),
         (Operators, "/changes"), (Editors, "/spread"),
-        (Administrators, "/audit"),
+        (Viewers, "/alerts"), (Administrators, "/audit"),
     ];
 
     public static readonly RouteRow[] All =
@@ -91,6 +91,10 @@ internal static class RouteRows
         new(Viewers, "GET /api/jobs/{name}/audit"),
         new(Administrators, "GET /api/audit"),
         new(Administrators, "GET /api/audit:export"),
+        new(Viewers, "GET /api/alerts"),
+        new(Viewers, "GET /api/alerts/status"),
+        new(ViewersOfAll, "GET /api/alerts/deliveries"),
+        new(Administrators, "POST /api/alerts/test"),
         new(ViewersOfAll, "GET /metrics"),
         new(Viewers, "GET /debug/vars"),
         new(Viewers, "GET /v1/"),

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Dcron.Actors.Access;
+using Dcron.Actors.Alerts;
 using Dcron.Actors.Audit;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
@@ -8,6 +9,7 @@ using Dcron.Node.Access;
 using Dcron.Node.Api;
 using Dcron.Node.Dkron;
 using Dcron.Node.Stores;
+using Dcron.Node.Tests.Alerts;
 using Dcron.Node.Tests.Audit;
 using Dcron.Node.Tests.Trust;
 using Microsoft.AspNetCore.Builder;
@@ -103,6 +105,7 @@ internal sealed class ApiServer : IAsyncDisposable
         .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
         .AddSingleton(new StoreHealth(() => client.Store))
         .AddSingleton<IAudit, FakeAudit>()
+        .AddSingleton<IAlertClient, FakeAlerts>()
         .AddSingleton<ITrustClient, FakeTrust>()
         .AddDcronApi(this.settings)
         .AddDkronApi(new DkronSettings("a", [.. this.origins]));

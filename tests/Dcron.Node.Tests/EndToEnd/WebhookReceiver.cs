@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Collections.Specialized;
 using System.Net;
 using Akka.Persistence.Etcd.Tests.Servers;
 
@@ -25,6 +26,9 @@ internal sealed class WebhookReceiver : IDisposable
     /// <summary>With the header <c>X-From</c> before each.</summary>
     public ConcurrentQueue<string> Taken { get; } = [];
 
+    /// <summary>Of the last request.</summary>
+    public NameValueCollection Headers { get; private set; } = [];
+
     public void Dispose() => listener.Close();
 
     private async Task TakeAsync()
@@ -36,6 +40,7 @@ internal sealed class WebhookReceiver : IDisposable
                 var context = await listener.GetContextAsync();
                 using var reader = new StreamReader(context.Request.InputStream);
                 var text = $"{context.Request.Headers["X-From"]} {await reader.ReadToEndAsync()}";
+                Headers = context.Request.Headers;
                 context.Response.StatusCode = Answers.TryDequeue(out var status) ? status : 200;
                 if (context.Response.StatusCode == 200) Taken.Enqueue(text);
                 context.Response.Close();

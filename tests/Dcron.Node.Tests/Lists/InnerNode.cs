@@ -21,15 +21,20 @@ internal sealed class InnerNode : IAsyncDisposable
 
     public HttpClient Http { get; }
 
+    public string Conf { get; init; } = "single.conf";
+
+    /// <summary>Over its own, as <c>--set</c> has them.</summary>
+    public string[] Settings { get; init; } = [];
+
     public async Task StartAsync()
     {
         using var loading = new Loading();
-        var config = loading.Config(EndToEnd.NodeProcess.Conf("single.conf")).Set(
+        var config = loading.Config(EndToEnd.NodeProcess.Conf(Conf)).Set(
             "dcron.node.name=only",
             $"akka.remote.dot-netty.tcp.port={ports[0]}",
             $"dcron.http.port={ports[1]}",
             $"dcron.data-dir={Path.Combine(files.Folder, "data")}",
-            "dcron.log.level=error").Load();
+            "dcron.log.level=error").Set(Settings).Load();
         host = NodeHost.Build(config, NodeLog.Create(config, ring), ring);
         await host.StartAsync();
         await Until.TrueAsync("the node is ready", TimeSpan.FromSeconds(120), async () => (await Http.GetAsync("/health/ready")).IsSuccessStatusCode);
@@ -52,7 +57,7 @@ internal sealed class InnerNode : IAsyncDisposable
         files.Dispose();
     }
 
-    private async Task StopAsync()
+    public async Task StopAsync()
     {
         if (host is null) return;
         await host.StopAsync();

@@ -1,3 +1,4 @@
+using Dcron.Node.Tests.Alerts;
 using Dcron.Node.Tests.EndToEnd;
 
 namespace Dcron.Node.Tests.Ui;
@@ -10,12 +11,15 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
 
     public ThreeNodes Cluster => cluster ?? throw new InvalidOperationException("The nodes have not been started.");
 
+    internal MailServer Mail { get; } = new();
+
     /// <summary>Where pictures of the pages go, for whoever wants to look at them: <c>artifacts/screenshots</c>.</summary>
     public static string Screenshots { get; } = Path.Combine(Root(), "artifacts", "screenshots");
 
     public async ValueTask InitializeAsync()
     {
-        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), settings: """dcron.limits.labels { "pool=warehouse" = 1 }""");
+        string[] settings = [Mail.Settings, AlertsPageSpec.Settings, """dcron.limits.labels { "pool=warehouse" = 1 }"""];
+        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), string.Join('\n', settings));
         await DemoJobs.PutAsync(cluster.Nodes[0]);
         browser = await UiBrowser.StartAsync();
     }
@@ -35,6 +39,7 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
     {
         if (browser is not null) await browser.DisposeAsync();
         if (cluster is not null) await cluster.DisposeAsync();
+        await Mail.DisposeAsync();
     }
 
     private static string Root()

@@ -11,25 +11,37 @@ namespace Dcron.Node.Dkron.Webhooks;
 /// </summary>
 internal sealed partial class DkronTemplate
 {
-    public static readonly ImmutableArray<string> Variables = ["Report", "JobName", "ReportingNode", "StartTime", "FinishedAt", "Success", "NodeName", "Output"];
+    public static readonly ImmutableArray<string> Variables =
+        ["Report", "JobName", "ReportingNode", "StartTime", "FinishedAt", "Success", "NodeName", "Output"];
 
     private readonly string text;
 
     private DkronTemplate(string text) => this.text = text;
 
     /// <exception cref="FormatException">The message says what is not understood.</exception>
-    public static DkronTemplate Parse(string text)
+    public static DkronTemplate Parse(string text) => Parse(text, Variables);
+
+    /// <inheritdoc cref="Parse(string)"/>
+    public static DkronTemplate Parse(string text, ImmutableArray<string> variables)
     {
         foreach (Match action in Action().Matches(text))
-            if (!Value().Match(action.Value).Success)
-                throw new FormatException($"'{action.Value}' is not understood: it may be {{{{ .NAME }}}} or {{{{ js .NAME }}}}, and NAME one of {string.Join(", ", Variables)}");
+        {
+            if (variables.Contains(Value().Match(action.Value).Groups["name"].Value)) continue;
+            // One that is not closed reaches over what follows, where a key may stand.
+            var isClosed = action.Value.EndsWith("}}", StringComparison.Ordinal) && action.Value.LastIndexOf("{{", StringComparison.Ordinal) == 0;
+            var shown = isClosed ? action.Value : string.Join(' ', action.Value.Split(' ', '"', '}').Take(2));
+            throw new FormatException(
+                $"'{shown}' is not understood: it may be {{{{ .NAME }}}} or {{{{ js .NAME }}}}, and NAME one of {string.Join(", ", variables)}");
+        }
+
         return new DkronTemplate(text);
     }
 
-    public string Fill(Func<string, string> valueOf) => Value().Replace(text, action =>
+    /// <param name="function">For values that name none.</param>
+    public string Fill(Func<string, string> valueOf, string function = "") => Value().Replace(text, action =>
     {
         var value = valueOf(action.Groups["name"].Value);
-        return action.Groups["function"].Value switch
+        return (action.Groups["function"] is { Success: true } named ? named.Value : function) switch
         {
             "js" => JavaScriptEncoder.Default.Encode(value),
             "html" => HtmlEncoder.Default.Encode(value),
@@ -42,7 +54,7 @@ internal sealed partial class DkronTemplate
     private static partial Regex Action();
 
     [GeneratedRegex(
-        @"\{\{\s*((?<function>js|html|urlquery)\s+)?\.(?<name>Report|JobName|ReportingNode|StartTime|FinishedAt|Success|NodeName|Output)(\s*\|\s*(?<function>js|html|urlquery))?\s*\}\}",
+        @"\{\{\s*((?<function>js|html|urlquery)\s+)?\.(?<name>\w+)(\s*\|\s*(?<function>js|html|urlquery))?\s*\}\}",
         RegexOptions.ExplicitCapture, 1000)]
     private static partial Regex Value();
 }

@@ -12,6 +12,7 @@ public sealed class PageRightsSpec
     public static readonly SortedDictionary<string, Right?> Rows = new(StringComparer.Ordinal)
     {
         ["/"] = Right.See,
+        ["/alerts"] = Right.See,
         ["/audit"] = Right.Administer,
         ["/changes"] = Right.Operate,
         ["/calendars"] = Right.See,

@@ -12,6 +12,7 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
     private static readonly Dictionary<string, (string Says, (string Words, Right Right)[] Offers)> Pages = new()
     {
         ["/"] = ("failed since yesterday", [("Audit", Right.Administer), ("Tokens", Right.OwnTokens)]),
+        ["/alerts"] = ("Nobody is told yet", []),
         ["/audit"] = ("token.create", []),
         ["/changes"] = ("An undo leaves alone", []),
         ["/calendars"] = ("Days and hours", [("New calendar", Right.EditAll)]),
