@@ -1,6 +1,7 @@
 using System.Globalization;
 using Dcron.Actors.Projection;
 using Dcron.Core.Executions;
+using Dcron.Core.Nodes;
 using Dcron.Node.Ui.Layout;
 using Dcron.Node.Ui.Parts;
 using Microsoft.AspNetCore.Components;
@@ -10,10 +11,11 @@ namespace Dcron.Node.Ui.Jobs;
 /// <summary>Which jobs are shown: what is typed, what is chosen, and each choice again to be taken back.</summary>
 public sealed partial class JobFilters
 {
-    private const int MaxLabels = 30;
+    private const int MaxListed = 30;
 
     private LabelCounts labels = LabelCounts.None;
     private string labelText = "";
+    private string nodeText = "";
 
     [Parameter, EditorRequired]
     public JobQuery Query { get; set; } = JobQuery.All;
@@ -29,6 +31,8 @@ public sealed partial class JobFilters
 
     [Inject]
     private ClusterWatch Cluster { get; set; } = null!;
+
+    private IEnumerable<NodeView> Executors => (Cluster.Current?.Members ?? []).Where(member => member.Roles.Contains(NodeRoles.Executor));
 
     private IEnumerable<(string Words, JobQuery Without)> Chips
     {
