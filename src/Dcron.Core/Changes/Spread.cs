@@ -37,14 +37,15 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
             if (runs is null or []) continue;
             var length = UsualLength(view);
             var starts = OneAMinute(runs).Select(due => (int)Math.Floor((job.StartOf(due) - from).TotalMinutes)).Order().ToList();
-            var busy = Load.Busy(starts, Math.Max(1, (int)Math.Ceiling(length?.TotalMinutes ?? 0)));
+            var takes = Math.Max(1, (int)Math.Ceiling(length?.TotalMinutes ?? 0));
+            var busy = Load.Busy(starts, takes);
             load.Add(busy, 0, 1);
             if (starts.FindAll(start => start is >= 0 and < Hour) is not [var first, ..]) continue;
             if (length is null) unknown++;
             if (!mayMove(job)) continue;
             if (CronMinute.Number(CronMinute.Of(job.Schedule)) is not { } minute) left.Add(new Remark(job.Name.Value, CronMinute.None));
             else if (WhyItStays(job, minute, joined, now) is { } why) left.Add(new Remark(job.Name.Value, why));
-            else movable.Add((job, busy, minute, Hour - 1 - Math.Max(minute, first)));
+            else movable.Add((job, busy, minute, Room(minute, first, takes)));
         }
 
         var (before, steps) = (load.Curve, new List<ChangeStep>());
@@ -64,6 +65,9 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
         return new Spread(from, before, helps ? load.Curve : before, proposal, unknown, uncounted);
     }
 
+    // By how much it may be delayed. It is to end within the hour, or a long one to start in its first half: else the crowd would only be pushed on.
+    private static int Room(int minute, int start, int takes) => Math.Clamp(Hour - Math.Min(takes, Hour / 2) - start, 0, Hour - 1 - minute);
+
     // From the time at which it was to start, so with any wait for a slot. A backfill ends days after its due time, and tells nothing.
     private static TimeSpan? UsualLength(JobView job) => job.Last
         .Where(last => last.Outcome == Outcome.Succeeded)
@@ -81,6 +85,7 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
     private static string? WhyItStays(JobDefinition job, int minute, HashSet<JobId> joined, DateTimeOffset now)
     {
         if (job.Jitter > TimeSpan.Zero) return "its jitter spreads it already";
+        if (job.Expect.DoneBy is not null) return "it is expected to be done by a certain time";
         if (joined.Contains(job.Name)) return "a job runs after it and others, for which all must be due at the same time";
         // A job of every hour has always just been due.
         return job.NextDue(now.AddMinutes(minute - Hour)) is { } due && due <= now && job.NextDue(due) > due.AddMinutes(Hour)
@@ -120,6 +125,13 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
         }
 
         /// <summary>The shortest delay of those with which a job meets the fewest others.</summary>
-        public int Calmest(int[] busy, int room) => Enumerable.Range(0, room + 1).MinBy(delay => busy.Sum(minute => jobs[Hour + minute + delay]));
+        public int Calmest(int[] busy, int room) => Enumerable.Range(0, room + 1).MinBy(delay => Met(busy, delay));
+
+        private long Met(int[] busy, int delay)
+        {
+            var met = 0L;
+            foreach (var minute in busy) met += jobs[Hour + minute + delay];
+            return met;
+        }
     }
 }

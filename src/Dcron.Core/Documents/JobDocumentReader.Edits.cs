@@ -16,9 +16,9 @@ internal static partial class JobDocumentReader
         var edit = new JobEdit
         {
             Tags = document.Map("tags", JobEdit.MaxTags, TagValue, """{"dc": "eu"}""", WrongTag) ?? none,
-            RemoveTags = document.Texts("removeTags", JobEdit.MaxTags, name, """["dc"]""") ?? [],
+            RemoveTags = Names("removeTags", JobEdit.MaxTags),
             Labels = document.Map("labels", JobEdit.MaxLabels, LabelValue, """{"team": "billing"}""", WrongLabel) ?? none,
-            RemoveLabels = document.Texts("removeLabels", JobEdit.MaxLabels, name, """["team"]""") ?? [],
+            RemoveLabels = Names("removeLabels", JobEdit.MaxLabels),
             Zone = document.Text("timezone", ZoneText),
             Minute = document.Take("minute") is { ValueKind: JsonValueKind.Number } number ? number.GetRawText() : document.Text("minute", name),
             Timeout = IsNone("timeout") ? TimeSpan.Zero : document.Duration("timeout", Second, 30 * Day, "10m"),
@@ -32,6 +32,11 @@ internal static partial class JobDocumentReader
         foreach (var problem in ofZone) document.Wrong("timezone", problem.Message, problem.Example);
         document.Close();
         return edit;
+
+        ImmutableArray<string> Names(string member, int most) =>
+            document.Take(member) is { ValueKind: JsonValueKind.Array } names && names.GetArrayLength() == 0
+                ? []
+                : document.Texts(member, most, name, """["old"]""") ?? [];
 
         bool IsNone(string member) => document.Take(member) is { } word && JobDocumentObject.IsWord(word, JobDocumentWords.NoLimit);
     }

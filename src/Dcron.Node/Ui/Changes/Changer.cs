@@ -13,34 +13,32 @@ internal sealed class Changer(ChangeDesk desk, IDialogService dialogs, ISnackbar
 
     /// <summary>Shows what it would do, and makes it if the person still wants it. False: it was not made.</summary>
     /// <inheritdoc cref="MakeAsync"/>
-    public async Task<bool> ConfirmAsync(Proposal proposal, string done, Func<Task>? undone = null)
+    public async Task<bool> ConfirmAsync(Proposal proposal, string done)
     {
-        var parameters = new DialogParameters<ConfirmDialog> { { d => d.Proposal, proposal }, { d => d.Make, () => MakeAsync(proposal, done, undone) } };
+        var parameters = new DialogParameters<ConfirmDialog> { { d => d.Proposal, proposal }, { d => d.Make, () => MakeAsync(proposal, done) } };
         return await (await dialogs.ShowAsync<ConfirmDialog>(proposal.Title, parameters)).Result is { Canceled: false };
     }
 
     /// <summary>For a form that shows the <see cref="NextDay"/> itself. Gives why it was not made; null: it was.</summary>
     /// <param name="done">What the note says, without a full stop.</param>
-    /// <param name="undone">For a page that has to read again what it shows.</param>
-    public async Task<string?> MakeAsync(Proposal proposal, string done, Func<Task>? undone = null)
+    public async Task<string?> MakeAsync(Proposal proposal, string done)
     {
         var errand = new Errand();
         await errand.RunAsync(async () =>
         {
             var change = desk.Make(proposal, by: proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "");
             errand.Problem = await EndAsync(change.Doing);
-            if (errand.Problem is null) Tell(done, change.Doing, change.CanUndo ? () => UndoAsync(change, undone) : null);
+            if (errand.Problem is null) Tell(done, change.Doing, change.CanUndo ? () => UndoAsync(change) : null);
         });
         return errand.Problem;
     }
 
-    private async Task UndoAsync(MadeChange change, Func<Task>? undone)
+    private async Task UndoAsync(MadeChange change)
     {
         var errand = new Errand();
         await errand.RunAsync(async () => errand.Problem = await EndAsync(await desk.UndoAsync(change)));
         if (errand.Problem is { } why) snackbar.Add($"It is not undone: {why.TrimEnd('.')}.", Severity.Warning, note => note.RequireInteraction = true);
         else Tell($"Undone: {change.Proposal.Title}", change.Latest, undo: null);
-        if (undone is not null) await undone();
     }
 
     private async Task<string?> EndAsync(ChangeRun run)

@@ -1,0 +1,81 @@
+using Dcron.Core.Calendars;
+using Dcron.Core.Changes;
+using Dcron.Core.Jobs;
+using static Dcron.Core.Tests.Changes.Scene;
+
+namespace Dcron.Core.Tests.Changes;
+
+public sealed class ForecastSpec
+{
+    [Theory]
+    [InlineData("0 3 * * *", "30 3 * * *", "", "Moved 1/1")]
+    [InlineData("0 3 * * *", "0 3 * * *", "'timezone': 'Asia/Tokyo'", "Moved 1/1")]
+    [InlineData("@hourly", "0 */2 * * *", "", "Dropped 12/1")]
+    [InlineData("@hourly", "*/30 * * * *", "", "Added 24/1")]
+    [InlineData("@hourly", "@hourly", "'jitter': '5m'", "Moved 24/1")]
+    [InlineData("@hourly", "@hourly", "'timeout': '5m'", "Altered 24/1")]
+    [InlineData("@hourly", "0 * * * *", "'description': 'words'", "")]
+    [InlineData("@hourly", "@hourly", "'target': {'tags': {'host': 'a'}}", "OtherNode 12/1")]
+    [InlineData("@hourly", "@hourly", "'target': {'tags': {'host': 'z'}}", "LosesNode 24/1")]
+    [InlineData("@hourly", "@hourly", "'target': {'nodes': 'all'}", "MoreNodes 24/1")]
+    [InlineData("0 12 * * *", "30 12 * * *", "", "Repeated 1/1, Moved 1/1")]
+    [InlineData("30 12 * * *", "0 12 * * *", "", "Missed 1/1, Moved 1/1")]
+    [InlineData("0 3 28 * *", "0 3 27 * *", "", "Later 0/1")]
+    public void Tells_what_an_edit_does(string before, string after, string more, string expected) =>
+        Assert.Equal(expected, Told(With(Job("j", before), Job("other", before)), Proposal.Edit(Job("j", before), Job("j", after, more).Definition)));
+
+    [Fact]
+    public void Tells_who_loses_the_only_node_and_what_moves()
+    {
+        var tied = Enumerable.Range(0, 6).Select(i => Job($"tied-{i}", "@daily", "'target': {'tags': {'host': 'a'}}"));
+        var present = With([.. tied, Job("free", "@hourly"), Job("each", "@daily", "'target': {'nodes': 'all'}"), Job("report", "after tied-0")]);
+        var drain = Proposal.Drain("a", "", "");
+
+        Assert.Equal(
+            [
+                "6 jobs lose their only node: 6 runs cannot start", "1 run of 1 job is left out", "1 run of 1 job is on fewer nodes",
+                "About 12 runs of 1 job move to another node",
+            ],
+            Forecast.Of(present, drain, Now).Select(impact => impact.Text));
+        Assert.Equal("GainsNode 6/6, Added 1/1, MoreNodes 1/1, OtherNode 12/1", Told(present.After(drain.Steps), Proposal.Undrain("a")));
+    }
+
+    [Fact]
+    public void Follows_pauses_deletions_and_calendars_down_a_chain()
+    {
+        var first = Job("first", "@hourly", "'labels': {'team': 'x'}");
+        var present = With(first, Job("second", "after first"), Job("third", "after second"), Job("apart", "@daily", "'ignoreBlackouts': true"));
+        var today = new CalendarDefinition { Name = CalendarId.Of("freeze"), Dates = [new(2026, 11, 24)], Blackout = Blackout.OfAll };
+        var (pause, all) = (Proposal.Pause([first], "", "", null), Proposal.PauseAll(null, "", "", null));
+
+        Assert.Equal("Dropped 72/3", Told(present, Proposal.Delete([first])));
+        Assert.Equal("Dropped 6/3", Told(present, Proposal.Pause([first], "", "", Now.AddHours(2))));
+        Assert.Equal("Dropped 72/3", Told(present, Proposal.PauseAll(new JobLabel("team", "x"), "", "", null)));
+        Assert.Equal("Dropped 73/4", Told(present, all));
+        Assert.Equal("Dropped 33/3", Told(present, Proposal.PutCalendar(today)));
+        Assert.Equal("Added 33/3", Told(present.After(Proposal.PutCalendar(today).Steps), Proposal.DeleteCalendar(today.Name)));
+        Assert.Equal("Added 72/3", Told(present.After(pause.Steps), Proposal.Resume([first])));
+        Assert.Equal("", Told(present.After([.. pause.Steps, .. all.Steps]), Proposal.Resume([first])));
+    }
+
+    [Fact]
+    public void Sees_that_another_minute_breaks_a_join_and_survives_a_circle()
+    {
+        var left = Job("left", "@daily");
+        var present = With(left, Job("right", "@daily"), Job("both", "after left right"));
+
+        Assert.Equal("Dropped 1/1, Moved 1/1", Told(present, Proposal.Edit([left], Edit("'minute': 5"))));
+        Assert.Equal("Dropped 2/2", Told(present, Proposal.Edit(left, Job("left", "after both").Definition)));
+    }
+
+    [Fact]
+    public void Counts_jobs_that_are_alike_once_and_says_what_it_could_not_count()
+    {
+        JobView[] jobs = [.. Enumerable.Range(0, 200).Select(i => Job($"j{i}", "* * * * *")), Job("often", "@every 1s")];
+
+        Assert.Equal("Dropped 288000/200, Uncounted 0/1", Told(With(jobs), Proposal.Delete(jobs), most: 2000));
+    }
+
+    private static string Told(Situation present, Proposal proposal, int most = 10_000) =>
+        string.Join(", ", Forecast.Of(present, proposal, Now, most).Select(impact => $"{impact.Kind} {impact.Runs}/{impact.Jobs}"));
+}

@@ -1,0 +1,59 @@
+using Dcron.Core.Changes;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using static Dcron.Core.Tests.Changes.Scene;
+
+namespace Dcron.Core.Tests.Changes;
+
+public sealed class SpreadSpec
+{
+    private static readonly DateTimeOffset Two = new(2026, 11, 25, 2, 0, 0, TimeSpan.Zero);
+
+    [Theory]
+    [InlineData("0 2 * * *", "", 2, 0, 50)]
+    [InlineData("@hourly", "", 2, 0, 50)]
+    [InlineData("30 7 * * *", "'timezone': 'Asia/Kolkata'", 4, 30, 59)]
+    public void Evens_the_hour_by_known_run_times_and_draws_what_it_would_be(string schedule, string zone, int peak, int first, int last)
+    {
+        JobView[] jobs = [.. Enumerable.Range(0, 12).Select(i => Taking(10, Job($"j{i}", schedule, zone)))];
+
+        var spread = Of(jobs, Two);
+
+        Assert.Equal((12, 12, 0, 0), (spread.PeakBefore, spread.Before[9], spread.Before[10], spread.Unknown));
+        Assert.InRange(spread.PeakAfter, 2, peak);
+        var moved = With(jobs).After(spread.Proposal.Steps).Jobs;
+        Assert.All(moved.Values, job => Assert.InRange(int.Parse(job.Definition.Schedule.Text.Replace("@hourly", "0").Split(' ')[0]), first, last));
+        var again = Of([.. jobs.Select(job => job with { Definition = moved[job.Definition.Name].Definition })], Two);
+        Assert.Equal(spread.After.ToList(), again.Before.ToList());
+        Assert.Empty(again.Proposal.Steps);
+    }
+
+    [Fact]
+    public void Goes_around_what_stays_and_says_why_it_does()
+    {
+        var spread = Of(
+            [
+                Taking(20, Job("left", "0 2 * * *")), Job("root", "0 2 * * *"), Job("right", "after root"), Job("both", "after left right"),
+                Job("often", "@every 1s"), Job("jittered", "0 2 * * *", "'jitter': '10s'"), Job("theirs", "0 2 * * *"), Job("free", "0 2 * * *"),
+            ],
+            Two);
+
+        var step = Assert.IsType<ChangeStep.Job>(Assert.Single(spread.Proposal.Steps));
+        Assert.Equal(("free", "20 2 * * *", 5), (step.Thing, step.After!.Schedule.Text, spread.Unknown));
+        Assert.Equal(["left", "root", "often", "jittered"], spread.Proposal.LeftOut.Select(remark => remark.Thing));
+    }
+
+    [Fact]
+    public void Lets_no_job_run_twice_that_has_just_been_due()
+    {
+        var spread = Of([Job("a", "0 12 * * *"), Job("b", "0 12 * * *")], Two.AddHours(10));
+
+        Assert.Empty(spread.Proposal.Steps);
+        Assert.Contains("would run twice", spread.Proposal.LeftOut[0].Text, StringComparison.Ordinal);
+    }
+
+    private static Spread Of(JobView[] jobs, DateTimeOffset hour) => Spread.Of(With(jobs), jobs, job => job.Name.Value != "theirs", hour, Now);
+
+    private static JobView Taking(int minutes, JobView job) =>
+        job with { Last = [new LastOutcome(ExecutionId.Scheduled(job.Definition.Name, Now.AddMinutes(-minutes)), Outcome.Succeeded, "", Now)] };
+}
