@@ -23,7 +23,7 @@ internal sealed class Thousands(int executors, int jobs, Timing timing) : Scenar
             await schedulers.UntilUpAsync(executors);
             report.Add("from their start until all are admitted", since.Elapsed.TotalSeconds, "s");
             await MeasureIdleAsync(schedulers, report);
-            foreach (var path in new[] { "api/nodes", "api/nodes?q=r7&limit=100", "api/node-groups?by=rack", "nodes" }) await TimeAsync(node, path, report);
+            foreach (var path in new[] { "api/nodes", "api/nodes?q=r7", "api/node-groups?by=rack", "nodes" }) await TimeAsync(node, path, report);
 
             await schedulers.ApplyAsync(jobs, Math.Min(executors, Crowd.Pools));
             await schedulers.MeasureAsync(report, "at work", jobs, timing.NextWindow());

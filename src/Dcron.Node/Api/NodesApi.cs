@@ -13,8 +13,6 @@ namespace Dcron.Node.Api;
 /// <summary>The nodes, as the node asked sees them. All views answer without a scheduler.</summary>
 internal static class NodesApi
 {
-    private const string List = "nodes";
-
     private static readonly Parameter[] Filters =
     [
         Parameter.OfText("q", "Only with all of these words, in any case, in the name, the address, the version or the tags.", "eu"),
@@ -27,7 +25,7 @@ internal static class NodesApi
     {
         api.MapGet("/nodes", ListAsync).Needs(Right.See)
             .Describe("listNodes", "The nodes by name, as the node that is asked sees them. It answers without a scheduler.")
-            .Takes([.. Filters, Parameter.Number("limit", "At most so many items; left out: all.", null, 1, JobsApi.MaxLimit), Parameter.Cursor])
+            .Takes(Filters)
             .AnswersList("Node");
         api.MapGet("/node-groups", GroupAsync).Needs(Right.See)
             .Describe("groupNodes", "The nodes counted together by the values of a tag.")
@@ -55,11 +53,10 @@ internal static class NodesApi
 
     private static async Task<IResult> ListAsync(HttpContext http, IDcronClient client)
     {
-        var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status", "limit", "cursor");
-        var (wanted, limit, after) = (Read(query, http.Request), query.Number("limit", int.MaxValue, 1, JobsApi.MaxLimit), query.Place(List));
+        var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status");
+        var wanted = Read(query, http.Request);
         if (query.Refusal is { } refusal) return refusal;
-        var found = wanted.Select((await client.ListNodesAsync(http.RequestAborted)).Where(node => string.CompareOrdinal(node.Name, after) > 0));
-        return new JsonList<NodeView>([.. found.Take(limit)], found.Count > limit ? Cursor.Write(List, found[limit - 1].Name) : null, ViewJsonNodes.Write);
+        return new JsonList<NodeView>([.. wanted.Select(await client.ListNodesAsync(http.RequestAborted))], next: null, ViewJsonNodes.Write);
     }
 
     private static async Task<IResult> GroupAsync(HttpContext http, IDcronClient client)

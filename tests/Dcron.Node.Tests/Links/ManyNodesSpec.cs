@@ -22,17 +22,10 @@ public sealed class ManyNodesSpec : ApiSpec
     [InlineData("status=busy", "a")]
     [InlineData("role=api", "a")]
     [InlineData("q=nobody", "")]
-    public async Task Finds_nodes_page_by_page(string query, string names)
+    public async Task Finds_nodes_among_thousands(string query, string names)
     {
         Client.Nodes = Client.Nodes.AddRange(Many);
-        List<string?> found = [];
-        for (var cursor = ""; cursor is not null;)
-        {
-            var page = (await Host.GetAsync($"/api/nodes?{query}&limit=2{(cursor == "" ? "" : $"&cursor={cursor}")}")).Json;
-            found.AddRange(page.GetProperty("items").EnumerateArray().Select(node => node.GetProperty("name").GetString()));
-            cursor = page.GetProperty("next").GetString();
-        }
-
+        var found = (await Host.GetAsync($"/api/nodes?{query}")).Json.GetProperty("items").EnumerateArray().Select(node => node.GetProperty("name"));
         Assert.Equal(names, string.Join(' ', found));
     }
 

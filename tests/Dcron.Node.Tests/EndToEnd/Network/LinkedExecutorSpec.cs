@@ -48,7 +48,6 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
         // Only what the sleep and the crash struck in the middle of its start.
         var unrun = await Runs.UnrunAsync(Asked, AllLogs);
         Assert.All(unrun, due => Assert.Equal("Lost y", $"{due.GetProperty("outcome")} {due.GetProperty("node")}"));
-        Assert.InRange(unrun.Count, 0, 2);
         (await Asked.Http.PostAsJsonAsync("/api/cluster/down?force=true", new { node = "x", reason = "its disk burns" })).EnsureSuccessStatusCode();
         await UntilLoggedAsync(x, "its disk burns");
     }
@@ -79,6 +78,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
     private async Task SleepUntilTakenOutAsync(NodeProcess node)
     {
         await node.SignalAsync("STOP");
+        var asleep = TimeProvider.System.GetUtcNow();
         await UntilLoggedAsync(Asked, $"Node {node.Name} is taken out of the cluster: no scheduler node heard it");
         await UntilItRunsAsync(TimeSpan.FromSeconds(5));
         await node.SignalAsync("CONT");
@@ -86,7 +86,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
         await UntilAsync("it has ended", () => Task.FromResult(node.HasExited));
         node.Restart();
         await UntilUpAsync("x y");
-        await UntilItRunsAsync();
+        Assert.DoesNotContain(await Runs.UnrunAsync(Asked, AllLogs), due => due.GetProperty("due").GetDateTimeOffset() > asleep);
     }
 
     private async Task CrashAsync(NodeProcess node)
