@@ -80,13 +80,13 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
         return hash;
     }
 
-    private sealed class Seat : IComparable<Seat>
+    private sealed class Seat
     {
+        public static readonly Comparer<Seat> ByName = Comparer<Seat>.Create((a, b) => string.CompareOrdinal(a.Node.Name, b.Node.Name));
+
         public NodeInfo[] Alone { get; } = new NodeInfo[1];
 
         public required NodeInfo Node { get => Alone[0]; set => Alone[0] = value; }
-
-        public int CompareTo(Seat? other) => string.CompareOrdinal(Node.Name, other?.Node.Name);
     }
 
     private sealed class Group(List<Seat> seats) : IReadOnlyList<NodeInfo>
@@ -97,9 +97,9 @@ public sealed class NodeList : IReadOnlyList<NodeInfo>
 
         public NodeInfo[] Only(int index) => seats[index].Alone;
 
-        public void Add(Seat seat) => seats.Insert(~seats.BinarySearch(seat), seat);
+        public void Add(Seat seat) => seats.Insert(~seats.BinarySearch(seat, Seat.ByName), seat);
 
-        public void Remove(Seat seat) => seats.RemoveAt(seats.BinarySearch(seat));
+        public void Remove(Seat seat) => seats.RemoveAt(seats.BinarySearch(seat, Seat.ByName));
 
         public Group Having(ImmutableSortedDictionary<string, string> tags) => new(seats.FindAll(seat => Targeting.HasAll(seat.Node.Tags, tags)));
 
