@@ -18,7 +18,9 @@ internal sealed partial class PartitionRound
             context = partition.Context(now);
         }
 
-        foreach (var job in partition.Jobs.All.ToList()) Decide(job.Name, before => Followed(before!));
+        // Every term begins with this: deciding about all jobs was a quarter of a restart with 100,000.
+        foreach (var job in partition.Jobs.All.Where(j => j.Pause is not null || partition.PauseRules.For(j.Definition) is not null).ToList())
+            Decide(job.Name, before => Followed(before!));
         replies.Add(_ => partition.Held.Hold(
             [.. partition.Jobs.All.Where(j => j.Revoking).Select(j => j.Name)],
             now + partition.Settings.RevocationTimeout,

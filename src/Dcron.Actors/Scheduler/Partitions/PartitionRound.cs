@@ -5,6 +5,7 @@ using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Schedules;
 using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Scheduler.Partitions;
@@ -62,7 +63,8 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     private void Take(ClusterStarted _)
     {
-        foreach (var job in partition.Jobs.All.ToList()) Decide(job.Name, before => JobDecisions.ClusterStarted(before!, context, partition.Settings.DoubtGrace + SettledAfter));
+        foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList())
+            Decide(job.Name, before => JobDecisions.ClusterStarted(before!, context, partition.Settings.DoubtGrace + SettledAfter));
     }
 
     private void Take(NodeReports reports)
