@@ -29,7 +29,7 @@ public enum Fate
 /// <summary>One due time of one job, judged.</summary>
 public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
 {
-    private const string After = "after: ";
+    internal const string After = "after: ";
 
     public DateTimeOffset Due => Entry.Due;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using Dcron.Core.Work;
 
 namespace Dcron.Core.Night;
 
@@ -24,7 +25,7 @@ public static partial class OutputLines
     public static string? Cause(List<string> lines)
     {
         // Frames of a stack are indented, and often have "error" in a name.
-        var end = lines.TakeLast(NearTheEnd).Where(line => !char.IsWhiteSpace(line[0])).ToList();
+        var end = lines.TakeLast(NearTheEnd).Select(Unmarked).Where(line => !char.IsWhiteSpace(line[0])).ToList();
         var cause = (end.FindLast(Error().IsMatch) ?? end.FindLast(Complaint().IsMatch) ?? end.LastOrDefault() ?? lines.LastOrDefault())?.Trim();
         return cause is not null && Preamble().Replace(cause, "") is { Length: > 0 } bare ? bare : cause;
     }
@@ -43,6 +44,9 @@ public static partial class OutputLines
     public static string Plain(string text) => Control().Replace(text, "");
 
     private static IEnumerable<string> Whole(string? output) => Plain(output ?? "").Split('\n', '\r').Select(line => line.TrimEnd()).Where(line => line != "");
+
+    private static string Unmarked(string line) =>
+        line.StartsWith(ShellWork.StderrMark.TrimEnd(), StringComparison.Ordinal) ? (line + "  ")[ShellWork.StderrMark.Length..] : line;
 
     private static string Cut(string line, int from)
     {

@@ -18,7 +18,7 @@ public sealed record Diagnosis(string Text, bool IsShared)
 /// <summary>Follows what did not run up its chain, and puts together what began for the same reason.</summary>
 public static class RootCauses
 {
-    /// <summary>What needs a look first, and of that what touched most jobs.</summary>
+    /// <summary>Broken chains first, then all else that needs a look; of each, what touched most jobs.</summary>
     /// <param name="diagnose">Null: no more is known than the recorded reason.</param>
     public static List<NightGroup> Of(IReadOnlyList<DueFate> notable, JobChains chains, Func<DueFate, Diagnosis?> diagnose)
     {
@@ -52,7 +52,8 @@ public static class RootCauses
 
     private static bool IsOverlap(DueFate due) => due.Entry.Reason.StartsWith("overlap:", StringComparison.Ordinal);
 
-    private static int Rank(NightGroup group) => group.Root.IsBad ? 0 : group.NeedsLook ? 1 : group.Root.Fate == Fate.Ran ? 2 : 3;
+    private static int Rank(NightGroup group) =>
+        group.Root.IsBad ? (group.Downstream.IsEmpty ? 0 : -1) : group.NeedsLook ? 1 : group.Root.Fate == Fate.Ran ? 2 : 3;
 
     // The reason names what began it at the time. Where that has been mended since, what is still broken before the job is the cause now.
     private static DueFate RootOf(DueFate due, Dictionary<(JobId, DateTimeOffset), DueFate> known, JobChains chains)

@@ -38,6 +38,9 @@ public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Differe
         (false, var at) => $"edited by {string.Join(" and ", Authors)}{(at is null ? "" : $", {window.Tell(at.Value)}")}",
     };
 
+    /// <summary>Whether the lines say more than the cause, which has been read by then.</summary>
+    public bool AddsTo(string cause) => Lines.Any(line => line.Trim() != cause);
+
     /// <summary>Both with their output.</summary>
     public static RunComparison Of(ExecutionView failed, ExecutionView? good)
     {
@@ -51,6 +54,8 @@ public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Differe
             new("Arguments", Given(good), Given(failed)),
             new(Revision, good.Revision.ToString(), failed.Revision.ToString()),
         ];
+        // The job's own may be what was edited.
+        if (good.Revision != failed.Revision && all[1].Before == all[1].After) all.RemoveAt(1);
         if ((Length(then), Length(now)) is ({ } was, { } took))
         {
             // No two runs take the same time.

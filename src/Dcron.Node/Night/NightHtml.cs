@@ -43,17 +43,17 @@ internal static class NightHtml
             {Line(Safe(group.Cause), $"color:{colour};font-weight:600")}{Line(Named(group.Consequence()))}
             {Line(Safe(group.Circumstances(window)), Quiet + "font-size:13px")}
             {Line(string.Join(" → ", group.Chain.GroupBy(step => step.Depth, Step).Select(same => string.Join(' ', same))))}
-            {(group.Comparison is { } comparison ? string.Concat(Compared(comparison, window)) : "")}{Line(Named(group.Since), Quiet)}
+            {(group.Comparison is { } comparison ? string.Concat(Compared(comparison, group.Cause, window)) : "")}{Line(Named(group.Since), Quiet)}
             {(link is null || group.Reruns.IsEmpty ? "" : $"<a href=\"{Safe(link)}\" style=\"{Button}\">Open to run the rest</a>")}
             </div>
             """;
     }
 
-    private static IEnumerable<string> Compared(RunComparison comparison, NightWindow window)
+    private static IEnumerable<string> Compared(RunComparison comparison, string cause, NightWindow window)
     {
         yield return Line(comparison.Title + (comparison.LastGood is { } good ? $", {window.Tell(good.Due)}" : ""), Small);
         foreach (var (what, before, after) in comparison.Differences)
-            yield return Line($"{what}: {Safe(before)} → <b>{Safe(after)}</b> {(what == RunComparison.Revision ? Safe(comparison.Edited(window)) : "")}");
+            yield return Line($"{what}: {Safe(before)} → <b>{Safe(after)}</b>&ensp;{(what == RunComparison.Revision ? Safe(comparison.Edited(window)) : "")}");
         foreach (var (field, before, after) in comparison.Edits)
         {
             yield return Line(Safe(field), Mono + Quiet);
@@ -62,7 +62,7 @@ internal static class NightHtml
         }
 
         if (!comparison.Same.IsEmpty) yield return Line($"The same: {string.Join(", ", comparison.Same)}", Quiet + "font-size:13px");
-        if (comparison.Lines.IsEmpty) yield break;
+        if (!comparison.AddsTo(cause)) yield break;
         yield return Line(comparison.LinesTitle, Small);
         yield return Line(string.Join("<br>", comparison.Lines.Select(Safe)), Mono + "padding:10px 12px;border-radius:8px;background:#10151f;color:#dfe5f0");
     }

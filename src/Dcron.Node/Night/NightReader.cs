@@ -91,6 +91,7 @@ internal sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimePr
             Comparison = failed is null ? null : await new LastGoodRun(client, audit, Masks).CompareAsync(job, failed, cancel),
             Since = works ? $"A later run of `{root.Job}` has succeeded."
                 : failed?.Revision < job.Revision ? $"`{root.Job}` has been edited since: a new run uses revision {job.Revision}."
+                : group is { Root.Fate: Fate.Ran, NeedsLook: true } ? "A step that does not follow by itself can be run again from its own page."
                 : "",
         };
     }

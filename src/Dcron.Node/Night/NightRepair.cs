@@ -1,4 +1,5 @@
 using Dcron.Actors.Client;
+using Dcron.Core.Documents;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
@@ -55,7 +56,12 @@ internal sealed class NightRepair(IDcronClient client, TimeProvider clock)
 
     private async Task<Rerun> RunInPlaceAsync(JobView job, DueFate due, string by, CancellationToken cancel)
     {
-        var run = new JobCommand.Run(due.Job, SuffixOf(job, [due])) { InPlaceOf = due.Place, By = by };
+        // An earlier try may have been given inputs, without which this one would do something else.
+        var earlier = due.IsRerun ? await client.FindExecutionAsync(due.Entry.Execution!.Value, cancel) : null;
+        var given = earlier?.Request.Overrides ?? RunOverrides.None;
+        if (given != given.OnlyInputs() || given.Environment.ContainsValue(SecretNames.Mask))
+            return new Rerun(due.Place, null, "it was last run with values of its own; run it again from the page of that execution");
+        var run = new JobCommand.Run(due.Job, SuffixOf(job, [due])) { InPlaceOf = due.Place, By = by, Overrides = given };
         return Told(due, run.Suffix, await client.SendAsync(run, cancel));
     }
 

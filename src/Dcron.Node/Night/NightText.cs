@@ -16,6 +16,8 @@ internal static class NightText
         List<string> lines = [Subject(report), $"{window.Span}. {report.Verdict}.", .. report.Notes];
         foreach (var group in report.Groups)
             lines.AddRange(["", group.Sentence(), .. Details(group, window).Where(line => line.Length > 0).Select(line => "  " + line)]);
+        if (report.Groups.FirstOrDefault(group => !group.Reruns.IsEmpty) is { } first)
+            lines.AddRange(["", $"To run the rest: dcron night {window.Exact} --run-from {first.Reruns[0].Job}"]);
         if (site is not null) lines.AddRange(["", NightLetter.Link(site, report.Question)]);
         return OutputLines.Plain(string.Join('\n', lines)) + "\n";
     }
@@ -38,7 +40,8 @@ internal static class NightText
         }
 
         if (!comparison.Same.IsEmpty) yield return $"  The same: {string.Join(", ", comparison.Same)}";
-        if (!comparison.Lines.IsEmpty) yield return comparison.LinesTitle + ":";
+        if (!comparison.AddsTo(group.Cause)) yield break;
+        yield return comparison.LinesTitle + ":";
         foreach (var line in comparison.Lines) yield return $"  | {line}";
     }
 }

@@ -20,7 +20,7 @@ internal static class OutputSearch
     /// <summary>A page may be empty: only one without a next is the last.</summary>
     public static async Task<Page<OutputHit>> StepAsync(IDcronClient client, string text, string? cursor, CancellationToken cancel)
     {
-        var page = await client.FindExecutionsAsync(ExecutionQuery.All, cursor, RunsAStep, cancel);
+        var page = await client.FindExecutionsAsync(new ExecutionQuery { Output = text }, cursor, RunsAStep, cancel);
         var runs = await Task.WhenAll(page.Items.Select(run => client.FindExecutionAsync(run.Id, cancel)));
         var hits = runs.OfType<ExecutionView>().Select(run =>
             new OutputHit(run.Id, run.Outcome, [.. run.Attempts.SelectMany(attempt => OutputLines.With(attempt.Output, text)).Distinct().Take(MaxLines)]));

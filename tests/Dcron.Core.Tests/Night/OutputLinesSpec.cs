@@ -11,6 +11,7 @@ public sealed class OutputLinesSpec
     [InlineData("2026-10-26 03:00:01,123 \e[31mERROR\e[0m the bank said no\r\nbye\r\n", "the bank said no")]
     [InlineData("cp: cannot stat 'a'\ncleaning up\n", "cp: cannot stat 'a'")]
     [InlineData("10%\r20%\rkein Platz\a\n\n", "kein Platz")]
+    [InlineData("stderr: fatal: no disk\nstderr: \n", "no disk")]
     [InlineData(" \n", null)]
     public void Finds_the_line_that_tells_why(string output, string? cause) => Assert.Equal(cause, OutputLines.Cause(OutputLines.Of(output)));
 
