@@ -78,7 +78,7 @@ public sealed partial class TimelinePage
 
     private TimeSpan Marks => Window.Date is not null ? TimeSpan.FromHours(3) : Window.Step * 15;
 
-    private string Numbers => (running.Count > 0 ? $"{running.Count} running, " : "") + StepWords.Counts(view!.Steps.Joined(view.Steps.Length)[0]);
+    private string Numbers => filter.Outcome is null ? FormattableString.Invariant($"{running.Count:N0} running, {sum!.Planned:N0} planned") : "";
 
     protected override IDisposable? Subscribe() => Ticker.Watch(() => Window.To > readAt && Clock.GetUtcNow() - readAt > BetweenReads ? ShowAsync() : Task.CompletedTask);
 
