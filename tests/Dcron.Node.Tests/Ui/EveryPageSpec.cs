@@ -28,7 +28,7 @@ public sealed class EveryPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync(address, dark: true);
         await page.AssertAccessibleAsync();
         await page.AssertFocusIsSeenAsync();
-        await page.Page.Locator("h1").FocusAsync();
+        await page.Page.EvaluateAsync("() => { document.activeElement.blur(); scrollTo(0, 0); }");
         await page.AssertEveryLookAsync(name);
         await page.AssertKeysReachAllAsync();
         await page.Page.SetViewportSizeAsync(390, 844);
