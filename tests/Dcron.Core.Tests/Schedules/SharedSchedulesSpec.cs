@@ -1,0 +1,28 @@
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Tests.Schedules;
+
+public sealed class SharedSchedulesSpec
+{
+    // Of several, since a spec beside this one may take the place of one.
+    [Fact]
+    public void Jobs_with_the_same_schedule_have_it_once() =>
+        Assert.Contains(Enumerable.Range(0, 5), minute => ReferenceEquals(Read($"{minute} 3 * * *", "a"), Read($"{minute} 3 * * *", "b")));
+
+    [Theory]
+    [InlineData("H H * * *")]
+    [InlineData("~ ~ * * *")]
+    public void What_depends_on_the_name_is_not_shared(string text) => Assert.NotEqual(First(Read(text, "a")), First(Read(text, "b")));
+
+    [Fact]
+    public void A_zone_makes_another_schedule_and_a_wrong_one_stays_wrong()
+    {
+        Assert.NotEqual(First(Read("7 3 * * *", "a")), First(Read("7 3 * * *", "a", "Asia/Tokyo")));
+        for (var again = 0; again < 2; again++) Assert.Throws<FormatException>(() => Read("7 3 * * *", "a", "Nowhere/Land"));
+    }
+
+    private static Schedule Read(string text, string job, string? zone = null) => ScheduleParser.Parse(text, zone, JobId.Of(job));
+
+    private static DateTimeOffset? First(Schedule schedule) => schedule.Next(DateTimeOffset.UnixEpoch);
+}

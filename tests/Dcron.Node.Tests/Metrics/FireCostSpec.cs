@@ -1,0 +1,64 @@
+using System.Globalization;
+using System.Net.Http.Json;
+using Akka.Persistence.Etcd.Tests.Servers;
+using Dcron.Node.Tests.EndToEnd;
+
+namespace Dcron.Node.Tests.Metrics;
+
+/// <summary>
+/// What a fire costs a real node on SQLite, in bytes, which unlike seconds are much the same on every machine. The bounds are generous: at this
+/// rate what a node does anyway weighs more than in <c>./build.sh bench fires</c>.
+/// </summary>
+[Collection(EndToEndCollection.Name)]
+public sealed class FireCostSpec
+{
+    private const int MostAllocated = 15_000, MostWritten = 1500;
+    private const int Jobs = 2000, WarmUp = 5 * Jobs, Measured = 5 * Jobs;
+
+    [Fact]
+    public async Task A_fire_allocates_and_writes_little()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "what Linux tells of processes");
+        var (folder, ports) = (Directory.CreateTempSubdirectory("dcron-cost-").FullName, FreePorts.Next(2));
+        try
+        {
+            // From the first end on, as under lasting load.
+            string[] packed = ["dcron.history.pack-above=0"];
+            await using var node = NodeProcess.Start("cost", ports[0], ports[1], folder, packed, NodeProcess.Conf("single.conf"));
+            await node.UntilReadyAsync();
+            var jobs = Enumerable.Range(0, Jobs).Select(i => new { name = $"job-{i}", schedule = "* * * * * *", work = new { kind = "noop" } });
+            (await node.Http.PostAsJsonAsync("/api/jobs:apply", jobs)).EnsureSuccessStatusCode();
+
+            var before = await CountAsync(node, (await CountAsync(node, 0)).Fires + WarmUp);
+            var after = await CountAsync(node, before.Fires + Measured);
+
+            var fires = after.Fires - before.Fires;
+            var (allocated, written) = ((after.Allocated - before.Allocated) / fires, (after.Written - before.Written) / fires);
+            TestContext.Current.TestOutputHelper!.WriteLine($"a fire allocates {allocated:0} bytes and writes {written:0}");
+            Assert.InRange(allocated, 1, MostAllocated);
+            Assert.InRange(written, 1, MostWritten);
+        }
+        finally
+        {
+            await Folders.DeleteAsync(folder);
+        }
+    }
+
+    // Once there were so many fires. Written is what was handed to the system, whatever its file system makes of that.
+    private static async Task<(double Fires, double Allocated, double Written)> CountAsync(NodeProcess node, double least)
+    {
+        using var patience = new CancellationTokenSource(TimeSpan.FromMinutes(3), TimeProvider.System);
+        // Seldom, since the answers are counted too.
+        using var pace = new PeriodicTimer(TimeSpan.FromSeconds(1), TimeProvider.System);
+        while (true)
+        {
+            var metrics = (await node.Http.GetStringAsync("/metrics")).Split('\n');
+            if (Sum(metrics, "dcron_attempts_ended_total") is var fires && fires >= least)
+                return (fires, Sum(metrics, "dotnet_gc_heap_total_allocated_bytes"), Sum(await File.ReadAllLinesAsync($"/proc/{node.Id}/io"), "wchar:"));
+            await pace.WaitForNextTickAsync(patience.Token);
+        }
+    }
+
+    private static double Sum(string[] lines, string name) =>
+        lines.Where(line => line.StartsWith(name, StringComparison.Ordinal)).Sum(line => double.Parse(line.Split(' ')[1], CultureInfo.InvariantCulture));
+}
