@@ -19,7 +19,14 @@ public static class DueTimes
     /// <summary>The same without those that a calendar excludes.</summary>
     public static IEnumerable<DateTimeOffset> Running(JobDefinition job, DateTimeOffset after, DateTimeOffset through) => Looks(job, after, through).OfType<DateTimeOffset>();
 
-    /// <summary>The same with a null for each stretch that a calendar excludes: for whoever looks at no more than so many.</summary>
+    /// <summary>The first of these; null: there is none. Asked for each fire, so without a calendar it allocates nothing.</summary>
+    public static DateTimeOffset? FirstRunning(JobDefinition job, DateTimeOffset after, DateTimeOffset through)
+    {
+        var first = job.Exclusions is null ? job.NextDue(after) : Looks(job, after, through).FirstOrDefault(due => due is not null);
+        return first <= through ? first : null;
+    }
+
+    /// <summary>Those that run, with a null for each stretch that a calendar excludes: for whoever looks at no more than so many.</summary>
     public static IEnumerable<DateTimeOffset?> Looks(JobDefinition job, DateTimeOffset after, DateTimeOffset through)
     {
         while (job.NextDue(after) is { } due && due <= through)

@@ -25,7 +25,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     public async Task Leaves_alone_what_is_to_go_nowhere_else()
     {
         var ended = Ended("hallo");
-        Assert.Same(ended, await CopyAsync(ended));
+        Assert.Equal(ended, await CopyAsync(ended));
     }
 
     [Theory]

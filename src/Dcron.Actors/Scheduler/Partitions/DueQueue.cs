@@ -7,6 +7,7 @@ internal sealed class DueQueue
 {
     private readonly PriorityQueue<JobId, DateTimeOffset> queue = new();
     private readonly Dictionary<JobId, DateTimeOffset> wakes = [];
+    private readonly List<JobId> due = [];
 
     /// <summary>Replaces the wake-up of a job; null: none.</summary>
     public void Set(JobId job, DateTimeOffset? wake)
@@ -41,10 +42,10 @@ internal sealed class DueQueue
     /// <summary>The job of the earliest wake-up; null: there is none.</summary>
     public JobId? NextJob => Next is null ? null : queue.Peek();
 
-    /// <summary>Takes out every job whose wake-up has come.</summary>
+    /// <summary>Takes out every job whose wake-up has come. The list is good until the next call.</summary>
     public List<JobId> TakeDue(DateTimeOffset now)
     {
-        var due = new List<JobId>();
+        due.Clear();
         while (Next is { } at && at <= now)
         {
             var job = queue.Dequeue();

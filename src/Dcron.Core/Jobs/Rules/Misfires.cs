@@ -64,7 +64,7 @@ public static class Misfires
         var latest = job.Misfire.Policy switch
         {
             CatchUp.Skip => start,
-            CatchUp.Latest => DueTimes.Running(job, due, inWindow).Select(job.StartOf).Append(inWindow).First(),
+            CatchUp.Latest => DueTimes.FirstRunning(job, due, inWindow) is { } next ? job.StartOf(next) : inWindow,
             CatchUp.All => inWindow,
             _ => throw new ArgumentOutOfRangeException(nameof(job), job.Misfire.Policy, "Unknown misfire policy."),
         };
