@@ -65,7 +65,9 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
     {
         string?[] parts =
         [
-            Letter is not null ? $"the night's letter at {Letter}" : Listed("", Kinds.Select(AlertWords.Word)) ?? "all alerts",
+            Letter is not null
+                ? $"the night's letter, {ScheduleWords.Of(Letter)} ({Letter.TimeZone})"
+                : Listed("alerts of kind ", Kinds.Select(AlertWords.Word)) ?? "all alerts",
             Listed("jobs ", Jobs), Listed("with ", Labels), Listed("without ", ExceptLabels), Listed("of ", Owners), Listed("to ", To),
             Quiet is null ? null : $"quiet {Quiet}",
         ];

@@ -28,12 +28,16 @@ public sealed record JobSight(JobDefinition Definition, DateTimeOffset CreatedAt
 /// <param name="IsExecution">False: it was skipped before it had one.</param>
 public sealed record Setback(AlertKind Kind, LastOutcome End, bool IsExecution = true)
 {
+    private const string OfChain = "after: ";
+
+    public string Cause => Says(End, OfChain) ? End.Reason[OfChain.Length..] : End.Reason;
+
     public static Setback? Of(LastOutcome end) => end.Outcome switch
     {
         Outcome.Failed or Outcome.TimedOut => new Setback(AlertKind.Failed, end),
         Outcome.Lost => new Setback(AlertKind.Lost, end),
         Outcome.Skipped when Says(end, "no eligible node:") => new Setback(AlertKind.NoNode, end),
-        Outcome.Skipped when Says(end, "after:") || Says(end, "misfire:") => new Setback(AlertKind.Skipped, end),
+        Outcome.Skipped when Says(end, OfChain) || Says(end, "misfire:") => new Setback(AlertKind.Skipped, end),
         _ => null,
     };
 

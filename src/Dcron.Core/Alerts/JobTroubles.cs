@@ -32,7 +32,7 @@ public sealed class JobTroubles
         foreach (var (end, setback) in ends.Where(x => x.End.At > seen && x.End.At >= job.CreatedAt).OrderBy(x => x.End.At))
         {
             var before = raised.Count;
-            if (setback is not null) Raise(setback.Kind, end.At, end.Reason, setback.IsExecution ? end.Execution : null);
+            if (setback is not null) Raise(setback.Kind, end.At, setback.Cause, setback.IsExecution ? end.Execution : null);
             else if (end.Outcome == Outcome.Succeeded) Close(open => IsMendedBy(open, end), end.At, end.Execution);
             if (raised.Count > before) watch = watch with { Seen = end.At };
         }

@@ -70,7 +70,7 @@ public sealed class JobTroublesSpec
         foreach (var job in chain.Jobs) Look(Sight(job, chain.Events), chain.Now);
 
         Assert.Equal(["b failed", "c did not run"], told.Select(alert => AlertWords.Headline(alert)).Order());
-        Assert.Contains("'b' failed", told.Single(alert => alert.Subject == "c").Cause);
+        Assert.StartsWith("'b' failed", told.Single(alert => alert.Subject == "c").Cause);
     }
 
     [Theory]

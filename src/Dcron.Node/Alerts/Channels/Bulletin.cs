@@ -1,5 +1,4 @@
 using Dcron.Core.Alerts;
-using Dcron.Core.Schedules;
 
 namespace Dcron.Node.Alerts.Channels;
 
@@ -46,7 +45,7 @@ internal sealed record Bulletin(AlertMessage Message, string Cluster, Uri? Site)
         [
             ("Which", many ? Names(same.Select(alert => alert.Subject)) : ""),
             (first.Kind == AlertKind.Recovered ? "Over" : "Cause", first.Cause),
-            ("When", Instants.Text(first.At)),
+            ("When", $"{first.At.UtcDateTime:ddd d MMM HH:mm:ss} UTC"),
             ("Node", first.IsAboutJob ? Names(same.Select(alert => alert.Node).Where(node => node.Length > 0)) : ""),
             ("Downstream", Names(same.SelectMany(alert => alert.Downstream).Except(same.Select(alert => alert.Subject)))),
             ("Output of", many && first.Output.Length > 0 ? first.Subject : ""),
