@@ -21,6 +21,7 @@ internal sealed class Crowd(string seed, int first, int count) : IDisposable
     private readonly Process process = Process.Start(
         new ProcessStartInfo("dotnet", [typeof(Crowd).Assembly.Location, Verb, seed, $"{first}", $"{count}"])
         {
+            UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         })!;

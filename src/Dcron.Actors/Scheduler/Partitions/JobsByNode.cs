@@ -26,7 +26,7 @@ internal sealed class JobsByNode(JobTable jobs, KnownNodes nodes)
         }
 
         var found = Of(on);
-        found.UnionWith(nodes.ArmedInThisRound(on));
+        found.UnionWith(nodes.OrderedInThisRound(on));
         return [.. found.Select(jobs.Find).OfType<JobState>().Where(job => JobTable.IsOn(job, on))];
     }
 

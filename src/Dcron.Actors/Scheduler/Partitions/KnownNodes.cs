@@ -26,8 +26,15 @@ internal sealed class KnownNodes
 
     public void Await(IEnumerable<Incarnation> processes) => awaited = [.. processes.Where(process => !slots.ContainsKey(process))];
 
-    public IEnumerable<JobId> ArmedInThisRound(Incarnation on) =>
-        slots.TryGetValue(on, out var slot) ? slot.Orders.OfType<Order.Arm>().Select(arm => arm.Attempt.Id.Execution.Job) : [];
+    /// <summary>Among them are all jobs that this round has placed there: what one decision plans and revokes is only disarmed.</summary>
+    public IEnumerable<JobId> OrderedInThisRound(Incarnation on)
+    {
+        foreach (var order in slots.GetValueOrDefault(on)?.Orders ?? [])
+        {
+            if (order is Order.Arm arm) yield return arm.Attempt.Id.Execution.Job;
+            else if (order is Order.Disarm disarm) yield return disarm.Attempt.Execution.Job;
+        }
+    }
 
     /// <param name="predecessors">Earlier processes of the node, for whose work it answers.</param>
     public void Ready(NodeInfo node, IActorRef link, long session, ImmutableArray<Incarnation> predecessors)
