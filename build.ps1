@@ -18,27 +18,36 @@ function Run {
 # Whoever reads the last line learns it there, too.
 function Assert-Built { if ($LASTEXITCODE -ne 0) { '0 passed, 1 failed'; exit 1 } }
 
-function Build-Tests {
-    Deps
-    dotnet build Dcron.sln --configuration Debug --verbosity quiet; Assert-Built
-}
-
-function Run-Tests {
-    dotnet tests/Dcron.Suite/bin/Debug/net10.0/Dcron.Suite.dll @args
-    exit $LASTEXITCODE
+# Compiler, tests and their nodes share few processors and live briefly: profiling, spinning and mapping new code twice cost them more than they give.
+function Spare-Processors {
+    $env:DOTNET_TieredPGO = 0
+    $env:DOTNET_ThreadPool_UnfairSemaphoreSpinLimit = 0
+    $env:DOTNET_EnableWriteXorExecute = 0
 }
 
 function Test {
-    Build-Tests
-    Run-Tests @Rest
+    Spare-Processors
+    Deps
+    dotnet build Dcron.sln --configuration Debug --verbosity quiet; Assert-Built
+    dotnet tests/Dcron.Suite/bin/Debug/net10.0/Dcron.Suite.dll @Rest
+    exit $LASTEXITCODE
 }
 
-# Nodes start faster when they need not be compiled first, so what runs here is what is shipped.
+# What is tested is what is shipped. All is compiled once, since every step has the same options; the suite builds the tests while chaos runs.
 function Ci {
-    Build-Tests
-    Publish-Node; Assert-Built
+    $options = '-p:Configuration=Release', '-p:UseCurrentRuntimeIdentifier=true', '-p:AppendRuntimeIdentifierToOutputPath=false', '-p:SelfContained=false',
+        '-p:PublishReadyToRun=true', '--verbosity', 'quiet'
+    Spare-Processors
+    Deps
+    dotnet restore Dcron.sln @options; Assert-Built
+    $options += '--no-restore'
+    dotnet publish src/Dcron.Node @options --output artifacts/dcrond; Assert-Built
+    dotnet publish src/Dcron.Cli @options --output artifacts/dcron; Assert-Built
+    dotnet build tests/Dcron.Chaos @options; Assert-Built
+    dotnet build tests/Dcron.Suite @options; Assert-Built
     $env:DCRON_PUBLISHED = "$PWD/artifacts"
-    Run-Tests --chaos
+    dotnet tests/Dcron.Suite/bin/Release/net10.0/Dcron.Suite.dll --ci @options
+    exit $LASTEXITCODE
 }
 
 function Explore {

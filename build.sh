@@ -13,7 +13,7 @@ usage: ./build.sh VERB [arguments]
   explore [seconds]  try new scenarios for that long (300), each, to find a broken promise: the simulations of scheduler and membership, then all lists of jobs
   chaos [options]    run a real cluster under faults for two minutes and check what came of it; --help tells the options
   takeover [options] strike a real cluster again and again and measure its takeovers; --help tells the options
-  ci                 all tests, and then two minutes of chaos, which count as one more
+  ci                 all tests on what is shipped; two minutes of chaos and a short benchmark count as one each
   bench [arguments]  run the benchmark program
   publish            put dcrond and dcron into artifacts/dcrond and artifacts/dcron
   pack               put the package Akka.Persistence.Etcd into artifacts/packages, and look into it
@@ -33,28 +33,35 @@ fail() {
   exit 1
 }
 
+# Compiler, tests and their nodes share few processors and live briefly: profiling, spinning and mapping new code twice cost them more than they give.
+spare_processors() {
+  export DOTNET_TieredPGO=0 DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_EnableWriteXorExecute=0
+}
+
 # Installing waits for the network while building has the processors.
-build_tests() {
+do_test() {
+  spare_processors
   do_deps &
   dotnet build Dcron.sln --configuration Debug --verbosity quiet || fail
   wait
-}
-
-run_tests() {
   exec dotnet tests/Dcron.Suite/bin/Debug/net10.0/Dcron.Suite.dll "$@"
 }
 
-do_test() {
-  build_tests
-  run_tests "$@"
-}
-
-# Nodes start faster when they need not be compiled first, so what runs here is what is shipped.
+# What is tested is what is shipped. All is compiled once, since every step has the same options; the suite builds the tests while chaos runs.
 do_ci() {
-  build_tests
-  publish_node || fail
-  export DCRON_PUBLISHED=$PWD/artifacts
-  run_tests --chaos
+  local options=(-p:Configuration=Release -p:UseCurrentRuntimeIdentifier=true -p:AppendRuntimeIdentifierToOutputPath=false -p:SelfContained=false
+    -p:PublishReadyToRun=true --verbosity quiet)
+  spare_processors
+  do_deps &
+  dotnet restore Dcron.sln "${options[@]}" || fail
+  options+=(--no-restore)
+  dotnet publish src/Dcron.Node "${options[@]}" --output artifacts/dcrond || fail
+  dotnet publish src/Dcron.Cli "${options[@]}" --output artifacts/dcron || fail
+  dotnet build tests/Dcron.Chaos "${options[@]}" || fail
+  dotnet build tests/Dcron.Suite "${options[@]}" || fail
+  wait
+  echo "published after $SECONDS s"
+  DCRON_PUBLISHED=$PWD/artifacts exec dotnet tests/Dcron.Suite/bin/Release/net10.0/Dcron.Suite.dll --ci "${options[@]}"
 }
 
 do_explore() {

@@ -1,34 +1,61 @@
+using System.Collections.Concurrent;
 using Dcron.Suite;
 
-// Run by build.sh and build.ps1 when all is built. Its last line is the sum. Arguments: parts of the names of projects (all), and --chaos for
-// two minutes of chaos after them, which count as one more test.
-const int AtOnce = 2;
-
-var withChaos = args.Contains("--chaos");
-string[] wanted = [.. args.Where(a => a != "--chaos")];
+// Run by build.sh and build.ps1. Its last line is the sum. Arguments: parts of the names of projects that are built (all). Or, once the programs are
+// published, --ci and the options with which to build the tests: then chaos and a short benchmark run too, and count as a test each.
+var isCi = args is ["--ci", ..];
 if (Directory.Exists(TestProject.Results)) Directory.Delete(TestProject.Results, recursive: true);
 Directory.CreateDirectory(TestProject.Results);
 
-// Tests and their nodes live for seconds: what the runtime spends on making code faster for later never pays.
-Environment.SetEnvironmentVariable("DOTNET_TieredPGO", "0");
+// Tests and their nodes live for seconds: what the runtime spends on making code faster for later pays only for the hottest.
 Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "0x1000");
-Environment.SetEnvironmentVariable("DOTNET_ThreadPool_UnfairSemaphoreSpinLimit", "0");
 
 var results = new List<Result>();
 var projects = Directory.GetDirectories("tests", "*.Tests").Select(folder => new TestProject(Path.GetFileName(folder)))
-    .Where(project => wanted.Length == 0 || wanted.Any(project.Name.Contains))
-    // The largest takes longest. Much of its time it waits for nodes and browsers; the others have the processors meanwhile.
-    .OrderByDescending(project => project.Size);
-await Parallel.ForEachAsync(projects, new ParallelOptions { MaxDegreeOfParallelism = AtOnce }, async (project, _) => Tell(await project.RunAsync()));
+    .Where(project => isCi || args.Length == 0 || args.Any(project.Name.Contains)).ToList();
 
-foreach (var (name, seconds) in results.SelectMany(result => result.Slowest).OrderByDescending(test => test.Seconds).Take(10)) Console.WriteLine($"{seconds,6:0.0} s {name}");
-if (withChaos) Tell(await Chaos.RunAsync());
+// Chaos judges nothing by the speed of the machine, and the compiler has no deadline: so these two share the processors.
+var chaos = isCi ? TellAsync(Chaos.RunAsync()) : Task.CompletedTask;
+if (!isCi || await BuildAsync()) await TestAsync();
+await chaos;
+
+foreach (var (name, seconds) in results.SelectMany(result => result.Slowest).OrderByDescending(test => test.Seconds).Take(10))
+    Console.WriteLine($"{seconds,6:0.0} s {name}");
 
 // That nothing ran is a failure too.
 var (passed, failed) = (results.Sum(result => result.Passed), results.Sum(result => result.Failed));
 if (passed + failed == 0) failed = 1;
 Console.WriteLine($"{passed} passed, {failed} failed");
 return failed == 0 ? 0 : 1;
+
+async Task<bool> BuildAsync()
+{
+    var built = await Dotnet.CountAsync("building the tests", ["build", "Dcron.sln", .. args[1..]]);
+    Tell(built with { Passed = 0 });
+    if (built.Failed > 0) return false;
+    foreach (var project in projects) Precompiled.CopyInto(project.Folder);
+    return true;
+}
+
+// Two at a time. The largest takes longest, and its nodes and browsers have deadlines: it begins as soon as chaos is over, and not before.
+async Task TestAsync()
+{
+    var waiting = new ConcurrentQueue<Func<Task<Result>>>();
+    foreach (var project in projects.OrderByDescending(project => project.Size)) waiting.Enqueue(project.RunAsync);
+    if (isCi) waiting.Enqueue(() => Dotnet.CountAsync("bench --short", Dotnet.ProgramOf("Dcron.Benchmarks", "bench"), "--short"));
+    if (!waiting.TryDequeue(out var largest)) return;
+    var beside = RunWaitingAsync();
+    await chaos;
+    await TellAsync(largest());
+    await Task.WhenAll(beside, RunWaitingAsync());
+
+    async Task RunWaitingAsync()
+    {
+        while (waiting.TryDequeue(out var run)) await TellAsync(run());
+    }
+}
+
+async Task TellAsync(Task<Result> running) => Tell(await running);
 
 void Tell(Result result)
 {

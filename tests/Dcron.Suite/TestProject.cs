@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using System.Globalization;
 using System.Xml.Linq;
 
@@ -9,7 +8,9 @@ internal sealed record TestProject(string Name)
 {
     public const string Results = "artifacts/test-results";
 
-    private string Program => Path.Combine("tests", Name, "bin", "Debug", "net10.0", Name + ".dll");
+    private string Program => Dotnet.ProgramOf(Name);
+
+    public string Folder => Path.GetDirectoryName(Program)!;
 
     public long Size => File.Exists(Program) ? new FileInfo(Program).Length : 0;
 
@@ -17,13 +18,12 @@ internal sealed record TestProject(string Name)
     {
         var trx = Path.Combine(Results, Name + ".trx");
         var since = TimeProvider.System.GetTimestamp();
-        using var process = Process.Start(new ProcessStartInfo("dotnet", [Program, "-noLogo", "-noColor", "-reporter", "quiet", "-trx", trx]) { UseShellExecute = false })!;
-        await process.WaitForExitAsync();
+        var endedWell = await Dotnet.RunAsync(Program, "-noLogo", "-noColor", "-reporter", "quiet", "-trx", trx);
 
         var tests = File.Exists(trx) ? XDocument.Load(trx).Descendants().ToLookup(element => element.Name.LocalName) : null;
         var (passed, failed) = (Count("passed"), Count("failed"));
         // A run that crashed, or that found no test, is a failure that no counter shows.
-        if (failed == 0 && (process.ExitCode != 0 || passed == 0)) failed = 1;
+        if (failed == 0 && (!endedWell || passed == 0)) failed = 1;
         return new Result(Name, passed, failed, TimeProvider.System.GetElapsedTime(since))
         {
             Slowest = [.. (tests?["UnitTestResult"] ?? []).Select(test => (test.Attribute("testName")!.Value, Seconds(test))).OrderByDescending(test => test.Item2).Take(10)],

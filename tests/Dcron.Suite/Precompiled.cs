@@ -1,0 +1,28 @@
+using System.Reflection.Metadata;
+using System.Reflection.PortableExecutable;
+
+namespace Dcron.Suite;
+
+/// <summary>Publishing has compiled the libraries to machine code. Tests that get those files need not do it again, in each process that they start.</summary>
+internal static class Precompiled
+{
+    private static readonly string[] Published = ["artifacts/dcrond", "artifacts/dcron"];
+
+    /// <summary>Replaces each library of a folder by the published one that was made from the very same build of it.</summary>
+    public static void CopyInto(string folder)
+    {
+        foreach (var published in Published.SelectMany(program => Directory.GetFiles(program, "*.dll")))
+        {
+            var own = Path.Combine(folder, Path.GetFileName(published));
+            if (File.Exists(own) && BuildOf(own) is { } build && build == BuildOf(published)) File.Copy(published, own, overwrite: true);
+        }
+    }
+
+    private static Guid? BuildOf(string library)
+    {
+        using var file = new PEReader(File.OpenRead(library));
+        if (!file.HasMetadata) return null;
+        var metadata = file.GetMetadataReader();
+        return metadata.GetGuid(metadata.GetModuleDefinition().Mvid);
+    }
+}
