@@ -61,7 +61,9 @@ public static class NightWords
         var entry = group.Root.Entry;
         var node = entry.Node is { } name && group.Roots.All(root => root.Entry.Node == name) ? $" · on {name}" : "";
         var reason = group.Root.Fate == Fate.Failed && entry.Reason.Length > 0 && entry.Reason != group.Cause ? $" · {entry.Reason}" : "";
-        return $"Due {first}{(first == last ? "" : $" to {last}")}{node}{reason}";
+        // Else a second try that fails at once would look as if the button had done nothing.
+        var again = group.Root is { IsRerun: true, Entry.StartedAt: { } at } ? $" · run again {window.Tell(at)}" : "";
+        return $"Due {first}{(first == last ? "" : $" to {last}")}{again}{node}{reason}";
     }
 
     public static string Names(IReadOnlyList<JobId> jobs)

@@ -33,6 +33,7 @@ public sealed class NightReaderSpec
                 "`holiday` was left out: calendar 'bank': a holiday.", "`resting` was left out: paused by Ada: new disk.",
             ],
             report.Groups.Select(NightWords.Sentence));
+        Assert.Equal("Due Mon 20 Oct 03:00 · run again Mon 20 Oct 04:00 · on n1", report.Groups[3].Circumstances(PastNight.All.Window));
         Assert.Equal([50, 1, 0, 0, 0, 0], report.Groups.Select(group => group.Reruns.Length));
     }
 
