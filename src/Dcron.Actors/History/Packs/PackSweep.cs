@@ -18,6 +18,9 @@ internal sealed class PackSweep(IRowStore rows, int bucket, IEnumerable<JobId>? 
     /// <summary>Bytes of entries on the bucket's shelf that were looked through.</summary>
     public long Length { get; private set; }
 
+    /// <summary>Bytes of the log that were written again.</summary>
+    public long LogRewritten { get; private set; }
+
     /// <returns>False: another node changed the same packs meanwhile.</returns>
     public async Task<bool> TryAsync(CancellationToken cancel)
     {
@@ -78,6 +81,7 @@ internal sealed class PackSweep(IRowStore rows, int bucket, IEnumerable<JobId>? 
         }
 
         if (isWhole) return pack;
+        if (pack.Shelf == Shelves.Log) LogRewritten += pack.Data.Length;
         return builder.Build().SingleOrDefault() is { } rest ? pack with { First = rest.First, Data = rest.Data } : null;
     }
 

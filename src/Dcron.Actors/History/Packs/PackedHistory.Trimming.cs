@@ -8,6 +8,9 @@ public sealed partial class PackedHistory
     private const int JobsPerTransaction = 20;
     private const int MaxSweeps = 5;
 
+    /// <summary>Where jobs keep next to nothing, the sweep of each bucket would write all of the log again: beyond this it is folded.</summary>
+    private const int MaxLogRewritten = 64 * 1024;
+
     // Trimming one job means looking through its bucket, which then rests: so all of it takes a twentieth of a core at most. Below some 8 million
     // packed ends the rest is over before the next minute's plan.
     private const int SweptBytesPerSecond = 20_000;
@@ -71,7 +74,9 @@ public sealed partial class PackedHistory
             for (var turn = 0; turn < MaxSweeps; turn++)
             {
                 var sweep = new PackSweep(rows, bucket, jobs, through, retentionOf);
-                if (await sweep.TryAsync(cancel)) return sweep;
+                if (!await sweep.TryAsync(cancel)) continue;
+                if (sweep.LogRewritten > MaxLogRewritten) await log.FoldAsync(cancel);
+                return sweep;
             }
 
             throw new InvalidOperationException($"Other nodes changed the same part of the history {MaxSweeps} times in a row while it was trimmed.");
