@@ -43,11 +43,6 @@ internal static class Records
         Keep = skip.Keep is { } keep ? keep.ToCore() : null,
     };
 
-    public static Proto.RecordAttempts ToProto(this RecordAttempts record) =>
-        new() { From = record.From.Value, Number = record.Number, Records = { record.Records.Write(ToProto) } };
-
-    public static RecordAttempts ToCore(this Proto.RecordAttempts record) => new(Process(record.From), record.Number, record.Records.Read(ToCore));
-
     public static Proto.AttemptsRecorded ToProto(this AttemptsRecorded recorded) => new() { To = recorded.To.Value, Number = recorded.Number };
 
     public static AttemptsRecorded ToCore(this Proto.AttemptsRecorded recorded) => new(Process(recorded.To), recorded.Number);

@@ -53,7 +53,7 @@ internal static class WireTable
         Row("sb", Beats.ToProto, Proto.SchedulerBeat.Parser, Beats.ToCore),
 
         // History.
-        Row("ra", Records.ToProto, Proto.RecordAttempts.Parser, Records.ToCore),
+        Ends.RecordBatches.Row("ra"),
         Row("ar", Records.ToProto, Proto.AttemptsRecorded.Parser, Records.ToCore),
         Row("rs", Records.ToProto, Proto.RecordFromScheduler.Parser, Records.ToCore),
         Row("sr", Records.ToProto, Proto.SchedulerRecorded.Parser, Records.ToCore),

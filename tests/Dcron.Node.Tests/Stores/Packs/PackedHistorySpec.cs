@@ -143,7 +143,7 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         Assert.False(history.RestsFromTrimming(Backup));
     }
 
-    // Who adds a field has to pack it, or to say in PackEntry.IsPlain that an end which has it needs a row.
+    // Who adds a field has to pack it, or to say in PackEntry.IsPlain that an end which has it needs a row; and to carry it in RecordBatches.
     [Fact]
     public void Knows_every_field_of_a_record() => Assert.Equal(
         "ExitCode FinishedAt Id Keep Outcome Output OutputCut PlannedAt Reason Request Result Revision StartedAt ToStartAt Trigger Usage".Split(' '),

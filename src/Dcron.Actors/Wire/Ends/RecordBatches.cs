@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using Dcron.Core.Executions;
+using Google.Protobuf;
+using static Dcron.Actors.Wire.Values;
+
+namespace Dcron.Actors.Wire.Ends;
+
+/// <summary>
+/// The bytes of <see cref="Proto.RecordAttempts"/>, by way of one Protobuf object for all records: four for each, on both sides, were half of what an end
+/// allocated on its way to the history of another node.
+/// </summary>
+internal static class RecordBatches
+{
+    private const uint FromTag = (Proto.RecordAttempts.FromFieldNumber << 3) | (int)WireFormat.WireType.Fixed64;
+    private const uint NumberTag = Proto.RecordAttempts.NumberFieldNumber << 3;
+    private const uint RecordTag = (Proto.RecordAttempts.RecordsFieldNumber << 3) | (int)WireFormat.WireType.LengthDelimited;
+
+    public static WireType Row(string manifest) => new(manifest, typeof(RecordAttempts), message => Write((RecordAttempts)message), Read);
+
+    private static byte[] Write(RecordAttempts batch)
+    {
+        var (head, proto) = (new Proto.RecordAttempts { From = batch.From.Value, Number = batch.Number }, Empty());
+        var bytes = new byte[head.CalculateSize() + batch.Records.Sum(record => 1 + CodedOutputStream.ComputeMessageSize(Fill(proto, record)))];
+        using var output = new CodedOutputStream(bytes);
+        head.WriteTo(output);
+        foreach (var record in batch.Records)
+        {
+            output.WriteTag(RecordTag);
+            output.WriteMessage(Fill(proto, record));
+        }
+
+        return bytes;
+    }
+
+    private static RecordAttempts Read(byte[] bytes)
+    {
+        var (from, number, proto, records) = (0L, 0L, Empty(), ImmutableArray.CreateBuilder<AttemptRecord>());
+        using var input = new CodedInputStream(bytes);
+        while (input.ReadTag() is not 0 and var tag)
+        {
+            switch (tag)
+            {
+                case FromTag: from = input.ReadSFixed64(); break;
+                case NumberTag: number = input.ReadInt64(); break;
+                case RecordTag: input.ReadMessage(Clear(proto)); records.Add(proto.ToCore()); break;
+                default: input.SkipLastField(); break;
+            }
+        }
+
+        return new RecordAttempts(Process(from), number, records.DrainToImmutable());
+    }
+
+    private static Proto.AttemptRecord Empty() => new() { Id = new(), Result = new() };
+
+    // What a job keeps is not reused: a record that lacks it has to be refused, and not taken to say that nothing is kept.
+    private static Proto.AttemptRecord Clear(Proto.AttemptRecord proto)
+    {
+        var (id, result) = (proto.Id, proto.Result);
+        (id.Job, id.Due, id.Suffix, id.Node, id.Number) = ("", 0, "", "", 0);
+        (result.Outcome, result.Reason, result.FinishedAt, result.Usage) = (Proto.Outcome.Unspecified, "", 0, null);
+        (proto.Trigger, proto.Revision, proto.Output, proto.OutputCut, proto.Keep, proto.Request) = (Proto.Trigger.Unspecified, 0, "", 0, null, null);
+        result.ClearExitCode();
+        result.ClearStartedAt();
+        proto.ClearPlannedAt();
+        proto.ClearToStartAt();
+        return proto;
+    }
+
+    private static Proto.AttemptRecord Fill(Proto.AttemptRecord proto, AttemptRecord record)
+    {
+        var (id, result, keep, execution, ended) = (proto.Id, proto.Result, proto.Keep ?? new(), record.Id.Execution, record.Result);
+        Clear(proto);
+        (id.Job, id.Due, id.Suffix, id.Node, id.Number) = (execution.Job.Value, Due(execution.Due), execution.Suffix ?? "", record.Id.Node, record.Id.Number);
+        (result.Outcome, result.Reason, result.FinishedAt) = (Word(ended.Outcome), ended.Reason, Millis(ended.FinishedAt));
+        (proto.Trigger, proto.Revision, proto.Output, proto.OutputCut) = (Word(record.Trigger), record.Revision, record.Output, record.OutputCut);
+        (proto.Keep, keep.Keep, proto.Request, result.Usage) = (keep, record.Keep.Keep, record.Request.ToProto(), ended.Usage?.ToProto());
+        if (record.Keep.MaxAge is { } age) keep.MaxAge = Millis(age);
+        else keep.ClearMaxAge();
+        if (ended.ExitCode is { } code) result.ExitCode = code;
+        if (ended.StartedAt is { } started) result.StartedAt = Millis(started);
+        if (record.PlannedAt is { } planned) proto.PlannedAt = Millis(planned);
+        if (record.ToStartAt is { } toStart) proto.ToStartAt = Millis(toStart);
+        return proto;
+    }
+}

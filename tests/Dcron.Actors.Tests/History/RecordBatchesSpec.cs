@@ -1,0 +1,53 @@
+using Dcron.Actors.Wire;
+using Dcron.Actors.Wire.Ends;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Google.Protobuf;
+using static Dcron.Actors.Tests.History.HistoryRecords;
+using Proto = Dcron.Actors.Wire.Proto;
+
+namespace Dcron.Actors.Tests.History;
+
+public sealed class RecordBatchesSpec
+{
+    private static readonly WireType Row = RecordBatches.Row("ra");
+
+    [Fact]
+    public void Writes_what_Protobuf_would_and_no_record_takes_anything_from_the_one_before()
+    {
+        var result = new AttemptResult(Outcome.Failed, 3, "why", Noon, Noon) { Usage = new(TimeSpan.FromSeconds(1), 9) };
+        var full = new AttemptRecord(new(new(Backup, Noon, "m1"), "n1", 2), Trigger.Manual, 4, result, "größer", 5, HistoryPolicy.Default)
+        {
+            PlannedAt = Noon, ToStartAt = Noon.AddSeconds(1), Request = new RunRequest(true, RunOverrides.None),
+        };
+        var zero = DateTimeOffset.UnixEpoch;
+        var bare = new AttemptRecord(new(new(Backup, zero, ""), "", 0), Trigger.Schedule, 0, new(Outcome.Lost, null, "", null, zero), "", 0, new(0, null));
+        var batch = new RecordAttempts(new(-7), 8, [full, bare, full]);
+
+        var bytes = Row.Write(batch);
+
+        Assert.Equal(AsProtobuf(batch), bytes);
+        Assert.Equal(bytes, AsProtobuf((RecordAttempts)Row.Read([.. bytes, 0x78, 1]))); // with a field of a later release
+    }
+
+    [Fact]
+    public void Allocates_far_less_than_Protobuf_would()
+    {
+        var batch = new RecordAttempts(new(7), 8, [.. Enumerable.Range(0, 2_000).Select(i => Attempt(i, output: ""))]);
+        var ours = Allocated(() => Row.Read(Row.Write(batch)));
+        var plain = Allocated(() => Proto.RecordAttempts.Parser.ParseFrom(AsProtobuf(batch)).Records.Select(r => r.ToCore()).ToList());
+        TestContext.Current.TestOutputHelper?.WriteLine($"{ours} bytes an end, against {plain}");
+        Assert.InRange(ours, 0, plain * 2 / 3);
+
+        long Allocated(Func<object> both)
+        {
+            both();
+            var before = GC.GetAllocatedBytesForCurrentThread();
+            both();
+            return (GC.GetAllocatedBytesForCurrentThread() - before) / batch.Records.Length;
+        }
+    }
+
+    private static byte[] AsProtobuf(RecordAttempts batch) =>
+        new Proto.RecordAttempts { From = batch.From.Value, Number = batch.Number, Records = { batch.Records.Select(r => r.ToProto()) } }.ToByteArray();
+}
