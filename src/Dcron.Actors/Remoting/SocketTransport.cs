@@ -139,9 +139,11 @@ internal sealed class SocketTransport : Transport
             from = (IPEndPoint)socket.RemoteEndPoint!;
             peer = new PeerSocket(socket, trust);
             if (peer.Tls is { } tls) await tls.AnswerAsync(patience.Token);
-            Interlocked.CompareExchange(ref callers[place], null, socket);
+            // Without a certificate, a caller is a stranger until it has said something.
+            if (peer.Tls is not null) Interlocked.CompareExchange(ref callers[place], null, socket);
             var opening = new byte[sizeof(uint)];
             await peer.Stream.ReadExactlyAsync(opening, patience.Token);
+            Interlocked.CompareExchange(ref callers[place], null, socket);
             if (Line.Opening.SequenceEqual(opening))
             {
                 if (hub is null) peer.Dispose();

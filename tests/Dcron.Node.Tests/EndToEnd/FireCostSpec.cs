@@ -1,9 +1,8 @@
 using System.Globalization;
 using System.Net.Http.Json;
 using Akka.Persistence.Etcd.Tests.Servers;
-using Dcron.Node.Tests.EndToEnd;
 
-namespace Dcron.Node.Tests.Metrics;
+namespace Dcron.Node.Tests.EndToEnd;
 
 /// <summary>
 /// What a fire costs a real node on SQLite, in bytes, which unlike seconds are much the same on every machine. The bounds are generous: at this
@@ -12,7 +11,7 @@ namespace Dcron.Node.Tests.Metrics;
 [Collection(EndToEndCollection.Name)]
 public sealed class FireCostSpec
 {
-    private const int MostAllocated = 15_000, MostWritten = 1500;
+    private const int MostAllocated = 10_000, MostWritten = 1000;
     private const int Jobs = 2000, WarmUp = 5 * Jobs, Measured = 5 * Jobs;
 
     [Fact]
