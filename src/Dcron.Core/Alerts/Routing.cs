@@ -10,7 +10,7 @@ public static class Routing
     private const int MaxOfSubject = 10;
 
     // Beyond so many messages for one receiver, alerts are grouped whatever the channel says.
-    private const int MaxInLine = 100;
+    private const int MaxInLine = 1000;
 
     private const string LetterTitle = "The night's letter";
 

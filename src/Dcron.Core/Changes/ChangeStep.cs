@@ -31,6 +31,9 @@ public abstract record ChangeStep
     /// <param name="Before">Known once the step is taken; null: there was none.</param>
     public sealed record Calendar(CalendarId Name, CalendarDefinition? Before, CalendarDefinition? After) : ChangeStep
     {
+        /// <summary>It is taken only while the calendar is as <see cref="Before"/> says.</summary>
+        public bool IsConditional { get; init; }
+
         public override string Thing => $"calendar {Name}";
 
         public override Right Needs => Right.EditAll;

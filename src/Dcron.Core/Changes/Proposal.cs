@@ -51,6 +51,10 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
 
     public static Proposal PutCalendar(CalendarDefinition calendar) => OfOne("Save", new ChangeStep.Calendar(calendar.Name, null, calendar));
 
+    /// <summary>Refused where the calendar is no longer the one that was seen, or where there is one and none was seen.</summary>
+    public static Proposal EditCalendar(CalendarDefinition? seen, CalendarDefinition wanted) =>
+        OfOne("Save", new ChangeStep.Calendar(wanted.Name, seen, wanted) { IsConditional = true });
+
     public static Proposal DeleteCalendar(CalendarId calendar) => OfOne("Delete", new ChangeStep.Calendar(calendar, null, null));
 
     public static Proposal Drain(string node, string reason, string by) =>

@@ -44,7 +44,7 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
             if (length is null) unknown++;
             if (!mayMove(job)) continue;
             if (CronMinute.Number(CronMinute.Of(job.Schedule)) is not { } minute) left.Add(new Remark(job.Name.Value, CronMinute.None));
-            else if (WhyItStays(job, minute, joined, now) is { } why) left.Add(new Remark(job.Name.Value, why));
+            else if (WhyItStays(job, joined, now) is { } why) left.Add(new Remark(job.Name.Value, why));
             else movable.Add((job, busy, minute, Room(minute, first, takes)));
         }
 
@@ -65,6 +65,12 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
         return new Spread(from, before, helps ? load.Curve : before, proposal, unknown, uncounted);
     }
 
+    /// <summary>Why it is too late to make it; null: it is not.</summary>
+    public string? WhyNotAt(DateTimeOffset now) =>
+        Proposal.Steps.FirstOrDefault(step => step is ChangeStep.Job { Before: { } job } && HasJustBeenDue(job, now)) is { } late
+            ? $"Nothing is changed: '{late.Thing}' has been due meanwhile, and would run twice in this hour. Cancel to get a new proposal."
+            : null;
+
     // By how much it may be delayed. It is to end within the hour, or a long one to start in its first half: else the crowd would only be pushed on.
     private static int Room(int minute, int start, int takes) => Math.Clamp(Hour - Math.Min(takes, Hour / 2) - start, 0, Hour - 1 - minute);
 
@@ -82,16 +88,18 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
         for (var i = 0; i < runs.Length; i = ~Array.BinarySearch(runs, runs[i].AddSeconds(60 - runs[i].Second).AddTicks(-1))) yield return runs[i];
     }
 
-    private static string? WhyItStays(JobDefinition job, int minute, HashSet<JobId> joined, DateTimeOffset now)
+    private static string? WhyItStays(JobDefinition job, HashSet<JobId> joined, DateTimeOffset now)
     {
         if (job.Jitter > TimeSpan.Zero) return "its jitter spreads it already";
         if (job.Expect.DoneBy is not null) return "it is expected to be done by a certain time";
         if (joined.Contains(job.Name)) return "a job runs after it and others, for which all must be due at the same time";
-        // A job of every hour has always just been due.
-        return job.NextDue(now.AddMinutes(minute - Hour)) is { } due && due <= now && job.NextDue(due) > due.AddMinutes(Hour)
-            ? "it has just been due, and would run twice in this hour"
-            : null;
+        return HasJustBeenDue(job, now) ? "it has just been due, and would run twice in this hour" : null;
     }
+
+    // A job of every hour of the day always has, and could never move.
+    private static bool HasJustBeenDue(JobDefinition job, DateTimeOffset now) =>
+        CronMinute.Number(CronMinute.Of(job.Schedule)) is { } minute && job.NextDue(now.AddMinutes(minute - Hour)) is { } due && due <= now
+        && !Enumerable.Range(0, TimeSpan.HoursPerDay).All(hours => job.NextDue(due.AddHours(hours)) <= due.AddHours(hours + 1));
 
     private static HashSet<JobId> Joined(Situation situation)
     {

@@ -4,6 +4,7 @@ using System.Text.Json;
 using Dcron.Core.Access;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
+using Dcron.Core.Inputs;
 using Dcron.Core.Jobs;
 using Dcron.Core.Work;
 using Dcron.Node.Dkron.Translation;
@@ -42,7 +43,9 @@ internal static class Masking
             : null;
 
     private static JobDefinition Hide(JobDefinition job) =>
-        DkronCarried.Of(job).WithoutValues().In(job with { Work = Hide(job.Work), Foreign = Hide(job.Foreign) });
+        DkronCarried.Of(job).WithoutValues().In(job with { Work = Hide(job.Work), Foreign = Hide(job.Foreign), Inputs = [.. job.Inputs.Select(Hide)] });
+
+    private static JobInput Hide(JobInput input) => HasSecret(input) ? input with { Default = Mask } : input;
 
     // Inputs are shown as arguments are: operators give them, and have to see what a run was for.
     private static RunOverrides Hide(RunOverrides given) =>
@@ -60,7 +63,10 @@ internal static class Masking
         values.SetItems(values.Keys.Select(name => KeyValuePair.Create(name, Mask)));
 
     private static IEnumerable<(string Field, string? Value)> Values(JobDefinition job) =>
-        Values(job.Work).Concat(Under("foreign", job.Foreign)).Where(one => one.Value is not null);
+        Values(job.Work).Concat(Under("foreign", job.Foreign)).Concat(Values(job.Inputs)).Where(one => one.Value is not null);
+
+    private static IEnumerable<(string Field, string? Value)> Values(ImmutableArray<JobInput> inputs) =>
+        inputs.Where(HasSecret).Select(input => ($"inputs.{input.Name}.default", input.Default));
 
     private static IEnumerable<(string Field, string? Value)> Values(WorkSpec work) => work switch
     {
@@ -70,6 +76,9 @@ internal static class Masking
         NoopWork => [],
         _ => throw new ArgumentOutOfRangeException(nameof(work), work.Kind, "It is not said which values of this kind of work are masked."),
     };
+
+    // Of any other kind the mask is no value, and the document could not be read.
+    private static bool HasSecret(JobInput input) => input is { Kind: InputKind.Text, Default.Length: > 0 } && SecretNames.Includes(input.Variable);
 
     private static IEnumerable<(string Field, string? Value)> Under(string field, ImmutableSortedDictionary<string, string> values) =>
         values.Select(one => ($"{field}.{one.Key}", (string?)one.Value));

@@ -22,7 +22,8 @@ internal sealed class AlertDesk(Visit visit, IAlertClient keeper, TimeProvider c
         return !caller.IsLimited ? shown : shown with
         {
             Channels = [.. shown.Channels.Select(channel => channel with { Gets = "" })],
-            Alerts = [.. shown.Alerts.Select(alert => alert with { Downstream = [] })],
+            Open = [.. shown.Open.Select(WithoutOthers)],
+            Alerts = [.. shown.Alerts.Select(WithoutOthers)],
             Deliveries = [.. shown.Deliveries.Where(delivery => !delivery.Alerts.IsEmpty).Select(delivery => delivery with { Title = "" })],
         };
     }
@@ -44,6 +45,13 @@ internal sealed class AlertDesk(Visit visit, IAlertClient keeper, TimeProvider c
 
         return (tests, tests.IsEmpty ? WhyNone(test, [.. made.Channels.Select(one => one.Name)]) : null);
     }
+
+    // A skip that is no misfire comes of a chain, and its cause names jobs before this one.
+    private static Alert WithoutOthers(Alert alert) => alert with
+    {
+        Downstream = [],
+        Cause = alert.Kind == AlertKind.Skipped && !alert.Cause.StartsWith("misfire:", StringComparison.Ordinal) ? "its chain broke before it" : alert.Cause,
+    };
 
     private static string WhyNone(TestAlert test, List<string> channels) => test switch
     {

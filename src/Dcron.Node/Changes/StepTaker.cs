@@ -23,7 +23,7 @@ internal sealed record StepResult(ChangeStep? Taken, string? Refusal = null)
 
 /// <summary>
 /// Takes one step: reads what is there, and sends the command. A definition is replaced only while it is the one that was looked at. Whoever
-/// pauses, drains or saves a calendar has their way; an undo of that has it only while nobody else has had theirs.
+/// pauses, drains or puts a calendar unseen has their way; an undo of that has it only while nobody else has had theirs.
 /// </summary>
 internal sealed class StepTaker(IDcronClient client, TimeProvider clock, bool isUndo)
 {
@@ -119,7 +119,7 @@ internal sealed class StepTaker(IDcronClient client, TimeProvider clock, bool is
     {
         var present = await client.FindCalendarAsync(step.Name, Never);
         if (Equals(present, step.After)) return StepResult.Needless;
-        if (isUndo && !Equals(present, step.Before)) return Changed;
+        if ((isUndo || step.IsConditional) && !Equals(present, step.Before)) return Changed;
         sent = step with { Before = present };
         CalendarCommand command = step.After is null ? new CalendarCommand.Delete(step.Name) : new CalendarCommand.Put(step.After);
         return await client.SendAsync(command, Never) switch

@@ -18,7 +18,7 @@ internal sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimePr
     /// <summary>For counting. The default is for somebody who waits.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(20);
 
-    /// <summary>Hides the values that a viewer may not see, where the client does not.</summary>
+    /// <summary>Where the client hides nothing: hides the values that a viewer may not see, and output and edits of jobs not asked for.</summary>
     public bool Masks { get; init; }
 
     public async Task<NightReport> ReadAsync(NightQuestion question, JobPicture jobs, CancellationToken cancel)
@@ -29,12 +29,13 @@ internal sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimePr
         var before = chains.Before(asked.Select(job => job.Definition.Name)).Select(job => jobs.Find(job)!);
         var tally = await new NightCensus(client, question, clock, clock.GetUtcNow() + Patience).TakeAsync(asked.Concat(before), jobs.Count, cancel);
 
-        var diagnoses = await DiagnoseAsync(tally.Notable, jobs, cancel);
+        var diagnoses = await DiagnoseAsync(tally.Notable.FindAll(IsShown), jobs, cancel);
         var groups = RootCauses.Of(tally.Notable, chains, due => diagnoses.GetValueOrDefault(due.Place))
             .FindAll(group => group.Roots.Concat(group.Downstream).Any(due => question.Covers(jobs.Find(due.Job)!.Definition)));
         var shown = new List<NightGroup>();
         foreach (var some in groups.Take(NightReport.MaxGroups).Chunk(NightCensus.AtOnce))
             shown.AddRange(await Task.WhenAll(some.Select(group => ExplainAsync(group, chains.Around(group.Root.Job, StepsEachWay), jobs, cancel))));
+        shown = shown.ConvertAll(group => IsShown(group.Root) ? group : group with { Comparison = null });
 
         var quarantined = asked.Where(job => job.Fault is not null).Select(job => job.Definition.Name).ToList();
         var notes = Notes(tally, quarantined, groups.Count - shown.Count).ToList();
@@ -43,6 +44,8 @@ internal sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimePr
         {
             Causes = groups.Count(group => group.NeedsLook),
         };
+
+        bool IsShown(DueFate due) => !Masks || question.Covers(jobs.Find(due.Job)!.Definition);
     }
 
     /// <summary>Null: the job was not due then, or its chain has not reached it.</summary>

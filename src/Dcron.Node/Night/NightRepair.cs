@@ -44,9 +44,10 @@ internal sealed class NightRepair(IDcronClient client, TimeProvider clock)
             return [.. done, .. wanted.Select(due => Told(due, suffix, reply))];
         }
 
+        var wouldKill = job.Definition.Overlap == OverlapPolicy.Replace && job.Open.Any(open => open.Id.Due <= now);
         foreach (var (i, due) in wanted.Index())
         {
-            done.Add(i > 0 && job.Definition.Overlap is OverlapPolicy.Skip or OverlapPolicy.Replace
+            done.Add((i > 0 || wouldKill) && job.Definition.Overlap is OverlapPolicy.Skip or OverlapPolicy.Replace
                 ? new Rerun(due.Place, null, "the job's overlap policy lets one due time run at once; ask again when that has ended")
                 : await RunInPlaceAsync(job, due, by, cancel));
         }

@@ -44,6 +44,15 @@ public sealed class SpreadSpec
     }
 
     [Fact]
+    public void Holds_no_longer_once_a_job_has_been_due_also_one_of_two_hours_in_a_row()
+    {
+        var spread = Of([Job("a", "0 2,3 * * *"), Job("b", "0 2,3 * * *")], Two);
+
+        Assert.Null(spread.WhyNotAt(Two.AddSeconds(-1)));
+        Assert.Contains("would run twice", spread.WhyNotAt(Two.AddSeconds(1)), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void Lets_no_job_run_twice_that_has_just_been_due()
     {
         var spread = Of([Job("a", "0 12 * * *"), Job("b", "0 12 * * *")], Two.AddHours(10));

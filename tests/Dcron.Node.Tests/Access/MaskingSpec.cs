@@ -1,4 +1,5 @@
 using Dcron.Core.Access;
+using Dcron.Core.Inputs;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
@@ -8,6 +9,17 @@ namespace Dcron.Node.Tests.Access;
 
 public sealed class MaskingSpec
 {
+    [Fact]
+    public void Hides_the_default_of_an_input_that_is_a_secret_by_its_name()
+    {
+        var (name, work) = (JobId.Of("load"), new HttpWork { Url = "https://example.org" });
+        var input = new JobInput("db_password", InputKind.Text) { Default = "sesame" };
+        var job = new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = work, Inputs = [input] };
+
+        Assert.Equal("***", Masking.Of(job).Inputs[0].Default);
+        Assert.Contains("db_password", Masking.WhyNot(Caller.Anybody with { Kind = CallerKind.Certificate }, Masking.Of(job), job));
+    }
+
     [Fact]
     public void Takes_three_stars_for_a_value_only_where_nobody_is_asked()
     {

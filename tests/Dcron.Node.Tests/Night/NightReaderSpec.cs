@@ -80,6 +80,18 @@ public sealed class NightReaderSpec
     }
 
     [Fact]
+    public async Task A_letter_has_no_output_of_a_job_of_another_owner()
+    {
+        night.Job("a").Job("b", "after a", team: "sales").Ended("a", Failed, "salaries").Broken("b", by: "a");
+        var reader = new NightReader(night.Client, null, TimeProvider.System) { Masks = true };
+
+        var report = await reader.ReadAsync(PastNight.All with { Owner = "sales" }, night.Picture, default);
+
+        Assert.Null(Assert.Single(report.Groups).Comparison);
+        Assert.DoesNotContain("salaries", NightText.Of(report, null), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task What_a_job_wrote_stays_text_in_the_letter()
     {
         var report = await night.Job("a").Ended("a", Failed, "\e[2J<img src=x>").ReadAsync();

@@ -151,7 +151,7 @@ public sealed partial class CalendarPage
             errand.Problem = $"The calendar is not saved: {problems[0]}";
         else if (present != draft.BegunAs)
             (draft.BegunAs, errand.Problem) = (present, "Somebody has changed this calendar meanwhile. Save again to replace their version.");
-        else if (await Changer.ConfirmAsync(Proposal.PutCalendar(wanted), $"Calendar {id} is saved"))
+        else if (await Changer.ConfirmAsync(Proposal.EditCalendar(stored, wanted), $"Calendar {id} is saved"))
             Begin(wanted);
     }
 

@@ -74,6 +74,8 @@ public sealed partial class RunDialog
     {
         var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         variables.AddRange(inputs);
+        // A default that this person may not see holds where the field is left empty.
+        variables.RemoveRange(Job.Definition.Inputs.Where(i => i.Default == SecretNames.Mask && inputs[i.Variable].Length == 0).Select(i => i.Variable));
         foreach (var line in Lines(environment))
         {
             var at = line.IndexOf('=', StringComparison.Ordinal);
