@@ -27,7 +27,7 @@ internal static class JobRun
             options,
             async (parsed, session, cancel) =>
             {
-                RefuseUnknownOptions(parsed, arguments);
+                NoteUnknownOption(session, parsed, arguments);
                 var (variables, given) = (Pairs(parsed, environment), Pairs(parsed, inputs));
                 var who = parsed.GetValue(by) ?? session.Terminal.Account;
                 var body = BodyOf(who, parsed.GetValue(force), parsed.GetValue(inPlaceOf), variables, given, parsed.GetValue(arguments) ?? []);
@@ -47,14 +47,14 @@ internal static class JobRun
         if (execution.Text("outcome") != "Succeeded") throw Failure.Refused($"{id}: {execution.Text("outcome")}{(execution.Text("reason") is { Length: > 0 } reason ? $" ({reason})" : "")}", []);
     }
 
-    // The parser takes whatever it does not know for an argument: --dry-run, meant for this program, would start the job for real.
-    private static void RefuseUnknownOptions(ParseResult parsed, Argument<string[]> arguments)
+    // The parser takes whatever it does not know for an argument, and scripts may count on that.
+    private static void NoteUnknownOption(Session session, ParseResult parsed, Argument<string[]> arguments)
     {
         var behindDashes = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Skip(1).Count();
         var unknown = (parsed.GetValue(arguments) ?? []).SkipLast(behindDashes).FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]);
         if (unknown is null) return;
         var hint = unknown == "--wait" ? " To wait for the end, say --follow." : "";
-        throw Failure.WrongCall($"'{unknown}' is no option of dcron job run, so nothing was started.{hint} What is for the job itself goes after --.");
+        session.Terminal.Note($"'{unknown}' is no option of dcron job run, and is handed to the job.{hint} What is for the job itself goes after --.");
     }
 
     private static List<(string Name, string Value)> Pairs(ParseResult parsed, Option<string[]> option)

@@ -24,6 +24,18 @@ public sealed class RunCommandsSpec
     [Theory]
     [InlineData("job run backup --wait", "say --follow")]
     [InlineData("job run backup --dry-run -- --dry-run", "'--dry-run' is no option")]
+    public async Task Warns_of_an_option_that_it_hands_to_the_job(string call, string told)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
+
+        var run = await server.RunAsync(call.Split(' '));
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Contains(told, run.Error);
+        Assert.Single(server.Requests);
+    }
+
+    [Theory]
     [InlineData("job run backup --input day", "--input 'day' is not NAME=VALUE")]
     public async Task Starts_nothing_where_an_option_is_wrong(string call, string told)
     {
