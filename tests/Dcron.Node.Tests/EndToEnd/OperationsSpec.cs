@@ -25,9 +25,9 @@ public sealed class OperationsSpec(SharedPostgres postgres)
 
         var term = (await PostAsync(next, "/api/cluster/handover")).GetProperty("term").GetInt64();
         await Until.TrueAsync("another node schedules", Patience, async () => await cluster.TermAsync(next) > term, () => cluster.AllLogs);
-        Assert.Equal(next, await cluster.SchedulerAsync());
         await old.UntilReadyAsync();
         await cluster.UntilAllUpAsync();
+        Assert.Equal(next, await cluster.SchedulerAsync());
         Assert.False(old.HasExited);
 
         var before = runs.Read().Count;
