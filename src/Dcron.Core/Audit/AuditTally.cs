@@ -6,9 +6,12 @@ public sealed class AuditTally
     /// <summary>Different entries that one caller gets within a <see cref="Window"/>; all who are not known are one caller.</summary>
     public const int MostOfOne = 20;
 
+    /// <summary>These are counted by themselves, so that knocking elsewhere does not hide them.</summary>
+    public const string SignIn = "session.sign-in";
+
     public static readonly TimeSpan Window = TimeSpan.FromMinutes(15);
 
-    private readonly Dictionary<(string Kind, string Name, AuditOutcome Outcome), List<AuditEntry>> seen = [];
+    private readonly Dictionary<(string Kind, string Name, AuditOutcome Outcome, bool SignsIn), List<AuditEntry>> seen = [];
     private DateTimeOffset since;
 
     /// <summary>What is to be written for it: itself, or an earlier entry with a higher count.</summary>
@@ -21,7 +24,8 @@ public sealed class AuditTally
         }
 
         // A stranger may give any name.
-        var caller = (entry.Who.Kind, Name: entry.Outcome == AuditOutcome.Denied && entry.Who.TokenId.Length == 0 ? "" : entry.Who.Name, entry.Outcome);
+        var name = entry.Outcome == AuditOutcome.Denied && entry.Who.TokenId.Length == 0 ? "" : entry.Who.Name;
+        var caller = (entry.Who.Kind, Name: name, entry.Outcome, entry.Action == SignIn);
         if (!seen.TryGetValue(caller, out var own)) seen[caller] = own = [];
         var at = own.FindIndex(earlier => (earlier.Who, earlier.Action, earlier.Thing, earlier.Detail) == (entry.Who, entry.Action, entry.Thing, entry.Detail));
         if (at < 0 && own.Count > MostOfOne) at = MostOfOne;

@@ -16,7 +16,7 @@ internal sealed class SignInRoutes(
     SignInSettings settings, Authentication authentication, Sessions sessions, SessionCookie cookie, OwnSite site, IAudit audit, TimeProvider clock)
 {
     private const int MaxFormBytes = 64 << 10;
-    private const string SignInAction = "session.sign-in";
+    private const string SignInAction = Core.Audit.AuditTally.SignIn;
     private const string NotOurForm = "This request was not sent by a form of this node. Use the one on this page.";
 
     // Not the API's count: a script with an old token is not to keep the people at its address out.
