@@ -120,10 +120,12 @@ public sealed class UiPage : IAsyncDisposable
             await Page.WaitForFunctionAsync("dark => (getComputedStyle(document.body).backgroundColor.match(/\\d+/)[0] < 128) === dark", dark);
             var path = Path.Combine(UiCluster.Screenshots, $"{name}-{width}-{(dark ? "dark" : "light")}.png");
             var whole = new PageScreenshotOptions { Path = path, FullPage = true, Animations = ScreenshotAnimations.Disabled };
-            if (width != 720) await Page.ScreenshotAsync(whole);
+            var isChecked = (width, dark) is (390, true) or (1440, false);
+            // Nobody looks at the pictures of CI. Those before axe are taken there too: they end the transitions of colours.
+            if (isChecked || (width != 720 && Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is null)) await Page.ScreenshotAsync(whole);
             var beyond = await Page.EvaluateAsync<int>("document.documentElement.scrollWidth - document.documentElement.clientWidth");
             Assert.True(beyond <= 0, $"{Page.Url} is {beyond} px wider than a window of {width}.");
-            if ((width, dark) is (390, true) or (1440, false)) await AssertAccessibleAsync();
+            if (isChecked) await AssertAccessibleAsync();
         }
 
         await AssertFocusIsSeenAsync();
