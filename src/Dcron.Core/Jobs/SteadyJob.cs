@@ -62,9 +62,11 @@ public sealed class SteadyJob
     /// <summary>Plans <see cref="NextDue"/>. Null: it lies beyond the horizon, or the rules have to decide about it.</summary>
     public JobEvent.ExecutionPlanned? Plan(PlanningContext context)
     {
-        if (NextDue is not { } due || due > context.Horizon || due <= context.Now || due < TurnAt) return null;
+        if (NextDue is not { } due || due > context.Horizon) return null;
         if (context.Runaway.Floor > 0 && rate.Count > context.Runaway.Floor) return null;
         var definition = Before.Definition;
+        // What is merely late is planned here too: a scheduler that is behind must not become slower by that.
+        if (Misfires.IsMisfire(due, context.Now) || (definition.Overlap != OverlapPolicy.Allow && (due <= context.Now || due < TurnAt))) return null;
         var id = ExecutionId.Scheduled(definition.Name, due);
         if (NodeFor(id, context) is not { } node) return null;
 

@@ -85,7 +85,7 @@ public sealed class SteadyJobSpec
 
         public void Step(Random random)
         {
-            story.Now += TimeSpan.FromMilliseconds(random.Next(60) switch { 0 => 20_000, 1 => -3000, _ => random.Next(1500) });
+            story.Now += TimeSpan.FromMilliseconds(random.Next(90) switch { 0 => 20_000, 1 => -3000, 2 => 90_000, _ => random.Next(1500) });
             job ??= SteadyJob.Of(story.Job, story.PlanningContext);
             story.Events.Clear();
             var armed = story.Job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Armed).ToList();
