@@ -5,7 +5,7 @@ using static Dcron.Actors.Wire.Values;
 namespace Dcron.Actors.Wire.Journal;
 
 /// <summary>
-/// Writes the three events of a plain fire into the same three messages again and again: new ones would cost it a kilobyte.
+/// Writes the three events of a plain fire into the same three messages again and again: new ones would be a dozen objects for each fire.
 /// What it returns is good until it is asked again.
 /// </summary>
 internal sealed class FireEvents
