@@ -1,0 +1,50 @@
+using System.Diagnostics;
+
+namespace Dcron.Packages.Tests;
+
+/// <summary>A program and how to start it.</summary>
+internal sealed record Command(string Program, params string[] Arguments)
+{
+    public string Folder { get; init; } = Repository.Root;
+
+    /// <summary>Over those of the tests; null takes one away.</summary>
+    public Dictionary<string, string?> Variables { get; init; } = [];
+
+    public TimeSpan Patience { get; init; } = Until.Patience;
+
+    public RunningCommand Start()
+    {
+        var start = new ProcessStartInfo(Program, Arguments)
+        {
+            WorkingDirectory = Folder, UseShellExecute = false, RedirectStandardInput = true, RedirectStandardOutput = true, RedirectStandardError = true,
+        };
+        foreach (var (name, value) in Variables)
+        {
+            if (value is null) start.Environment.Remove(name);
+            else start.Environment[name] = value;
+        }
+        return new RunningCommand(this, Process.Start(start)!);
+    }
+
+    public async Task<Ended> RunAsync()
+    {
+        await using var running = Start();
+        return await running.EndAsync();
+    }
+
+    /// <summary>Fails the test unless it ends with 0.</summary>
+    /// <returns>Its standard output.</returns>
+    public async Task<string> OutputAsync()
+    {
+        var ended = await RunAsync();
+        Assert.True(ended.ExitCode == 0, $"{this} ended with {ended.ExitCode}:\n{ended.Said}");
+        return ended.Output;
+    }
+
+    public override string ToString() => string.Join(' ', Arguments.Prepend(Program));
+}
+
+internal sealed record Ended(int ExitCode, string Output, string Errors)
+{
+    public string Said => Output + Errors;
+}

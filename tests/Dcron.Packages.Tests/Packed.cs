@@ -1,0 +1,20 @@
+namespace Dcron.Packages.Tests;
+
+/// <summary>What the packing program makes. It runs once for all tests, unless DCRON_PACKED names a folder that it has filled, such as artifacts.</summary>
+internal static class Packed
+{
+    private static readonly Lazy<Task<string>> Folder = new(PackAsync);
+
+    /// <summary>The folder that the archives of a platform hold: both programs and their runtime.</summary>
+    public static async Task<string> LayoutAsync(string platform) => Path.Combine(await Folder.Value, "layouts", platform);
+
+    public static async Task<string> PackageAsync(string pattern) => Assert.Single(Directory.GetFiles(Path.Combine(await Folder.Value, "packages"), pattern));
+
+    private static async Task<string> PackAsync()
+    {
+        if (Environment.GetEnvironmentVariable("DCRON_PACKED") is { } packed) return Repository.PathOf(packed);
+        var program = $"packaging/Dcron.Pack/bin/{new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name}/net10.0/Dcron.Pack.dll";
+        await new Command("dotnet", program, "--for-tests") { Patience = TimeSpan.FromMinutes(30) }.OutputAsync();
+        return Repository.PathOf("artifacts/for-tests");
+    }
+}
