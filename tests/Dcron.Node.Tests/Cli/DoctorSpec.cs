@@ -2,12 +2,14 @@ namespace Dcron.Node.Tests.Cli;
 
 public sealed class DoctorSpec
 {
+    private static readonly string Own = typeof(DoctorSpec).Assembly.GetName().Version!.ToString(fieldCount: 3);
+
     private const string Healthy = """{"status":"ok","checks":{"cluster":{"status":"ok","detail":"2 of 2 nodes are up"},"scheduler":{"status":"ok","detail":"a schedules, term 7"}}}""";
 
     [Fact]
     public async Task Finds_nothing_wrong_with_a_healthy_cluster()
     {
-        var run = await RunAsync(200, Healthy, Node("a", "0.1.0"), """{"name":"j"}""");
+        var run = await RunAsync(200, Healthy, Node("a", Own), """{"name":"j"}""");
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         Assert.DoesNotMatch("warning|fail", run.Out);
@@ -36,16 +38,16 @@ public sealed class DoctorSpec
     {
         const string jobs = """{"name":"load","after":{"jobs":["extract"]}},{"name":"report","after":{"jobs":["load","gone"],"join":"any"}}""";
 
-        Assert.Matches(@"parents +warning +these run after jobs that do not exist: load \(after extract\), report \(after gone\)\. Create", (await RunAsync(200, Healthy, Node("a", "0.1.0"), jobs)).Out);
-        Assert.Matches("parents +ok", (await RunAsync(200, Healthy, Node("a", "0.1.0"), jobs + """,{"name":"extract"},{"name":"gone"}""")).Out);
+        Assert.Matches(@"parents +warning +these run after jobs that do not exist: load \(after extract\), report \(after gone\)\. Create", (await RunAsync(200, Healthy, Node("a", Own), jobs)).Out);
+        Assert.Matches("parents +ok", (await RunAsync(200, Healthy, Node("a", Own), jobs + """,{"name":"extract"},{"name":"gone"}""")).Out);
     }
 
     [Fact]
     public async Task Names_jobs_whose_only_nodes_are_out_of_work()
     {
-        var drained = Node("b", "0.1.0").Replace("\"dc\":\"eu\"", "\"gpu\":\"a100\"", StringComparison.Ordinal).Replace("\"status\"", "\"drained\":{\"at\":\"2026-11-24T07:00:00Z\"},\"status\"", StringComparison.Ordinal);
+        var drained = Node("b", Own).Replace("\"dc\":\"eu\"", "\"gpu\":\"a100\"", StringComparison.Ordinal).Replace("\"status\"", "\"drained\":{\"at\":\"2026-11-24T07:00:00Z\"},\"status\"", StringComparison.Ordinal);
 
-        var run = await RunAsync(200, Healthy, $"{Node("a", "0.1.0")},{drained}", """{"name":"j","target":{"tags":{"gpu":"a100"}}}""");
+        var run = await RunAsync(200, Healthy, $"{Node("a", Own)},{drained}", """{"name":"j","target":{"tags":{"gpu":"a100"}}}""");
 
         Assert.Matches(@"targets +warning +j: no node can run it now: b is taken out of work\.", run.Out);
     }
@@ -53,7 +55,7 @@ public sealed class DoctorSpec
     [Fact]
     public async Task Does_not_call_clocks_fine_that_were_not_measured()
     {
-        var nodes = string.Join(',', Node("a", "0.1.0"), Node("b", "0.1.0", offset: "null"), Node("c", "0.1.0", roles: "\"api\"", offset: "null"));
+        var nodes = string.Join(',', Node("a", Own), Node("b", Own, offset: "null"), Node("c", Own, roles: "\"api\"", offset: "null"));
 
         Assert.Matches(@"clocks +warning +not measured on b\. ", (await RunAsync(200, Healthy, nodes, "")).Out);
     }
@@ -63,7 +65,7 @@ public sealed class DoctorSpec
     {
         const string health = """{"status":"failed","checks":{"cluster":{"status":"ok","detail":"fine"},"scheduler":{"status":"failed","detail":"No answer within 2 s"},"journal":{"status":"failed","detail":"No answer within 2 s"},"settings":{"status":"warning","detail":"they differ"}}}""";
 
-        var run = await RunAsync(503, health, Node("a", "0.1.0", roles: "\"api\""), "");
+        var run = await RunAsync(503, health, Node("a", Own, roles: "\"api\""), "");
 
         Assert.Equal((1, "dcron: 3 checks fail\n"), (run.ExitCode, run.Error));
         Assert.Matches(@"scheduler +fail +No answer within 2 s\. Start a node with role scheduler", run.Out);
@@ -76,7 +78,7 @@ public sealed class DoctorSpec
     {
         const string bad = """{"store":{"status":"warning","detail":"etcd is 95 % full"},"history":{"status":"warning","detail":"12 records were refused"},""";
 
-        var run = await RunAsync(200, Healthy.Replace("{\"cluster\"", bad + "\"cluster\"", StringComparison.Ordinal), Node("a", "0.1.0"), "");
+        var run = await RunAsync(200, Healthy.Replace("{\"cluster\"", bad + "\"cluster\"", StringComparison.Ordinal), Node("a", Own), "");
 
         Assert.Equal(0, run.ExitCode);
         Assert.Matches(@"store +warning +etcd is 95 % full\. See the page on operations", run.Out);
