@@ -1,6 +1,6 @@
 namespace Dcron.Suite;
 
-/// <summary>Two minutes of chaos with a new seed, which its first line tells. It is made of Linux.</summary>
+/// <summary>Two minutes of chaos with a new seed, which its log tells. It is made of Linux.</summary>
 internal static class Chaos
 {
     public static async Task<Result> RunAsync() => OperatingSystem.IsLinux()

@@ -8,19 +8,33 @@ internal static class Dotnet
     public static string ProgramOf(string project, string folder = "tests") =>
         Path.Combine(folder, project, "bin", new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name, "net10.0", project + ".dll");
 
-    /// <returns>Whether it ended with 0.</returns>
-    public static async Task<bool> RunAsync(params string[] arguments)
+    /// <summary>What it writes goes to a log among the results: several run at once, and nodes within tests are talkative.</summary>
+    /// <returns>Null where it ended with 0; else its last lines.</returns>
+    public static async Task<string?> RunAsync(string name, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo("dotnet", arguments) { UseShellExecute = false })!;
-        await process.WaitForExitAsync();
-        return process.ExitCode == 0;
+        var path = Path.Combine(TestProject.Results, name.Split(' ')[0] + ".log");
+        using var process = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        await using (var log = TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }))
+        {
+            var copied = Task.WhenAll(CopyAsync(process.StandardOutput, log), CopyAsync(process.StandardError, log));
+            await process.WaitForExitAsync();
+            // A server that it has left behind, such as the compiler's, may hold the pipes open.
+            await copied.WaitAsync(TimeSpan.FromSeconds(2), TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (process.ExitCode == 0) return null;
+        return string.Join('\n', [$"{name} ended with {process.ExitCode}; the end of {path}:", .. File.ReadLines(path).TakeLast(Result.LinesOfAFailure - 1)]);
     }
 
     /// <summary>A program that counts as one test. One that could not run has failed as well.</summary>
     public static async Task<Result> CountAsync(string name, params string[] arguments)
     {
         var since = TimeProvider.System.GetTimestamp();
-        var passed = await RunAsync(arguments) ? 1 : 0;
-        return new Result(name, passed, 1 - passed, TimeProvider.System.GetElapsedTime(since));
+        var failure = await RunAsync(name, arguments);
+        var took = TimeProvider.System.GetElapsedTime(since);
+        return failure is null ? new Result(name, 1, 0, took) : new Result(name, 0, 1, took) { Failures = [failure] };
     }
+
+    private static Task CopyAsync(StreamReader from, TextWriter to) => Task.Factory.StartNew(
+        () => { while (from.ReadLine() is { } line) to.WriteLine(line); }, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
 }

@@ -10,6 +10,7 @@ Directory.CreateDirectory(TestProject.Results);
 // Tests and their nodes live for seconds: what the runtime spends on making code faster for later pays only for the hottest.
 Environment.SetEnvironmentVariable("DOTNET_TC_CallCountThreshold", "0x1000");
 
+Console.WriteLine($"Logs and whole results: {TestProject.Results}");
 var results = new List<Result>();
 var projects = Directory.GetDirectories("tests", "*.Tests").Select(folder => new TestProject(Path.GetFileName(folder)))
     .Where(project => isCi || args.Length == 0 || args.Any(project.Name.Contains)).ToList();
@@ -21,6 +22,11 @@ await chaos;
 
 foreach (var (name, seconds) in results.SelectMany(result => result.Slowest).OrderByDescending(test => test.Seconds).Take(10))
     Console.WriteLine($"{seconds,6:0.0} s {name}");
+
+// Last, for whoever sees only the end of the output.
+var failures = results.SelectMany(result => result.Failures).ToList();
+foreach (var line in failures.SelectMany(failure => $"\n{failure}".Split('\n'))) Console.WriteLine(line[..Math.Min(line.Length, 240)]);
+foreach (var failure in failures) Console.WriteLine($"FAILED {failure.Split('\n', ';')[0]}");
 
 // That nothing ran is a failure too.
 var (passed, failed) = (results.Sum(result => result.Passed), results.Sum(result => result.Failed));

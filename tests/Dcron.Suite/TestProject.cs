@@ -18,18 +18,28 @@ internal sealed record TestProject(string Name)
     {
         var trx = Path.Combine(Results, Name + ".trx");
         var since = TimeProvider.System.GetTimestamp();
-        var endedWell = await Dotnet.RunAsync(Program, "-noLogo", "-noColor", "-reporter", "quiet", "-trx", trx);
+        var ending = await Dotnet.RunAsync(Name, Program, "-noLogo", "-noColor", "-reporter", "quiet", "-trx", trx);
 
         var tests = File.Exists(trx) ? XDocument.Load(trx).Descendants().ToLookup(element => element.Name.LocalName) : null;
         var (passed, failed) = (Count("passed"), Count("failed"));
         // A run that crashed, or that found no test, is a failure that no counter shows.
-        if (failed == 0 && (!endedWell || passed == 0)) failed = 1;
+        if (failed == 0 && (ending is not null || passed == 0)) failed = 1;
+        var failures = (tests?["UnitTestResult"] ?? []).Where(test => (string?)test.Attribute("outcome") == "Failed").Select(FailureOf);
         return new Result(Name, passed, failed, TimeProvider.System.GetElapsedTime(since))
         {
+            Failures = failed == 0 ? [] : [.. failures.DefaultIfEmpty(ending ?? $"{Name} has no test")],
             Slowest = [.. (tests?["UnitTestResult"] ?? []).Select(test => (test.Attribute("testName")!.Value, Seconds(test))).OrderByDescending(test => test.Item2).Take(10)],
         };
 
         int Count(string counter) => (int?)tests?["Counters"].First().Attribute(counter) ?? 0;
+    }
+
+    private static string FailureOf(XElement test)
+    {
+        var places = Lines("StackTrace").Where(line => line.Contains(":line ", StringComparison.Ordinal)).Take(3).Select(Path.GetFileName);
+        return string.Join('\n', [test.Attribute("testName")!.Value, string.Join(" < ", places), .. Lines("Message").Take(Result.LinesOfAFailure - 2)]);
+
+        IEnumerable<string> Lines(string of) => test.Descendants().Where(part => part.Name.LocalName == of).SelectMany(part => part.Value.Split('\n'));
     }
 
     private static double Seconds(XElement test) => TimeSpan.Parse(test.Attribute("duration")!.Value, CultureInfo.InvariantCulture).TotalSeconds;
