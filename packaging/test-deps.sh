@@ -6,6 +6,7 @@ missing_packages() {
   command -v etcdutl >/dev/null || command -v etcdctl >/dev/null || echo etcd-client
   compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || echo postgresql
   command -v chromium >/dev/null || echo chromium
+  command -v chromium-headless-shell >/dev/null || echo chromium-headless-shell
   # The letters of the UI in its screenshots.
   compgen -G "/usr/share/fonts/opentype/inter/*" >/dev/null || echo fonts-inter
   # The chaos program goes without these, with fewer faults.

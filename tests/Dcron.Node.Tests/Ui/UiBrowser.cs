@@ -8,6 +8,9 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
     private static readonly string[] Arguments =
         ["--disable-quic", "--disable-background-networking", "--disable-component-update", "--disable-sync", "--no-first-run"];
 
+    // The first draws the same pages without a window around each.
+    private static readonly string[] Programs = ["chromium-headless-shell", "chromium"];
+
     public static async Task<UiBrowser> StartAsync(params IEnumerable<string> arguments)
     {
         // As long as a busy machine may take; whoever waits for something goes on as soon as it is there.
@@ -38,6 +41,7 @@ public sealed class UiBrowser(IPlaywright playwright, IBrowser browser) : IAsync
     }
 
     private static string Chromium() =>
-        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Select(each => Path.Combine(each, "chromium")).FirstOrDefault(File.Exists)
+        Programs.SelectMany(name => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator).Select(each => Path.Combine(each, name)))
+            .FirstOrDefault(File.Exists)
         ?? throw new InvalidOperationException("There is no chromium on the PATH; ./build.sh deps installs it.");
 }
