@@ -9,6 +9,10 @@ missing_packages() {
   command -v chromium-headless-shell >/dev/null || echo chromium-headless-shell
   # The letters of the UI in its screenshots.
   compgen -G "/usr/share/fonts/opentype/inter/*" >/dev/null || echo fonts-inter
+  # For the tests of the packages.
+  [[ -x /usr/sbin/debootstrap ]] || echo debootstrap
+  command -v umoci >/dev/null || echo umoci
+  command -v groff >/dev/null || echo groff-base
   # The chaos program goes without these, with fewer faults.
   [[ -x /usr/sbin/ip || -x /sbin/ip || -x /bin/ip ]] || echo iproute2
   [[ -x /usr/sbin/nft || -x /sbin/nft ]] || echo nftables
