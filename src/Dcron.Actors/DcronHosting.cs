@@ -8,6 +8,7 @@ using Akka.Event;
 using Akka.Hosting;
 using Dcron.Actors.Client;
 using Dcron.Actors.Executor;
+using Dcron.Actors.Executor.Connectors;
 using Dcron.Actors.Executor.Shell;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.History;
@@ -137,7 +138,8 @@ public static class DcronHosting
     {
         // A node that cannot keep this file, or that runs already, fails at its start and not at its first job.
         StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log).Dispose();
-        var runners = Runners.All(NodeRules.Of(system.Settings.Config, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text)));
+        var rules = NodeRules.Of(system.Settings.Config, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
+        var runners = Runners.All(rules, ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key)));
         _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings, clock));
         var executor = system.ActorOf(
             Props.Create(() => new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock())), ClusterPeers.ExecutorName);

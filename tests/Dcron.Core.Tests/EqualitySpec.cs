@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.CompilerServices;
 using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
+using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
 using Dcron.Core.Inputs;
 using Dcron.Core.Jobs;
@@ -29,6 +30,7 @@ public sealed class EqualitySpec
         new ShellWork(),
         new HttpWork { Url = "http://localhost" },
         new ForeignWork(),
+        new ConnectorWork { Connector = ConnectorKind.Nats },
         Target.AnyOneNode,
         RunOverrides.None,
         new JobInput("region", InputKind.Text),

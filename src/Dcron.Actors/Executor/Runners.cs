@@ -1,7 +1,9 @@
 using System.Collections.Frozen;
 using Dcron.Actors.Executor.Allow;
+using Dcron.Actors.Executor.Connectors;
 using Dcron.Actors.Executor.Secrets;
 using Dcron.Actors.Executor.Shell;
+using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
 using Dcron.Core.Work;
 
@@ -15,10 +17,11 @@ public sealed class Runners
     /// <exception cref="ArgumentException">Two runners claim one kind.</exception>
     public Runners(params IReadOnlyCollection<IWorkRunner> runners) => byKind = runners.ToFrozenDictionary(r => r.Kind);
 
-    /// <summary>Every kind that Dcron knows.</summary>
+    /// <summary>Every kind that needs no connector.</summary>
     public static Runners All() => All(NodeRules.Default);
 
-    internal static Runners All(NodeRules rules) => new(new NoopRunner(), new ShellRunner(), new HttpRunner(), new ForeignRunner()) { Rules = rules };
+    internal static Runners All(NodeRules rules, params IEnumerable<IConnector> connectors) =>
+        new([new NoopRunner(), new ShellRunner(), new HttpRunner(), new ForeignRunner(), .. connectors.Select(c => new ConnectorRunner(c))]) { Rules = rules };
 
     internal NodeRules Rules { get; private init; } = NodeRules.Default;
 
@@ -28,8 +31,7 @@ public sealed class Runners
     public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
         var kind = run.Attempt.Work.Kind;
-        if (!byKind.TryGetValue(kind, out var runner))
-            return new(RunEnd.Failed($"Node {run.Node} cannot run work of kind '{kind}'; it can run: {string.Join(", ", Kinds)}. A newer Dcron may know it."));
+        if (!byKind.TryGetValue(kind, out var runner)) return new(RunEnd.Failed(WhyNoRunner(run, kind)));
 
         try
         {
@@ -45,11 +47,18 @@ public sealed class Runners
         }
     }
 
+    // As a refusal, so that a retry goes to another node.
+    private string WhyNoRunner(Run run, string kind) => run.Attempt.Work is ConnectorWork
+        ? NotAllowed.Reason(run.Node, $"{kind} work needs the connectors; {ConnectorTag.Remedy}")
+        : $"Node {run.Node} cannot run work of kind '{kind}'; it can run: {string.Join(", ", Kinds)}. A newer Dcron may know it.";
+
     // Only the runner sees the values: ledger, file of starts and reports keep the attempt as it was ordered.
     private ValueTask<RunEnd> WithSecrets(IWorkRunner runner, Run run, CancellationToken stop)
     {
         var secrets = new Dictionary<string, string>();
         var work = SecretReferences.Resolve(run.Attempt.Work, name => secrets.GetValueOrDefault(name) ?? (secrets[name] = Rules.Secrets.Read(name, run)));
+        // A server or a library may quote a password that stands in the job itself. No secret has the empty name.
+        if (work is ConnectorWork sent && (sent.Text("password") ?? sent.Text("token")) is { Length: >= SecretForms.Shortest } password) secrets[""] = password;
         var resolved = run with { Attempt = run.Attempt with { Work = work }, Rules = Rules };
         return secrets.Count == 0 ? Guard(runner.RunAsync(resolved, stop), run) : MaskedAsync(runner, resolved, secrets, stop);
     }

@@ -1,3 +1,4 @@
+using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Work;
@@ -43,6 +44,7 @@ internal readonly record struct JobRow(JobId Name, JobView Job, string Text, lon
         ShellWork { Command: { } command } => [command],
         ShellWork shell => shell.Arguments,
         HttpWork http => [http.Url],
+        ConnectorWork connector => [connector.Kind, connector.Text("url") ?? ""],
         ForeignWork foreign => [foreign.Executor],
         _ => [],
     };

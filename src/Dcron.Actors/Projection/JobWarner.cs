@@ -22,7 +22,7 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, TimeProv
     public async Task<ImmutableArray<string>> WarnAsync(JobDefinition job, CancellationToken cancel)
     {
         var parents = job.Schedule is AfterSchedule after ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel))) : [];
-        return JobWarnings.Of(job.Target, job.Schedule, await NodesAsync(cancel), name => parents.Any(parent => parent?.Definition.Name == name))
+        return JobWarnings.Of(job.Demand, job.Schedule, await NodesAsync(cancel), name => parents.Any(parent => parent?.Definition.Name == name))
             .AddRange(SecretReferences.Warnings(job.Work));
     }
 

@@ -1,4 +1,5 @@
 using Dcron.Core.Alerts;
+using Dcron.Core.Connectors;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
@@ -122,6 +123,7 @@ internal static class Definitions
         ShellWork shell => new Proto.WorkSpec { Shell = shell.ToProto() },
         HttpWork http => new Proto.WorkSpec { Http = http.ToProto() },
         NoopWork => new Proto.WorkSpec { Noop = new Proto.NoopWork() },
+        ConnectorWork connector => connector.ToForeign().ToProto(),
         ForeignWork foreign => new Proto.WorkSpec { Foreign = new Proto.ForeignWork { Executor = foreign.Executor, Config = { foreign.Config }, Reason = foreign.Reason } },
         _ => throw Unknown("Work", work.Kind),
     };
@@ -134,7 +136,8 @@ internal static class Definitions
             Proto.WorkSpec.KindOneofCase.Shell => work.Shell.ToCore(),
             Proto.WorkSpec.KindOneofCase.Http => work.Http.ToCore(),
             Proto.WorkSpec.KindOneofCase.Noop => new NoopWork(),
-            Proto.WorkSpec.KindOneofCase.Foreign => new ForeignWork { Executor = work.Foreign.Executor, Config = work.Foreign.Config.Read(), Reason = work.Foreign.Reason },
+            Proto.WorkSpec.KindOneofCase.Foreign =>
+                ConnectorWork.From(new ForeignWork { Executor = work.Foreign.Executor, Config = work.Foreign.Config.Read(), Reason = work.Foreign.Reason }),
             _ => throw Unknown("Work", work.KindCase),
         };
     }

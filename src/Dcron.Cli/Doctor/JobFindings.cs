@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Core.Connectors;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
@@ -21,7 +22,7 @@ internal sealed class JobFindings(IEnumerable<JsonElement> nodes)
     {
         var name = job.Text("name");
         if (JobId.TryOf(name, out var id)) names.Add(id);
-        AddTarget(name, job.Member("target") ?? default);
+        AddTarget(name, job.Member("target") ?? default, job.Member("work")?.Text("kind") ?? "");
         if (job.Member("after") is { } after) followers.Add((name, [.. after.Items("jobs").Select(parent => JobId.Of(parent.ToString()))]));
     }
 
@@ -48,12 +49,13 @@ internal sealed class JobFindings(IEnumerable<JsonElement> nodes)
         return Finding.Doubtful("parents", $"these run after jobs that do not exist: {NameList.Some(lost)}", remedy);
     }
 
-    private void AddTarget(string job, JsonElement asked)
+    private void AddTarget(string job, JsonElement asked, string kind)
     {
         var target = Target.AnyOneNode with { Tags = TagsOf(asked) };
+        if (ConnectorKind.Find(kind) is not null) target = ConnectorTag.AddTo(target);
         if (JobWarnings.WhyNobody(target, nodes) is not { } why) return;
         if (nodes.Exists(node => node.Roles.Contains(NodeRoles.Executor) && Targeting.Matches(target, node.Tags))) idle.Add($"{job}: {why}");
-        else homeless.Add($"{job} ({asked.Pairs("tags")})");
+        else homeless.Add($"{job} ({(target.Tags.ContainsKey(ConnectorTag.Name) ? why : asked.Pairs("tags"))})");
     }
 
     private static NodeView NodeOf(JsonElement node) =>

@@ -26,7 +26,7 @@ internal sealed class Outlook(Situation situation, DateTimeOffset after, DateTim
         var from = job.Pause is null ? after : job.Pause.Until ?? DateTimeOffset.MaxValue;
         foreach (var rule in situation.Pauses.Rules)
             if (rule.Holds(job.Definition)) from = Instants.Later(from, rule.Until ?? DateTimeOffset.MaxValue);
-        return new Prospect(job.Definition.Bind(situation.Calendars), from, NodesFor(job.Definition.Target));
+        return new Prospect(job.Definition.Bind(situation.Calendars), from, NodesFor(job.Definition.Demand));
     }
 
     /// <summary>The due times for which it runs, in order; null: there is too much to count.</summary>

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Dcron.Core.Connectors;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
@@ -36,7 +37,7 @@ internal static class JobDocumentWorkReader
         if (!document.Has("work")) document.Wrong("work", "is missing", Example);
         if (document.Child("work", Example) is not { } work) return null;
 
-        string[] kinds = [ShellWork.KindName, HttpWork.KindName, NoopWork.KindName, ForeignWork.KindName];
+        string[] kinds = [ShellWork.KindName, HttpWork.KindName, NoopWork.KindName, ForeignWork.KindName, .. ConnectorKind.Names];
         if (!work.Has("kind")) work.Wrong("kind", $"is missing; it is one of {string.Join(", ", kinds)}", ShellWork.KindName);
         switch (work.Text("kind", Name with { Example = ShellWork.KindName }))
         {
@@ -44,6 +45,7 @@ internal static class JobDocumentWorkReader
             case HttpWork.KindName: return Close(work, ReadHttp(work));
             case NoopWork.KindName: return Close(work, new NoopWork());
             case ForeignWork.KindName: return Close(work, ReadForeign(work));
+            case { } name when ConnectorKind.Find(name) is { } kind: return Close(work, JobDocumentConnectors.Read(work, kind));
             case { } other:
                 work.Wrong("kind", $"must be one of {string.Join(", ", kinds)}, not '{JobDocumentText.Shown(other)}'", NearestWord.Of(other, kinds) ?? kinds[0]);
                 return null;
@@ -107,10 +109,18 @@ internal static class JobDocumentWorkReader
 
     private static ForeignWork ReadForeign(JobDocumentObject work) => new()
     {
-        Executor = work.Text("executor", Name with { Example = "kafka", Empty = true }) ?? "",
+        Executor = ReadExecutor(work),
         Config = work.Map("config", 200, Content, """{"topic": "orders"}""", WrongKey) ?? ImmutableSortedDictionary<string, string>.Empty,
         Reason = work.Text("reason", Argument) ?? "",
     };
+
+    private static string ReadExecutor(JobDocumentObject work)
+    {
+        var name = work.Text("executor", Name with { Example = "gcppubsub", Empty = true }) ?? "";
+        if (name.StartsWith(ConnectorWork.ExecutorPrefix, StringComparison.Ordinal))
+            work.Wrong("executor", "is how a node shows a kind of work that is newer than it; export the job from a node that knows the kind");
+        return name;
+    }
 
     private static string? ReadUser(JobDocumentObject work)
     {

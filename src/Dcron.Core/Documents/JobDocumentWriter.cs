@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Dcron.Core.Connectors;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
@@ -70,6 +71,7 @@ internal static class JobDocumentWriter
         {
             case ShellWork shell: WriteShell(writer, shell); break;
             case HttpWork http: WriteHttp(writer, http); break;
+            case ConnectorWork connector: JobDocumentConnectors.Write(writer, connector); break;
             case NoopWork: break;
             case ForeignWork foreign: WriteForeign(writer, foreign); break;
             default: throw new ArgumentOutOfRangeException(nameof(work), work.Kind, $"Work of kind {work.Kind} has no form in job documents.");

@@ -33,8 +33,8 @@ public sealed class CandidateBook(JobView job, Roster roster, ImmutableArray<str
     }
 
     /// <summary>The tags that no executor of the present has.</summary>
-    public ImmutableArray<string> TagsNobodyHas(DateTimeOffset now) => Candidates.TagsNobodyHas(job.Definition.Target, roster.At(now)?.Values ?? []);
+    public ImmutableArray<string> TagsNobodyHas(DateTimeOffset now) => Candidates.TagsNobodyHas(job.Definition.Demand, roster.At(now)?.Values ?? []);
 
     private Candidates? Compute(DateTimeOffset instant, Func<string, string?> excluded) =>
-        roster.At(instant) is { } standing ? Candidates.Of(job.Definition.Target, standing, without, excluded) : null;
+        roster.At(instant) is { } standing ? Candidates.Of(job.Definition.Demand, standing, without, excluded) : null;
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Alerts;
+using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
 using Dcron.Core.Inputs;
 using Dcron.Core.Nodes;
@@ -28,6 +29,9 @@ public sealed partial record JobDefinition
 
     /// <summary>The work as executors get it: with the defaults of the inputs.</summary>
     public WorkSpec WorkToRun => Inputs.IsEmpty ? Work : InputRules.WithDefaults(Inputs, Work);
+
+    /// <summary>What nodes are chosen by: the target, and what the work itself needs of a node.</summary>
+    public Target Demand => Work is ConnectorWork ? ConnectorTag.AddTo(Target) : Target;
 
     public Target Target { get; init; } = Target.AnyOneNode;
     public OverlapPolicy Overlap { get; init; } = OverlapPolicy.Allow;

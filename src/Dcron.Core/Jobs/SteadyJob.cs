@@ -134,7 +134,7 @@ public sealed class SteadyJob
     {
         var definition = Before.Definition;
         if (definition.Overlap == OverlapPolicy.Allow || armed.Count == 0)
-            return Targeting.Choose(definition.Target, context.Nodes, id) is [var chosen] ? chosen : null;
+            return Targeting.Choose(definition.Demand, context.Nodes, id) is [var chosen] ? chosen : null;
         return armed.Count < OverlapRules.MaxQueued ? OverlapRules.EligibleNode(definition, context, armed.Peek().On) : null;
     }
 

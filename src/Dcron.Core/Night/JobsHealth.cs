@@ -24,7 +24,7 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
         {
             total++;
             if (job is { Fault: null, Pause.By: not Runaway.By }) paused++;
-            else if ((job.Fault ?? job.Pause?.Reason ?? WhyNobody(job.Definition.Target)) is { } why)
+            else if ((job.Fault ?? job.Pause?.Reason ?? WhyNobody(job.Definition.Demand)) is { } why)
                 failing.Add(new(job, Fate.NeverRan, "cannot run", why, null));
             else if (job.Last.FirstOrDefault(Counts) is { Outcome: not Outcome.Succeeded } last) failing.Add(Of(job, last));
         }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 
@@ -41,7 +42,7 @@ public static class Targeting
     /// <summary>The same, as what completes a sentence about the target.</summary>
     public static string Lacking(Target target, IReadOnlyList<NodeInfo> nodes) => target.Tags.IsEmpty || nodes.Count == 0
         ? "no executor is up"
-        : $"none of {nodes.Count} executors has {Listed(target.Tags)}{Nearest(target, nodes)}";
+        : $"none of {nodes.Count} executors has {Listed(target.Tags)}{Nearest(target, nodes)}{ConnectorTag.Advice(target, nodes)}";
 
     // Those that lack the least, unless they lack all of it: then nothing comes near.
     private static string Nearest(Target target, IReadOnlyList<NodeInfo> nodes)

@@ -10,7 +10,7 @@ public static class TiedJobs
     public static IReadOnlyList<JobId> To(NodeView node, IEnumerable<NodeView> members, IEnumerable<JobView> jobs)
     {
         var others = members.Where(m => m.Name != node.Name && m is { Status: "up", Drain: null } && m.Roles.Contains(NodeRoles.Executor)).Select(m => m.Tags).ToList();
-        return [.. jobs.Select(j => j.Definition).Where(j => Targeting.Matches(j.Target, node.Tags) && !others.Exists(tags => Targeting.Matches(j.Target, tags))).Select(j => j.Name).Order()];
+        return [.. jobs.Select(j => j.Definition).Where(j => Targeting.Matches(j.Demand, node.Tags) && !others.Exists(tags => Targeting.Matches(j.Demand, tags))).Select(j => j.Name).Order()];
     }
 
     /// <summary>What it means for them that the node is taken out of work; null: there are none.</summary>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using Dcron.Core.Connectors;
 
 namespace Dcron.Core.Work;
 
@@ -20,6 +21,7 @@ public static partial class SecretReferences
                 Arguments = [.. shell.Arguments.Select((argument, i) => i < FirstArgument(shell) ? argument : In(argument))],
             },
             HttpWork http => http with { Headers = InAll(http.Headers), Body = http.Body is null ? null : In(http.Body) },
+            ConnectorWork connector => connector.WithConfidential(In),
             _ => work,
         };
 
@@ -40,6 +42,13 @@ public static partial class SecretReferences
             [$"work.arguments: every user of the node can read {named} with ps while the job runs; work.environment and work.stdin are safer"],
         HttpWork http when First([http.Url]) is { } named =>
             [$"work.url: {named} is not put into an address, which servers and proxies log; name it in work.headers or work.body"],
+        ConnectorWork connector =>
+        [
+            .. from one in connector.Fields.Except(connector.Confidential())
+               let named = First([one.Value])
+               where named is not null
+               select $"work.{one.Key}: {named} is not put in here, only into user, password, token, key, body and headers",
+        ],
         _ => [],
     };
 

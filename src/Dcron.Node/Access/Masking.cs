@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Dcron.Core.Access;
+using Dcron.Core.Connectors;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
 using Dcron.Core.Inputs;
@@ -55,6 +56,7 @@ internal static class Masking
     {
         ShellWork shell => shell with { Environment = Hide(shell.Environment), Stdin = shell.Stdin is null ? null : Mask },
         HttpWork http => http with { Headers = Hide(http.Headers), Body = http.Body is null ? null : Mask },
+        ConnectorWork connector => connector.WithConfidential(_ => Mask),
         ForeignWork foreign => foreign with { Config = Hide(foreign.Config) },
         _ => work,
     };
@@ -72,6 +74,7 @@ internal static class Masking
     {
         ShellWork shell => Under("work.environment", shell.Environment).Append(("work.stdin", shell.Stdin)),
         HttpWork http => Under("work.headers", http.Headers).Append(("work.body", http.Body)),
+        ConnectorWork connector => Under("work", connector.Confidential()),
         ForeignWork foreign => Under("work.config", foreign.Config),
         NoopWork => [],
         _ => throw new ArgumentOutOfRangeException(nameof(work), work.Kind, "It is not said which values of this kind of work are masked."),
@@ -80,6 +83,6 @@ internal static class Masking
     // Of any other kind the mask is no value, and the document could not be read.
     private static bool HasSecret(JobInput input) => input is { Kind: InputKind.Text, Default.Length: > 0 } && SecretNames.Includes(input.Variable);
 
-    private static IEnumerable<(string Field, string? Value)> Under(string field, ImmutableSortedDictionary<string, string> values) =>
+    private static IEnumerable<(string Field, string? Value)> Under(string field, IEnumerable<KeyValuePair<string, string>> values) =>
         values.Select(one => ($"{field}.{one.Key}", (string?)one.Value));
 }

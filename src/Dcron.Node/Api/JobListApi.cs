@@ -51,7 +51,7 @@ internal static class JobListApi
             next,
             (json, job) => ViewJsonJobs.Write(
                 json, job, change: null, unreached: [],
-                warnings(job.Definition.Target, job.Definition.Schedule).AddRange(SecretReferences.Warnings(job.Definition.Work))),
+                warnings(job.Definition.Demand, job.Definition.Schedule).AddRange(SecretReferences.Warnings(job.Definition.Work))),
             json => json.WriteNumber("total"u8, found.Total));
     }
 

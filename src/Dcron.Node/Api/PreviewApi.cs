@@ -42,7 +42,7 @@ internal static class PreviewApi
             return ApiProblem.InvalidDocument([.. missing.Select(c => new Problem("calendars", $"names '{c}', which is no calendar"))]);
         var bound = job.Bind(calendars);
         var due = ScheduleApi.Take(bound.NextDue, from, count, http.RequestAborted);
-        var candidates = CandidatesOf(job.Target, await client.ListNodesAsync(http.RequestAborted), clock.GetUtcNow());
+        var candidates = CandidatesOf(job.Demand, await client.ListNodesAsync(http.RequestAborted), clock.GetUtcNow());
         var warnings = await warner.WarnAsync(job, http.RequestAborted);
         return new JsonList<DateTimeOffset>(due, next: null, (json, time) => ScheduleApi.Write(json, bound, time), json =>
         {

@@ -1,4 +1,5 @@
 using Akka.Configuration;
+using Dcron.Core.Connectors;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Work;
@@ -16,14 +17,14 @@ internal static class ExecutorKeys
 
     private static readonly Dictionary<string, Expected> Entries = new(StringComparer.Ordinal)
     {
-        [Allow + "kinds"] = Expected.OneOf(ShellWork.KindName, HttpWork.KindName, NoopWork.KindName, ForeignWork.KindName),
+        [Allow + "kinds"] = Expected.OneOf([ShellWork.KindName, HttpWork.KindName, NoopWork.KindName, ForeignWork.KindName, .. ConnectorKind.Names]),
         [Allow + "labels"] = Label,
         [Allow + "users"] = new("the name of an account", "backup", text => text.Length > 0 && !text.All(char.IsAsciiDigit)),
         [Allow + "programs"] = new("an absolute path, which may have * in it", "\"/opt/jobs/*\"", Path.IsPathFullyQualified),
         [Allow + "folders"] = new("an absolute path without *", "\"/srv\"", text => Path.IsPathFullyQualified(text) && !text.Contains('*')),
         [Allow + "urls"] = new(
             "an address without a query, which may have * in it", "\"https://*.example.org/*\"",
-            text => text.Split('/') is ["http:" or "https:" or "*:", "", not "", ..] && !text.Contains('?')),
+            text => text.Split('/') is [[.. var scheme, ':'], "", not "", ..] && IsScheme(scheme) && !text.Contains('?')),
     };
 
     private static readonly Dictionary<string, Expected> Values = new(StringComparer.Ordinal)
@@ -64,6 +65,8 @@ internal static class ExecutorKeys
 
     private static Problem Wrong(Setting setting, string found, string expected, string example) =>
         new(setting.Path, $"'{found}' ({setting.Origin}) is wrong: expected {expected}", example);
+
+    private static bool IsScheme(string scheme) => scheme is "http" or "https" or "*" || ConnectorKind.All.Any(kind => kind.Schemes.Contains(scheme));
 
     private static Config Of(string value) => ConfigurationFactory.ParseString($"v = {value}");
 }

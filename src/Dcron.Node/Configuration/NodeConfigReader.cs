@@ -65,6 +65,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         GiveUpOnProblems();
         CheckTimes();
         problems.AddRange(ExecutorKeys.Check(settings));
+        if (roles.Contains(NodeRoles.Executor)) tags = ConnectorKeys.Tagged(tags, settings, problems);
         problems.AddRange(ConnectionRules.Check(settings));
         GiveUpOnProblems();
 

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
@@ -71,7 +72,7 @@ internal sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimePr
         foreach (var some in read.Chunk(NightCensus.AtOnce))
             foreach (var (due, run) in some.Zip(await Task.WhenAll(some.Select(due => client.FindExecutionAsync(due.Entry.Execution!.Value, cancel)))))
                 if (run is not null && RunComparison.Deciding(run, due.Entry.Node) is { } attempt)
-                    found[due.Place] = Diagnosis.Of(attempt, jobs.Find(due.Job)!.Definition.Work is HttpWork);
+                    found[due.Place] = Diagnosis.Of(attempt, jobs.Find(due.Job)!.Definition.Work is HttpWork or ConnectorWork);
         foreach (var (later, due) in series.SelectMany(one => one.Zip(one.Skip(1)))) found.TryAdd(due.Place, found.GetValueOrDefault(later.Place));
         return found;
     }

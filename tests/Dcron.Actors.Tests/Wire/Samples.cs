@@ -4,6 +4,7 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Watchdog;
+using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -199,6 +200,7 @@ internal static partial class Samples
         ("jd", Full),
         ("js.tally", Busy with { Counters = new Counters(7, 2, Noon, null) }),
         ("jd.noop", Plain with { Work = new NoopWork() }),
+        ("jd.connector", Plain with { Work = new ConnectorWork { Connector = ConnectorKind.Nats }.With("url", "nats://bus").With("subject", "pay") }),
         ("jd.foreign", Plain with
         {
             Work = new ForeignWork { Executor = "kafka", Config = ImmutableSortedDictionary<string, string>.Empty.Add("topic", "orders"), Reason = "no such executor" },

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using CsCheck;
+using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
@@ -10,6 +11,19 @@ namespace Dcron.Core.Tests.Jobs;
 public sealed class PlacementSpec
 {
     private static readonly NodeInfo[] Three = [Story.Node("a", 1), Story.Node("b", 2), Story.Node("c", 3)];
+
+    [Theory, InlineData(PlacementPolicy.Random), InlineData(PlacementPolicy.RoundRobin), InlineData(PlacementPolicy.LeastRunning)]
+    public void Connector_work_goes_only_to_nodes_with_the_connectors(PlacementPolicy place)
+    {
+        var able = Three[1] with { Tags = Three[1].Tags.Add(ConnectorTag.Name, ConnectorTag.Value) };
+        var story = new Story { Nodes = [Three[0], able, Three[2]], ArmAhead = TimeSpan.Zero };
+        var job = Job("@every 10s", place) with { Work = new ConnectorWork { Connector = ConnectorKind.Nats } };
+        story.Put(job);
+        for (var t = 10; t <= 70; t += 10) story.At(t).Plan();
+
+        Assert.Equal(Enumerable.Repeat("b", 7), story.Planned.Select(p => p.Attempts.Single().Node));
+        Assert.Equal($"no eligible node: none of 3 executors has dcron-connectors=on; {ConnectorTag.Remedy}", Targeting.WhyNone(job.Demand, Three));
+    }
 
     [Fact]
     public void Round_robin_takes_the_nodes_in_turn()

@@ -12,7 +12,7 @@ public sealed class ExecutorKeysSpec : IDisposable
         string[] wrong =
         [
             "allow.commands=*,df", "allow.folders=/srv/*", "allow.kinds=shel", "allow.labels=web", "allow.programs=backup.sh", "allow.urls=example.org",
-            "allow.users=!root", "limits.cgroup=on", "limits.memory=5B", "limits.processes=-1", "secrets.db=hunter2",
+            "allow.users=!root", "limits.cgroup=on", "limits.memory=5B", "limits.processes=-1", "secrets.db=hunter2", "connectors=nowhere",
         ];
 
         var problems = loading.Set([.. wrong.Select(setting => "dcron.executor." + setting)]).Problems();
@@ -20,6 +20,10 @@ public sealed class ExecutorKeysSpec : IDisposable
         Assert.Equal(wrong.Select(setting => "dcron.executor." + setting.Split('=')[0]), problems.Select(problem => problem.Split(':')[0]));
         Assert.DoesNotContain("hunter2", string.Concat(problems), StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void Takes_rules_for_brokers_and_gives_no_tag_without_the_connectors() =>
+        Assert.Empty(loading.Set("dcron.executor.allow.kinds=nats,kafka", "dcron.executor.allow.urls=nats://bus,kafkas://*:9093").Load().Tags);
 
     [Fact]
     public void Prints_who_may_use_a_secret() =>

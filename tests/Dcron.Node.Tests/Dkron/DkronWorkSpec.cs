@@ -107,7 +107,7 @@ public sealed class DkronWorkSpec : DkronSpec
 
     [Theory]
     [InlineData("", "null", "No executor defined")]
-    [InlineData("kafka", """{"topic":"x"}""", "executor 'kafka' is not present: Dcron runs shell and http")]
+    [InlineData("other", """{"topic":"x"}""", "executor 'other' is not present: Dcron runs shell, http, grpc, nats, rabbitmq, kafka")]
     [InlineData("shell", "null", "executor shell: it has no command")]
     [InlineData("shell", """{"command":"echo 'a"}""", "executor shell: a quote (') in the command is not closed")]
     [InlineData("shell", """{"command":"cat","payload":"%%"}""", "executor shell: the payload is not text in base64")]

@@ -26,11 +26,11 @@ public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
     [Fact]
     public async Task A_job_that_cannot_run_fails_with_the_reason_as_output()
     {
-        await PostAsync("/v1/jobs?runoncreate=true", """{"name":"kafka-job","schedule":"@manually","executor":"kafka","executor_config":{"topic":"x"}}""", 201);
+        await PostAsync("/v1/jobs?runoncreate=true", """{"name":"other-job","schedule":"@manually","executor":"other","executor_config":{"topic":"x"}}""", 201);
         JsonElement executions = default;
-        await node.UntilAsync("its execution has ended", async () => (executions = await GetAsync("/v1/jobs/kafka-job/executions")).GetArrayLength() == 1 && executions[0].GetProperty("finished_at").GetString() != "0001-01-01T00:00:00Z");
+        await node.UntilAsync("its execution has ended", async () => (executions = await GetAsync("/v1/jobs/other-job/executions")).GetArrayLength() == 1 && executions[0].GetProperty("finished_at").GetString() != "0001-01-01T00:00:00Z");
 
-        Assert.Equal((false, "executor 'kafka' is not present: Dcron runs shell and http"), (executions[0].GetProperty("success").GetBoolean(), executions[0].GetProperty("output").GetString()));
+        Assert.Equal((false, "executor 'other' is not present: Dcron runs shell, http, grpc, nats, rabbitmq, kafka"), (executions[0].GetProperty("success").GetBoolean(), executions[0].GetProperty("output").GetString()));
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Configuration;
 using Dcron.Actors.Executor.Shell;
+using Dcron.Core.Connectors;
 using Dcron.Core.Executions;
 using Dcron.Core.Work;
 
@@ -42,6 +43,7 @@ internal sealed class Allowance
         foreach (var copy in attempt.CopyOutput.Where(copy => copy.To == OutputPlace.File)) CheckOutputFolder(copy.Folder!);
         if (attempt.Work is ShellWork shell) CheckShell(shell);
         else if (attempt.Work is HttpWork http) CheckHttp(http);
+        else if (attempt.Work is ConnectorWork connector) CheckServers(connector);
     }
 
     /// <returns>The same, to be started by the path that was checked.</returns>
@@ -101,6 +103,11 @@ internal sealed class Allowance
         if (work.Tls.KeyFile is { } key) CheckPath("the key", key);
     }
 
+    private void CheckServers(ConnectorWork work)
+    {
+        foreach (var server in work.Servers()) CheckUrl(server);
+    }
+
     // By number, since an account may have several names.
     private bool AllowsUser(string? user)
     {
@@ -126,8 +133,9 @@ internal sealed class Allowance
     {
         if (pattern.Split('/', 4) is not [var scheme, "", var server, .. var path]) return false;
         var host = url.HostNameType == UriHostNameType.IPv6 ? url.Host : url.IdnHost.TrimEnd('.');
+        var isUsualPort = url.IsDefaultPort || url.Port == ServerUrls.DefaultPort(url.Scheme);
         return AllowRule.Fits(scheme, url.Scheme + ":", ignoreCase: true)
-            && (AllowRule.Fits(server, $"{host}:{url.Port}", ignoreCase: true) || (url.IsDefaultPort && AllowRule.Fits(server, host, ignoreCase: true)))
+            && (AllowRule.Fits(server, $"{host}:{url.Port}", ignoreCase: true) || (isUsualPort && AllowRule.Fits(server, host, ignoreCase: true)))
             && (path is [] || AllowRule.Fits("/" + path[0], url.AbsolutePath));
     }
 }

@@ -23,17 +23,23 @@ internal static class HttpRequests
         if (work.Body is { } body) request.Content = new ByteArrayContent(Encoding.UTF8.GetBytes(body));
         foreach (var (name, value) in work.Headers) Add(request, name, value);
 
-        var id = run.Attempt.Id;
         AddDefault(request, "User-Agent", "dcron");
-        AddDefault(request, "Idempotency-Key", id.Execution.ToString());
-        AddDefault(request, "X-Dcron-Job", id.Execution.Job.Value);
-        AddDefault(request, "X-Dcron-Execution-Id", id.Execution.ToString());
-        AddDefault(request, "X-Dcron-Attempt", id.Number.ToString(CultureInfo.InvariantCulture));
-        AddDefault(request, "X-Dcron-Due-Time", Launch.DueTime(id.Execution));
+        foreach (var (name, value) in HeadersOf(run)) AddDefault(request, name, value);
         // Without a body .NET would send a request again whose server closed the connection, and the work might be done twice.
         request.Content ??= new ByteArrayContent([]);
         if (url.UserInfo is not "") request.Headers.Authorization ??= Basic(url.UserInfo);
         return request;
+    }
+
+    /// <summary>Those that say which attempt it is.</summary>
+    public static IEnumerable<(string Name, string Value)> HeadersOf(Run run)
+    {
+        var id = run.Attempt.Id;
+        yield return ("Idempotency-Key", id.Execution.ToString());
+        yield return ("X-Dcron-Job", id.Execution.Job.Value);
+        yield return ("X-Dcron-Execution-Id", id.Execution.ToString());
+        yield return ("X-Dcron-Attempt", id.Number.ToString(CultureInfo.InvariantCulture));
+        yield return ("X-Dcron-Due-Time", Launch.DueTime(id.Execution));
     }
 
     private static Uri Url(string text)

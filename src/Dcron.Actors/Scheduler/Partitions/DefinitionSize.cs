@@ -1,3 +1,4 @@
+using Dcron.Core.Connectors;
 using Dcron.Core.Jobs;
 using Dcron.Core.Work;
 
@@ -14,6 +15,7 @@ internal static class DefinitionSize
     {
         ShellWork x => Of(x.Command) + Of(x.Stdin) + Of(x.Environment) + x.Arguments.Sum(Of),
         HttpWork x => Of(x.Url) + Of(x.Body) + Of(x.ExpectedBody) + Of(x.Headers),
+        ConnectorWork x => Of(x.Fields),
         ForeignWork x => Of(x.Config) + Of(x.Reason),
         _ => 0,
     };

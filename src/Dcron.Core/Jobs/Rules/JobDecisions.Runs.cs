@@ -17,7 +17,7 @@ public static partial class JobDecisions
         var id = new ExecutionId(job.Name, run.InPlaceOf?.Due ?? JobState.WholeSecond(decision.Now), run.Suffix);
         var nodes = OverlapRules.Choose(job, decision.Context, id, run.Force);
         if (nodes is { Count: 0 } && !(job.Definition.Target.Wait > TimeSpan.Zero))
-            return decision.Answer(new JobReply.Refused(Targeting.WhyNone(job.Definition.Target, decision.Context.Nodes)));
+            return decision.Answer(new JobReply.Refused(Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes)));
         if (nodes is { Count: > 0 } && !decision.Context.Slots.IsLimited(job.Definition))
         {
             decision.Emit(PlannedRun(job, decision.Context, id, run, nodes));

@@ -171,8 +171,8 @@ public static class Joins
             PendingPlacement.Plan(decision, Planning.Planned(job, decision.Now, id, Trigger.After, [PendingPlacement.Nowhere], decision.Now) with { InPlaceOf = inPlaceOf });
         else if (nodes.Count > 0)
             decision.Emit(Planning.Planned(job, decision.Now, id, Trigger.After, nodes, decision.Now) with { InPlaceOf = inPlaceOf });
-        else if (decision.Now >= decision.Context.WithoutNodeSince(job.Definition.Target, join.ReadyAt) + PendingPlacement.Grace(job, decision.Context))
-            Skip(decision, join, Targeting.WhyNone(job.Definition.Target, decision.Context.Nodes));
+        else if (decision.Now >= decision.Context.WithoutNodeSince(job.Definition.Demand, join.ReadyAt) + PendingPlacement.Grace(job, decision.Context))
+            Skip(decision, join, Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes));
     }
 
     private static void SettleReady(Decision decision, string cause, DateTimeOffset heardBefore, bool expected)

@@ -108,7 +108,7 @@ public static class OverlapRules
 
     /// <summary>The node of a process, if it can take work of the job.</summary>
     internal static NodeInfo? EligibleNode(JobDefinition job, PlanningContext context, Incarnation? on) =>
-        on is { } process && Targeting.Find(context.Nodes, process) is { } node && Targeting.Matches(job.Target, node) ? node : null;
+        on is { } process && Targeting.Find(context.Nodes, process) is { } node && Targeting.Matches(job.Demand, node) ? node : null;
 
     private static OpenExecution? Live(JobState job, AttemptId besides, OpenExecution own, bool others)
     {

@@ -62,7 +62,7 @@ public static class PendingPlacement
         }
         else if (!WaitsForSlot(job, decision.Context, still, attempt) && !Place(decision, still, attempt) && IsGraceOver(job, decision.Context, attempt))
         {
-            var reason = Targeting.WhyNone(job.Definition.Target, decision.Context.Nodes);
+            var reason = Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes);
             Results.Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
         }
     }
@@ -88,7 +88,7 @@ public static class PendingPlacement
 
     // What has waited for its turn or for a slot waits for a node only since then.
     private static DateTimeOffset WaitsForNodeSince(JobState job, PlanningContext context, OpenAttempt attempt) =>
-        context.WithoutNodeSince(job.Definition.Target, TurnAt(job.Definition, job.Last, context.Slots.AskedAt(attempt.Id), attempt.StartAt) ?? attempt.StartAt);
+        context.WithoutNodeSince(job.Definition.Demand, TurnAt(job.Definition, job.Last, context.Slots.AskedAt(attempt.Id), attempt.StartAt) ?? attempt.StartAt);
 
     /// <summary>When an attempt that was to start by now got its turn, or last waited only for a slot; null: it had to wait for neither.</summary>
     /// <param name="last">How the latest executions of the job ended.</param>
@@ -107,7 +107,7 @@ public static class PendingPlacement
     /// <summary>What an attempt without a node waits for, for people.</summary>
     public static string Why(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) => WaitsForSlot(job, context, open, attempt)
         ? $"it waits for a slot of {string.Join(" and ", context.Slots.LimitsOf(job.Definition))}"
-        : "it waits for a node: " + Targeting.WhyNone(job.Definition.Target, context.Nodes);
+        : "it waits for a node: " + Targeting.WhyNone(job.Definition.Demand, context.Nodes);
 
     /// <summary>How many attempts it becomes when it is placed; 0: no node is eligible.</summary>
     internal static int Weight(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) => Nodes(job, context, open, attempt).Count;

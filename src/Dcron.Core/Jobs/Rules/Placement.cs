@@ -14,7 +14,7 @@ public static class Placement
     /// <summary>As many eligible nodes as the target asks for, or as there are; empty when none is.</summary>
     public static IReadOnlyList<NodeInfo> Choose(JobState job, PlanningContext context, ExecutionId execution)
     {
-        var target = job.Definition.Target;
+        var target = job.Definition.Demand;
         if (target.Place == PlacementPolicy.Random) return Targeting.Choose(target, context.Nodes, execution);
         var eligible = Targeting.Eligible(target, context.Nodes);
         if (target.Nodes is not { } wanted || wanted >= eligible.Count) return eligible;
@@ -27,7 +27,7 @@ public static class Placement
     /// <summary>One eligible node that is not in <paramref name="taken"/>; null when there is none.</summary>
     public static NodeInfo? ChooseOther(JobState job, PlanningContext context, ExecutionId execution, IReadOnlyCollection<string> taken)
     {
-        var target = job.Definition.Target;
+        var target = job.Definition.Demand;
         if (target.Place == PlacementPolicy.Random) return Targeting.ChooseOther(target, context.Nodes, execution, taken);
         var free = Targeting.Free(target, context.Nodes, taken);
         return free.Count == 0 ? null : One(job, free, execution);

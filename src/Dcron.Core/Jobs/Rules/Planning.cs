@@ -80,7 +80,7 @@ public static class Planning
     internal static bool PlanOne(Decision decision, DateTimeOffset due, Trigger trigger)
     {
         var job = decision.Job;
-        if (due > decision.Now && decision.Context.IsTooEarlyFor(job.Definition.Target, due)) return false;
+        if (due > decision.Now && decision.Context.IsTooEarlyFor(job.Definition.Demand, due)) return false;
         if (due > decision.Now && OverlapRules.DecidedWhenDue(job, decision.Context)) return false;
         if (due <= decision.Now && OverlapRules.WhySkipped(job) is { } overlap) return SkipOne(decision, due, overlap);
 
@@ -103,7 +103,7 @@ public static class Planning
         // A job's own wait may be longer than what counts as late, and the due times after this one must not wait behind it.
         if (job.Definition.Target.Wait > TimeSpan.Zero) return PlanWithoutNode(decision, id, trigger);
         if (MayFindNode(decision, due, trigger)) return false;
-        return SkipOne(decision, due, Targeting.WhyNone(job.Definition.Target, decision.Context.Nodes));
+        return SkipOne(decision, due, Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes));
     }
 
     private static bool SkipOne(Decision decision, DateTimeOffset due, string reason)
@@ -125,7 +125,7 @@ public static class Planning
     {
         var job = decision.Job;
         var wantedFrom = trigger == Trigger.CatchUp ? DateTimeOffset.MinValue : job.Definition.StartOf(due);
-        return decision.Now < decision.Context.WithoutNodeSince(job.Definition.Target, wantedFrom) + PendingPlacement.Grace(job, decision.Context);
+        return decision.Now < decision.Context.WithoutNodeSince(job.Definition.Demand, wantedFrom) + PendingPlacement.Grace(job, decision.Context);
     }
 
     // Not ahead of its time: until then the calendar, the schedule or a pause may change, and a due time is settled once.

@@ -216,7 +216,7 @@ public static class Results
 
     // Nor need one that is drained or about to stop. A retry belongs to what has started, and goes elsewhere.
     private static bool IsLeftOut(JobState job, PlanningContext context, OpenExecution open, AttemptId id) =>
-        id.Number == 1 && IsOneOfAll(job, open, id) && !(SameNode(context, id) is { } node && Targeting.Matches(job.Definition.Target, node));
+        id.Number == 1 && IsOneOfAll(job, open, id) && !(SameNode(context, id) is { } node && Targeting.Matches(job.Definition.Demand, node));
 
     // At least once is not for ever: a job that takes its node down with it must not walk through the whole cluster.
     private const int MaxReruns = 3;
@@ -241,7 +241,7 @@ public static class Results
         // What waits goes on waiting for a node; where overlap is forbidden it gets in line again, and under a limit, which may be new to it, for a slot.
         var waits = PendingPlacement.IsNowhere(attempt.Id) || job.Definition.Overlap != OverlapPolicy.Allow || decision.Context.Slots.IsLimited(job.Definition);
         var node = waits ? null
-            : SameNode(decision.Context, attempt.Id) is { } same && Targeting.Matches(job.Definition.Target, same) ? same
+            : SameNode(decision.Context, attempt.Id) is { } same && Targeting.Matches(job.Definition.Demand, same) ? same
             : Placement.ChooseOther(job, decision.Context, open.Id, Taken(open, attempt.Id));
         var to = node is null ? null : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
         decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));

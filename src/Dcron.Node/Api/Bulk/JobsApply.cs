@@ -144,7 +144,7 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
         var (item, slot) = (slots.Count + 1, new Slot());
         slots.Add(slot);
         slot.Result = Read(document, item, out var definition, out var pause);
-        if (definition is not null) slot.Asks = (definition.Target, definition.Schedule, SecretReferences.Warnings(definition.Work));
+        if (definition is not null) slot.Asks = (definition.Demand, definition.Schedule, SecretReferences.Warnings(definition.Work));
         return slot.Result is null ? FillAsync : null;
 
         async Task FillAsync()

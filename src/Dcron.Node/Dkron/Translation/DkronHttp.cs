@@ -64,9 +64,14 @@ internal static partial class DkronHttp
         if (http.Tls.CaFile is { } ca) config["tlsRootCAsFile"] = ca;
         if (http.Tls.CertificateFile is { } certificate) config["tlsCertificateFile"] = certificate;
         if (http.Tls.KeyFile is { } key) config["tlsCertificateKeyFile"] = key;
+        ShowTimeout(config, job);
+        return config.ToImmutable();
+    }
+
+    public static void ShowTimeout(IDictionary<string, string> config, JobDefinition job)
+    {
         var seconds = job.Timeout is { } timeout ? (long)Math.Ceiling(timeout.TotalSeconds) : MaxTimeout;
         if (seconds != DefaultTimeout) config["timeout"] = seconds.ToString(CultureInfo.InvariantCulture);
-        return config.ToImmutable();
     }
 
     private static string Url(DkronJob job, out string? authorization)
@@ -104,7 +109,7 @@ internal static partial class DkronHttp
     }
 
     // Null: they cannot be read. Dkron sends such a request without headers.
-    private static string[]? Lines(string? json)
+    public static string[]? Lines(string? json)
     {
         if (json is null) return [];
         try
@@ -117,7 +122,7 @@ internal static partial class DkronHttp
         }
     }
 
-    private static string ShowHeaders(ImmutableSortedDictionary<string, string> headers) =>
+    public static string ShowHeaders(ImmutableSortedDictionary<string, string> headers) =>
         JsonSerializer.Serialize(headers.Select(h => $"{h.Key}: {h.Value}"), new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder });
 
     // Dkron looks for the status in the text, whatever stands between the codes.
@@ -148,7 +153,7 @@ internal static partial class DkronHttp
         return new HttpTls(skip, skip ? null : job.Config("tlsRootCAsFile"), job.Config("tlsCertificateFile"), job.Config("tlsCertificateKeyFile"));
     }
 
-    private static TimeSpan Timeout(DkronJob job)
+    public static TimeSpan Timeout(DkronJob job)
     {
         // What Dkron cannot read is its default to Dkron.
         var given = int.TryParse(job.Config("timeout"), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seconds) && seconds > 0;

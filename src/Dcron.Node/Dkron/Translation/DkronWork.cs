@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Connectors;
 using Dcron.Core.Jobs;
 using Dcron.Core.Work;
 
@@ -23,7 +24,8 @@ internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArra
                 "http" => DkronHttp.Read(job),
                 NoopWork.KindName => new DkronWork(new NoopWork(), null, []),
                 "" => CannotRun(job, "No executor defined"),
-                _ => CannotRun(job, $"executor '{job.Executor}' is not present: Dcron runs shell and http"),
+                _ when ConnectorKind.Find(job.Executor) is not null => DkronConnectors.Read(job),
+                _ => CannotRun(job, $"executor '{job.Executor}' is not present: Dcron runs shell, http, {string.Join(", ", ConnectorKind.Names)}"),
             };
         }
         catch (FormatException e)
@@ -38,6 +40,7 @@ internal sealed record DkronWork(WorkSpec Work, TimeSpan? Timeout, ImmutableArra
     {
         ShellWork shell => ("shell", DkronShell.Show(shell, job)),
         HttpWork http => ("http", DkronHttp.Show(http, job)),
+        ConnectorWork connector => (connector.Kind, DkronConnectors.Show(connector, job)),
         NoopWork => (NoopWork.KindName, null),
         ForeignWork foreign => (foreign.Executor, foreign.Config),
         _ => throw new ArgumentOutOfRangeException(nameof(job), job.Work.Kind, "This kind of work has no form in Dkron's terms."),

@@ -78,7 +78,7 @@ public sealed class JobDraft
     }
 
     /// <summary>On which nodes it would run, as far as that is said.</summary>
-    public Target Target => Definition?.Target ?? new Target(Pairs("target.tags").ToImmutableSortedDictionary(), Text("target.nodes") == "all" ? null : 1);
+    public Target Target => Definition?.Demand ?? new Target(Pairs("target.tags").ToImmutableSortedDictionary(), Text("target.nodes") == "all" ? null : 1);
 
     /// <summary>Jobs that this one is to run after, and that do not exist.</summary>
     public IReadOnlyList<string> MissingParents(Func<JobId, bool> exists)

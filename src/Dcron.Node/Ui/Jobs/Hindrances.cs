@@ -22,7 +22,7 @@ internal sealed class Hindrances(IReadOnlyCollection<NodeView> nodes, Func<JobId
     public string? Why(JobView job)
     {
         if (job.Pause is not null || job.Fault is not null) return null;
-        if (nodes.Count > 0 && WhyNobody(job.Definition.Target) is { } why) return why;
+        if (nodes.Count > 0 && WhyNobody(job.Definition.Demand) is { } why) return why;
         var lost = LostParents.Of(job.Definition, exists);
         return LostParents.Stop(job.Definition, lost) ? $"there is no job {string.Join(", ", lost)} that could start it" : null;
     }

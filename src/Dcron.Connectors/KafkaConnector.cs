@@ -1,0 +1,66 @@
+using System.Text;
+using Confluent.Kafka;
+using Dcron.Core.Connectors;
+
+namespace Dcron.Connectors;
+
+/// <summary>Produces one record, and waits until all replicas in sync have it.</summary>
+public sealed class KafkaConnector : IConnector
+{
+    public string Kind => ConnectorKind.Kafka;
+
+    public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
+    {
+        var key = work.Text("key") is { } text ? Encoding.UTF8.GetBytes(text) : null;
+        var message = new Message<byte[]?, byte[]> { Key = key, Value = work.Body(), Headers = [] };
+        foreach (var (name, value) in work.Headers()) message.Headers.Add(name, Encoding.UTF8.GetBytes(value));
+
+        // The library calls back on a thread for which Dispose waits.
+        var delivered = new TaskCompletionSource<TopicPartitionOffset>(TaskCreationOptions.RunContinuationsAsynchronously);
+        string? trouble = null;
+        using var producer = new ProducerBuilder<byte[]?, byte[]>(ConfigOf(work))
+            .SetLogHandler((_, _) => { })
+            .SetErrorHandler((_, error) =>
+            {
+                // One broker's trouble is no failure, since another may serve. That of a password is the same with all.
+                if (error.IsFatal || error.Code == ErrorCode.Local_Authentication) Fail(error.Reason);
+                else if (error.Code != ErrorCode.Local_AllBrokersDown) writeLine(trouble = error.Reason);
+            })
+            .Build();
+        producer.Produce(work.Text("topic"), message, report =>
+        {
+            if (!report.Error.IsError) delivered.TrySetResult(report.TopicPartitionOffset);
+            else Fail(report.Error.IsLocalError && trouble is not null ? $"{report.Error.Reason}; {trouble}" : report.Error.Reason);
+        });
+
+        var place = await delivered.Task.WaitAsync(stop);
+        writeLine($"The broker has confirmed {message.Value.Length} bytes: topic {place.Topic}, partition {place.Partition.Value}, offset {place.Offset}.");
+        return null;
+
+        void Fail(string why) => delivered.TrySetException(new ConnectorException($"not confirmed for the topic '{work.Text("topic")}': {why}"));
+    }
+
+    private static ProducerConfig ConfigOf(ConnectorWork work)
+    {
+        var (servers, user) = (work.Servers(), work.Text("user"));
+        var config = new ProducerConfig
+        {
+            BootstrapServers = string.Join(',', servers.Select(server => $"{server.Host}:{server.Port}")),
+            ClientId = Connections.ClientName,
+            Acks = Acks.All,
+            // What the library sends again is written once.
+            EnableIdempotence = true,
+            LingerMs = 0,
+            MessageTimeoutMs = (int)Connections.Patience.TotalMilliseconds,
+            EnableMetricsPush = false,
+        };
+        config.Set("partitioner", $"{work.Text("partitioner")}_random");
+        config.Set("security.protocol", (user is null ? "" : "sasl_") + (ServerUrls.HasTls(servers[0]) ? "ssl" : "plaintext"));
+        if (work.Text("tls.caFile") is { } file) config.SslCaLocation = file;
+        if (work.Flag("tls.skipVerify")) config.EnableSslCertificateVerification = false;
+        if (user is null) return config;
+        (config.SaslUsername, config.SaslPassword) = (user, work.Text("password"));
+        config.Set("sasl.mechanism", work.Text("mechanism")!.ToUpperInvariant());
+        return config;
+    }
+}

@@ -1,0 +1,121 @@
+using Dcron.Core.Connectors;
+using Microsoft.Extensions.Logging;
+using NATS.Client.Core;
+
+namespace Dcron.Connectors;
+
+/// <summary>
+/// Publishes one message. NATS confirms none, but answers in order: the PONG to a PING behind it, on the same connection and with no error before,
+/// says that the server has taken it.
+/// </summary>
+public sealed class NatsConnector : IConnector
+{
+    public string Kind => ConnectorKind.Nats;
+
+    public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
+    {
+        var (subject, body, errors) = (work.Text("subject")!, work.Body(), new Errors());
+        var connection = new NatsConnection(OptionsOf(work) with { LoggerFactory = errors });
+        var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        // The library would go on over a new connection, also to servers that the job does not name, and a PONG from there says nothing.
+        connection.OnConnectingAsync = server =>
+        {
+            if (connection.ConnectionState != NatsConnectionState.Reconnecting) return new(server);
+            lost.TrySetResult();
+            throw new InvalidOperationException("An attempt has one connection.");
+        };
+        var connecting = connection.ConnectAsync().AsTask();
+        try
+        {
+            await connecting.WaitAsync(stop);
+            var first = await Task.WhenAny(PublishAsync(), lost.Task).WaitAsync(stop);
+            if (errors.OfServer is not null || first == lost.Task || first.IsCanceled)
+                throw new ConnectorException($"not confirmed for the subject '{subject}': {errors.OfServer ?? "the connection was lost"}");
+            await first;
+            writeLine($"The server has taken {body.Length} bytes for the subject '{subject}'.");
+            return null;
+        }
+        catch (NatsException fault) when (connecting.IsFaulted)
+        {
+            throw new ConnectorException($"not sent: {work.Text("url")}: {(fault.InnerException ?? errors.Last ?? fault).GetBaseException().Message}");
+        }
+        finally
+        {
+            // Connecting cannot be called off, and publishes nothing: it is left to its own time limit.
+            var closing = CloseAsync(connection, connecting);
+            if (connecting.IsCompleted) await closing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        async Task PublishAsync()
+        {
+            var headers = connection.ServerInfo!.HeadersSupported ? new NatsHeaders() : null;
+            foreach (var (name, value) in work.Headers()) headers?[name] = value;
+            await connection.PublishAsync(subject, body, headers, cancellationToken: stop);
+            await connection.PingAsync(stop);
+        }
+    }
+
+    private static async Task CloseAsync(NatsConnection connection, Task connecting)
+    {
+        await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await connection.DisposeAsync();
+    }
+
+    private static NatsOpts OptionsOf(ConnectorWork work)
+    {
+        var trust = Connections.Trust(work);
+        return new NatsOpts
+        {
+            Url = string.Join(',', work.Servers().Select(server => server.AbsoluteUri)),
+            Name = Connections.ClientName,
+            AuthOpts = new NatsAuthOpts { Username = work.Text("user"), Password = work.Text("password"), Token = work.Text("token") },
+            TlsOpts = new NatsTlsOpts
+            {
+                ConfigureClientAuthentication = options =>
+                {
+                    options.RemoteCertificateValidationCallback = trust;
+                    return default;
+                },
+            },
+            WebSocketOpts = new NatsWebSocketOpts
+            {
+                ConfigureClientWebSocketOptions = (_, options, _) =>
+                {
+                    (options.RemoteCertificateValidationCallback, options.Proxy) = (trust, null);
+                    return default;
+                },
+            },
+            ConnectTimeout = Connections.Patience / work.Servers().Count,
+            RequestTimeout = Connections.Patience,
+            CommandTimeout = Connections.Patience,
+        };
+    }
+
+    // The library's event for a server's error comes on another thread, perhaps after the PONG. Its log is written by the reader, in order.
+    private sealed class Errors : ILoggerFactory, ILogger
+    {
+        public string? OfServer { get; private set; }
+
+        public Exception? Last { get; private set; }
+
+        public void Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter)
+        {
+            Last = exception ?? Last;
+            if (eventId == NatsLogEvents.Protocol && state is IReadOnlyList<KeyValuePair<string, object?>> and [{ Key: "Error", Value: string error }, ..])
+                OfServer ??= error;
+        }
+
+        public bool IsEnabled(LogLevel logLevel) => logLevel >= LogLevel.Warning;
+
+        public IDisposable? BeginScope<TState>(TState state)
+            where TState : notnull => null;
+
+        public ILogger CreateLogger(string categoryName) => this;
+
+        public void AddProvider(ILoggerProvider provider) => throw new NotSupportedException();
+
+        public void Dispose()
+        {
+        }
+    }
+}

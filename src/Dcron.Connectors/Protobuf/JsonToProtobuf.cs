@@ -1,0 +1,149 @@
+using System.Globalization;
+using System.Numerics;
+using System.Text.Json;
+using Dcron.Core.Connectors;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+using Google.Protobuf.WellKnownTypes;
+using static Google.Protobuf.WireFormat;
+using FieldType = Google.Protobuf.Reflection.FieldType;
+
+namespace Dcron.Connectors.Protobuf;
+
+/// <summary>
+/// Encodes Protobuf's JSON form by a description alone, which Google.Protobuf does only for types with generated code. A mistake is told by its
+/// path and without its value, since those who read a reason may not read the body.
+/// </summary>
+internal sealed class JsonToProtobuf(TypeRegistry types)
+{
+    /// <exception cref="ConnectorException"/>
+    public byte[] Encode(MessageDescriptor type, JsonElement json, string path)
+    {
+        if (WellKnown.Find(type) is { } known) return EncodeKnown(known, json, path);
+        if (json.ValueKind != JsonValueKind.Object) throw Wrong(path, "must be an object");
+        return type.FullName == WellKnown.AnyName ? EncodeAny(json, path) : EncodeFields(type, json.EnumerateObject(), path);
+    }
+
+    /// <summary>Of either alphabet, with or without padding; null: it is none.</summary>
+    public static byte[]? FromBase64(string text)
+    {
+        var padded = text.Replace('-', '+').Replace('_', '/').PadRight((text.Length + 3) / 4 * 4, '=');
+        return ConnectorWork.IsBase64(padded) ? Convert.FromBase64String(padded) : null;
+    }
+
+    private static byte[] EncodeKnown(MessageDescriptor type, JsonElement json, string path)
+    {
+        try
+        {
+            return JsonParser.Default.Parse(json.GetRawText(), type).ToByteArray();
+        }
+        catch (Exception fault) when (fault is InvalidProtocolBufferException or InvalidJsonException)
+        {
+            throw Wrong(path, $"must be a {type.FullName}");
+        }
+    }
+
+    private byte[] EncodeAny(JsonElement json, string path)
+    {
+        if (json.GetPropertyCount() == 0) return [];
+        if (!json.TryGetProperty(WellKnown.TypeMember, out var url) || types.Find(Any.GetTypeName(url.ToString())) is not { } type)
+            throw Wrong($"{path}.{WellKnown.TypeMember}", "must name a type that the server knows, as type.googleapis.com/package.Message");
+        var bytes = !WellKnown.IsWrapped(type) ? EncodeFields(type, json.EnumerateObject().Where(member => member.Name != WellKnown.TypeMember), path)
+            : json.TryGetProperty("value", out var value) ? Encode(type, value, $"{path}.value")
+            : throw Wrong($"{path}.value", "is missing");
+        return new Any { TypeUrl = url.ToString(), Value = ByteString.CopyFrom(bytes) }.ToByteArray();
+    }
+
+    private byte[] EncodeFields(MessageDescriptor type, IEnumerable<JsonProperty> members, string path) => Written(output =>
+    {
+        var (fields, given) = (type.Fields.InDeclarationOrder(), new Dictionary<IDescriptor, string>());
+        foreach (var member in members)
+        {
+            var at = $"{path}.{member.Name}";
+            var field = fields.FirstOrDefault(one => one.JsonName == member.Name || one.Name == member.Name)
+                ?? throw Wrong(at, $"is no field of {type.FullName}, which has: {string.Join(", ", fields.Select(one => one.JsonName))}");
+            if (member.Value.ValueKind == JsonValueKind.Null && (field.IsRepeated || !TakesNull(field))) continue;
+            var place = (IDescriptor?)field.ContainingOneof ?? field;
+            if (!given.TryAdd(place, member.Name)) throw Wrong(at, $"is given beside {given[place]}; keep one of them");
+            if (field.IsMap) WriteMap(output, field, member.Value, at);
+            else if (field.IsRepeated) WriteList(output, field, member.Value, at);
+            else Write(output, field, member.Value, at);
+        }
+    });
+
+    private void WriteMap(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
+    {
+        if (json.ValueKind != JsonValueKind.Object) throw Wrong(path, "must be an object");
+        foreach (var member in json.EnumerateObject())
+        {
+            output.WriteTag(field.FieldNumber, WireType.LengthDelimited);
+            output.WriteBytes(ByteString.CopyFrom(Written(entry =>
+            {
+                Write(entry, field.MessageType.Fields[1], JsonSerializer.SerializeToElement(member.Name), $"each key of {path}");
+                Write(entry, field.MessageType.Fields[2], member.Value, $"{path}.{member.Name}");
+            })));
+        }
+    }
+
+    // Never packed: every parser has to take both forms.
+    private void WriteList(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
+    {
+        if (json.ValueKind != JsonValueKind.Array) throw Wrong(path, "must be an array");
+        foreach (var (index, item) in json.EnumerateArray().Index()) Write(output, field, item, $"{path}[{index}]");
+    }
+
+    private void Write(CodedOutputStream output, FieldDescriptor field, JsonElement json, string path)
+    {
+        // Numbers may stand in quotes.
+        var (text, isText) = (json.ToString(), json.ValueKind == JsonValueKind.String);
+        output.WriteTag(field.FieldNumber, ProtobufToJson.WireTypeOf(field));
+        switch (field.FieldType)
+        {
+            case FieldType.Message: output.WriteBytes(ByteString.CopyFrom(Encode(field.MessageType, json, path))); break;
+            case FieldType.String: output.WriteString(isText ? text : throw Wrong(path, "must be text")); break;
+            case FieldType.Bytes: output.WriteBytes(ByteString.CopyFrom((isText ? FromBase64(text) : null) ?? throw Wrong(path, "must be base64"))); break;
+            case FieldType.Bool: output.WriteBool(bool.TryParse(text, out var flag) ? flag : throw Wrong(path, "must be true or false")); break;
+            case FieldType.Enum: output.WriteEnum(json.ValueKind == JsonValueKind.Null && TakesNull(field) ? 0 : Word(field.EnumType, text, path)); break;
+            case FieldType.Double: output.WriteDouble(Real<double>(text, path)); break;
+            case FieldType.Float: output.WriteFloat(Real<float>(text, path)); break;
+            case FieldType.Int32: output.WriteInt32(Whole<int>(text, path)); break;
+            case FieldType.Int64: output.WriteInt64(Whole<long>(text, path)); break;
+            case FieldType.UInt32: output.WriteUInt32(Whole<uint>(text, path)); break;
+            case FieldType.UInt64: output.WriteUInt64(Whole<ulong>(text, path)); break;
+            case FieldType.SInt32: output.WriteSInt32(Whole<int>(text, path)); break;
+            case FieldType.SInt64: output.WriteSInt64(Whole<long>(text, path)); break;
+            case FieldType.Fixed32: output.WriteFixed32(Whole<uint>(text, path)); break;
+            case FieldType.Fixed64: output.WriteFixed64(Whole<ulong>(text, path)); break;
+            case FieldType.SFixed32: output.WriteSFixed32(Whole<int>(text, path)); break;
+            case FieldType.SFixed64: output.WriteSFixed64(Whole<long>(text, path)); break;
+            default: throw Wrong(path, "is a group, which the node cannot encode");
+        }
+    }
+
+    private static bool TakesNull(FieldDescriptor field) => field.FieldType == FieldType.Message
+        ? field.MessageType.FullName == Value.Descriptor.FullName
+        : field.FieldType == FieldType.Enum && field.EnumType.FullName == "google.protobuf.NullValue";
+
+    private static int Word(EnumDescriptor type, string text, string path) => type.FindValueByName(text)?.Number
+        ?? (int.TryParse(text, out var number) ? number : throw Wrong(path, $"must be one of {string.Join(", ", type.Values.Select(one => one.Name))}"));
+
+    private static T Whole<T>(string text, string path)
+        where T : struct, IBinaryInteger<T>, IMinMaxValue<T> =>
+        T.TryParse(text, NumberStyles.Float, null, out var number) ? number : throw Wrong(path, $"must be a whole number from {T.MinValue} to {T.MaxValue}");
+
+    // What is too large is parsed as infinite.
+    private static T Real<T>(string text, string path)
+        where T : struct, IFloatingPoint<T>, IMinMaxValue<T> =>
+        T.TryParse(text, NumberStyles.Float, null, out var number) && (T.IsFinite(number) || text is "NaN" or "Infinity" or "-Infinity")
+            ? number
+            : throw Wrong(path, $"must be a number from {T.MinValue} to {T.MaxValue}");
+
+    private static byte[] Written(Action<CodedOutputStream> write)
+    {
+        using var bytes = new MemoryStream();
+        using (var output = new CodedOutputStream(bytes, bufferSize: 64)) write(output);
+        return bytes.ToArray();
+    }
+
+    private static ConnectorException Wrong(string path, string what) => new($"not sent: {path} {what}");
+}

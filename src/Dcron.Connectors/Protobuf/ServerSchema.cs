@@ -1,0 +1,67 @@
+using Dcron.Core.Connectors;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+using Grpc.Core;
+using Grpc.Reflection.V1Alpha;
+
+namespace Dcron.Connectors.Protobuf;
+
+/// <summary>Fetches the description of a method by server reflection.</summary>
+internal sealed class ServerSchema(RawCalls calls)
+{
+    private const int MaxFiles = 1000;
+
+    // Both have the same messages. The older goes first, since that is what proxies and guards let through for Dkron.
+    private readonly Queue<string> versions = new(["v1alpha", "v1"]);
+    private readonly Dictionary<string, FileDescriptorProto> received = [];
+    private readonly HashSet<string> visited = [];
+    private readonly List<ByteString> importsFirst = [];
+
+    /// <param name="others">Types that the request holds in an Any, which the service's file need not import.</param>
+    public async Task<(MethodDescriptor Method, TypeRegistry Types)> FindAsync(string service, string method, IEnumerable<string> others)
+    {
+        foreach (var symbol in others.Prepend(service).Distinct()) await AskAsync(new ServerReflectionRequest { FileContainingSymbol = symbol });
+        foreach (var name in received.Keys.ToList()) await AddAsync(name);
+        var files = FileDescriptor.BuildFromByteStrings(importsFirst);
+        if (files.SelectMany(file => file.Services).FirstOrDefault(one => one.FullName == service) is not { } found)
+        {
+            var listed = (await AskAsync(new ServerReflectionRequest { ListServices = "*" })).ListServicesResponse?.Service ?? [];
+            throw Unknown($"the server has no service '{service}'", listed.Select(one => one.Name));
+        }
+
+        return found.FindMethodByName(method) is { } described
+            ? (described, TypeRegistry.FromFiles(files.Concat(WellKnown.Files)))
+            : throw Unknown($"{service} has no method '{method}'", found.Methods.Select(one => one.Name));
+    }
+
+    private static ConnectorException Unknown(string what, IEnumerable<string> known) => new($"not sent: work.url: {what}; it has {string.Join(", ", known)}");
+
+    private async Task AddAsync(string name)
+    {
+        if (!visited.Add(name)) return;
+        if (visited.Count > MaxFiles) throw new ConnectorException($"not sent: the server describes the service by more than {MaxFiles} files");
+        if (!received.ContainsKey(name)) await AskAsync(new ServerReflectionRequest { FileByFilename = name });
+        if (!received.TryGetValue(name, out var file)) throw new ConnectorException($"not sent: the server's reflection lacks the imported file '{name}'");
+        foreach (var import in file.Dependency) await AddAsync(import);
+        importsFirst.Add(file.ToByteString());
+    }
+
+    private async Task<ServerReflectionResponse> AskAsync(ServerReflectionRequest request)
+    {
+        for (; versions.TryPeek(out var version); versions.Dequeue())
+        {
+            var response = new ServerReflectionResponse();
+            var status = await calls.CallAsync(
+                $"grpc.reflection.{version}.ServerReflection", "ServerReflectionInfo", [request.ToByteArray()],
+                answer => response = ServerReflectionResponse.Parser.ParseFrom(answer));
+            if (status.StatusCode == StatusCode.Unimplemented) continue;
+            if (status.StatusCode is not (StatusCode.OK or StatusCode.NotFound))
+                throw new ConnectorException($"not sent: the server's reflection answers {status.StatusCode}: {status.Detail}");
+            foreach (var file in (response.FileDescriptorResponse?.FileDescriptorProto ?? []).Select(FileDescriptorProto.Parser.ParseFrom))
+                received.TryAdd(file.Name, file);
+            return response;
+        }
+
+        throw new ConnectorException("not sent: the server offers no reflection, by which the node learns what the method takes; switch it on there");
+    }
+}

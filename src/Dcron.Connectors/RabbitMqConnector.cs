@@ -1,0 +1,79 @@
+using Dcron.Core.Connectors;
+using RabbitMQ.Client;
+using RabbitMQ.Client.Exceptions;
+
+namespace Dcron.Connectors;
+
+/// <summary>Publishes one message, and waits for the broker's confirmation.</summary>
+public sealed class RabbitMqConnector : IConnector
+{
+    public string Kind => ConnectorKind.RabbitMq;
+
+    public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
+    {
+        var (exchange, key, body) = (work.Text("exchange") ?? "", work.Text("routingKey")!, work.Body());
+        var route = exchange.Length == 0 ? $"the queue '{key}'" : $"the routing key '{key}' of the exchange '{exchange}'";
+        var connection = await FactoryOf(work).CreateConnectionAsync(Connections.ClientName, stop);
+        try
+        {
+            connection.ConnectionBlockedAsync += (_, blocked) =>
+            {
+                writeLine($"The broker takes no messages for now: {blocked.Reason}");
+                return Task.CompletedTask;
+            };
+            var confirmed = new CreateChannelOptions(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true);
+            var channel = await connection.CreateChannelAsync(confirmed, stop);
+            if (work.Flag("declareQueue"))
+                await channel.QueueDeclareAsync(key, work.Flag("durable"), work.Flag("exclusive"), work.Flag("autoDelete"), cancellationToken: stop);
+            await channel.BasicPublishAsync(exchange, key, work.Flag("mandatory"), PropertiesOf(work), body, stop);
+            writeLine($"The broker has confirmed {body.Length} bytes for {route}.");
+            return null;
+        }
+        catch (PublishException fault)
+        {
+            throw new ConnectorException(fault.IsReturn
+                ? $"the message for {route} reached no queue; declare or bind one"
+                : $"the broker has refused the message for {route}; the queue may be full");
+        }
+        catch (OperationInterruptedException fault) when (fault.ShutdownReason is { } reason)
+        {
+            throw new ConnectorException($"not confirmed for {route}: {reason.ReplyText}");
+        }
+        finally
+        {
+            // A close that goes wrong must not make a failure, and then a second message, of what was confirmed.
+            await CloseAsync(connection).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static async Task CloseAsync(IConnection connection)
+    {
+        await using (connection) await connection.AbortAsync();
+    }
+
+    private static BasicProperties PropertiesOf(ConnectorWork work) => new()
+    {
+        ContentType = work.Text("contentType"),
+        MessageId = work.Text("messageId"),
+        Persistent = work.Flag("persistent"),
+        Headers = work.Headers().ToDictionary(header => header.Name, header => (object?)header.Value),
+    };
+
+    private static ConnectionFactory FactoryOf(ConnectorWork work)
+    {
+        var server = work.Servers()[0];
+        return new ConnectionFactory
+        {
+            HostName = server.IdnHost,
+            Port = server.Port,
+            VirtualHost = server.AbsolutePath.Length > 1 ? Uri.UnescapeDataString(server.AbsolutePath[1..]) : ConnectionFactory.DefaultVHost,
+            UserName = work.Text("user") ?? ConnectionFactory.DefaultUser,
+            Password = work.Text("password") ?? ConnectionFactory.DefaultPass,
+            Ssl = new SslOption(server.IdnHost, enabled: ServerUrls.HasTls(server)) { CertificateValidationCallback = Connections.Trust(work) },
+            AutomaticRecoveryEnabled = false,
+            RequestedConnectionTimeout = Connections.Patience,
+            HandshakeContinuationTimeout = Connections.Patience,
+            ContinuationTimeout = Connections.Patience,
+        };
+    }
+}

@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Connectors;
+
+/// <summary>One kind of <see cref="ConnectorWork"/>, and the fields that it has beside <c>headers</c> and <c>tls</c>.</summary>
+/// <param name="Schemes">Of its url; the first is that without TLS.</param>
+public sealed record ConnectorKind(string Name, ImmutableArray<string> Schemes, ImmutableArray<ConnectorField> Fields)
+{
+    public const string Grpc = "grpc", Nats = "nats", RabbitMq = "rabbitmq", Kafka = "kafka";
+
+    private static readonly ConnectorField Body = new("body") { Most = 256 * 1024, Content = true, Confidential = true };
+    private static readonly ConnectorField Base64 = Flag("base64"), User = Credential("user"), Password = Credential("password");
+
+    public static ImmutableArray<ConnectorKind> All { get; } =
+    [
+        new(Grpc, ["http", "https"],
+        [
+            Url("http://billing:9000/billing.Payroll/Close"), Body, new("expectedStatus") { Type = FieldType.Whole, Most = 16, Default = "0" },
+        ]),
+        new(Nats, ["nats", "tls", "ws", "wss"],
+        [
+            Url("nats://bus:4222"), User, Password, Credential("token"), new("subject", "payroll.close") { Most = 2048 }, Body, Base64,
+        ]),
+        new(RabbitMq, ["amqp", "amqps"],
+        [
+            Url("amqp://bus:5672/vhost"), User, Password, new("exchange"), new("routingKey", "payroll"), Flag("mandatory", "true"),
+            Flag("declareQueue"), Flag("durable", "true"), Flag("autoDelete"), Flag("exclusive"),
+            new("contentType") { Default = "text/plain" }, new("messageId"), Flag("persistent", "true"), Body, Base64,
+        ]),
+        new(Kafka, ["kafka", "kafkas"],
+        [
+            Url("kafka://bus:9092"), User, Password, Word("mechanism", "scram-sha-512", "scram-sha-256", "plain"),
+            new("topic", "payroll") { Most = 249 }, Body with { Name = "key" }, Word("partitioner", "murmur2", "fnv1a"), Body, Base64,
+        ]),
+    ];
+
+    public static IEnumerable<string> Names => All.Select(kind => kind.Name);
+
+    public static ConnectorKind? Find(string name) => All.FirstOrDefault(kind => kind.Name == name);
+
+    public ConnectorField? Field(string name) => Fields.FirstOrDefault(one => one.Name == name);
+
+    private static ConnectorField Url(string example) => new("url", example) { Most = 8192 };
+
+    private static ConnectorField Credential(string name) => new(name) { Most = 8192, Confidential = true };
+
+    private static ConnectorField Flag(string name, string plain = "false") => new(name) { Type = FieldType.Flag, Default = plain };
+
+    private static ConnectorField Word(string name, params ImmutableArray<string> words) => new(name) { Words = words, Default = words[0] };
+}
+
+/// <param name="Example">Those that have one are required.</param>
+public sealed record ConnectorField(string Name, string? Example = null)
+{
+    public FieldType Type { get; init; }
+
+    public string? Default { get; init; }
+
+    /// <summary>The bytes of a text, or the greatest number.</summary>
+    public int Most { get; init; } = 255;
+
+    /// <summary>All that it may be; empty: any text.</summary>
+    public ImmutableArray<string> Words { get; init; } = [];
+
+    /// <summary>It may be empty, and have several lines.</summary>
+    public bool Content { get; init; }
+
+    public bool Confidential { get; init; }
+}
+
+public enum FieldType
+{
+    Text,
+    Flag,
+    Whole,
+}

@@ -1,0 +1,76 @@
+using System.Collections.Immutable;
+using System.Text;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Connectors;
+
+/// <summary>A gRPC call, or a message to a broker. Every node can read and check it; only one that has the connectors can run it.</summary>
+public sealed record ConnectorWork : WorkSpec
+{
+    /// <summary>What stands before a header's name in <see cref="Fields"/>.</summary>
+    public const string Header = "headers.";
+
+    /// <summary>It is stored and sent as foreign work whose executor begins so: nodes of earlier releases can read that, and keep it whole.</summary>
+    public const string ExecutorPrefix = "dcron-connector:";
+
+    /// <summary>The name of one of <see cref="ConnectorKind.All"/>.</summary>
+    public required string Connector { get; init; }
+
+    /// <summary>By their paths in the document, such as <c>tls.caFile</c>; without those that have their default.</summary>
+    public ImmutableSortedDictionary<string, string> Fields { get; init; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
+    public override string Kind => Connector;
+
+    private ConnectorKind Rules => ConnectorKind.Find(Connector)!;
+
+    /// <summary>Null: it is not given, and has no default.</summary>
+    public string? Text(string field) => Fields.GetValueOrDefault(field) ?? Rules.Field(field)?.Default;
+
+    public bool Flag(string field) => Text(field) == "true";
+
+    public ConnectorWork With(string field, string? value) =>
+        this with { Fields = value is null || value == Rules.Field(field)?.Default ? Fields.Remove(field) : Fields.SetItem(field, value) };
+
+    public ConnectorWork With(string field, bool value) => With(field, value ? "true" : "false");
+
+    public IEnumerable<(string Name, string Value)> Headers() =>
+        from one in Fields where IsHeader(one.Key) select (one.Key[Header.Length..], one.Value);
+
+    /// <summary>The fields that may name secrets, and whose values only editors see.</summary>
+    public IEnumerable<KeyValuePair<string, string>> Confidential() => Fields.Where(one => IsHeader(one.Key) || Rules.Field(one.Key) is { Confidential: true });
+
+    public ConnectorWork WithConfidential(Func<string, string> change) =>
+        this with { Fields = Fields.SetItems(Confidential().Select(one => KeyValuePair.Create(one.Key, change(one.Value)))) };
+
+    /// <summary>Those of its url, each with a port. What a node allows and what it connects to are both read here.</summary>
+    public IReadOnlyList<Uri> Servers() => ServerUrls.Parse(Text("url") ?? "");
+
+    /// <exception cref="ConnectorException">A secret that was put in is not base64.</exception>
+    public byte[] Body()
+    {
+        var body = Text("body") ?? "";
+        if (!Flag("base64")) return Encoding.UTF8.GetBytes(body);
+        return IsBase64(body) ? Convert.FromBase64String(body) : throw new ConnectorException("not sent: work.body is not base64");
+    }
+
+    public static bool IsBase64(string text) => Convert.TryFromBase64String(text, new byte[text.Length], out _);
+
+    public ForeignWork ToForeign() => new()
+    {
+        Executor = ExecutorPrefix + Connector,
+        Config = Fields,
+        Reason = $"this node's release cannot run {Connector} work: upgrade it, and install the connectors",
+    };
+
+    /// <summary>What <see cref="ToForeign"/> has made is taken back; other foreign work stays what it is.</summary>
+    public static WorkSpec From(ForeignWork work) =>
+        work.Executor.StartsWith(ExecutorPrefix, StringComparison.Ordinal) && ConnectorKind.Find(work.Executor[ExecutorPrefix.Length..]) is { } kind
+            ? new ConnectorWork { Connector = kind.Name, Fields = work.Config.WithComparers(StringComparer.Ordinal) }
+            : work;
+
+    public bool Equals(ConnectorWork? other) => other is not null && Connector == other.Connector && Same(Fields, other.Fields);
+
+    public override int GetHashCode() => HashCode.Combine(Connector, Fields.Count);
+
+    private static bool IsHeader(string field) => field.StartsWith(Header, StringComparison.Ordinal);
+}

@@ -1,0 +1,60 @@
+using System.Text.Json;
+using Dcron.Core.Connectors;
+
+namespace Dcron.Core.Documents;
+
+/// <summary>Reads and writes connector work, by the fields that its <see cref="ConnectorKind"/> lists.</summary>
+internal static class JobDocumentConnectors
+{
+    private static readonly JobDocumentText HeaderValue = new(8192, "eu", Empty: true);
+    private static readonly JobDocumentText CaFile = new(4096, "/etc/ssl/ours.pem");
+
+    public static ConnectorWork Read(JobDocumentObject document, ConnectorKind kind)
+    {
+        var work = kind.Fields.Aggregate(new ConnectorWork { Connector = kind.Name }, (before, field) => before.With(field.Name, Read(document, field)));
+        if (document.Map("headers", 100, HeaderValue, """{"region": "eu"}""", _ => null) is { } headers)
+            work = headers.Aggregate(work, (before, header) => before.With(ConnectorWork.Header + header.Key, header.Value));
+        if (document.Child("tls", """{"caFile": "/etc/ssl/ours.pem"}""") is { } tls)
+        {
+            work = work.With("tls.skipVerify", tls.Flag("skipVerify") == true ? "true" : null).With("tls.caFile", tls.Text("caFile", CaFile));
+            tls.Close();
+        }
+
+        // What is there and could not be read has been told already.
+        foreach (var problem in ConnectorRules.Check(work).Where(problem => problem.Message != ConnectorRules.Missing || !document.Has(problem.Field)))
+            document.Wrong(problem.Field, problem.Message, problem.Example);
+        return work;
+    }
+
+    public static void Write(Utf8JsonWriter writer, ConnectorWork work)
+    {
+        foreach (var field in ConnectorKind.Find(work.Connector)!.Fields)
+        {
+            if (!work.Fields.TryGetValue(field.Name, out var value)) continue;
+            if (field.Type == FieldType.Flag) writer.WriteBoolean(field.Name, work.Flag(field.Name));
+            else if (field.Type == FieldType.Whole && int.TryParse(value, out var number)) writer.WriteNumber(field.Name, number);
+            else writer.WriteString(field.Name, value);
+        }
+
+        if (work.Headers().Any())
+        {
+            writer.WriteStartObject("headers");
+            foreach (var (name, value) in work.Headers()) writer.WriteString(name, value);
+            writer.WriteEndObject();
+        }
+
+        var (skips, file) = (work.Flag("tls.skipVerify"), work.Text("tls.caFile"));
+        if (!skips && file is null) return;
+        writer.WriteStartObject("tls");
+        if (skips) writer.WriteBoolean("skipVerify", true);
+        if (file is not null) writer.WriteString("caFile", file);
+        writer.WriteEndObject();
+    }
+
+    private static string? Read(JobDocumentObject document, ConnectorField field) => field.Type switch
+    {
+        FieldType.Flag => document.Flag(field.Name)?.ToString().ToLowerInvariant(),
+        FieldType.Whole => document.Whole(field.Name, 0, field.Most, 0)?.ToString(),
+        _ => document.Text(field.Name, new JobDocumentText(field.Most, field.Example ?? field.Default, Lines: field.Content, Empty: field.Content)),
+    };
+}

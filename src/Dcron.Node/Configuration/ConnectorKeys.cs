@@ -1,0 +1,24 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Executor.Connectors;
+using Dcron.Core.Connectors;
+using Dcron.Core.Documents;
+
+namespace Dcron.Node.Configuration;
+
+/// <summary>Tries the folder of the connectors, so that a wrong one is told at the start and not by a job at night.</summary>
+internal static class ConnectorKeys
+{
+    /// <summary>The tags of an executor, with that of the connectors if it has them.</summary>
+    public static ImmutableSortedDictionary<string, string> Tagged(ImmutableSortedDictionary<string, string> tags, Settings settings, List<Problem> problems)
+    {
+        try
+        {
+            return ConnectorFolder.Open(settings.Find(ConnectorFolder.Key)?.Text ?? "").Count > 0 ? tags.SetItem(ConnectorTag.Name, ConnectorTag.Value) : tags;
+        }
+        catch (ConnectorException fault)
+        {
+            problems.Add(new Problem(ConnectorFolder.Key, fault.Message));
+            return tags;
+        }
+    }
+}
