@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using Dcron.Actors.Scheduler;
+using Dcron.Core.Jobs;
 using Google.Protobuf;
 
 namespace Dcron.Actors.Wire.Journal;
@@ -24,10 +25,10 @@ internal static class PartitionEntries
     private static readonly ZLibCompressionOptions Quickly = new() { CompressionLevel = 2 };
 
     public static WireType Events(string manifest) => new(
-        manifest, typeof(PartitionEvents), entry => Write((PartitionEvents)entry), bytes => Read(Proto.PartitionEvents.Parser, bytes).ToCore());
+        manifest, typeof(PartitionEvents), entry => Write((PartitionEvents)entry), ReadEvents);
 
     public static WireType Snapshots(string manifest) => new(
-        manifest, typeof(PartitionSnapshot), snapshot => Write((PartitionSnapshot)snapshot), bytes => Read(Proto.PartitionSnapshot.Parser, bytes).ToCore());
+        manifest, typeof(PartitionSnapshot), snapshot => Write((PartitionSnapshot)snapshot), ReadSnapshot);
 
     private static byte[] Write(PartitionEvents entry) => Write(
         Proto.PartitionEvents.EventsFieldNumber,
@@ -61,12 +62,33 @@ internal static class PartitionEntries
         return written;
     }
 
-    private static T Read<T>(MessageParser<T> parser, byte[] bytes) where T : IMessage<T>
+    private static PartitionEvents ReadEvents(byte[] bytes)
     {
-        if (bytes is not [Compressed, ..]) return parser.ParseFrom(bytes);
+        using var input = Open(bytes);
+        return Proto.PartitionEvents.Parser.ParseFrom(input).ToCore();
+    }
+
+    // Read as one message, a million jobs leave 1.2 GB of garbage in the oldest generation.
+    private static PartitionSnapshot ReadSnapshot(byte[] bytes)
+    {
+        using var input = Open(bytes);
+        var jobs = new List<JobState>();
+        while (input.MaybeConsumeTag(WireFormat.MakeTag(Proto.PartitionSnapshot.JobsFieldNumber, WireFormat.WireType.LengthDelimited)))
+        {
+            var job = new Proto.JobState();
+            input.ReadMessage(job);
+            jobs.Add(job.ToCore());
+        }
+
+        var rest = Proto.PartitionSnapshot.Parser.ParseFrom(input).ToCore();
+        return rest with { Jobs = [.. jobs, .. rest.Jobs] };
+    }
+
+    private static CodedInputStream Open(byte[] bytes)
+    {
+        if (bytes is not [Compressed, ..]) return new CodedInputStream(bytes);
         if (bytes.Length <= Head || BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(1)) != bytes.Length)
             throw new InvalidDataException("It is not as long as it was written.");
-        using var plain = new ZLibStream(new MemoryStream(bytes, Head, bytes.Length - Head), CompressionMode.Decompress);
-        return parser.ParseFrom(plain);
+        return new CodedInputStream(new ZLibStream(new MemoryStream(bytes, Head, bytes.Length - Head), CompressionMode.Decompress));
     }
 }
