@@ -6,6 +6,7 @@ using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Telemetry;
 using Dcron.Core.Executions;
+using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Executor;
@@ -31,6 +32,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     private readonly Orphans orphans;
     private readonly StartLedger starts;
     private readonly Warrant warrant;
+    private readonly PulsePace pulses;
     private readonly RoundTrips roundTrips;
     private readonly ExecutorReports reports;
     private readonly ExecutorMeters meters = new();
@@ -56,6 +58,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         running = new RunningWork(runners, new OutputCopier(log, clock, new SystemLog()), settings, clock, ended => actor.Tell(ended, ActorRefs.NoSender), starts.Began);
         orphans = new Orphans(settings.Orphans, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
         warrant = new Warrant(settings.Warrant, bootClock);
+        pulses = new PulsePace(peers.AreLinked ? PulsePace.SecondsFor(settings.Warrant) : 1);
         roundTrips = new RoundTrips(bootClock);
         timer = WakeTimer.Punctual(clock, Self);
         everySecond = clock.CreateTimer(_ => TellBeat(actor), null, TimeSpan.Zero, Second);
@@ -203,9 +206,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         LookAtClock();
         var now = clock.Now();
         meters.Note(ledger.Armed, ledger.Running, ledger.Term);
-        var (confirmers, coming) = (peers.Confirmers(), peers.Coming());
-        var request = new PulseRequest(settings.NodeName, self, warrant.Ask([.. confirmers.Select(AddressOf)], [.. coming.Select(AddressOf)]), now, ledger.Armed, ledger.Running, MayStart ? ledger.Held : ledger.Waiting(now)) { Capacity = settings.MaxRunning };
-        foreach (var directory in confirmers.Concat(coming)) directory.Tell(request with { RoundTrip = roundTrips.ShortestTo(AddressOf(directory)) }, Self);
+        AskForWarrant(now);
         WarnOfNoWarrant(now);
         if (reports.Repeat(now)) Self.Tell(Flush.Instance);
         starts.Flush();
@@ -213,6 +214,16 @@ internal sealed partial class ExecutorActor : UntypedActor
         SayIfNothingStarts(scheduler);
         SendHistory();
         ReportDrained();
+    }
+
+    private void AskForWarrant(DateTimeOffset now)
+    {
+        var (confirmers, coming) = (peers.Confirmers(), peers.Coming());
+        var stamp = warrant.Ask([.. confirmers.Select(AddressOf)], [.. coming.Select(AddressOf)]);
+        if (!pulses.TakeDue(warrant.IsValid, now, stamp)) return;
+        var queued = MayStart ? ledger.Held : ledger.Waiting(now);
+        var request = new PulseRequest(settings.NodeName, self, stamp, now, ledger.Armed, ledger.Running, queued) { Capacity = settings.MaxRunning };
+        foreach (var directory in confirmers.Concat(coming)) directory.Tell(request with { RoundTrip = roundTrips.ShortestTo(AddressOf(directory)) }, Self);
     }
 
     private static Address AddressOf(ICanTell directory) => directory is ActorSelection selection ? selection.Anchor.Path.Address : ((IActorRef)directory).Path.Address;

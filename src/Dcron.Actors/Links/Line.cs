@@ -41,8 +41,11 @@ internal sealed class Line : IDisposable
 
     public PeerSocket Peer { get; }
 
-    /// <summary>Seconds since anything came.</summary>
-    public int Quiet => quiet;
+    /// <summary>Seconds between the executor's pulses.</summary>
+    public int Pace { get; set; } = 1;
+
+    /// <summary>Seconds since anything came, less those in which nothing was to be expected.</summary>
+    public int Quiet => quiet - (Pace - 1);
 
     public void Send(object message, Lane lane = Lane.Hub)
     {
@@ -85,8 +88,9 @@ internal sealed class Line : IDisposable
     /// <param name="brokenAfter">So many quiet ones close it.</param>
     public void Tick(int brokenAfter)
     {
-        if (Interlocked.Increment(ref quiet) > brokenAfter) Dispose();
-        else if (Interlocked.Increment(ref idle) > 1) Queue(SignOfLife);
+        Interlocked.Increment(ref quiet);
+        if (Quiet > brokenAfter) Dispose();
+        else if (Interlocked.Increment(ref idle) > Pace) Queue(SignOfLife);
     }
 
     /// <summary>Sends what waits, if the peer takes it soon.</summary>

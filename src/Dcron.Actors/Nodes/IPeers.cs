@@ -9,6 +9,9 @@ namespace Dcron.Actors.Nodes;
 /// <summary>Where the actors of the scheduler-role nodes are, as gossip has it now. The only thing that knows their paths.</summary>
 public interface IPeers
 {
+    /// <summary>They are reached by a link, and not by remoting.</summary>
+    bool AreLinked => false;
+
     /// <summary>Node directories of the reachable scheduler-role members, the oldest first.</summary>
     IReadOnlyList<ICanTell> Directories();
 

@@ -57,7 +57,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     [InlineData("scheduler", false)]
     public async Task Links_only_where_all_scheduler_and_api_nodes_know_links(string other, bool links)
     {
-        var asking = LinkHosting.WhyNoLinkAsync(settings, _ => { }, TimeProvider.System, patience.Token);
+        var asking = LinkHosting.WhyNoLinkAsync(settings, _ => { }, new FakeTimeProvider(), patience.Token);
         await AnswerAsync(0, HubSight.OfferOf([["scheduler", "setting:links=on"], other.Split(' ')]));
         Assert.Equal(links, await asking is null);
     }
@@ -83,6 +83,18 @@ public sealed class UplinkSpec : IAsyncDisposable
 
         var row = WireTable.ByType[typeof(AskLinked)];
         Assert.Throws<System.Runtime.Serialization.SerializationException>(() => row.Read(row.Write(new AskLinked("web", order))));
+    }
+
+    [Theory]
+    [InlineData(1, 7)]
+    [InlineData(5, 3)]
+    public async Task The_time_between_two_pulses_is_no_silence(int pace, int quiet)
+    {
+        Start();
+        var line = await AnswerAsync(0, LinkOffer.Open);
+        line.Pace = pace;
+        for (var second = 0; second < 7; second++) line.Tick(brokenAfter: 9);
+        Assert.Equal(quiet, line.Quiet);
     }
 
     public async ValueTask DisposeAsync()

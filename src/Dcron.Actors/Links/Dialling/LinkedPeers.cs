@@ -8,6 +8,8 @@ internal sealed class LinkedPeers : IPeers
 {
     private volatile Known known = new([], [], []);
 
+    public bool AreLinked => true;
+
     public void Set(ICanTell[] confirmers, ICanTell[] coming, ICanTell[] histories) => known = new Known(confirmers, coming, histories);
 
     public IReadOnlyList<ICanTell> Confirmers() => known.Confirmers;

@@ -124,6 +124,7 @@ internal sealed class UplinkActor : UntypedActor
         }
 
         var actor = Self;
+        line.Pace = PulsePace.SecondsFor(call.Node.Warrant);
         line.Send(call);
         hub.Line = line;
         _ = Task.Run(() => ListenAsync(hub, line, actor));

@@ -91,6 +91,7 @@ internal sealed partial class HubActor
         }
 
         if (caller?.Line is { } earlier) Close(earlier);
+        line.Pace = PulsePace.SecondsFor(node.Warrant);
         lines[line] = callers[node.Process] = caller ??= new Caller(Context.System, Self.Path, call);
         (caller.Call, caller.Line, caller.End, caller.Port) = (call with { Node = node }, line, null, null);
         Judge(caller);

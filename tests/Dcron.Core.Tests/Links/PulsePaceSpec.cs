@@ -1,0 +1,24 @@
+using Dcron.Core.Links;
+
+namespace Dcron.Core.Tests.Links;
+
+public sealed class PulsePaceSpec
+{
+    private const int Never = 99;
+
+    [Theory]
+    [InlineData(1, Never, Never, "0 1 2 3 4 5 6 7 8 9 10")]
+    [InlineData(3, Never, Never, "0 1 2 3 4 5 6 7 8 9 10")]
+    [InlineData(15, Never, Never, "0 5 10")]
+    [InlineData(3600, Never, Never, "0 10")]
+    [InlineData(15, 8, Never, "0 5 8 9 10")]
+    [InlineData(15, Never, 2, "0 2 7")]
+    public void Asks_three_times_a_warrant_and_at_once_without_one_or_when_the_clock_is_set(int warrant, int lapses, int clockIsSet, string seconds)
+    {
+        var pace = new PulsePace(PulsePace.SecondsFor(TimeSpan.FromSeconds(warrant)));
+
+        var asked = Enumerable.Range(0, 11).Where(s => pace.TakeDue(s < lapses, DateTimeOffset.UnixEpoch.AddSeconds(s < clockIsSet ? s : s + 1), s * 1000L));
+
+        Assert.Equal(seconds, string.Join(' ', asked));
+    }
+}
