@@ -54,6 +54,14 @@ public sealed class EveryPageSpec(UiCluster ui)
     }
 
     [Fact]
+    public async Task What_cannot_be_read_is_noticed()
+    {
+        await using var page = await ui.OpenAsync("not-found");
+        await page.Page.EvaluateAsync("document.querySelector('h1').style.color = '#ddd'");
+        Assert.Contains("color-contrast", (await Record.ExceptionAsync(page.AssertAccessibleAsync))?.Message);
+    }
+
+    [Fact]
     public void The_navigation_leads_to_pages_that_exist_and_knows_their_rights() =>
         Assert.All(Place.Of(null), place => Assert.Equal(place.Needs, PageRightsSpec.Rows["/" + place.Address]));
 }

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Text;
 using System.Text.RegularExpressions;
 using Deque.AxeCore.Commons;
-using Deque.AxeCore.Playwright;
 using Microsoft.Playwright;
 
 namespace Dcron.Node.Tests.Ui;
@@ -134,11 +133,19 @@ public sealed class UiPage : IAsyncDisposable
     /// <summary>Asserts that axe finds nothing serious: contrast, names, roles, order. It looks at what is visible, so what is only shown when something is wrong is shown to it.</summary>
     public async Task AssertAccessibleAsync()
     {
-        await Page.EvaluateAsync("() => { for (const note of document.querySelectorAll('#away, #blazor-error-ui')) note.style.display = 'block'; }");
-        var found = await Page.RunAxe();
-        await Page.EvaluateAsync("() => { for (const note of document.querySelectorAll('#away, #blazor-error-ui')) note.style.display = ''; }");
-        var serious = found.Violations.Where(v => v.Impact is "serious" or "critical").Select(Tell).ToList();
-        Assert.True(serious.Count == 0, $"{Page.Url}\n{string.Join("\n", serious)}");
+        // Once for each document, and only what is wrong is described: the rest would cost more than looking does.
+        if (await Page.EvaluateAsync<bool>("!window.axe")) await Page.EvaluateAsync($"() => {{ {new BundledAxeScriptProvider().GetScript()}\n}}");
+        var serious = await Page.EvaluateAsync<string[]>("""
+            async () => {
+              const notes = document.querySelectorAll('#away, #blazor-error-ui');
+              for (const note of notes) note.style.display = 'block';
+              const found = await axe.run({ resultTypes: ['violations'], selectors: false });
+              for (const note of notes) note.style.display = '';
+              return found.violations.filter(v => v.impact === 'serious' || v.impact === 'critical')
+                .map(v => [`${v.id} (${v.impact}): ${v.help}`, ...v.nodes.slice(0, 5).map(node => node.html)].join('\n  '));
+            }
+            """);
+        Assert.True(serious.Length == 0, $"{Page.Url}\n{string.Join("\n", serious)}");
     }
 
     /// <summary>Asserts that whoever uses the keys sees where they are: a line around each link and button, a frame around each field.</summary>
@@ -171,9 +178,6 @@ public sealed class UiPage : IAsyncDisposable
         lock (complaints) said = [.. complaints];
         Assert.True(MayComplain || said.Length == 0, $"The browser's console: {string.Join("\n", said)}\n{log()}");
     }
-
-    private static string Tell(AxeResultItem violation) =>
-        $"{violation.Id} ({violation.Impact}): {violation.Help}\n  {string.Join("\n  ", violation.Nodes.Take(5).Select(n => n.Html))}";
 
     private void Note(string complaint)
     {
