@@ -30,10 +30,10 @@ internal static class Report
         say($"lost       {Share(losses.Count, attempts.Count)} of {attempts.Count} attempts");
         foreach (var cause in losses.GroupBy(l => l.Cause).OrderBy(c => c.Key)) say($"             {Share(cause.Count(), attempts.Count)} {TextOf(cause.Key)}");
         List(launches, losses, run);
+        if (violations.Count > 0) Explain(say, evidence, violations[0], run);
         say($"violations {violations.Count}{(violations.Count == 0 ? "" : ": " + Counts(violations.Select(v => v.Rule)))}");
         foreach (var violation in violations.Take(Shown)) say($"  {violation}");
         if (violations.Count > Shown) say($"  and {violations.Count - Shown} more in {Path.Combine(run.Folder, "violations.txt")}");
-        if (violations.Count > 0) Explain(say, evidence, violations[0], run);
     }
 
     private static string Share(int part, int all) => FormattableString.Invariant($"{part} ({100.0 * part / Math.Max(1, all):0.00} %)");
@@ -57,7 +57,7 @@ internal static class Report
     private static void Explain(Action<string> say, Evidence evidence, Violation first, Run run)
     {
         File.WriteAllLines(Path.Combine(run.Folder, "violations.txt"), [first.ToString(), .. Around(evidence, first, run)]);
-        say($"around the first, {first.Job} at {first.At:HH:mm:ss.fff}:");
+        say($"around the first violation, {first.Job} at {first.At:HH:mm:ss.fff}:");
         foreach (var line in Around(evidence, first, run)) say($"  {line}");
     }
 

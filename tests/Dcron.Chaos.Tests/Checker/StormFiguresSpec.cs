@@ -1,6 +1,7 @@
 using Dcron.Chaos.Checker;
 using Dcron.Chaos.Nemesis;
 using Dcron.Chaos.Topology;
+using Dcron.Chaos.Operation;
 using static Dcron.Chaos.Tests.Checker.Story;
 
 namespace Dcron.Chaos.Tests.Checker;
@@ -25,6 +26,20 @@ public sealed class StormFiguresSpec
     }
 
     [Theory]
+    [InlineData(28, true)]
+    [InlineData(33, false)]
+    public void What_waited_for_the_end_of_a_pause_is_not_late(int resumed, bool isLate)
+    {
+        var evidence = Clean().Forget(30).Ran(30, 34, 35).Evidence() with
+        {
+            Calls = [new ClientCall(CallKind.PauseMany, "", At(25), At(25), true), new ClientCall(CallKind.ResumeMany, "", At(resumed), At(resumed), true)],
+        };
+
+        Assert.Equal(isLate, Lateness.Launches(evidence).Any(launch => launch.MillisecondsLate > 3000));
+    }
+
+    [Theory]
+    [InlineData("half", "b c from a", true, nameof(LossCause.TakenOut))]
     [InlineData("kill", "a", true, nameof(LossCause.Killed))]
     [InlineData("cut", "a", true, nameof(LossCause.TakenOut))]
     [InlineData("kill", "a", false, nameof(LossCause.InDoubt))]

@@ -1,3 +1,6 @@
+using Dcron.Chaos.Operation;
+using Dcron.Chaos.Workload;
+
 namespace Dcron.Chaos.Checker;
 
 /// <summary>How late scheduled first attempts started, in milliseconds: told, and no violation by itself.</summary>
@@ -22,7 +25,7 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
 
     public static Lateness Among(IEnumerable<Launch> launches) => Of(launches.Select(l => l.MillisecondsLate).Order().ToList());
 
-    private static Way WayOf(Evidence evidence, Workload.LedgerLine start)
+    private static Way WayOf(Evidence evidence, LedgerLine start)
     {
         if (!Lived(start.Node)) return Way.OnStruck;
         // What runs on all nodes never moves.
@@ -33,18 +36,26 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
         bool Lived(string node) => !evidence.WasStruck(node, start.Due - ArmedAhead, start.Born) && !evidence.HasDied(node, start.Due - ArmedAhead, start.Born);
     }
 
-    private static List<Workload.LedgerLine> OnTime(Evidence evidence)
+    private static List<LedgerLine> OnTime(Evidence evidence)
     {
         var catchUps = evidence.History.Where(e => e.Trigger != "schedule").Select(e => e.Id).ToHashSet();
         return [.. evidence.Ledger.Where(l => l is { IsStart: true, Attempt: 1, IsScheduled: true } && !catchUps.Contains(l.Execution) && IsOnTime(evidence, l))];
     }
 
-    private static double MillisecondsLate(Evidence evidence, Workload.LedgerLine start) =>
+    private static double MillisecondsLate(Evidence evidence, LedgerLine start) =>
         (start.Born - evidence.StartTimes.GetValueOrDefault((start.Job, start.Due), start.Due)).TotalMilliseconds;
 
     // Those that may have to wait for a slot or for their turn are not late, nor are those whose start is not known.
-    private static bool IsOnTime(Evidence evidence, Workload.LedgerLine start) =>
-        evidence.Jobs[start.Job] is { Pool: null, Overlap: not "queue" } job && (job.Jitter == TimeSpan.Zero || evidence.StartTimes.ContainsKey((start.Job, start.Due)));
+    private static bool IsOnTime(Evidence evidence, LedgerLine start) =>
+        evidence.Jobs[start.Job] is { Pool: null, Overlap: not "queue" } job
+        && (job.Jitter == TimeSpan.Zero || evidence.StartTimes.ContainsKey((start.Job, start.Due)))
+        && !WasPaused(evidence.Calls.Where(call => call.Changes && call.Concerns(job)), start);
+
+    // Then it starts when it is resumed.
+    private static bool WasPaused(IEnumerable<ClientCall> calls, LedgerLine start) =>
+        calls.Where(call => call is { Acknowledged: true, Kind: not CallKind.Put } && call.Sent < start.Due).GroupBy(call => (call.Job, call.Team))
+            .Any(alike => alike.MaxBy(call => call.Sent)!.Kind is CallKind.Pause or CallKind.PauseMany)
+        && calls.Any(call => call.Kind is CallKind.Resume or CallKind.ResumeMany && start.Due <= call.Sent && call.Sent <= start.Born);
 
     public override string ToString() => Count == 0 ? "none" : $"{Count} launches, p50 {Median:0} ms, p99 {P99:0} ms, most {Max:0} ms";
 
@@ -53,7 +64,7 @@ internal sealed record Lateness(int Count, double Median, double P99, double Max
         sorted.Count == 0 ? new(0, 0, 0, 0) : new(sorted.Count, sorted[sorted.Count / 2], sorted[(int)(sorted.Count * 0.99)], sorted[^1]);
 }
 
-internal sealed record Launch(Workload.LedgerLine Start, double MillisecondsLate, Way Way);
+internal sealed record Launch(LedgerLine Start, double MillisecondsLate, Way Way);
 
 internal enum Way
 {

@@ -17,7 +17,7 @@ internal static class NetworkFaults
     {
         var mixed = arena.Machines.OrderBy(_ => random.Next()).ToList();
         var (left, right) = (mixed[..(mixed.Count / 2)], mixed[(mixed.Count / 2)..]);
-        return CutAsync(arena, random, stop, "half", string.Join(' ', left.Select(m => m.Name).Order()), Both(left, right), 40);
+        return CutAsync(arena, random, stop, "half", $"{Names(left)} from {Names(right)}", Both(left, right), 40);
     }
 
     /// <summary>What one machine says reaches some of the others no more, while it hears them all.</summary>
@@ -25,7 +25,7 @@ internal static class NetworkFaults
     {
         var one = Pick(arena.Machines, random);
         var deaf = arena.Machines.Where(m => m != one).OrderBy(_ => random.Next()).Take(random.Next(1, arena.Machines.Count)).ToList();
-        return CutAsync(arena, random, stop, "oneway", $"{one.Name} to {string.Join(' ', deaf.Select(m => m.Name).Order())}", [.. deaf.Select(d => (one, d))], 30);
+        return CutAsync(arena, random, stop, "oneway", $"{one.Name} to {Names(deaf)}", [.. deaf.Select(d => (one, d))], 30);
     }
 
     public static async Task LoseAsync(Arena arena, Random random, CancellationToken stop)
@@ -53,6 +53,8 @@ internal static class NetworkFaults
 
     private static List<(Machine From, Machine To)> Both(IReadOnlyList<Machine> left, IReadOnlyList<Machine> right) =>
         [.. left.SelectMany(l => right.SelectMany(r => new[] { (l, r), (r, l) }))];
+
+    private static string Names(IEnumerable<Machine> machines) => string.Join(' ', machines.Select(m => m.Name).Order());
 
     private static Machine Pick(IReadOnlyList<Machine> machines, Random random) => machines[random.Next(machines.Count)];
 }

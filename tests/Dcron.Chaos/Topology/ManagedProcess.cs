@@ -36,7 +36,6 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
         intent = because;
         return new Undo(() =>
         {
-            intent = null;
             released.Release();
             return Task.CompletedTask;
         });
@@ -68,6 +67,8 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
             try
             {
                 await released.WaitAsync(end.Token);
+                // Not when the hold ends: that may be before the end which it meant is noted.
+                intent = null;
                 released.Release();
                 using var launched = Launch();
                 process = launched;
