@@ -21,6 +21,7 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
           --short         small numbers, to see that the program works; the figures mean nothing
           --runs N        everything N times, each on new nodes; the medians are told
           --jobs N,...    this many jobs, one number after the other
+          --nodes N,...   this many executors, one number after the other
           --store S,...   sqlite (the default), postgresql, etcd; the server is started for the run
           --seconds S     measure for this long
           --settle S      wait for this long before; below the 15 s that are armed ahead a rate flatters
@@ -78,6 +79,8 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
             }
         }
 
+        // It runs beside the tests, where a node may get no processor for seconds.
+        if (size.Short) settings.Insert(0, "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s");
         if (named.Count == 0) named.AddRange(Catalogue.All.Where(e => !e.OnlyByName));
         foreach (var entry in named)
             if (sizes.Except(entry.Options.Split(' ')).FirstOrDefault() is { } unheeded) throw new BenchException($"{entry.Name} takes no {unheeded}");
@@ -89,6 +92,7 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
     private static Size With(Size size, string option, string value) => option switch
     {
         "--jobs" => size with { JobCounts = [.. value.Split(',').Select(one => Number(option, one, 1, 1_000_000)).Distinct().Order()] },
+        "--nodes" => size with { NodeCounts = [.. value.Split(',').Select(one => Number(option, one, 1, 20_000)).Distinct().Order()] },
         "--store" => size with { Stores = [.. value.Split(',').Select(StoreNamed)] },
         "--seconds" => size with { Seconds = Number(option, value, 1, 1_000_000) },
         "--settle" => size with { Settle = Number(option, value, 0, 1_000_000) },

@@ -11,9 +11,9 @@ internal sealed class Feed(int jobs, Timing timing) : Scenario
         await Jobs.PutAsync(node, jobs, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
         report.Add("CPU per thousand fires, alone", await CostAsync(node, node), "s");
 
-        await using var reader = new NodeUnderTest(["akka.cluster.roles=api", $"akka.cluster.seed-nodes={node.Address}", "dcron.node.name=reader"]);
-        await reader.StartAsync();
-        if (await Jobs.CountAsync(reader) != jobs) throw new BenchException("the other node does not list all jobs");
+        await using var reader = node.Another();
+        await reader.StartAsync("akka.cluster.roles=api", $"akka.cluster.seed-nodes={node.Address}", "dcron.node.name=reader");
+        await reader.UntilAsync("the other node lists all jobs", TimeSpan.FromMinutes(2), async () => await Jobs.CountAsync(reader) == jobs);
         report.Add("CPU per thousand fires, with another api node", await CostAsync(node, node), "s");
         report.Add("CPU of that node per thousand fires", await CostAsync(reader, node), "s");
     }

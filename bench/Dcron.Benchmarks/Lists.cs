@@ -50,7 +50,7 @@ internal sealed class Lists(int jobs) : Scenario
         using var body = new ByteArrayContent(Encoding.UTF8.GetBytes(lines.ToString())) { Headers = { ContentType = new MediaTypeHeaderValue("application/x-ndjson") } };
         using var answer = await node.Http.PostAsync("api/jobs:apply", body);
         if (!answer.IsSuccessStatusCode) throw new BenchException($"jobs:apply was answered by {(int)answer.StatusCode}: {await answer.Content.ReadAsStringAsync()}");
-        if (await Jobs.CountAsync(node) != jobs) throw new BenchException("not all jobs are listed");
+        await node.UntilAsync("all jobs are listed", TimeSpan.FromMinutes(2), async () => await Jobs.CountAsync(node) == jobs);
     }
 
     /// <summary>The time until the last byte, in milliseconds.</summary>

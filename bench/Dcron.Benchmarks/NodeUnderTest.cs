@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net;
 using System.Net.Sockets;
 
 namespace Dcron.Benchmarks;
@@ -14,15 +13,14 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     private const int MaxConnections = 256;
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-bench-").FullName;
-    private readonly int[] ports = FreePorts(2);
+    private readonly int[] ports = FreePorts.Next(2);
     private readonly List<string> log = [];
-    private readonly IReadOnlyList<string> settings;
     private Process? process;
 
     /// <param name="settings">As for <c>--set</c>.</param>
     public NodeUnderTest(IReadOnlyList<string> settings)
     {
-        this.settings = settings;
+        Settings = settings;
         var handler = new SocketsHttpHandler { MaxConnectionsPerServer = MaxConnections };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => IsOwn(shown);
         Http = new HttpClient(handler) { BaseAddress = Endpoint, Timeout = TimeSpan.FromMinutes(5) };
@@ -32,6 +30,8 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
 
     /// <summary>Where other nodes reach it.</summary>
     public string Address => $"akka.tcp://dcron@127.0.0.1:{ports[1]}";
+
+    public IReadOnlyList<string> Settings { get; }
 
     public HttpClient Http { get; }
 
@@ -70,7 +70,7 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     }
 
     /// <summary>With the settings of this one, and a folder and ports of its own.</summary>
-    public NodeUnderTest Another() => new(settings);
+    public NodeUnderTest Another() => new(Settings);
 
     /// <summary>SIGTERM, and waits for the end.</summary>
     public async Task<TimeSpan> StopAsync()
@@ -146,7 +146,9 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         string[] all =
         [
             $"dcron.data-dir={folder}", $"dcron.http.port={ports[0]}", $"akka.remote.dot-netty.tcp.port={ports[1]}",
-            "dcron.node.name=bench", "dcron.log.level=warning", "dcron.log.format=text", .. more, .. settings,
+            "dcron.node.name=bench", "dcron.log.level=warning", "dcron.log.format=text",
+            // A million executions are counted while the cores are busy.
+            "dcron.client.timeout=60s", .. more, .. Settings,
         ];
         return all.SelectMany(s => new[] { "--set", s });
     }
@@ -154,14 +156,5 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     private void Note(string line)
     {
         lock (log) log.Add(line);
-    }
-
-    public static int[] FreePorts(int count)
-    {
-        var listeners = Enumerable.Range(0, count).Select(_ => new TcpListener(IPAddress.Loopback, 0)).ToList();
-        foreach (var listener in listeners) listener.Start();
-        var free = listeners.Select(l => ((IPEndPoint)l.LocalEndpoint).Port).ToArray();
-        foreach (var listener in listeners) listener.Dispose();
-        return free;
     }
 }

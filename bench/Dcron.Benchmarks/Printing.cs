@@ -12,16 +12,15 @@ internal static class Printing
         Console.WriteLine($"data in {machine.Folder} ({machine.FileSystem}): a write is on the disk after {machine.FlushMillis:0.00} ms (median)");
     }
 
+    public static void Print(Figure figure)
+    {
+        var verdict = figure.Met switch { null => "", true => $"  ({figure.Target}: met)", false => $"  ({figure.Target}: MISSED)" };
+        Console.WriteLine($"{figure.ValueText,12} {figure.Unit,-4} {figure.Name}{verdict}");
+    }
+
+    /// <summary>What stands below its figures.</summary>
     public static void Print(Report report)
     {
-        var name = report.Figures.Select(f => f.Name.Length).DefaultIfEmpty(0).Max();
-        var value = report.Figures.Select(f => f.ValueText.Length).DefaultIfEmpty(0).Max();
-        foreach (var figure in report.Figures)
-        {
-            var verdict = figure.Met switch { null => "", true => $"  {figure.Target}: met", false => $"  {figure.Target}: MISSED" };
-            Console.WriteLine($"  {figure.Name.PadRight(name)}  {figure.ValueText.PadLeft(value)} {figure.Unit,-3}{verdict}".TrimEnd());
-        }
-
         if (report.Failure is { } failure) Console.WriteLine($"  NOT MEASURED to the end: {failure}");
         var others = report.OtherCores <= Disturbance.Tolerable ? "" : ": DISTURBED, measure again on a quiet machine";
         Console.WriteLine($"  other programs used {report.OtherCores:0.00} cores meanwhile{others}");

@@ -1,6 +1,6 @@
 using Dcron.Benchmarks;
 
-if (args is [Crowd.Verb, var seed, var first, var count]) return Crowd.Run(seed, int.Parse(first), int.Parse(count));
+if (args is [Crowd.Verb, var first, var count, .. var set]) return Crowd.Run(int.Parse(first), int.Parse(count), set);
 
 var call = Call.Parse(args);
 if (call.Ended is { } ended) return ended;
@@ -25,8 +25,10 @@ foreach (var scenario in call.Scenarios)
     if (call.Runs == 1) continue;
     reports.Add(Report.MedianOf(reports[^call.Runs..]));
     Console.WriteLine($"\n{reports[^1].Title}");
+    reports[^1].Figures.ForEach(Printing.Print);
     Printing.Print(reports[^1]);
 }
 
 Console.WriteLine($"\nWritten to {ResultFile.Write(machine, call.NodeSettings, reports)}");
+foreach (var failed in reports.Where(r => r.Failure is not null)) Console.WriteLine($"NOT MEASURED: {failed.Title}: {failed.Failure}");
 return reports.TrueForAll(r => r.Failure is null) ? 0 : 1;

@@ -62,8 +62,12 @@ internal sealed class Report(string title)
         return median;
     }
 
-    public void Add(string name, double value, string unit = "", double? below = null, double? exactly = null, double? atLeast = null) =>
+    /// <summary>It is printed at once: a scenario may take many minutes.</summary>
+    public void Add(string name, double value, string unit = "", double? below = null, double? exactly = null, double? atLeast = null)
+    {
         Figures.Add(new Figure(name, value, unit, below, exactly, atLeast));
+        Printing.Print(Figures[^1]);
+    }
 }
 
 /// <param name="Below">The target, where there is one: the value is to be less.</param>

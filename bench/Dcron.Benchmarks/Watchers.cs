@@ -12,7 +12,7 @@ internal sealed class Watchers(int watchers, Timing timing) : Scenario
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
         await node.StartAsync();
-        await using var face = new NodeUnderTest([]);
+        await using var face = node.Another();
         await face.StartAsync(["dcron.node.name=face", "dcron.cluster.alone=off", "akka.cluster.roles=[api]", $"akka.cluster.seed-nodes=[\"{node.Address}\"]"]);
         await Jobs.PutAsync(node, EachSecond, i => ($"bench-{i:000000}", Jobs.Noop("* * * * * *")));
         await timing.SettleAsync();

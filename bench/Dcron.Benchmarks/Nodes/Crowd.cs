@@ -13,18 +13,21 @@ using Dcron.Node.Configuration;
 namespace Dcron.Benchmarks;
 
 /// <summary>Many linked executors in one process of this program. Each has the real actors and lines of its own, but no file of starts and no port.</summary>
-internal sealed class Crowd(string seed, int first, int count) : IDisposable
+internal sealed class Crowd(NodeUnderTest seed, int first, int count) : IDisposable
 {
     public const string Verb = "as-crowd";
     public const int Pools = 10;
 
     private readonly Process process = Process.Start(
-        new ProcessStartInfo("dotnet", [typeof(Crowd).Assembly.Location, Verb, seed, $"{first}", $"{count}"])
+        new ProcessStartInfo(
+            "dotnet", [typeof(Crowd).Assembly.Location, Verb, $"{first}", $"{count}", $"akka.cluster.seed-nodes={seed.Address}", .. seed.Settings])
         {
             UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
         })!;
+
+    public int ProcessId => process.Id;
 
     /// <summary>Until a scheduler has said hello to each.</summary>
     public async Task UntilGreetedAsync()
@@ -44,9 +47,9 @@ internal sealed class Crowd(string seed, int first, int count) : IDisposable
     }
 
     /// <summary>The life of that process, which ends with its input.</summary>
-    public static int Run(string seed, int first, int count)
+    public static int Run(int first, int count, string[] set)
     {
-        var config = NodeConfig.Load(["executor.conf"], [$"akka.cluster.seed-nodes={seed}"], new Hashtable());
+        var config = NodeConfig.Load(["executor.conf"], set, new Hashtable());
         var system = ActorSystem.Create(
             "dcron", ConfigurationFactory.ParseString("akka { actor.provider = local, extensions = [], loglevel = ERROR }").WithFallback(config.Hocon));
         var common = DcronSettings.From(config.Hocon) with { Seeds = config.Seeds, StartsFile = null };

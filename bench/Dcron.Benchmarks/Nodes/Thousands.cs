@@ -16,13 +16,13 @@ internal sealed class Thousands(int executors, int jobs, Timing timing) : Scenar
         await schedulers.StartAsync();
         report.Add("without executors: RSS of the scheduler's node", Measures.ResidentMiB(schedulers.First.RunningId), "MiB");
         var since = Stopwatch.StartNew();
-        var crowds = Enumerable.Range(0, executors).Chunk(InAProcess).Select(some => new Crowd(node.Address, some[0], some.Length)).ToList();
+        var crowds = Enumerable.Range(0, executors).Chunk(InAProcess).Select(some => new Crowd(node, some[0], some.Length)).ToList();
         try
         {
             foreach (var crowd in crowds) await crowd.UntilGreetedAsync();
             await schedulers.UntilUpAsync(executors);
             report.Add("from their start until all are admitted", since.Elapsed.TotalSeconds, "s");
-            await MeasureIdleAsync(schedulers, report);
+            await MeasureIdleAsync(schedulers, crowds, report);
             foreach (var path in new[] { "api/nodes", "api/nodes?q=r7", "api/node-groups?by=rack", "nodes" }) await TimeAsync(node, path, report);
 
             await schedulers.ApplyAsync(jobs, Math.Min(executors, Crowd.Pools));
@@ -36,11 +36,13 @@ internal sealed class Thousands(int executors, int jobs, Timing timing) : Scenar
         }
     }
 
-    private async Task MeasureIdleAsync(Schedulers schedulers, Report report)
+    private async Task MeasureIdleAsync(Schedulers schedulers, List<Crowd> crowds, Report report)
     {
         await timing.SettleAsync();
         var meters = schedulers.All.Take(2).Select(node => (node.RunningId, Cpu: new CpuMeter(node.RunningId))).ToList();
+        var simulating = crowds.ConvertAll(crowd => new CpuMeter(crowd.ProcessId));
         await timing.PassAsync();
+        report.Add("idle: CPU of all simulated executors, of one core", simulating.Sum(cpu => cpu.Cores) * 100, "%");
         foreach (var (name, (process, cpu)) in new[] { "the scheduler's node", "another scheduler node" }.Zip(meters))
         {
             report.Add($"idle: CPU of {name}, of one core", cpu.Cores * 100, "%");

@@ -17,8 +17,7 @@ internal sealed class DcronContender(NodeUnderTest node, Store kind) : IContende
     public async Task StartAsync()
     {
         store = await StoreUnderTest.StartAsync(kind);
-        // A million executions are counted while the cores are busy.
-        await node.StartAsync([.. store.Settings, "dcron.client.timeout=60s"]);
+        await node.StartAsync(store.Settings);
         await Metrics.ReadAsync(node);
     }
 
@@ -26,6 +25,8 @@ internal sealed class DcronContender(NodeUnderTest node, Store kind) : IContende
     {
         await Jobs.ApplyAsync(node, Enumerable.Range(present, jobs - present).Select(i => (JobName(i), Jobs.Noop(Jobs.EachSecond))));
         present = jobs;
+        await node.UntilAsync("the last job has run", TimeSpan.FromMinutes(2), async () =>
+            (await History.StartsAsync(node, JobName(jobs - 1))).Any(s => s.Length > 0));
         var (window, fires) = (timing.NextWindow(), jobs * (long)timing.Seconds);
 
         await window.BeginsAsync();

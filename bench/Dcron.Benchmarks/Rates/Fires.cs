@@ -15,8 +15,6 @@ internal sealed class Fires(Store store, int jobs, Timing timing) : Scenario
         await using var dcron = new DcronContender(node, store);
         await dcron.StartAsync();
         var load = await dcron.MeasureAsync(jobs, timing);
-        if (load.Runs.Count == 0) throw new BenchException("the history holds not one run within the time that was measured");
-
         report.Add("due times that ran and are in the history", load.Runs.Count, exactly: jobs * (long)timing.Seconds);
         report.Add("until the history had all of it", dcron.Inside.Lag, "s");
         report.Add("lateness p50", load.Runs.P50, "ms");

@@ -45,7 +45,7 @@ internal sealed class EtcdProcess : IAsyncDisposable
         EtcdProcess etcd;
         try
         {
-            etcd = new EtcdProcess(NodeUnderTest.FreePorts(2), more);
+            etcd = new EtcdProcess(FreePorts.Next(2), more);
         }
         catch (System.ComponentModel.Win32Exception e)
         {

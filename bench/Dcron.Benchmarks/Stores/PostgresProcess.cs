@@ -10,7 +10,7 @@ internal sealed class PostgresProcess : IAsyncDisposable
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-bench-postgres-").FullName;
     private readonly string password = RandomNumberGenerator.GetHexString(32);
-    private readonly int port = NodeUnderTest.FreePorts(1)[0];
+    private readonly int port = FreePorts.Next();
     private Process? server;
 
     public string ConnectionString => $"Host=127.0.0.1;Port={port};Database=postgres;Username=bench;Password={password}";

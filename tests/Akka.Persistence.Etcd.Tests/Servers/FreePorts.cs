@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 
@@ -15,21 +16,25 @@ internal static class FreePorts
     // Test runs that go on side by side begin at different places.
     private static int given = Random.Shared.Next(Count);
 
+    // Other programs of the suite choose from the same numbers: each holds the UDP port of a number for as long as it lives.
+    private static readonly ConcurrentBag<UdpClient> Claims = [];
+
     public static int Next()
     {
         while (true)
         {
             var port = First + (Interlocked.Increment(ref given) % Count);
-            if (IsFree(port)) return port;
+            if (TryClaim(port)) return port;
         }
     }
 
     public static int[] Next(int count) => [.. Enumerable.Range(0, count).Select(_ => Next())];
 
-    private static bool IsFree(int port)
+    private static bool TryClaim(int port)
     {
         try
         {
+            Claims.Add(new UdpClient(new IPEndPoint(IPAddress.Loopback, port)));
             using var listener = new TcpListener(IPAddress.Loopback, port);
             listener.Start();
             return true;

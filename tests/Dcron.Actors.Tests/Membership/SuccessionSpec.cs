@@ -28,12 +28,14 @@ public sealed class SuccessionSpec(ITestOutputHelper output) : TestKit(Settings(
         Sys.ActorOf(Props.Create(() => new Succession("/user/scheduler", "/user/proxy"))).Tell(new ListRules(true));
         foreach (var system in new[] { oldest, Sys, executor }) await Cluster.Get(system).JoinAsync(first, patience.Token);
         await AwaitAssertAsync(() => Assert.Equal(3, cluster.State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
+        // The manager hears of members by a child, which it makes once its own node is up.
+        await AwaitAssertAsync(() => Sys.ActorSelection("/user/scheduler/*").ResolveOne(TimeSpan.FromSeconds(1), patience.Token), Patience);
         await Task.WhenAll(oldest.Terminate(), executor.Terminate());
 
         cluster.Down(first);
 
         Assert.Equal("there?", await proxy.Ask<string>("there?", Patience));
-        Assert.Equal(MemberStatus.Down, cluster.State.Members.Single(m => m.Address == first).Status);
+        await AwaitAssertAsync(() => Assert.Equal(MemberStatus.Down, cluster.State.Members.Single(m => m.Address == first).Status), Patience);
     }
 
     protected override void AfterAll()

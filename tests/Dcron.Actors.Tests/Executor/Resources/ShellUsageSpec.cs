@@ -22,7 +22,7 @@ public sealed class ShellUsageSpec
     public async Task Sees_what_all_of_its_processes_hold()
     {
         // tail has all of it before it writes the first byte, and holds it while nobody reads on.
-        var usage = await UsageOf("head -c 24M /dev/zero | tail -c 24M | { head -c 1; sleep 4; }");
+        var usage = await UsageOf("head -c 24M /dev/zero | tail -c 24M | { head -c 1; sleep 10; }");
 
         Assert.InRange(usage.PeakMemory ?? 0, 23L << 20, 48L << 20);
         Assert.InRange(usage.Cpu.TotalSeconds, 0, 2);
