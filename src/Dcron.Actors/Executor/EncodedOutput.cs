@@ -1,5 +1,6 @@
 using System.Text;
 using Dcron.Actors.Executor.Shell;
+using Dcron.Actors.Executor.Shell.Windows;
 
 namespace Dcron.Actors.Executor;
 
@@ -12,16 +13,21 @@ internal sealed class EncodedOutput(Encoding encoding, params OutputBuffer[] out
     /// <summary>Gets the same as the outputs.</summary>
     public MarkedLines? Lines { get; init; }
 
+    /// <summary>Reads in place of the encoding.</summary>
+    public ConsoleText? Console { get; init; }
+
     public void Append(ReadOnlySpan<byte> bytes)
     {
-        if (decoder is null) Add(bytes);
+        if (Console is not null) Add(Console.Read(bytes, isLast: false));
+        else if (decoder is null) Add(bytes);
         else Decode(bytes, flush: false);
     }
 
     /// <summary>Nothing more comes: a character without its end is shown as one that cannot be read.</summary>
     public void End()
     {
-        if (decoder is not null) Decode([], flush: true);
+        if (Console is not null) Add(Console.Read([], isLast: true));
+        else if (decoder is not null) Decode([], flush: true);
         Lines?.End();
     }
 

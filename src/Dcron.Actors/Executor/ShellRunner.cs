@@ -1,6 +1,7 @@
 using System.Text;
 using Dcron.Actors.Executor.Limits;
 using Dcron.Actors.Executor.Shell;
+using Dcron.Actors.Executor.Shell.Windows;
 using Dcron.Core.Executions;
 using Dcron.Core.Work;
 
@@ -28,6 +29,8 @@ public sealed class ShellRunner : IWorkRunner
 
     public string Kind => ShellWork.KindName;
 
+    internal Unix Unix { get; init; } = Unix.Current;
+
     public async ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
         // Starting a process blocks its thread for a part of a millisecond; that must not be an actor's.
@@ -35,7 +38,7 @@ public sealed class ShellRunner : IWorkRunner
         if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
         try
         {
-            var launch = Launch.Of((ShellWork)run.Attempt.Work, run, environment);
+            var launch = Launch.Of((ShellWork)run.Attempt.Work, run, environment, Unix);
             using var child = ChildProcess.Start(launch);
             run.Began?.Invoke(child.Pid);
             var limits = run.Rules.Limits;
@@ -87,9 +90,12 @@ public sealed class ShellRunner : IWorkRunner
         return await watching is { } overuse && exit.Code is not 0 ? RunEnd.Failed(overuse, exit.Code) : End(exit, stopped, launch, run.Output);
     }
 
-    private static EncodedOutput OutputOf(Launch launch, Run run, bool isStderr) => launch.MarkStderr
-        ? new EncodedOutput(launch.OutputEncoding) { Lines = new MarkedLines(run.Output, isStderr ? ShellWork.StderrMark : "") }
-        : new EncodedOutput(launch.OutputEncoding, run.Output);
+    private static EncodedOutput OutputOf(Launch launch, Run run, bool isStderr) =>
+        new(launch.OutputEncoding, launch.MarkStderr ? [] : [run.Output])
+        {
+            Lines = launch.MarkStderr ? new MarkedLines(run.Output, isStderr ? ShellWork.StderrMark : "") : null,
+            Console = launch.CodePage is { } codePage ? new ConsoleText(codePage) : null,
+        };
 
     /// <summary>Kills all of it once it holds too much. Returns why; null: it did not have to.</summary>
     private static async Task<string?> WatchMemoryAsync(ChildProcess child, long? limit, TimeProvider clock, CancellationToken ended)

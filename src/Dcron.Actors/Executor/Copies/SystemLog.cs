@@ -1,18 +1,21 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
+using Dcron.Actors.Executor.Shell;
 
 namespace Dcron.Actors.Executor.Copies;
 
 /// <summary>The log of this machine, where cron writes too: a message a line, of facility cron.</summary>
-/// <param name="socket">Where its service listens.</param>
-internal sealed class SystemLog(string socket = "/dev/log")
+/// <param name="at">Where its service listens; null: where it does on this system.</param>
+internal sealed class SystemLog(string? at = null)
 {
     // Facility 9, cron; severity 6, informational.
     private const int Priority = (9 * 8) + 6;
 
     /// <summary>What every such service takes in one message.</summary>
     private const int MaxBytes = 8000;
+
+    private readonly string socket = at ?? Unix.Current.SyslogSocket;
 
     /// <exception cref="IOException">There is none.</exception>
     public async Task WriteAsync(string job, string text, CancellationToken cancel)

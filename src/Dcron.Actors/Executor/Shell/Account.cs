@@ -18,12 +18,15 @@ internal sealed record Account(string Name, uint Uid, uint Gid, string Home)
     /// <exception cref="CannotStartException">The lookup itself failed.</exception>
     public static Account? FindNodesOwn() => Find(null, LibC.geteuid());
 
+    /// <summary>From a struct passwd.</summary>
+    /// <param name="name">By which it was asked for; null: by its number.</param>
+    public static Account Read(ReadOnlySpan<byte> entry, string? name, Unix unix) =>
+        new(name ?? Text(entry), BitConverter.ToUInt32(entry[16..]), BitConverter.ToUInt32(entry[20..]), Text(entry[unix.HomeOffset..]));
+
     // By its name or, without one, by its number.
     private static unsafe Account? Find(string? name, uint uid)
     {
         const int range = 34; // ERANGE: the buffer is too small
-        var homeOffset = OperatingSystem.IsMacOS() ? 48 : 32; // macOS has two more fields before it
-
         var entry = stackalloc byte[128];
         for (var size = 4096; ; size *= 4)
         {
@@ -32,7 +35,7 @@ internal sealed record Account(string Name, uint Uid, uint Gid, string Home)
             {
                 var error = name is null ? LibC.getpwuid_r(uid, entry, buffer, (nuint)size, out var found) : LibC.getpwnam_r(name, entry, buffer, (nuint)size, out found);
                 if (error == range && size < 1 << 20) continue;
-                if (found != 0) return new(name ?? Text(*(nint*)entry), *(uint*)(entry + 16), *(uint*)(entry + 20), Text(*(nint*)(entry + homeOffset)));
+                if (found != 0) return Read(new ReadOnlySpan<byte>(entry, 128), name, Unix.Current);
                 // Some libraries say "not found" with an error; those that mean a fault are few.
                 if (error is LibC.EMFile or LibC.ENFile or LibC.ENoMem)
                     throw new CannotStartException($"the user '{name ?? uid.ToString(CultureInfo.InvariantCulture)}' could not be looked up: {Marshal.GetPInvokeErrorMessage(error)}");
@@ -45,5 +48,5 @@ internal sealed record Account(string Name, uint Uid, uint Gid, string Home)
         }
     }
 
-    private static string Text(nint utf8) => Marshal.PtrToStringUTF8(utf8) ?? "";
+    private static string Text(ReadOnlySpan<byte> field) => Marshal.PtrToStringUTF8(MemoryMarshal.Read<nint>(field)) ?? "";
 }

@@ -19,12 +19,14 @@ internal readonly record struct ChildExit(int? Code, int? Signal)
     public string Reason => (Code, Signal) switch
     {
         (0, _) => "",
+        // How a program crashed on Windows, which is looked up by this form.
+        ({ } code, _) when code < short.MinValue => $"exit code {code} (0x{code:X8})",
         ({ } code, _) => $"exit code {code}",
-        (_, { } signal) => $"killed by {NameOf(signal)}",
+        (_, { } signal) => $"killed by {NameOf(signal, Unix.Current)}",
         _ => "ended, but its exit code was lost: something else on the node collected it",
     };
 
-    private static string NameOf(int signal) => signal switch
+    public static string NameOf(int signal, Unix unix) => signal switch
     {
         1 => "SIGHUP",
         2 => "SIGINT",
@@ -42,11 +44,10 @@ internal readonly record struct ChildExit(int? Code, int? Signal)
         25 => "SIGXFSZ",
         26 => "SIGVTALRM",
         27 => "SIGPROF",
-        7 when !OperatingSystem.IsMacOS() => "SIGBUS",
-        10 => OperatingSystem.IsMacOS() ? "SIGBUS" : "SIGUSR1",
-        12 => OperatingSystem.IsMacOS() ? "SIGSYS" : "SIGUSR2",
-        30 when OperatingSystem.IsMacOS() => "SIGUSR1",
-        31 => OperatingSystem.IsMacOS() ? "SIGUSR2" : "SIGSYS",
+        _ when signal == unix.SigBus => "SIGBUS",
+        _ when signal == unix.SigSys => "SIGSYS",
+        _ when signal == unix.SigUsr1 => "SIGUSR1",
+        _ when signal == unix.SigUsr2 => "SIGUSR2",
         _ => $"signal {signal}",
     };
 }

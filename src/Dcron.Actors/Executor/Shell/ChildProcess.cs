@@ -1,3 +1,5 @@
+using Dcron.Actors.Executor.Shell.Windows;
+
 namespace Dcron.Actors.Executor.Shell;
 
 /// <summary>A started process, together with all that it starts in turn.</summary>

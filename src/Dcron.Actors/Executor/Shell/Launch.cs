@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text;
 using Dcron.Actors.Executor.Limits;
+using Dcron.Actors.Executor.Shell.Windows;
 using Dcron.Core.Executions;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
@@ -35,13 +36,19 @@ internal sealed record Launch(
 
     public Encoding OutputEncoding { get; init; } = Encoding.UTF8;
 
+    /// <summary>On Windows, of lines that are no UTF-8; null: all is in <see cref="OutputEncoding"/>.</summary>
+    public Encoding? CodePage { get; init; }
+
+    public Unix Unix { get; init; } = Unix.Current;
+
     /// <inheritdoc cref="ShellWork.MarkStderr"/>
     public bool MarkStderr { get; init; }
 
     /// <exception cref="CannotStartException"/>
-    public static Launch Of(ShellWork work, Run run, NodeEnvironment node)
+    public static Launch Of(ShellWork work, Run run, NodeEnvironment node, Unix? unix = null)
     {
-        var account = work.User is null ? null : FindAccount(work.User, run.Node);
+        unix ??= Unix.Current;
+        var account = work.User is null ? null : FindAccount(work.User, unix, run.Node);
         var environment = node.Copy();
         if (account is not null) ActAs(account, work, environment);
         else if (!OperatingSystem.IsWindows()) CompleteForNode(work, environment);
@@ -53,10 +60,11 @@ internal sealed record Launch(
             ? OfCommand(command, work.Arguments, work.Shell, directory, environment, run.Node)
             : OfArguments(work.Arguments, directory, environment, run.Node);
         launch = run.Rules.Allow.CheckLaunch(work, launch);
-        if (work.MemoryLimit is not null && !Session.IsKnown)
+        if (work.MemoryLimit is not null && !unix.HasProc)
             throw new CannotStartException($"node {run.Node} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node");
         launch = launch with { Stdin = work.Stdin is "" ? null : work.Stdin, MemoryLimit = work.MemoryLimit, OutputEncoding = EncodingOf(work, run.Node) };
-        if (work.MarkStderr) launch = launch with { MarkStderr = true };
+        launch = launch with { MarkStderr = work.MarkStderr, Unix = unix };
+        if (OperatingSystem.IsWindows() && work.OutputEncoding is null) launch = launch with { CodePage = ConsoleText.CodePage };
         RefuseNul(launch);
         return Confined(launch, account, run.Rules.Limits, run.Node);
     }
@@ -65,6 +73,9 @@ internal sealed record Launch(
     {
         if (OperatingSystem.IsWindows() && limits != AttemptLimits.None)
             throw new CannotStartException($"node {node} runs on Windows, where {AttemptLimits.Section} cannot be held; take them out of its settings");
+        // macOS takes the rlimit and does not hold a process to it.
+        if (limits.Memory > 0 && !launch.Unix.HasProc)
+            throw new CannotStartException($"node {node} runs on macOS, where {AttemptLimits.Section}.memory cannot be held; take it out of its settings");
         var steps = limits.Steps().ToList();
         launch = launch with { MemoryLimit = limits.Watched(launch.MemoryLimit), Stdin = limits.Cgroups is null ? launch.Stdin : "\n" + launch.Stdin };
         if (account is { IsNodesOwn: false }) return RunAs.Wrap(launch, account, steps, node);
@@ -78,13 +89,9 @@ internal sealed record Launch(
     private static Launch OfCommand(string command, ImmutableArray<string> arguments, string? shell, string directory, Dictionary<string, string> environment, string node)
     {
         var windows = OperatingSystem.IsWindows();
-        var program = Programs.Find(shell ?? (windows ? "cmd.exe" : "/bin/sh"), directory, environment, node);
-        if (windows && shell is null)
-        {
-            return arguments.IsDefaultOrEmpty
-                ? new(program, [], $"/d /s /c \"{command}\"", directory, environment, null)
-                : throw new CannotStartException($"node {node} runs on Windows, whose cmd.exe gives a command no arguments; run it without them, or give the job a shell or 'arguments' in place of its command");
-        }
+        var program = Programs.Find(shell ?? (windows ? WindowsCommand.Cmd : "/bin/sh"), directory, environment, node);
+        if (windows && WindowsCommand.RawArgumentsOf(program, command, !arguments.IsDefaultOrEmpty, node) is { } raw)
+            return new(program, [], raw, directory, environment, null);
 
         // What follows the command is its $0, $1, $2 and so on.
         string[] positional = arguments.IsDefaultOrEmpty ? [] : [program, .. arguments];
@@ -97,11 +104,13 @@ internal sealed record Launch(
         return new(Programs.Find(arguments[0], directory, environment, node), arguments[1..], null, directory, environment, null);
     }
 
-    private static Account? FindAccount(string user, string node)
+    private static Account? FindAccount(string user, Unix unix, string node)
     {
         if (OperatingSystem.IsWindows())
             throw new CannotStartException($"node {node} runs on Windows, where a job cannot run as another user; leave out 'user' and run the node as '{user}'");
         var account = Account.Find(user) ?? throw new CannotStartException($"the user '{user}' does not exist on node {node}");
+        if (!account.IsNodesOwn && !unix.HasSetpriv)
+            throw new CannotStartException($"node {node} runs on macOS, where a job cannot run as another user; run a node as '{user}', or target another");
         if (!account.IsNodesOwn && !Account.NodeIsRoot)
             throw new CannotStartException(
                 $"node {node} does not run as root, so it cannot run a job as '{user}'; start it as root, run it as '{user}', or target another node");
@@ -153,7 +162,7 @@ internal sealed record Launch(
     private static string FindDirectory(ShellWork work, Account? account, string node)
     {
         var asked = work.WorkingDirectory ?? (account is null ? System.Environment.CurrentDirectory : ShellWork.HomeFolder);
-        var inHome = asked == ShellWork.HomeFolder || asked.StartsWith(ShellWork.HomeFolder + "/", StringComparison.Ordinal);
+        var inHome = asked == ShellWork.HomeFolder || (asked is ['~', var next, ..] && (next == '/' || next == Path.DirectorySeparatorChar));
         var home = inHome ? HomeOf(account) : "";
         // A user such as nobody has a home that does not exist; login then goes to the root folder, and so do we.
         if (asked == ShellWork.HomeFolder) return Directory.Exists(home) ? home : "/";
@@ -174,7 +183,7 @@ internal sealed record Launch(
 
     private static void RefuseNul(Launch launch)
     {
-        if (launch.Arguments.Any(a => a.Contains('\0')))
+        if (launch.Arguments.Any(a => a.Contains('\0')) || launch.RawArguments?.Contains('\0') is true)
             throw new CannotStartException("the command or an argument contains a NUL character, which no process can be given");
         if (launch.Environment.FirstOrDefault(e => e.Key.Contains('\0') || e.Value.Contains('\0')) is { Key: { } name })
             throw new CannotStartException($"the environment variable '{name.Replace("\0", "\\0", StringComparison.Ordinal)}' contains a NUL character, which no process can be given");

@@ -2,16 +2,14 @@ using System.Runtime.InteropServices;
 
 namespace Dcron.Actors.Executor.Shell;
 
-/// <summary>The calls into the C library that processes need. Numbers are those of 64-bit Linux (glibc and musl) and macOS.</summary>
+/// <summary>The calls into the C library that processes need. Numbers here hold on 64-bit Linux and macOS; others are in <see cref="Unix"/>.</summary>
 internal static unsafe partial class LibC
 {
     public const int SigKill = 9;
     public const int SigTerm = 15;
     public const int SigXCpu = 24;
-    public static readonly int SigCont = OperatingSystem.IsMacOS() ? 19 : 18;
-    public static readonly int SigStop = OperatingSystem.IsMacOS() ? 17 : 19;
 
-    public const int EPerm = 1, ENoEnt = 2, E2Big = 7, ENoExec = 8, EAgain = 11, EAgainOnMac = 35, ENoMem = 12, EAcces = 13, ENFile = 23, EMFile = 24;
+    public const int EPerm = 1, ENoEnt = 2, E2Big = 7, ENoExec = 8, ENoMem = 12, EAcces = 13, ENFile = 23, EMFile = 24;
 
     public const int CanExecute = 1; // X_OK
 
@@ -49,7 +47,7 @@ internal static unsafe partial class LibC
     private static partial int poll(int* handles, nuint count, int timeout);
 
     [LibraryImport("libc")]
-    private static partial int waitid(int idType, uint id, byte* info, int options);
+    private static partial int waitid(int idType, uint id, Span<byte> info, int options);
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int getpwnam_r(string name, byte* entry, byte* buffer, nuint length, out nint found);
@@ -108,20 +106,25 @@ internal static unsafe partial class LibC
         return poll(asked, 1, 0) == 1 && (asked[1] & hungUp) != 0;
     }
 
-    /// <summary>The id of some child that has ended and was not reaped yet; 0: there is none.</summary>
-    public static int AnyEnded() => Ended(idType: 0, 0);
+    /// <summary>The id of some child that has ended and was not reaped yet; 0: there is none. On macOS it may be one that is suspended.</summary>
+    public static int AnyEnded() => BitConverter.ToInt32(Peek(idType: 0, 0, stackalloc byte[256])[Unix.Current.PidOffset..]);
 
     /// <summary>Whether this child has ended. It stays unreaped, so its id and that of its group still belong to it.</summary>
-    public static bool HasEnded(int pid) => Ended(idType: 1, (uint)pid) == pid;
+    public static bool HasEnded(int pid) => IsEnd(Peek(idType: 1, (uint)pid, stackalloc byte[256]));
 
-    private static int Ended(int idType, uint id)
+    /// <summary>Whether a siginfo_t tells of an end. macOS tells of a child that is only suspended, too, without being asked.</summary>
+    public static bool IsEnd(ReadOnlySpan<byte> info)
+    {
+        const int codeOffset = 8, exited = 1, killed = 2, dumped = 3; // si_code, CLD_*
+        return BitConverter.ToInt32(info[codeOffset..]) is exited or killed or dumped;
+    }
+
+    // Zeros where there is nothing to tell.
+    private static Span<byte> Peek(int idType, uint id, Span<byte> info)
     {
         const int exited = 4; // WEXITED
-        var noWait = OperatingSystem.IsMacOS() ? 0x20 : 0x01000000; // WNOWAIT
-        var pidOffset = OperatingSystem.IsMacOS() ? 12 : 16; // si_pid in siginfo_t
-
-        var info = stackalloc byte[256];
-        new Span<byte>(info, 256).Clear();
-        return waitid(idType, id, info, exited | NoHang | noWait) == 0 ? *(int*)(info + pidOffset) : 0;
+        info.Clear();
+        _ = waitid(idType, id, info, exited | NoHang | Unix.Current.NoWait);
+        return info;
     }
 }

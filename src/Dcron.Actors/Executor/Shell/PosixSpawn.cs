@@ -8,8 +8,6 @@ namespace Dcron.Actors.Executor.Shell;
 internal static unsafe class PosixSpawn
 {
     private const int SetSignalDefaults = 0x04, SetSignalMask = 0x08;
-    private static readonly int NewSession = OperatingSystem.IsMacOS() ? 0x0400 : 0x80;
-    private static readonly int CloseTheRest = OperatingSystem.IsMacOS() ? 0x4000 : 0; // on Linux every handle of .NET is close-on-exec
 
     private static readonly nint Attributes = MakeAttributes();
 
@@ -88,11 +86,11 @@ internal static unsafe class PosixSpawn
         var attributes = (byte*)NativeMemory.AllocZeroed(1024);
         var signals = (byte*)NativeMemory.AllocZeroed(256);
         Check(LibC.posix_spawnattr_init(attributes));
-        Check(LibC.posix_spawnattr_setflags(attributes, (short)(SetSignalDefaults | SetSignalMask | NewSession | CloseTheRest)));
+        Check(LibC.posix_spawnattr_setflags(attributes, (short)(SetSignalDefaults | SetSignalMask | Unix.Current.SpawnFlags)));
         Check(LibC.posix_spawnattr_setsigmask(attributes, signals));
-        for (var signal = 1; signal <= (OperatingSystem.IsMacOS() ? 31 : 64); signal++)
+        for (var signal = 1; signal <= Unix.Current.LastSignal; signal++)
         {
-            if (signal != LibC.SigKill && signal != LibC.SigStop) signals[(signal - 1) / 8] |= (byte)(1 << ((signal - 1) % 8));
+            if (signal != LibC.SigKill && signal != Unix.Current.SigStop) signals[(signal - 1) / 8] |= (byte)(1 << ((signal - 1) % 8));
         }
 
         Check(LibC.posix_spawnattr_setsigdefault(attributes, signals));
@@ -113,7 +111,7 @@ internal static unsafe class PosixSpawn
         LibC.ENoEnt => $"'{launch.Program}' could not be started: the interpreter that it names does not exist",
         LibC.EAcces or LibC.EPerm => $"'{launch.Program}' could not be started in '{launch.WorkingDirectory}': permission denied",
         LibC.E2Big => "the command with its environment is longer than the system allows; pass long text by standard input",
-        LibC.EAgain or LibC.EAgainOnMac or LibC.ENoMem or LibC.EMFile or LibC.ENFile =>
+        _ when error == launch.Unix.EAgain || error is LibC.ENoMem or LibC.EMFile or LibC.ENFile =>
             $"the node is out of resources for another process ({Marshal.GetPInvokeErrorMessage(error)}); raise its limits or its memory, or let it run less at once",
         _ => $"'{launch.Program}' could not be started: {Marshal.GetPInvokeErrorMessage(error)}",
     };

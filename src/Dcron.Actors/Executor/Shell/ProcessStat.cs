@@ -17,7 +17,7 @@ internal readonly record struct ProcessStat(int Pid, string State, int Group, in
     /// <summary>Null: there is no such process.</summary>
     public static ProcessStat? Of(int pid)
     {
-        if (!OperatingSystem.IsLinux()) return null;
+        if (!Unix.Current.HasProc) return null;
         var stat = LibC.ReadProc(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"), stackalloc byte[1024]);
         var fields = Encoding.ASCII.GetString(stat[(stat.LastIndexOf((byte)')') + 1)..]).Split(' ', PagesField + 2, StringSplitOptions.RemoveEmptyEntries);
         if (fields.Length <= PagesField) return null;

@@ -1,3 +1,5 @@
+using Dcron.Actors.Executor.Shell.Windows;
+
 namespace Dcron.Actors.Executor.Shell;
 
 /// <summary>Finds the file that a program's name means, the way a shell would.</summary>
@@ -11,7 +13,7 @@ internal static class Programs
     {
         if (name is "") throw new CannotStartException("the program's name is empty");
         if (name.Contains('\0')) throw new CannotStartException("the program's name contains a NUL character");
-        if (OperatingSystem.IsWindows()) return name; // CreateProcess looks for itself, by rules of its own
+        if (OperatingSystem.IsWindows()) return WindowsCommand.Find(name, directory, environment.GetValueOrDefault("PATH", ""), node);
         if (name.Contains('/')) return Check(Path.GetFullPath(name, directory), node);
 
         var path = environment.GetValueOrDefault("PATH", DefaultPath);

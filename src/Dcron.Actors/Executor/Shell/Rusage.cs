@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace Dcron.Actors.Executor.Shell;
 
 /// <summary>The C library's <c>struct rusage</c>: what a process used, with those that it has waited for.</summary>
-[StructLayout(LayoutKind.Explicit, Size = 144)]
+[StructLayout(LayoutKind.Explicit, Size = 272)] // that of musl, which is the largest
 internal readonly struct Rusage
 {
     // Linux counts pages on each processor and adds them up lazily, so two readings of one peak differ.
@@ -24,9 +24,9 @@ internal readonly struct Rusage
     /// Bytes that the largest of a child's processes held at most; 0: not known. On Linux a child begins in the memory of its parent and
     /// inherits that peak, so that <c>true</c> would seem as large as the node: only what is larger is the child's own.
     /// </summary>
-    public long PeakOfChild()
+    public long PeakOfChild(Unix unix)
     {
-        if (OperatingSystem.IsMacOS()) return maxResident;
+        if (unix.PeakIsOwnBytes) return maxResident;
         var bytes = maxResident * 1024;
         if (bytes > nodesPeak + Inexact && LibC.getrusage(0, out var node) == 0) nodesPeak = node.maxResident * 1024;
         return bytes > nodesPeak + Inexact ? bytes : 0;

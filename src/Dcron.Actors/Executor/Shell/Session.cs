@@ -13,7 +13,7 @@ internal static class Session
     private static long pagesReadAt;
 
     /// <summary>Whether those are known that have left the process group of the session's first process.</summary>
-    public static bool IsKnown => OperatingSystem.IsLinux();
+    public static bool IsKnown => Unix.Current.HasProc;
 
     /// <summary>Bytes of memory that they hold, or held a moment ago. Pages that several share count for each.</summary>
     public static long Memory(int session) => Lately().GetValueOrDefault(session) * Environment.SystemPageSize;
@@ -29,15 +29,14 @@ internal static class Session
 
     /// <summary>Signals all of them. The caller sees to it that the number is still that of the session.</summary>
     /// <param name="session">The number of its first process.</param>
-    public static void Signal(int session, int signal)
+    public static void Signal(int session, int signal, Unix unix)
     {
         _ = LibC.kill(-session, signal);
-        SignalOtherGroups(session, signal);
+        if (unix.HasProc) SignalOtherGroups(session, signal);
     }
 
     private static void SignalOtherGroups(int session, int signal)
     {
-        if (!IsKnown) return;
         // One that is about to die may have started another since the list was read; one that is only asked to end is asked once.
         for (var pass = 0; pass < (signal == LibC.SigKill ? MaxPasses : 1); pass++)
         {

@@ -14,21 +14,22 @@ internal sealed class UnixChild : ChildProcess
     private readonly Lock gate = new();
     private readonly TaskCompletionSource<ChildExit> exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly AnonymousPipeServerStream? input;
+    private readonly Unix unix;
     private Stream output;
     private Stream? errors;
     private long mostHeld;
     private bool reaped;
     private bool killRestAtExit;
 
-    private UnixChild(int pid, AnonymousPipeServerStream output, AnonymousPipeServerStream? input) =>
-        (Pid, this.output, this.input) = (pid, output, input);
+    private UnixChild(int pid, AnonymousPipeServerStream output, AnonymousPipeServerStream? input, Unix unix) =>
+        (Pid, this.output, this.input, this.unix) = (pid, output, input, unix);
 
     public override int Pid { get; }
     public override IReadOnlyList<Stream> Output => this.errors is null ? [this.output] : [this.output, this.errors];
     public override Stream? Input => this.input;
     public override Task<ChildExit> Exited => exited.Task;
 
-    public override long? Memory => Session.IsKnown ? Session.Memory(Pid) : null;
+    public override long? Memory => unix.HasProc ? Session.Memory(Pid) : null;
 
     public static new UnixChild Start(Launch launch)
     {
@@ -40,7 +41,7 @@ internal sealed class UnixChild : ChildProcess
             errors = launch.MarkStderr ? new AnonymousPipeServerStream(PipeDirection.In) : null;
             input = launch.Stdin is null ? null : new AnonymousPipeServerStream(PipeDirection.Out);
             var pid = Spawn(launch, output, errors, input);
-            var child = new UnixChild(pid, output, input) { errors = errors };
+            var child = new UnixChild(pid, output, input, launch.Unix) { errors = errors };
             Reaper.Watch(child);
             if (child.Exited.IsCompleted) child.output = Drained(output);
             (output, errors, input) = (null, null, null);
@@ -92,8 +93,8 @@ internal sealed class UnixChild : ChildProcess
         {
             if (reaped || LibC.HasEnded(Pid)) return false;
             killRestAtExit = true;
-            Session.Signal(Pid, LibC.SigTerm);
-            Session.Signal(Pid, LibC.SigCont); // one that is stopped would not hear it
+            Session.Signal(Pid, LibC.SigTerm, unix);
+            Session.Signal(Pid, unix.SigCont, unix); // one that is stopped would not hear it
             return true;
         }
     }
@@ -103,7 +104,7 @@ internal sealed class UnixChild : ChildProcess
         lock (gate)
         {
             // As long as its first process is not reaped, the number of the session is that of no other.
-            if (!reaped) Session.Signal(Pid, LibC.SigKill);
+            if (!reaped) Session.Signal(Pid, LibC.SigKill, unix);
         }
     }
 
@@ -114,7 +115,7 @@ internal sealed class UnixChild : ChildProcess
         lock (gate)
         {
             if (reaped) return true;
-            if (killRestAtExit && LibC.HasEnded(Pid)) Session.Signal(Pid, LibC.SigKill);
+            if (killRestAtExit && LibC.HasEnded(Pid)) Session.Signal(Pid, LibC.SigKill, unix);
             var answer = LibC.wait4(Pid, out var status, LibC.NoHang, out var used);
             if (answer == 0) return false;
             reaped = true;
@@ -125,7 +126,7 @@ internal sealed class UnixChild : ChildProcess
         return true;
     }
 
-    private ResourceUsage UsageOf(Rusage used) => new(used.Cpu, Math.Max(mostHeld, used.PeakOfChild()) is > 0 and var peak ? peak : null);
+    private ResourceUsage UsageOf(Rusage used) => new(used.Cpu, Math.Max(mostHeld, used.PeakOfChild(unix)) is > 0 and var peak ? peak : null);
 
     public override void Dispose()
     {

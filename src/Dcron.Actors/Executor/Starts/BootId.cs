@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dcron.Actors.Executor.Shell;
 
 namespace Dcron.Actors.Executor.Starts;
 
@@ -10,8 +11,8 @@ internal static class BootId
     // Where the system gives no id, the instant of the boot stands for it; it moves a little whenever the clock is set.
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(30);
 
-    public static string Current(TimeProvider clock, IBootClock bootClock) =>
-        OperatingSystem.IsLinux()
+    public static string Current(TimeProvider clock, IBootClock bootClock, Unix? unix = null) =>
+        (unix ?? Unix.Current).HasProc
             ? File.ReadAllText(LinuxPath).Trim()
             : (clock.Now() - TimeSpan.FromMilliseconds(bootClock.Milliseconds)).ToUnixTimeSeconds().ToString(CultureInfo.InvariantCulture);
 

@@ -1,4 +1,5 @@
 using Dcron.Actors.Executor.Shell;
+using Dcron.Actors.Executor.Shell.Windows;
 using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Executor.Starts;
@@ -26,6 +27,8 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
     private readonly CancellationTokenSource endAll = new();
     private readonly Dictionary<AttemptId, CancellationTokenSource> watched = [];
     private readonly UnnotedWork unnoted = new();
+
+    public Unix Unix { get; init; } = Unix.Current;
 
     /// <summary>Ends or awaits it; <c>ended</c> is called when it is gone, on any thread. What is gone already is returned.</summary>
     public OrphanEnded? Take(StartedAttempt attempt)
@@ -73,33 +76,21 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
 
     // Work ends with its first process, also when that leaves something in the background. Where it is to be ended, that goes as well: the
     // first process may have died with its node's, of a broken pipe. As long as there is any of that, no other process gets the number.
-    private static bool Lives(ProcessIdentity process, bool toEnd) =>
-        process.IsAlive || (toEnd && Session.IsKnown && ProcessStat.Of(process.Pid) is null && Session.HasProcesses(process.Pid));
+    private bool Lives(ProcessIdentity process, bool toEnd) =>
+        ProcessIdentity.Of(process.Pid, Unix) == process
+        || (toEnd && Unix.HasProc && ProcessStat.Of(process.Pid) is null && Session.HasProcesses(process.Pid));
 
-    private static void Signal(ProcessIdentity process, int signal)
+    private void Signal(ProcessIdentity process, int signal)
     {
         if (OperatingSystem.IsWindows())
         {
-            EndTree(process);
+            JobObject.KillOrphan(process);
             return;
         }
 
         // It leads a session of its own, as all shell work does.
-        Session.Signal(process.Pid, signal);
-        if (signal == LibC.SigTerm) Session.Signal(process.Pid, LibC.SigCont);
-    }
-
-    private static void EndTree(ProcessIdentity process)
-    {
-        try
-        {
-            using var found = System.Diagnostics.Process.GetProcessById(process.Pid);
-            found.Kill(entireProcessTree: true);
-        }
-        catch (Exception gone) when (gone is ArgumentException or InvalidOperationException or System.ComponentModel.Win32Exception)
-        {
-            // Ended by now.
-        }
+        Session.Signal(process.Pid, signal, Unix);
+        if (signal == LibC.SigTerm) Session.Signal(process.Pid, Unix.SigCont, Unix);
     }
 }
 

@@ -8,9 +8,9 @@ namespace Dcron.Actors.Executor.Starts;
 internal readonly record struct ProcessIdentity(int Pid, long Started)
 {
     /// <summary>Of a process that runs now; null: there is none of this number.</summary>
-    public static ProcessIdentity? Of(int pid)
+    public static ProcessIdentity? Of(int pid, Unix? unix = null)
     {
-        if (!OperatingSystem.IsLinux()) return Elsewhere(pid);
+        if (!(unix ?? Unix.Current).HasProc) return Elsewhere(pid);
         return ProcessStat.Of(pid) is { Runs: true } stat ? new(pid, stat.Started) : null;
     }
 
