@@ -4,6 +4,7 @@ using Dcron.Node.Configuration;
 using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.Setup;
 using Dcron.Node.Stores;
+using Dcron.Node.Windows;
 
 namespace Dcron.Node;
 
@@ -36,7 +37,7 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         var root = new RootCommand(Description)
         {
             options.Config, optional, options.Set, options.DataDir, print, setup.Init(), setup.Join(), setup.AdminToken(),
-            new StoreCommands(options, environment, clock).Create(),
+            new StoreCommands(options, environment, clock).Create(), new ServiceCommands(options, clock).Create(),
         };
         DkronFlags[] webhooks = [new("webhook", "after each run"), new("pre-webhook", "when a run begins")];
         foreach (var flag in webhooks.SelectMany(hook => hook.Options)) root.Add(flag);

@@ -9,7 +9,7 @@ internal enum NodeExitCode
     /// <summary>The command line is wrong. Starting again does not help.</summary>
     Usage = 64,
 
-    /// <summary>Of <c>join</c>: the cluster does not answer. The same command may help later.</summary>
+    /// <summary>Of <c>join</c>: the cluster does not answer. The same command may help later. Of <c>service</c>: it does not run.</summary>
     Unreachable = 69,
 
     /// <summary>A fault of the program, or one that it does not know.</summary>
@@ -24,7 +24,7 @@ internal enum NodeExitCode
     /// <summary>The cluster took this node for dead, or it found itself in the smaller part. Start it again.</summary>
     Downed = 76,
 
-    /// <summary>Of <c>join</c>: the cluster refuses this machine, or is not the one of the token.</summary>
+    /// <summary>Of <c>join</c>: the cluster refuses this machine, or is not the one of the token. Of <c>service</c>: access is denied.</summary>
     Refused = 77,
 
     /// <summary>The configuration is wrong. Starting again does not help.</summary>

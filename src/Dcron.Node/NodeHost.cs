@@ -84,7 +84,6 @@ internal static partial class NodeHost
         builder.Logging.ClearProviders();
         builder.Services
             .AddSerilog(log)
-            .AddWindowsService()
             .Configure<HostOptions>(host => host.ShutdownTimeout = config.DrainTimeout + ShutdownMargin)
             .AddSingleton(config)
             .AddSingleton(TimeProvider.System)

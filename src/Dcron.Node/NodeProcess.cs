@@ -9,6 +9,7 @@ using Dcron.Node.Stores.Copy;
 using Dcron.Node.Stores.Managed;
 using Dcron.Node.Stores.Sql;
 using Dcron.Node.Trust;
+using Dcron.Node.Windows;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
@@ -26,16 +27,16 @@ internal static class NodeProcess
 
     private static string Version => typeof(NodeProcess).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
-    public static async Task<NodeExitCode> RunAsync(NodeConfig config)
+    public static async Task<NodeExitCode> RunAsync(NodeConfig config, Supervision? service)
     {
         ThreadPool.GetMinThreads(out var threads, out var forInput);
         ThreadPool.SetMinThreads(Math.Max(threads, LeastThreads), forInput);
         var ring = new LogRing();
-        await using var log = NodeLog.Create(config, ring);
+        await using var log = NodeLog.Create(config, ring, ofService: service is not null);
         log.Information(
             "dcrond {Version:l} starts: node {Name:l}, roles {Roles:l}, data in {DataDir:l}", Version, config.Name, string.Join(", ", config.Roles), Path.GetFullPath(config.DataDir));
         foreach (var warning in config.Warnings) log.Warning("{Warning}", warning);
-        using var signals = new StopSignals(log);
+        using var signals = new StopSignals(log, service?.Stop ?? default);
         try
         {
             PortCheck.Run(config);
@@ -48,6 +49,7 @@ internal static class NodeProcess
             foreach (var warning in await (etcd?.WhenItServesAsync(check, signals.Told) ?? check())) log.Warning("{Warning}", warning);
             config = await PostgreSqlStart.WithTablesLeftAloneAsync(config, signals.Told);
             using var sqlite = SqliteFolder.Hold(config);
+            service?.Started();
             while (true)
             {
                 var reason = await RunHostAsync(config, log, ring, signals.Told);

@@ -1,28 +1,39 @@
+using System.Text;
 using Dcron.Actors.Executor.Shell;
 using Dcron.Node;
 using Dcron.Node.Configuration;
+using Dcron.Node.Windows;
+using Microsoft.Extensions.Hosting.WindowsServices;
 
-var call = await NodeCommandLine.RunAsync(args, Environment.GetEnvironmentVariables(), new(), TimeProvider.System);
-if (call.Ended is { } ended) return (int)ended;
+if (!OperatingSystem.IsWindows()) return await RunAsync(args, null);
+// JSON is UTF-8, whatever the code page of the console.
+if (Console.IsOutputRedirected) Console.SetOut(new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true });
+return WindowsServiceHelpers.IsWindowsService() ? new NodeService(args, RunAsync).RunToEnd() : await RunAsync(args, null);
 
-NodeConfig config;
-try
+static async Task<int> RunAsync(string[] args, Supervision? service)
 {
-    config = NodeConfig.Load(call.Files, call.Settings, Environment.GetEnvironmentVariables());
-}
-catch (ConfigException e)
-{
-    Console.Error.WriteLine("dcrond: the configuration cannot be used:");
-    foreach (var problem in e.Problems) Console.Error.WriteLine($"  {problem}");
-    return (int)NodeExitCode.Configuration;
-}
+    var call = await NodeCommandLine.RunAsync(args, Environment.GetEnvironmentVariables(), new(), TimeProvider.System);
+    if (call.Ended is { } ended) return (int)ended;
 
-if (call.PrintConfig)
-{
-    Console.Write(config.Printed);
-    foreach (var warning in config.Warnings) Console.Error.WriteLine($"dcrond: {warning}");
-    return (int)NodeExitCode.Ok;
-}
+    NodeConfig config;
+    try
+    {
+        config = NodeConfig.Load(call.Files, call.Settings, Environment.GetEnvironmentVariables());
+    }
+    catch (ConfigException e)
+    {
+        Console.Error.WriteLine("dcrond: the configuration cannot be used:");
+        foreach (var problem in e.Problems) Console.Error.WriteLine($"  {problem}");
+        return (int)NodeExitCode.Configuration;
+    }
 
-if (FirstProcess.IsThis) return await FirstProcess.RunNodeAsync(args);
-return (int)await NodeProcess.RunAsync(config);
+    if (call.PrintConfig)
+    {
+        Console.Write(config.Printed);
+        foreach (var warning in config.Warnings) Console.Error.WriteLine($"dcrond: {warning}");
+        return (int)NodeExitCode.Ok;
+    }
+
+    if (FirstProcess.IsThis) return await FirstProcess.RunNodeAsync(args);
+    return (int)await NodeProcess.RunAsync(config, service);
+}

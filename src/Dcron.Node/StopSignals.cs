@@ -9,14 +9,15 @@ namespace Dcron.Node;
 /// </summary>
 internal sealed class StopSignals : IDisposable
 {
-    private readonly CancellationTokenSource told = new();
+    private readonly CancellationTokenSource told;
     private readonly PosixSignalRegistration[] registrations;
     private readonly ILogger log;
     private int interrupts;
 
-    public StopSignals(ILogger log)
+    /// <param name="service">Cancelled when Windows stops the service, for which there is no signal.</param>
+    public StopSignals(ILogger log, CancellationToken service)
     {
-        this.log = log;
+        (this.log, told) = (log, CancellationTokenSource.CreateLinkedTokenSource(service));
         registrations = [PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop), PosixSignalRegistration.Create(PosixSignal.SIGINT, Interrupt)];
     }
 

@@ -37,7 +37,6 @@ internal static class LinkedHost
         var isReady = false;
         builder.Services
             .AddSerilog(log)
-            .AddWindowsService()
             .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)
             .AddSingleton(config)
             .AddSingleton(settings)

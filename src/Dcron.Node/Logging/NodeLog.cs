@@ -1,8 +1,11 @@
 using Dcron.Node.Configuration;
 using Dcron.Node.Ops;
+using Dcron.Node.Trust;
 using Serilog;
 using Serilog.Core;
 using Serilog.Events;
+using Serilog.Formatting;
+using Serilog.Formatting.Display;
 
 namespace Dcron.Node.Logging;
 
@@ -12,7 +15,8 @@ internal static class NodeLog
     private const string Line = "{Timestamp:HH:mm:ss.fff} {Level:u3} {Message:lj}{NewLine}{Exception}";
 
     /// <param name="ring">Gets the same lines, for operators.</param>
-    public static Logger Create(NodeConfig config, LogRing ring)
+    /// <param name="ofService">Nobody keeps the output of a service of Windows, so it writes files.</param>
+    public static Logger Create(NodeConfig config, LogRing ring, bool ofService = false)
     {
         var level = config.LogLevel switch
         {
@@ -34,7 +38,21 @@ internal static class NodeLog
             .Enrich.FromLogContext()
             .Enrich.WithProperty("Node", config.Name)
             .WriteTo.Sink(ring);
+        if (ofService) return InFiles(log, config).CreateLogger();
         return (IsText(config.LogFormat) ? log.WriteTo.Console(outputTemplate: Line) : log.WriteTo.Console(new JsonLines())).CreateLogger();
+    }
+
+    public static string FolderOf(NodeConfig config) => Path.Combine(config.DataDir, "logs");
+
+    private static LoggerConfiguration InFiles(LoggerConfiguration log, NodeConfig config)
+    {
+        PrivateFile.CreateFolder(config.DataDir);
+        ITextFormatter format = config.LogFormat == "json" ? new JsonLines() : new MessageTemplateTextFormatter(Line);
+        return log
+            .WriteTo.File(format, Path.Combine(FolderOf(config), "dcrond-.log"),
+                rollingInterval: RollingInterval.Day, fileSizeLimitBytes: 50 << 20, rollOnFileSizeLimit: true, retainedFileCountLimit: 31)
+            // Why it ends, which the service passes on to whoever started it and to the event log.
+            .WriteTo.Console(LogEventLevel.Fatal, "{Message:lj}{NewLine}", standardErrorFromLevel: LogEventLevel.Fatal);
     }
 
     private static LogEventLevel AtLeastWarning(LogEventLevel level) => level > LogEventLevel.Warning ? level : LogEventLevel.Warning;

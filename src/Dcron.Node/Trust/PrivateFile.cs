@@ -1,8 +1,9 @@
 using System.Text;
+using Dcron.Node.Windows;
 
 namespace Dcron.Node.Trust;
 
-/// <summary>Files and folders for the node's account alone. On Windows they have the rights of the folder above.</summary>
+/// <summary>Files and folders for the node's account alone. On Windows also for SYSTEM and the administrators.</summary>
 internal static class PrivateFile
 {
     private const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite;
@@ -14,7 +15,7 @@ internal static class PrivateFile
         File.Delete(beside);
         var how = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
         if (!OperatingSystem.IsWindows()) how.UnixCreateMode = Own;
-        using (var file = new FileStream(beside, how))
+        using (var file = OperatingSystem.IsWindows() ? PrivateAccess.CreateFile(beside) : new FileStream(beside, how))
         {
             file.Write(Encoding.UTF8.GetBytes(text));
             file.Flush(flushToDisk: true);
@@ -26,7 +27,7 @@ internal static class PrivateFile
     /// <summary>One that is there stays as it is.</summary>
     public static void CreateFolder(string path)
     {
-        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(path);
+        if (OperatingSystem.IsWindows()) PrivateAccess.CreateFolder(path);
         else Directory.CreateDirectory(path, Own | UnixFileMode.UserExecute);
     }
 }

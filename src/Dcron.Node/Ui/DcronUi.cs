@@ -76,6 +76,9 @@ public static class DcronUi
         return app;
     }
 
-    private static DirectoryInfo PrivateFolder(string path) =>
-        OperatingSystem.IsWindows() ? Directory.CreateDirectory(path) : Directory.CreateDirectory(path, UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
+    private static DirectoryInfo PrivateFolder(string path)
+    {
+        Trust.PrivateFile.CreateFolder(path);
+        return new DirectoryInfo(path);
+    }
 }

@@ -35,7 +35,7 @@ internal sealed class StoreFolder(string dataDir)
 
     public static void Create(string folder)
     {
-        if (OperatingSystem.IsWindows()) Directory.CreateDirectory(folder);
+        if (OperatingSystem.IsWindows()) Windows.PrivateAccess.CreateFolder(folder);
         else Directory.CreateDirectory(folder, Own | UnixFileMode.UserExecute);
     }
 

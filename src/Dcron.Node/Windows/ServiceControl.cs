@@ -1,0 +1,86 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Runtime.Versioning;
+using System.ServiceProcess;
+using Dcron.Actors.Executor.Shell.Windows;
+
+namespace Dcron.Node.Windows;
+
+/// <summary>One service, as the service manager of Windows has it. What is returned is for people.</summary>
+[SupportedOSPlatform("windows")]
+internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposable
+{
+    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
+
+    private readonly ServiceController service = new(name);
+
+    public async Task InstallAsync(string[] arguments)
+    {
+        if (ServiceController.GetServices().Any(other => other.ServiceName.Equals(name, StringComparison.OrdinalIgnoreCase)))
+            throw new StartException(NodeExitCode.Usage, $"There is a service {name} already. To change its options, run 'dcrond service uninstall' first.");
+        var line = $"\"{Path.Combine(AppContext.BaseDirectory, "dcrond.exe")}\" {WindowsArguments.Join(arguments)}";
+        await ScAsync("create", "binPath=", line, "start=", "auto", "DisplayName=", $"Dcron node ({name})");
+        try
+        {
+            await ScAsync("description", "Runs the jobs of Dcron, the distributed cron.");
+            await ScAsync("failure", "reset=", "3600", "actions=", "restart/2000/restart/2000/restart/10000");
+        }
+        catch (Win32Exception)
+        {
+            await ScAsync("delete");
+            throw;
+        }
+    }
+
+    public async Task<string> StartAsync(CancellationToken cancel)
+    {
+        if (await SettledAsync(cancel) == ServiceControllerStatus.Running) return $"The service {name} runs already.";
+        await StartReport.AwaitAsync(id => service.Start([id]), cancel);
+        return $"The service {name} runs.";
+    }
+
+    public async Task<string> StopAsync(CancellationToken cancel)
+    {
+        if (await SettledAsync(cancel) != ServiceControllerStatus.Stopped) service.Stop(stopDependentServices: false);
+        await UntilAsync(status => status == ServiceControllerStatus.Stopped, cancel);
+        return $"The service {name} is stopped.";
+    }
+
+    public async Task<string> UninstallAsync(CancellationToken cancel)
+    {
+        await StopAsync(cancel);
+        await ScAsync("delete");
+        return $"The service {name} is removed. Its data folder is as it was.";
+    }
+
+    public string Status() => service.Status switch
+    {
+        ServiceControllerStatus.Running => $"The service {name} runs.",
+        ServiceControllerStatus.StartPending => throw NotRunning("starting"),
+        ServiceControllerStatus.StopPending => throw NotRunning("stopping"),
+        _ => throw NotRunning("stopped"),
+    };
+
+    public void Dispose() => service.Dispose();
+
+    private StartException NotRunning(string state) => new(NodeExitCode.Unreachable, $"The service {name} is {state}.");
+
+    private Task<ServiceControllerStatus> SettledAsync(CancellationToken cancel) =>
+        UntilAsync(status => status is not (ServiceControllerStatus.StartPending or ServiceControllerStatus.StopPending), cancel);
+
+    private async Task<ServiceControllerStatus> UntilAsync(Func<ServiceControllerStatus, bool> isWanted, CancellationToken cancel)
+    {
+        for (service.Refresh(); !isWanted(service.Status); service.Refresh()) await Task.Delay(LookAgain, clock, cancel);
+        return service.Status;
+    }
+
+    // .NET can neither make nor remove a service. The exit code of sc.exe is the number of the error.
+    private async Task ScAsync(string verb, params string[] arguments)
+    {
+        var start = new ProcessStartInfo(Path.Combine(Environment.SystemDirectory, "sc.exe"), [verb, name, .. arguments]) { RedirectStandardOutput = true };
+        using var sc = Process.Start(start)!;
+        await sc.StandardOutput.ReadToEndAsync();
+        await sc.WaitForExitAsync();
+        if (sc.ExitCode != 0) throw new Win32Exception(sc.ExitCode);
+    }
+}
