@@ -34,7 +34,10 @@ internal sealed class EditedFile
     // The variable holds a command line, such as 'code --wait', which the shell splits as its writer expects.
     private Process Start(string editor)
     {
-        string[] call = OperatingSystem.IsWindows() ? ["cmd.exe", "/c", $"{editor} \"{Path}\""] : ["/bin/sh", "-c", editor + " \"$1\"", "sh", Path];
-        return Process.Start(new ProcessStartInfo(call[0], call[1..]) { UseShellExecute = false }) ?? throw Failure.WrongCall($"The editor '{editor}' cannot be started; EDITOR names another.");
+        // cmd.exe does not read the quotes that a list of arguments would be given.
+        var start = OperatingSystem.IsWindows()
+            ? new ProcessStartInfo("cmd.exe", $"/d /s /c \"{editor} \"{Path}\"\"")
+            : new ProcessStartInfo("/bin/sh", ["-c", editor + " \"$1\"", "sh", Path]);
+        return Process.Start(start) ?? throw Failure.WrongCall($"The editor '{editor}' cannot be started; EDITOR names another.");
     }
 }

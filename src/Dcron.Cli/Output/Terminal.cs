@@ -28,6 +28,8 @@ internal sealed record Terminal(
 
     public static Terminal OfProcess()
     {
+        // The console's code page lacks most letters. This goes around it, and leaves it as it is for the programs after this one.
+        if (OperatingSystem.IsWindows() && !Console.IsOutputRedirected && !Console.IsErrorRedirected) Console.OutputEncoding = Encoding.Unicode;
         // Console.Out flushes after every write, which a person wants and a pipe of 100,000 lines does not.
         var output = Console.IsOutputRedirected
             ? new StreamWriter(OpenOutput(), new UTF8Encoding(false), 64 * 1024)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using NodaTime;
 using NodaTime.TimeZones;
 
@@ -13,13 +14,15 @@ public static class TimeZones
     private static readonly Lazy<IReadOnlyList<string>> AllIds = new(() =>
         [.. (OperatingSystem.IsWindows() ? Carried.Ids : TimeZoneInfo.GetSystemTimeZones().Select(zone => zone.Id)).Where(ZoneNames.IsIana).Order(StringComparer.Ordinal)]);
 
+    private static readonly ConcurrentDictionary<string, TimeZoneInfo> Renamed = new();
+
     /// <summary>All that can be asked for, in order.</summary>
     public static IReadOnlyList<string> Ids => AllIds.Value;
 
     private static IDateTimeZoneProvider Carried => DateTimeZoneProviders.Tzdb;
 
     /// <summary>The zone, to show times in; null: there is none of that name.</summary>
-    public static TimeZoneInfo? Find(string id) => TimeZoneInfo.TryFindSystemTimeZoneById(OperatingSystem.IsWindows() ? OnWindows(id) : id, out var zone) ? zone : null;
+    public static TimeZoneInfo? Find(string id) => OperatingSystem.IsWindows() ? OnWindows(id) : OfSystem(id);
 
     /// <summary>IANA's name of a zone of Windows; null: it has none.</summary>
     public static string? OfWindows(string id) => TzdbDateTimeZoneSource.Default.WindowsToTzdbIds.GetValueOrDefault(id);
@@ -41,5 +44,11 @@ public static class TimeZones
         return utcTicks => zone.GetUtcOffset(new DateTime(utcTicks, DateTimeKind.Utc)).Ticks;
     }
 
-    private static string OnWindows(string id) => TzdbDateTimeZoneSource.Default.TzdbToWindowsIds.GetValueOrDefault(id, id);
+    private static TimeZoneInfo? OfSystem(string id) => TimeZoneInfo.TryFindSystemTimeZoneById(id, out var zone) ? zone : null;
+
+    // Under the name that was asked for, since that is shown.
+    private static TimeZoneInfo? OnWindows(string id) =>
+        TzdbDateTimeZoneSource.Default.TzdbToWindowsIds.TryGetValue(id, out var name) && OfSystem(name) is { } zone
+            ? Renamed.GetOrAdd(id, _ => TimeZoneInfo.CreateCustomTimeZone(id, zone.BaseUtcOffset, id, id, id, zone.GetAdjustmentRules()))
+            : OfSystem(id);
 }
