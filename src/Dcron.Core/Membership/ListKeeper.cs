@@ -34,6 +34,7 @@ public sealed class ListKeeper(ListedNode self, string clusterName, ImmutableArr
     private bool isSent;
     private string? wentBack;
     private bool wasOn;
+    private bool isMixed;
     private bool leaves;
     private bool hasLeft;
     private (ImmutableHashSet<Incarnation> Nodes, string Why)? wantedOut;
@@ -52,11 +53,14 @@ public sealed class ListKeeper(ListedNode self, string clusterName, ImmutableArr
     /// <summary>Something is going on that wants quicker looks.</summary>
     public bool IsBusy => !IsMember || pending is not null || !removals.IsQuiet;
 
+    private string Company => isMixed ? MemberList.Mixed : "";
+
     public void Note(GossipView seen, TimeSpan now)
     {
         gossip = seen;
         foreach (var node in seen.Nodes) seenInGossip.Add(node.Node.Process);
         memberSince = IsMember ? memberSince ?? now : null;
+        if (IsMember && !leaves) isMixed = !seen.AllKeepList;
         removals.Note(seen, now);
     }
 
@@ -106,11 +110,11 @@ public sealed class ListKeeper(ListedNode self, string clusterName, ImmutableArr
         if (look is null || now - look.StartedAt > LookCounts + look.Took) return [];
         if (WhyEnd(now) is { } why) return [new ListStep.End(why)];
         if (isSent) return [];
-        if (hasLeft) return List?.Has(self.Process) == true ? Write(List.With(New(ListChangeKind.Left, "", [self], at))) : [];
+        if (hasLeft) return List?.Has(self.Process) == true ? Write(List.With(New(ListChangeKind.Left, Company, [self], at))) : [];
         if (!IsMember) return leaves ? [] : Seek(now, at);
         if (List is null) return Write(Adopt(now, at));
         var steps = Carry(List);
-        if (!List.Has(self.Process)) return steps;
+        if (!List.Has(self.Process)) return Write(TakeUp(List, now, at));
         // What was sent may yet be stored: the same again, or nothing, until a look has shown what became of it.
         if (pending is { } sent && sent.Number == List.Number + 1) return steps.AddRange(Write(sent));
         pending = null;
@@ -179,7 +183,7 @@ public sealed class ListKeeper(ListedNode self, string clusterName, ImmutableArr
         var before = list.Members.TakeWhile(m => m.Process != self.Process).Count(m => gossip.Find(m.Process) is not null && !removals.IsGone(m.Process));
         if (now - wantedSince < before * Turn) return null;
         wantedSince = null;
-        return gone.IsEmpty ? list.With(New(ListChangeKind.Joined, "", come, at)) : list.With(New(ListChangeKind.Left, "", gone, at));
+        return gone.IsEmpty ? list.With(New(ListChangeKind.Joined, Company, come, at)) : list.With(New(ListChangeKind.Left, Company, gone, at));
     }
 
     private MemberList? Wanted(MemberList list, DateTimeOffset at)
@@ -217,8 +221,16 @@ public sealed class ListKeeper(ListedNode self, string clusterName, ImmutableArr
 
         wantedSince ??= now;
         if (now - wantedSince < LookCounts) return null;
-        var founded = New(ListChangeKind.Founded, "all scheduler nodes know the list now", [.. schedulers.Select(n => n.Node)], at);
+        var founded = New(ListChangeKind.Founded, MemberList.Adopted, [.. schedulers.Select(n => n.Node)], at);
         return MemberList.First(newId(), clusterName, founded with { Free = true });
+    }
+
+    // The first node of a second upgrade finds a list that nobody keeps, and so nobody would put it there.
+    private MemberList? TakeUp(MemberList list, TimeSpan now, DateTimeOffset at)
+    {
+        if (!isMixed || leaves || !list.MayHaveGoneBack) return null;
+        var isKept = list.Members.Any(m => gossip.Find(m.Process) is { KeepsList: true } || now - beats.MovedAt(m.Process) < LookCounts);
+        return isKept ? null : list.With(New(ListChangeKind.Founded, MemberList.Mixed, [self], at) with { Free = true });
     }
 
     private ImmutableArray<ListStep> Seek(TimeSpan now, DateTimeOffset at)

@@ -15,6 +15,10 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
 {
     public const int MaxChanges = 20;
 
+    // Reasons of changes that are read again: they stay as they are.
+    internal const string Adopted = "all scheduler nodes know the list now";
+    internal const string Mixed = "beside nodes of a release that keeps no list";
+
     /// <summary>The list of a cluster that had none.</summary>
     public static MemberList First(string cluster, string name, ListChange founded) => new MemberList(cluster, name, 0, [], []).With(founded);
 
@@ -25,6 +29,13 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
 
     /// <summary>The last time that the cluster began; null: that is long ago.</summary>
     public ListChange? Founding => Changes.LastOrDefault(c => c.Kind == ListChangeKind.Founded);
+
+    /// <summary>
+    /// The cluster may live on in a release that keeps no list, and shows no sign of life in the store: such nodes were members when the list was
+    /// last written, or all nodes have stopped for the first time since the upgrade.
+    /// </summary>
+    internal bool MayHaveGoneBack =>
+        Changes.LastOrDefault(c => c.Kind != ListChangeKind.TakenOut)?.Why == Mixed || (Members.IsEmpty && Founding?.Why is Adopted or Mixed);
 
     public bool Has(Incarnation process)
     {

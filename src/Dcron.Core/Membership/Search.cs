@@ -43,11 +43,11 @@ internal sealed class Search(ListedNode self, string clusterName, ImmutableArray
         if (living.Count > 0) return Join([.. living.Select(b => b.Node.Address)], now);
 
         var quiet = look.StartedAt - QuietSince(beats, since.Value);
-        if (list is null && !look.StoreIsNew)
+        if (list?.MayHaveGoneBack ?? !look.StoreIsNew)
         {
             var others = seeds.Remove(self.Address);
             if (quiet < (others.All(a => IsTaken(a, default, beats)) ? QuietInPlace : AskSeedsFor)) return others.IsEmpty ? null : Join(others, now);
-            return new SearchStep.Found("no other scheduler node answered", AllAreDead: false);
+            if (list is null) return new SearchStep.Found("no other scheduler node answered", AllAreDead: false);
         }
 
         if (list is null || list.Members.IsEmpty) return new SearchStep.Found(list is null ? "the store is new" : "all had left", AllAreDead: true);

@@ -1,0 +1,51 @@
+using Dcron.Core.Membership;
+using static Dcron.Core.Tests.Membership.ListStory;
+
+namespace Dcron.Core.Tests.Membership;
+
+/// <summary>A cluster that went back to a release without a list lives on, though its list shows no sign of life.</summary>
+public sealed class SecondUpgradeSpec
+{
+    private static readonly ListedNode A = Node("a"), Again = Node("a", 2), Old = Node("b");
+
+    [Fact]
+    public void The_first_node_asks_the_seeds_and_then_takes_the_list_up()
+    {
+        var story = new ListStory(Again, Old.Address) { List = LeftToTheOld() };
+
+        Assert.Equal([Old.Address], Assert.IsType<ListStep.Join>(story.Until(1)?.Step).Addresses);
+        story.Gossip = BesideTheOld(Again);
+
+        Assert.Equal([Again], Assert.IsType<ListStep.Write>(story.Until(1)?.Step).Next.Members);
+    }
+
+    [Fact]
+    public void It_begins_a_cluster_only_when_they_have_not_answered_for_long()
+    {
+        var story = new ListStory(Again, Old.Address) { List = LeftToTheOld() };
+
+        for (var asked = 0; asked < 4; asked++) Assert.IsType<ListStep.Join>(story.Until(6)?.Step);
+
+        Assert.IsType<ListStep.Write>(story.Until(6)?.Step);
+    }
+
+    [Fact]
+    public void It_asks_also_where_all_were_stopped_to_go_back()
+    {
+        var adopted = MemberList.First("c1", Name, new ListChange("1", ListChangeKind.Founded, "a", MemberList.Adopted, default, [A]));
+        var story = new ListStory(Again, Old.Address) { List = adopted.With(new ListChange("2", ListChangeKind.Left, "a", "", default, [A])) };
+
+        Assert.IsType<ListStep.Join>(story.Until(1)?.Step);
+    }
+
+    private static GossipView BesideTheOld(ListedNode node) => new([.. Sees(node).Nodes, new(Old, Schedules: true, KeepsList: false, SeenStatus.Up)], []);
+
+    private static MemberList LeftToTheOld()
+    {
+        var last = new ListStory(A) { List = ListOf(A, Old), Gossip = BesideTheOld(A) };
+        last.Until(1);
+        last.Keeper.HasLeft();
+        last.Gossip = GossipView.None;
+        return Assert.IsType<ListStep.Write>(last.Until(1)?.Step).Next;
+    }
+}
