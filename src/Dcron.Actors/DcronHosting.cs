@@ -62,7 +62,7 @@ public static class DcronHosting
             if (roles.Contains(NodeRoles.Scheduler))
             {
                 var executions = store ?? throw new ArgumentNullException(nameof(store), "A scheduler node needs a store for the history.");
-                if (executions is PackedHistory packed) packed.Rule = PackingRule.In(system, settings.HistoryPackAbove, clock);
+                if (executions is PackedHistory packed) packed.Rule = PackingRule.In(system, settings.HistoryPackAbove, settings.Formats, clock);
                 system.ActorOf(Props.Create(() => new HistoryActor(executions, clock, settings.HistoryMaxAge)), ClusterPeers.HistoryName);
                 StartWatchdog(system, peers, clock);
                 StartScheduler(system, settings, clock);

@@ -3,6 +3,7 @@ using Akka.Configuration;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Trust;
+using Dcron.Actors.Upgrades;
 using Dcron.Core.Jobs;
 using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Limits;
@@ -47,6 +48,9 @@ public sealed record DcronSettings
 
     /// <summary>Who is told of troubles; null: nobody, and none are looked for.</summary>
     public Alerting? Alerts { get; init; }
+
+    /// <summary>Whether the store may get what an earlier release cannot read; null: it may.</summary>
+    public FormatGate? Formats { get; init; }
 
     /// <summary>What people call the cluster.</summary>
     public string ClusterName { get; init; } = "dcron";

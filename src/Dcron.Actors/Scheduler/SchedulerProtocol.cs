@@ -23,6 +23,9 @@ public sealed record PartitionEvents(ImmutableArray<JobEvent> Events)
 
     /// <summary>Of the ends that were owed, those that nobody needs to hear of any more.</summary>
     public ImmutableArray<ExecutionId> EndsTold { get; init; } = [];
+
+    /// <summary>It is written uncompressed however large it is. Not stored.</summary>
+    internal bool StaysPlain { get; init; }
 }
 
 /// <summary>Snapshot of a partition: its jobs, and what the history has not yet acknowledged.</summary>
@@ -51,6 +54,9 @@ public sealed record PartitionSnapshot(
 
     /// <summary>What somebody outside of the cluster has yet to hear of.</summary>
     public ImmutableArray<OwedEnd> OwedEnds { get; init; } = [];
+
+    /// <summary>It is written uncompressed however large it is. Not stored.</summary>
+    internal bool StaysPlain { get; init; }
 }
 
 /// <summary>First journal entry of each term in a partition.</summary>

@@ -16,6 +16,7 @@ internal sealed class Examination(DcronApi api, TimeProvider clock)
         ("store", "See the page on operations, section On etcd, for what to do."),
         ("history", "Look at the store of the history (disk, database or etcd): runs go on, but are not recorded, or not whole."),
         ("settings", "Give these settings the same values on all nodes, and restart those that differ."),
+        ("format", ""),
     ];
 
     private static string Version => typeof(Examination).Assembly.GetName().Version!.ToString(fieldCount: 3);

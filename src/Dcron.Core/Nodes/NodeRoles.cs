@@ -44,6 +44,11 @@ public static class NodeRoles
 
     public static bool KnowsLinks(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{LinksKnown.Key}={LinksKnown.Value}");
 
+    /// <summary>A scheduler node that says so reads compressed journal entries and packed history, and lets them be written.</summary>
+    public static readonly KeyValuePair<string, string> NewFormats = new("formats-2", "on");
+
+    public static bool AdmitsNewFormats(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{NewFormats.Key}={NewFormats.Value}");
+
     private static ImmutableSortedDictionary<string, string> PairsOf(IEnumerable<string> encoded, string prefix)
     {
         var pairs = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Akka.Persistence.Etcd.Housekeeping;
 using Dcron.Actors.Client;
+using Dcron.Actors.Upgrades;
+using Dcron.Core.Documents;
 using Dcron.Core.Nodes;
 using Dcron.Node.Access;
 using Dcron.Node.Api.Description;
@@ -46,9 +48,29 @@ internal static class HealthApi
         var journal = CheckAsync("journal", () => SeeJournalAsync(shown));
         var history = CheckAsync("history", () => SeeHistoryAsync(client, cancel.Token));
         var settings = CheckAsync("settings", () => SeeSettingsAsync(client, cancel.Token));
+        var format = http.RequestServices.GetService<FormatGate>() is { } gate ? SeeFormatAsync(gate, clock, http.RequestAborted) : null;
         Check[] checks = [await cluster, await scheduler, await journal, await history, await settings];
         if (http.RequestServices.GetService<StoreHealth>()?.Latest is { } store) checks = [.. checks, See(store)];
+        if (format is not null) checks = [.. checks, await format];
         return Answer(await IsKnownAsync(http) ? checks : [.. checks.Select(check => check with { Detail = "" })]);
+    }
+
+    // Neither answer is a fault, and a probe does not wait long for it.
+    private static async Task<Check> SeeFormatAsync(FormatGate gate, TimeProvider clock, CancellationToken cancel)
+    {
+        try
+        {
+            if (!await gate.IsWayBackOpenAsync(cancel).WaitAsync(Patience / 4, clock, cancel)) return Say("closed: that release refuses this store");
+            return Say(gate.Holders is { Count: > 0 } holders
+                ? $"open, and kept so by {NameList.Some(holders)}"
+                : "open until load calls for a newer format; dcron.cluster.keep-way-back keeps it so");
+        }
+        catch (Exception e) when (e is StoreUnavailableException or TimeoutException or OperationCanceledException)
+        {
+            return Say("not known: the store did not answer in time");
+        }
+
+        static Check Say(string state) => new("format", Passed: true, $"The way back to release 0.1.0 is {state}");
     }
 
     // A balancer has no token, and is told no names.

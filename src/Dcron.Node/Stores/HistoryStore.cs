@@ -1,4 +1,8 @@
+using Akka.Actor;
+using Akka.Cluster;
 using Dcron.Actors.History.Packs;
+using Dcron.Actors.Upgrades;
+using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 using Dcron.Node.Stores.Etcd;
 using Dcron.Node.Stores.Sql;
@@ -9,6 +13,18 @@ namespace Dcron.Node.Stores;
 internal static class HistoryStore
 {
     public static PackedHistory Of(NodeConfig config) => new(RowsOf(config), TimeProvider.System);
+
+    /// <summary>The history of a scheduler node, whose version stands for the format of the whole store.</summary>
+    public static IServiceCollection AddHistoryStore(this IServiceCollection services, NodeConfig config)
+    {
+        if (!config.Has(NodeRoles.Scheduler)) return services;
+        var history = Of(config);
+        return services.AddSingleton(history).AddSingleton(s => new FormatGate(
+            history.Rows,
+            () => Cluster.Get(s.GetRequiredService<ActorSystem>()).State.Members.Select(member => member.Roles),
+            s.GetRequiredService<ILogger<FormatGate>>(),
+            TimeProvider.System));
+    }
 
     private static IRowStore RowsOf(NodeConfig config) => config.History switch
     {

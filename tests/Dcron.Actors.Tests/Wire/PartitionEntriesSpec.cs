@@ -1,4 +1,5 @@
 using Dcron.Actors.Scheduler;
+using Dcron.Actors.Upgrades;
 using Dcron.Actors.Wire;
 using Dcron.Actors.Wire.Journal;
 using Dcron.Core.Executions;
@@ -7,6 +8,7 @@ using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 using Google.Protobuf;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Tests.Wire;
 
@@ -57,6 +59,29 @@ public sealed class PartitionEntriesSpec
         Assert.Equal(snapshot.ToProto(), ((PartitionSnapshot)Snapshots.Read(bytes)).ToProto());
     }
 
+    [Fact]
+    public async Task Nothing_is_compressed_until_all_scheduler_nodes_agree_and_the_store_is_marked()
+    {
+        var entry = Entry(3 * PartitionEntries.CompressFromOpen);
+        var snapshot = new PartitionSnapshot([.. entry.Events.OfType<JobEvent.ExecutionPlanned>().Chunk(4).Select(Armed)], [], []);
+        var (mark, old) = (new SlowMark(), new HashSet<string> { "scheduler", "name:old" });
+        List<HashSet<string>> members = [["scheduler", "setting:formats-2=on"], ["executor"], old];
+        var gate = new FormatGate(mark, () => members, NullLogger.Instance, TimeProvider.System);
+
+        AssertCompressed(false);
+        Assert.Equal(["old"], gate.Holders);
+        members.Remove(old);
+        AssertCompressed(false);
+        mark.Written.SetResult();
+        await Task.Run(() => Assert.True(SpinWait.SpinUntil(gate.TryPass, TimeSpan.FromMinutes(2))), TestContext.Current.CancellationToken);
+        AssertCompressed(true);
+        members.Add(old);
+        AssertCompressed(false);
+
+        void AssertCompressed(bool both) =>
+            Assert.Equal((both, both), (Entries.Write(entry.Through(gate))[0] == 0, Snapshots.Write(snapshot.Through(gate))[0] == 0));
+    }
+
     private static JobState Armed(JobEvent.ExecutionPlanned[] planned) => planned
         .Select(e => e with { Execution = e.Execution with { Job = planned[0].Job }, Attempts = [e.Attempts[0] with { Number = 1 }] })
         .Aggregate(Created(planned[0].Job), JobState.Apply)!;
@@ -77,5 +102,14 @@ public sealed class PartitionEntriesSpec
             new JobEvent.AttemptFinished(job, at, id, new AttemptResult(outcome, i % 5 == 4 ? 0 : null, "", at, at.AddMilliseconds(1))),
             new JobEvent.ExecutionEnded(job, at, id.Execution, outcome, ""),
         ];
+    }
+
+    private sealed class SlowMark : IFormatMark
+    {
+        public TaskCompletionSource Written { get; } = new();
+
+        public Task<bool> IsMarkedAsync(CancellationToken cancel) => Task.FromResult(false);
+
+        public Task MarkAsync(CancellationToken cancel) => Written.Task;
     }
 }

@@ -1,3 +1,4 @@
+using Dcron.Actors.Upgrades;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 
@@ -31,7 +32,7 @@ public interface IPackStore
 }
 
 /// <summary>A store with a row for each attempt and skip, and what <see cref="PackedHistory"/> has to ask it. Its answers leave out the packs.</summary>
-public interface IRowStore : IExecutionStore, IAsyncDisposable
+public interface IRowStore : IExecutionStore, IFormatMark, IAsyncDisposable
 {
     IPackStore Packs { get; }
 

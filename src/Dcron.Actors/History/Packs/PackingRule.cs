@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Upgrades;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.History.Packs;
@@ -17,9 +18,9 @@ public sealed class PackingRule(int above, Func<Task<bool>> allReadPacks, TimePr
     private Task<bool>? allRead;
 
     /// <summary>For the history of a node of this cluster.</summary>
-    public static PackingRule In(ActorSystem system, int above, TimeProvider clock) => new(
+    public static PackingRule In(ActorSystem system, int above, FormatGate? formats, TimeProvider clock) => new(
         above,
-        () => AllReadPacksAsync([.. Cluster.Get(system).State.Members
+        async () => formats?.AllAgree != false && await AllReadPacksAsync([.. Cluster.Get(system).State.Members
             .Where(member => member.HasRole(NodeRoles.Scheduler))
             .Select(member => system.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.HistoryName))]),
         clock);

@@ -10,7 +10,9 @@ using Dcron.Actors.Notices;
 using Dcron.Actors.Scheduler.Keepers;
 using Dcron.Actors.Telemetry;
 using Dcron.Actors.Updates;
+using Dcron.Actors.Upgrades;
 using Dcron.Actors.Watchdog;
+using Dcron.Actors.Wire.Journal;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Limits;
@@ -67,6 +69,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
     }
 
     public override string PersistenceId => $"partition-{index}";
+
+    private FormatGate? Formats => partition.Settings.Formats;
 
     protected override void PostStop()
     {
@@ -199,7 +203,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         (inFlight, inFlightSince) = (round, now);
         List<object> entries = [];
         foreach (var part in round.Events.InParts(MaxEventsInEntry))
-            entries.Add(new PartitionEvents(part) { Roster = partition.Roster.TakeUnsaved(), OwesEnds = partition.Settings.Notifies });
+            entries.Add(new PartitionEvents(part) { Roster = partition.Roster.TakeUnsaved(), OwesEnds = partition.Settings.Notifies }.Through(Formats));
         if (endsTold.Count > 0) entries.Add(new PartitionEvents([]) { EndsTold = [.. endsTold] });
         endsTold.Clear();
         if (round.Calendars is { } calendars) entries.Add(calendars);
@@ -218,7 +222,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
             (inFlight, inFlightSince) = (null, null);
             JournalMeters.Written(clock.GetElapsedTime(began), round.Events.Count);
             Conclude(round);
-            if (snapshots.TakeDue()) SaveSnapshot(partition.Snapshot(term, clock.Now()));
+            if (snapshots.TakeDue()) SaveSnapshot(partition.Snapshot(term, clock.Now()).Through(Formats));
         });
     }
 

@@ -1,6 +1,7 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
 using Dcron.Actors.Scheduler;
+using Dcron.Actors.Upgrades;
 using Dcron.Core.Jobs;
 using Google.Protobuf;
 
@@ -30,17 +31,28 @@ internal static class PartitionEntries
     public static WireType Snapshots(string manifest) => new(
         manifest, typeof(PartitionSnapshot), snapshot => Write((PartitionSnapshot)snapshot), ReadSnapshot);
 
+    /// <summary>The entry as it may be written now.</summary>
+    public static PartitionEvents Through(this PartitionEvents entry, FormatGate? gate) =>
+        IsLarge(entry) && gate?.TryPass() == false ? entry with { StaysPlain = true } : entry;
+
+    public static PartitionSnapshot Through(this PartitionSnapshot snapshot, FormatGate? gate) =>
+        IsLarge(snapshot) && gate?.TryPass() == false ? snapshot with { StaysPlain = true } : snapshot;
+
+    private static bool IsLarge(PartitionEvents entry) => entry.Events.Length >= CompressFromEvents;
+
+    private static bool IsLarge(PartitionSnapshot snapshot) => snapshot.Jobs.Sum(job => job.Open.Length) >= CompressFromOpen;
+
     private static byte[] Write(PartitionEvents entry) => Write(
         Proto.PartitionEvents.EventsFieldNumber,
         entry.Events.Select(new FireEvents().ToProto),
         (entry with { Events = [] }).ToProto(),
-        compress: entry.Events.Length >= CompressFromEvents);
+        compress: !entry.StaysPlain && IsLarge(entry));
 
     private static byte[] Write(PartitionSnapshot snapshot) => Write(
         Proto.PartitionSnapshot.JobsFieldNumber,
         snapshot.Jobs.Select(new ArmedStates().ToProto),
         (snapshot with { Jobs = [] }).ToProto(),
-        compress: snapshot.Jobs.Sum(job => job.Open.Length) >= CompressFromOpen);
+        compress: !snapshot.StaysPlain && IsLarge(snapshot));
 
     private static byte[] Write(int field, IEnumerable<IMessage> items, IMessage rest, bool compress)
     {

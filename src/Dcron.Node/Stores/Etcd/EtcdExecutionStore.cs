@@ -19,7 +19,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
 {
     private const string Schema = "2";
 
-    /// <summary>The same once ends are packed, which a release that knows no later one would miss without a word.</summary>
+    /// <summary>The same once ends are packed or journal entries compressed, which a release that knows no later one cannot read.</summary>
     internal const string PackedSchema = "3";
 
     // How far the history may outgrow its bound, per node, before it is measured again.
@@ -60,6 +60,15 @@ public sealed partial class EtcdExecutionStore : IRowStore
         var found = await FindSchemaAsync(cancel) ?? await CreateSchemaAsync(cancel);
         return found is Schema or PackedSchema ? true : throw new StoreUnavailableException(
             $"The history in {settings} has schema version {found}, made by a newer dcrond; this one knows version {PackedSchema}. Run the newer release, or use another akka.persistence.etcd.key-prefix.");
+    });
+
+    public Task<bool> IsMarkedAsync(CancellationToken cancel) => ExplainedAsync(async () => await FindSchemaAsync(cancel) is not (null or Schema));
+
+    public Task MarkAsync(CancellationToken cancel) => ExplainedAsync(() =>
+    {
+        var request = new TxnRequest();
+        request.Put(keys.Version, ByteString.CopyFromUtf8(PackedSchema));
+        return connection.TxnAsync("Write of the store's version", request, cancel);
     });
 
     public async Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)

@@ -8,6 +8,9 @@ internal static class HistorySchema
     /// <summary>What the first release made, with which the list begins.</summary>
     private const int First = 4;
 
+    /// <summary>The first release lives with these tables, so a store of its making says so only once the journal is beyond that release.</summary>
+    private const int Compressed = 5;
+
     /// <summary>The tables of version 5 once ends are packed, which a release that knows no later one would miss without a word.</summary>
     private const int Packed = 6;
 
@@ -96,35 +99,42 @@ internal static class HistorySchema
         ByDueTimeWithStarts,
     ];
 
-    public static Task MarkPackedAsync(DbTransaction transaction, CancellationToken cancel) =>
-        transaction.ExecuteAsync("UPDATE dcron_schema SET version = @version WHERE part = 'history' AND version < @version", cancel, ("version", Packed));
+    public static async Task<bool> IsMarkedAsync(HistoryDatabase database, CancellationToken cancel) =>
+        await database.QueryAsync("SELECT version FROM dcron_schema WHERE part = 'history'", row => row.GetInt32(0), cancel) is [> First];
+
+    public static Task MarkCompressedAsync(DbTransaction transaction, CancellationToken cancel) => MarkAsync(transaction, Compressed, cancel);
+
+    public static Task MarkPackedAsync(DbTransaction transaction, CancellationToken cancel) => MarkAsync(transaction, Packed, cancel);
+
+    private static Task MarkAsync(DbTransaction transaction, int version, CancellationToken cancel) =>
+        transaction.ExecuteAsync("UPDATE dcron_schema SET version = @version WHERE part = 'history' AND version < @version", cancel, ("version", version));
 
     /// <summary>Brings the database to the present version, within the transaction given.</summary>
     /// <exception cref="StoreUnavailableException">A newer release has made it.</exception>
     public static async Task UpgradeAsync(DbTransaction transaction, HistoryDatabase database, CancellationToken cancel)
     {
         await transaction.ExecuteAsync("CREATE TABLE IF NOT EXISTS dcron_schema (part varchar(40) NOT NULL PRIMARY KEY, version integer NOT NULL)", cancel);
-        var found = await UpgradeAsync(transaction, database, "history", First, VersionsOf(database), cancel);
+        var (found, added) = (await VersionAsync(transaction, "history", cancel), await VersionAsync(transaction, "history-additions", cancel));
         if (found > Packed)
         {
             throw new StoreUnavailableException(
                 $"The history in {database.Where} has schema version {found}, made by a newer dcrond; this one knows version {Packed}. Run the newer release, or use another database.");
         }
 
-        await UpgradeAsync(transaction, database, "history-additions", 1, AdditionsOf(database), cancel);
+        // A store with additions has the tables of version 5, whatever it says.
+        var (tables, additions) = (added > 0 ? Compressed : found, AdditionsOf(database));
+        foreach (var statement in VersionsOf(database).Skip(tables - First + 1).Concat(additions.Skip(added)).SelectMany(statements => statements))
+            await transaction.ExecuteSlowAsync(statement.Replace("(text)", database.TextType), cancel);
+        if (found < First) await NoteAsync(transaction, "history", Compressed, cancel);
+        if (added < additions.Length) await NoteAsync(transaction, "history-additions", additions.Length, cancel);
     }
 
-    /// <returns>The version that was found.</returns>
-    private static async Task<int> UpgradeAsync(
-        DbTransaction transaction, HistoryDatabase database, string part, int first, string[][] versions, CancellationToken cancel)
+    private static async Task<int> VersionAsync(DbTransaction transaction, string part, CancellationToken cancel) =>
+        Convert.ToInt32(await transaction.ScalarAsync("SELECT version FROM dcron_schema WHERE part = @part", cancel, ("part", part)) ?? 0);
+
+    private static async Task NoteAsync(DbTransaction transaction, string part, int version, CancellationToken cancel)
     {
-        var present = first + versions.Length - 1;
-        var found = Convert.ToInt32(await transaction.ScalarAsync("SELECT version FROM dcron_schema WHERE part = @part", cancel, ("part", part)) ?? 0);
-        if (found >= present) return found;
-        foreach (var statement in versions.Skip(found - first + 1).SelectMany(statements => statements))
-            await transaction.ExecuteSlowAsync(statement.Replace("(text)", database.TextType), cancel);
         await transaction.ExecuteAsync("DELETE FROM dcron_schema WHERE part = @part", cancel, ("part", part));
-        await transaction.ExecuteAsync("INSERT INTO dcron_schema (part, version) VALUES (@part, @version)", cancel, ("part", part), ("version", present));
-        return found;
+        await transaction.ExecuteAsync("INSERT INTO dcron_schema (part, version) VALUES (@part, @version)", cancel, ("part", part), ("version", version));
     }
 }

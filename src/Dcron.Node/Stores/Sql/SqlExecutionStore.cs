@@ -30,6 +30,14 @@ public sealed partial class SqlExecutionStore : IRowStore
         return true;
     }, cancel);
 
+    public Task<bool> IsMarkedAsync(CancellationToken cancel) => HistorySchema.IsMarkedAsync(database, cancel);
+
+    public Task MarkAsync(CancellationToken cancel) => database.WriteAsync(async transaction =>
+    {
+        await HistorySchema.MarkCompressedAsync(transaction, cancel);
+        return true;
+    }, cancel);
+
     public Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
     {
         var attemptRows = Sorted(attempts.GroupBy(a => a.Id).Select(g => AttemptRow.Of(g.Aggregate(Evidence.Better))), AttemptRow.CompareKeys);
