@@ -3,6 +3,7 @@ using System.CommandLine.Help;
 using System.CommandLine.Invocation;
 using Dcron.Cli.Alerts;
 using Dcron.Cli.Audit;
+using Dcron.Cli.Backups;
 using Dcron.Cli.Bulk;
 using Dcron.Cli.Calendars;
 using Dcron.Cli.Changes;
@@ -89,6 +90,7 @@ internal static class CommandLine
             AlertCommands.Build(options),
             AuditVerb.Build(options),
             MigrateCommands.Build(options),
+            BackupCommands.Build(options),
             StoreCommands.Build(options),
             PbmVerb.Build(options),
             DoctorVerb.Build(options),

@@ -1,10 +1,12 @@
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.Backups;
 using Dcron.Actors.Client;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Keepers;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Alerts;
+using Dcron.Core.Backups;
 
 namespace Dcron.Actors.Alerts;
 
@@ -70,6 +72,8 @@ internal sealed class AlertKeeper : ClusterKeeper
             case ShowAlerts m: Sender.Tell(AlertsShown.Of(book, Policy, m, clock.Now())); break;
             case TestAlert m: Answer(Routing.Test(book, m, Policy, clock.Now()), Sender); break;
             case RecordAlerts m: Answer(new AlertEntry { Alerts = m.Alerts, Deliveries = m.Deliveries.RemoveAll(d => !d.IsOver) }, Sender); break;
+            case ReadBackup m: Sender.Tell(BackupPages.Troubles(book, m.After)); break;
+            case RestoreTroubles m: Answer(new AlertEntry { Watches = m.Troubles.RemoveAll(w => book.Watches.ContainsKey(w.Key)) }, Sender); break;
             default: return false;
         }
 

@@ -2,10 +2,12 @@ using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Access;
 using Dcron.Actors.Alerts;
+using Dcron.Actors.Backups;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Scheduler.Keepers;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Trust;
+using Dcron.Core.Backups;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;
@@ -58,6 +60,18 @@ internal sealed partial class SchedulerActor
         // Before it hears of any node.
         partition.Tell(state.Drains);
         return partition;
+    }
+
+    private void Read(ReadBackup asked)
+    {
+        switch (asked.Part)
+        {
+            case BackupPart.Drains: Sender.Tell(new BackupPage { Drains = state.Drains.Nodes }); break;
+            case BackupPart.Pauses: pauses.Forward(asked); break;
+            case BackupPart.Troubles when alerts is null: Sender.Tell(new BackupPage()); break;
+            case BackupPart.Troubles: alerts.Forward(asked); break;
+            default: partitions.ElementAtOrDefault(asked.Partition)?.Tell(new PartitionQuery(asked.PageOf, Sender)); break;
+        }
     }
 
     private IActorRef LinkTo(Member member)

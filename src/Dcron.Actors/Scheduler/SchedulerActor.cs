@@ -16,6 +16,7 @@ using Dcron.Actors.Trust;
 using Dcron.Actors.Updates;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
+using Dcron.Core.Backups;
 using Dcron.Core.Calendars;
 using Dcron.Core.Jobs;
 using Dcron.Core.Membership;
@@ -157,7 +158,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         switch (message)
         {
             // From clients, about jobs.
-            case JobCommand.Put { Definition.Schedule: AfterSchedule after } m: PutAfter(m, after, Sender); break;
+            case JobCommand.Put { Definition.Schedule: AfterSchedule after, Saved: not { Deleted: true } } m: PutAfter(m, after, Sender); break;
             case JobCommand.Put or JobCommand.Delete: Overtake((JobCommand)message); break;
             case JobCommand m: Route(m.Job, new Asked(m, Sender)); break;
             case FindJob m: Route(m.Job, new PartitionQuery(m.AnswerIn, Sender)); break;
@@ -177,6 +178,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case AlertQuestion or JobNews: alerts?.Forward(message); break;
             case DrainNode m: Change(DrainRules.Decide(state.Drains, m, clock.Now())); break;
             case UndrainNode m: Change(DrainRules.Decide(state.Drains, m)); break;
+            case ReadBackup m: Read(m); break;
             case ShowScheduler: Sender.Tell(Show()); break;
             case AskQueue m: Sender.Tell(Slots.Show(m, clock.Now())); break;
 

@@ -6,11 +6,24 @@ namespace Dcron.Actors.Wire;
 /// <summary>What clients ask of a job, and the answers.</summary>
 internal static class Commands
 {
-    public static Proto.PutJob ToProto(this JobCommand.Put command) =>
-        new() { Definition = command.Definition.ToProto(), Expected = Expected(command.Expected), Paused = command.Paused?.ToProto(), Restores = command.Restores?.ToProto() };
+    public static Proto.PutJob ToProto(this JobCommand.Put command) => new()
+    {
+        Definition = command.Definition.ToProto(),
+        Expected = Expected(command.Expected),
+        Paused = command.Paused?.ToProto(),
+        Restores = command.Restores?.ToProto(),
+        Saved = BackupRows.Saved(command.Saved),
+        CatchesUp = command.CatchesUp,
+    };
 
-    public static JobCommand.Put ToCore(this Proto.PutJob command) =>
-        new(command.Definition.ToCore()) { Expected = command.Expected?.ToCore(), Paused = command.Paused?.ToCore(), Restores = command.Restores?.ToCore() };
+    public static JobCommand.Put ToCore(this Proto.PutJob command) => new(command.Definition.ToCore())
+    {
+        Expected = command.Expected?.ToCore(),
+        Paused = command.Paused?.ToCore(),
+        Restores = command.Restores?.ToCore(),
+        Saved = BackupRows.Saved(command.Saved, command.Definition),
+        CatchesUp = command.CatchesUp,
+    };
 
     public static Proto.DeleteJob ToProto(this JobCommand.Delete command) => new() { Job = command.Job.Value, Expected = Expected(command.Expected) };
 

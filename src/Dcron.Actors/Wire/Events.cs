@@ -18,7 +18,7 @@ internal static class Events
     {
         switch (fact)
         {
-            case JobEvent.Put e: proto.Put = new() { Definition = e.Definition.ToProto(), Revision = e.Revision, Restored = e.Restored, Earlier = { e.Earlier.Write(States.ToProto) }, Record = e.Record?.ToProto(e.Job) }; break;
+            case JobEvent.Put e: proto.Put = Put(e); break;
             case JobEvent.CalendarsChanged: proto.CalendarsChanged = new(); break;
             case JobEvent.Deleted: proto.Deleted = new(); break;
             case JobEvent.Paused e: proto.Paused = Pausing.ToProto(e); break;
@@ -49,7 +49,7 @@ internal static class Events
         var at = Instant(fact.At);
         switch (fact.KindCase)
         {
-            case Kind.Put: return new JobEvent.Put(job, at, fact.Put.Definition.ToCore(), fact.Put.Revision) { Restored = fact.Put.Restored, Earlier = fact.Put.Earlier.Read(States.ToCore), Record = fact.Put.Record?.ToCore(job) };
+            case Kind.Put: return Put(job, at, fact.Put);
             case Kind.CalendarsChanged: return new JobEvent.CalendarsChanged(job, at);
             case Kind.Deleted: return new JobEvent.Deleted(job, at);
             case Kind.Paused: return Pausing.ToCore(job, at, fact.Paused);
@@ -72,6 +72,24 @@ internal static class Events
             default: throw Unknown("Job event", fact.KindCase);
         }
     }
+
+    private static Proto.JobPut Put(JobEvent.Put e) => new()
+    {
+        Definition = e.Definition.ToProto(),
+        Revision = e.Revision,
+        Restored = e.Restored,
+        Earlier = { e.Earlier.Write(States.ToProto) },
+        Record = e.Record?.ToProto(e.Job),
+        Saved = BackupRows.Saved(e.Saved),
+    };
+
+    private static JobEvent.Put Put(JobId job, DateTimeOffset at, Proto.JobPut e) => new(job, at, e.Definition.ToCore(), e.Revision)
+    {
+        Restored = e.Restored,
+        Earlier = e.Earlier.Read(States.ToCore),
+        Record = e.Record?.ToCore(job),
+        Saved = BackupRows.Saved(e.Saved, e.Definition),
+    };
 
     private static Proto.ExecutionPlanned Planned(JobEvent.ExecutionPlanned e)
     {

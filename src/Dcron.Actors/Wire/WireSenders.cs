@@ -14,6 +14,7 @@ using Dcron.Actors.Trust;
 using Dcron.Actors.Watchdog;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
+using Dcron.Core.Backups;
 using Dcron.Core.Calendars;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
@@ -47,7 +48,7 @@ internal static class WireSenders
         typeof(ListExecutions), typeof(SearchExecutions), typeof(ReadChart), typeof(FindExecution), typeof(ReadRange), typeof(DeleteHistory),
         typeof(AskHistoryHealth), typeof(AskOutput), typeof(AskLinked), typeof(WriteAudit), typeof(ReadAudit), typeof(AlertQuestion),
         typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
-        typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand), typeof(TrustCommand),
+        typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand), typeof(TrustCommand), typeof(ReadBackup),
     ];
 
     private static readonly Type[] OfSchedulersAlone =
@@ -61,7 +62,7 @@ internal static class WireSenders
         typeof(CalendarReply), typeof(CalendarFound), typeof(CalendarsListed), typeof(AttemptsRecorded), typeof(SchedulerRecorded),
         typeof(ExecutionsListed), typeof(ChartRead), typeof(ExecutionFound), typeof(RangeRead), typeof(HistoryDeleted), typeof(HistoryFailed),
         typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid),
-        typeof(AuditAnswer), typeof(AlertsShown), typeof(TokenAnswer),
+        typeof(AuditAnswer), typeof(AlertsShown), typeof(TokenAnswer), typeof(BackupPage),
         typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
 
         // Who belongs to the cluster.

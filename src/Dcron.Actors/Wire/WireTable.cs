@@ -160,6 +160,9 @@ internal static class WireTable
         // Alerts.
         .. AlertRows.All,
 
+        // Backups.
+        .. BackupRows.All,
+
         // The audit.
         Row("auw", Audits.ToProto, Proto.WriteAudit.Parser, Audits.ToCore),
         Row("aur", Audits.ToProto, Proto.ReadAudit.Parser, Audits.ToCore),

@@ -17,6 +17,9 @@ public abstract record TokenCommand
     public sealed record Revoke(Caller By, string Token) : TokenCommand;
 
     public sealed record List(Caller By) : TokenCommand;
+
+    /// <summary>The tokens of a backup, beside those that there are.</summary>
+    public sealed record Restore(ImmutableArray<AccessToken> Tokens) : TokenCommand;
 }
 
 /// <summary>The numbers are a wire contract.</summary>

@@ -32,6 +32,7 @@ public static class TokenRules
         TokenCommand.Revoke c => Ended(book, c.By, now) ?? Revoke(book, c, now),
         TokenCommand.List c => Ended(book, c.By, now) ?? new TokenDecision(new TokenAnswer([.. Of(book, c.By)])),
         TokenCommand.Adopt c => Adopt(book, c, now),
+        TokenCommand.Restore c => Restore(book, c.Tokens, now),
         _ => throw new ArgumentOutOfRangeException(nameof(command), command, "No rule decides about it."),
     };
 
@@ -88,6 +89,18 @@ public static class TokenRules
         var holder = new Caller(CallerKind.Token, name, Role.Administrator, []) { Subject = asked.Id };
         var token = new AccessToken(asked.Id, TokenUse.Api, asked.Hash, holder, Maker: "", now, ExpiresAt: null);
         return new TokenDecision(new TokenAnswer([token]), new TokenEntry([token], []));
+    }
+
+    // One that is known stays as it is: it may have been revoked since. Every new cluster has its own "admin", so names give way.
+    private static TokenDecision Restore(TokenBook book, ImmutableArray<AccessToken> saved, DateTimeOffset now)
+    {
+        var fresh = saved.RemoveAll(token => book.Find(token.Id) is not null || MayGo(token, now, crowded: false));
+        if (book.Count + fresh.Length > MaxTokens)
+            return Refuse(TokenFault.Conflict, $"The cluster has {book.Count} tokens and the backup {fresh.Length} more; it keeps at most {MaxTokens}.");
+        ImmutableArray<AccessToken> named = [.. fresh.Select(token => IsTaken(book, token.Holder.Name, now) ? Renamed(token) : token)];
+        return new TokenDecision(new TokenAnswer(named), named.IsEmpty ? null : new TokenEntry(named, []));
+
+        static AccessToken Renamed(AccessToken token) => token with { Holder = token.Holder with { Name = $"{token.Holder.Name}-{token.Id}" } };
     }
 
     private static TokenDecision Revoke(TokenBook book, TokenCommand.Revoke asked, DateTimeOffset now)

@@ -21,6 +21,12 @@ public abstract record JobCommand(JobId Job)
 
         /// <summary>The deleted job that comes back by this; null: none does.</summary>
         public DeletedJob? Restores { get; init; }
+
+        /// <summary>The job as a backup has it; null: it comes from none.</summary>
+        public JobState? Saved { get; init; }
+
+        /// <summary>What was due since that backup is left to the misfire policy, and not skipped.</summary>
+        public bool CatchesUp { get; init; }
     }
 
     public sealed record Delete(JobId Job) : JobCommand(Job)

@@ -18,6 +18,9 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
 
         /// <summary>How the runs of a job that is brought back had ended; null: it had none.</summary>
         public TrackRecord? Record { get; init; }
+
+        /// <summary>The state with which it comes from a backup; null: it comes from none.</summary>
+        public JobState? Saved { get; init; }
     }
 
     /// <summary>The calendars that apply to it are others, or say something else. Due times up to <c>At</c> belong to what they said before.</summary>

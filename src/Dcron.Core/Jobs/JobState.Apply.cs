@@ -44,6 +44,7 @@ public sealed partial record JobState
 
     private static JobState ApplyPut(JobState? state, JobEvent.Put e)
     {
+        if (e.Saved is { } saved) return saved;
         if (state is null or { Deleted: true })
         {
             // What is still open of a deleted job of this name ends by itself; none of it is this job's.

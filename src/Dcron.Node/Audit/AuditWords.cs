@@ -5,6 +5,7 @@ using Dcron.Core.Audit;
 using Dcron.Core.Calendars;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
+using Dcron.Node.Api.Http;
 
 namespace Dcron.Node.Audit;
 
@@ -37,6 +38,7 @@ internal static class AuditWords
         CalendarReply.Refused refused => entry.Ended(AuditOutcome.Failed, refused.Reason),
         PauseAnswer pause => Changed(entry, pause.Change),
         DrainAnswer drain => Changed(entry, drain.Change),
+        ApiProblem problem => entry.Ended(AuditOutcome.Failed, problem.Detail),
         TrustAnswer { Refusal: { } why } => entry.Ended(AuditOutcome.Failed, why),
         TokenAnswer { Refusal: { } why, Fault: var fault } => entry.Ended(fault == TokenFault.Denied ? AuditOutcome.Denied : AuditOutcome.Failed, why),
         TokenAnswer { Tokens: var tokens } => entry.Ended(AuditOutcome.Done, Parts([.. tokens.Select(Token)])),

@@ -179,6 +179,7 @@ internal static partial class Samples
         .. Followed,
         .. OfAudit(),
         .. OfAlerts(),
+        .. OfBackups(),
         .. OfTrust(),
         .. Accesses,
         .. Operations,

@@ -92,6 +92,8 @@ internal static class RouteRows
         new(Viewers, "GET /api/jobs/{name}/audit"),
         new(Administrators, "GET /api/audit"),
         new(Administrators, "GET /api/audit:export"),
+        new(Administrators, "POST /api/backup:create"),
+        new(Administrators, "POST /api/backup:restore", "{}"),
         new(Viewers, "GET /api/alerts"),
         new(Viewers, "GET /api/alerts/status"),
         new(ViewersOfAll, "GET /api/alerts/deliveries"),

@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Dcron.Actors.Access;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Audit;
+using Dcron.Actors.Backups;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Trust;
@@ -11,6 +12,7 @@ using Dcron.Node.Dkron;
 using Dcron.Node.Stores;
 using Dcron.Node.Tests.Alerts;
 using Dcron.Node.Tests.Audit;
+using Dcron.Node.Tests.Backups;
 using Dcron.Node.Tests.Trust;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
@@ -106,6 +108,7 @@ internal sealed class ApiServer : IAsyncDisposable
         .AddSingleton(new StoreHealth(() => client.Store))
         .AddSingleton<IAudit, FakeAudit>()
         .AddSingleton<IAlertClient, FakeAlerts>()
+        .AddSingleton<IBackups, FakeBackups>()
         .AddSingleton<ITrustClient, FakeTrust>()
         .AddDcronApi(this.settings)
         .AddDkronApi(new DkronSettings("a", [.. this.origins]));

@@ -28,7 +28,7 @@ public sealed partial class HttpApiPageSpec : ApiSpec
         var endpoints = Host.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
             .Where(endpoint => endpoint.Metadata.GetMetadata<IExcludeFromDescriptionMetadata>() is null).ToList();
 
-        Assert.Equal(75, endpoints.Count);
+        Assert.Equal(77, endpoints.Count);
         Assert.Equal(endpoints.Select(RowOf).Order(StringComparer.Ordinal), Row().Matches(Text).Select(row => row.Value).Order(StringComparer.Ordinal));
     }
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Core.Backups;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
 
@@ -51,6 +52,7 @@ internal sealed class PauseKeeper : ClusterKeeper
         {
             case SetPause m: Set(m); return true;
             case LiftPause m: Lift(m); return true;
+            case ReadBackup: Sender.Tell(new BackupPage { Pauses = rules.Rules }); return true;
             case PausesFollowed m: followed.Note(m.Index, m.Version, m.Unreached); SetTimer(); return true;
             case PartitionUp m: followed.AskAgain(m.Index); TellDue(); return true;
             case Wake: LiftOver(); TellDue(); return true;

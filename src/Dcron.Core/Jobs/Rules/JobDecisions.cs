@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Backups;
 using Dcron.Core.Executions;
 using Dcron.Core.Schedules;
 
@@ -10,6 +11,7 @@ public static partial class JobDecisions
     public static Decision Decide(JobState? state, JobCommand command, PlanningContext context)
     {
         var decision = new Decision(state, context);
+        if (command is JobCommand.Put { Saved: { } saved } back) return SavedJobs.Restore(decision, saved.Bind(context.Calendars), back.CatchesUp);
         if (command is JobCommand.Put put) return Put(decision, put with { Definition = put.Definition.Bind(context.Calendars) });
         if (command is JobCommand.Kill kill) return Kill(decision, kill);
         if (state is null or { Deleted: true }) return decision.Answer(new JobReply.NotFound(command.Job));

@@ -61,7 +61,7 @@ public static class Pauses
         else Continue(decision);
     }
 
-    private static JobEvent.Paused Held(Decision decision, PauseRule rule) =>
+    internal static JobEvent.Paused Held(Decision decision, PauseRule rule) =>
         new(decision.Job.Name, decision.Now, rule.Reason) { By = rule.By, Until = rule.Until, Rule = rule.Id };
 
     private static void Stop(Decision decision, JobEvent.Paused paused)

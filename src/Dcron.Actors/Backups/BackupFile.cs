@@ -1,0 +1,98 @@
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Dcron.Actors.Wire;
+using Dcron.Core.Backups;
+
+namespace Dcron.Actors.Backups;
+
+/// <summary>A backup as it is kept: one JSON object, whatever the store. Its pages stay compressed until they are needed.</summary>
+/// <param name="Release">Of the node that made it.</param>
+/// <param name="Contents">For people; a restore counts anew.</param>
+/// <param name="Sha256">Of release, time and pages.</param>
+public sealed record BackupFile(
+    int DcronBackup, Version Release, DateTimeOffset CreatedAt, BackupContents Contents, string Sha256, IReadOnlyList<ReadOnlyMemory<byte>> Pages)
+{
+    public static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web)
+    {
+        RespectNullableAnnotations = true,
+        RespectRequiredConstructorParameters = true,
+    };
+
+    private const int Format = 1;
+    private const int MaxPageBytes = 16 * 1024 * 1024;
+    private const string NoBackup = "This is no backup of Dcron. 'dcron backup create' makes one; what 'dcron export' wrote is for 'dcron import'.";
+
+    internal static Version ThisRelease { get; } = Version.Parse(typeof(BackupFile).Assembly.GetName().Version!.ToString(fieldCount: 3));
+
+    private static WireType PageRow => WireTable.ByType[typeof(BackupPage)];
+
+    public static BackupFile Of(DateTimeOffset at, BackupContents contents, IReadOnlyList<ReadOnlyMemory<byte>> pages)
+    {
+        var file = new BackupFile(Format, ThisRelease, at, contents, "", pages);
+        return file with { Sha256 = file.Checksum() };
+    }
+
+    /// <exception cref="InvalidDataException">It is no backup, cut off, damaged, or of a newer release; the message says which.</exception>
+    public static BackupFile Read(ReadOnlySpan<byte> bytes)
+    {
+        if (bytes.StartsWith(Encoding.UTF8.Preamble)) bytes = bytes[Encoding.UTF8.Preamble.Length..];
+        if (bytes.IsEmpty) throw new InvalidDataException("The backup is empty. Take another copy of it.");
+        if (bytes.IndexOf("\"dcronBackup\""u8) < 0) throw new InvalidDataException(NoBackup);
+        try
+        {
+            var reader = new Utf8JsonReader(bytes, isFinalBlock: false, state: default);
+            if (!reader.Read() || !reader.TrySkip())
+                throw new InvalidDataException($"The backup is cut off after {bytes.Length} bytes. Take another copy of it.");
+            // Also in the same format: fields of a job that this release does not know would be dropped without a word.
+            if (JsonSerializer.Deserialize<Head>(bytes, Json) is { } head && (head.DcronBackup > Format || head.Release > ThisRelease))
+                throw new InvalidDataException($"The backup was made by a newer Dcron, {head.Release}; this node is {ThisRelease}. Upgrade the cluster first.");
+            var file = JsonSerializer.Deserialize<BackupFile>(bytes, Json)!;
+            return file.Sha256 == file.Checksum() ? file : throw Damaged("its checksum does not fit");
+        }
+        catch (JsonException e)
+        {
+            throw Damaged($"it cannot be read at byte {e.BytePositionInLine} of line {e.LineNumber + 1}");
+        }
+    }
+
+    internal static byte[] Compress(BackupPage page)
+    {
+        var bytes = new MemoryStream();
+        using (var zip = new ZLibStream(bytes, CompressionLevel.Optimal)) zip.Write(PageRow.Write(page));
+        return bytes.ToArray();
+    }
+
+    /// <exception cref="InvalidDataException">A page holds something that this node cannot read.</exception>
+    internal IEnumerable<BackupPage> ReadPages()
+    {
+        var plain = GC.AllocateUninitializedArray<byte>(MaxPageBytes);
+        return Pages.Select((page, i) =>
+        {
+            try
+            {
+                using var zip = new ZLibStream(new MemoryStream(page.ToArray()), CompressionMode.Decompress);
+                var length = zip.ReadAtLeast(plain, plain.Length, throwOnEndOfStream: false);
+                return length < plain.Length ? (BackupPage)PageRow.Read(plain[..length]) : throw new InvalidDataException("It is too large.");
+            }
+            catch (Exception e)
+            {
+                throw new InvalidDataException($"Page {i + 1} of the backup cannot be read on this node: {e.Message}", e);
+            }
+        });
+    }
+
+    private static InvalidDataException Damaged(string how) => new($"The backup is damaged: {how}. Take another copy of it.");
+
+    private string Checksum()
+    {
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        hash.AppendData(Encoding.UTF8.GetBytes($"{DcronBackup} {Release} {CreatedAt.ToUnixTimeMilliseconds()}"));
+        foreach (var page in Pages) hash.AppendData(SHA256.HashData(page.Span));
+        return Convert.ToHexStringLower(hash.GetHashAndReset());
+    }
+
+    /// <summary>What every later format has, too.</summary>
+    private sealed record Head(int DcronBackup, Version Release);
+}

@@ -1,0 +1,51 @@
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Wire;
+using Dcron.Core.Alerts;
+using Dcron.Core.Backups;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Backups;
+
+/// <summary>How a partition and the keeper of alerts cut what they hold into pages.</summary>
+internal static class BackupPages
+{
+    // All jobs of a page are restored at once, and fit among the thousand messages that are kept for the next scheduler.
+    private const int MaxJobs = 500, MaxBytes = 512 * 1024;
+
+    public static object PageOf(this ReadBackup asked, Partition partition, DateTimeOffset now)
+    {
+        if (asked.Part == BackupPart.Trash)
+        {
+            var (listed, more) = partition.Deleted.After(asked.After, MaxJobs, now);
+            var deleted = Fitting(listed.Select(job => partition.Deleted.Find(job.Name, now)!), job => job.Bytes);
+            return new BackupPage
+            {
+                Jobs = [.. deleted.Select(SavedJobs.Of).OfType<JobState>()],
+                Next = more || deleted.Count < listed.Length ? deleted[^1].Name : null,
+            };
+        }
+
+        var all = partition.Jobs.After(asked.After, MaxJobs).ToList();
+        var jobs = Fitting(all.Select(job => SavedJobs.Of(job, now)), BackupRows.SizeOf);
+        return new BackupPage
+        {
+            Jobs = [.. jobs],
+            UnderWay = [.. all.Take(jobs.Count).SelectMany(job => SavedJobs.UnderWay(job, now).Take(1))],
+            Next = jobs.Count < all.Count ? jobs[^1].Name : null,
+        };
+    }
+
+    public static BackupPage Troubles(AlertBook book, JobId? after)
+    {
+        var left = book.Watches.Values.Where(watch => watch is { IsOfJob: true, Open.IsEmpty: false } && string.CompareOrdinal(watch.Key, after?.Value) > 0);
+        var page = left.OrderBy(watch => watch.Key, StringComparer.Ordinal).Take(AlertsShown.MaxShown).ToList();
+        return new BackupPage { Troubles = [.. page], Next = page.Count == AlertsShown.MaxShown ? JobId.Of(page[^1].Key) : null };
+    }
+
+    // The first is taken whatever its size.
+    private static List<T> Fitting<T>(IEnumerable<T> jobs, Func<T, int> size)
+    {
+        var bytes = 0;
+        return [.. jobs.Take(MaxJobs).TakeWhile((job, i) => (bytes += size(job)) <= MaxBytes || i == 0)];
+    }
+}

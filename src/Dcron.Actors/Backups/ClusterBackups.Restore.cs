@@ -1,0 +1,126 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Scheduler;
+using Dcron.Core.Access;
+using Dcron.Core.Alerts;
+using Dcron.Core.Backups;
+using Dcron.Core.Calendars;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Actors.Backups;
+
+// A restore is many writes. From before the first until after the last a pause of all jobs names the backup: nothing runs of a half-made
+// cluster, everybody sees why, and the same restore, and no other, may go on from there.
+public sealed partial class ClusterBackups
+{
+    private const string Restorer = "backup restore";
+    private const string Unfinished = "The restore is not finished, and all jobs stay paused. Repeat it with the same backup.";
+
+    public async Task<Restored> RestoreAsync(BackupFile backup, RestoreWish wish, CancellationToken cancel)
+    {
+        var (contents, underWay, pauseOfAll) = (new BackupContents(), new List<string>(), (PauseRule?)null);
+        var tokens = new List<AccessToken>();
+        foreach (var page in backup.ReadPages())
+        {
+            contents = contents.With(page);
+            underWay.AddRange(page.UnderWay.Select(id => id.ToString()));
+            tokens.AddRange(page.Tokens);
+            pauseOfAll ??= page.Pauses.FirstOrDefault(pause => pause.Label is null && Holds(pause));
+        }
+
+        var made = Instants.Text(backup.CreatedAt);
+        var mark = $"the restore of backup {backup.Sha256[..12]} of {made}, {(wish.CatchUp ? "with" : "without")} catch-up, is not finished";
+        await CheckReleasesAsync(cancel);
+        var goesOn = await CheckEmptyAsync(mark, cancel);
+        if (tokens.Count > 0) await CheckRoomAsync(tokens, cancel);
+
+        var then = pauseOfAll is not null && (pauseOfAll.Until is null || !wish.Paused) ? Asked(pauseOfAll)
+            : wish.Paused ? new SetPause(null, $"restored from the backup of {made}", By: "", Until: null)
+            : null;
+        List<string> notes = [$"What was due since {made} " + (wish.CatchUp ? "runs as each job's misfire policy says." : "is recorded as skipped.")];
+        if (goesOn) notes.Add("This goes on from a restore that was not finished.");
+        if (underWay.Count > 0) notes.Add($"Under way at the backup, and neither started again nor retried: {NameList.Some(underWay)}.");
+        if (tokens.Count > 0) notes.Add("Tokens that were revoked since the backup count again: look at 'dcron token list'.");
+        if (then is not null) notes.Add("All jobs are paused; 'dcron cluster resume' lets them run.");
+        if (!wish.DryRun) notes.AddRange(await WriteAsync(backup, wish, mark, then, cancel));
+        return new Restored(contents, notes);
+    }
+
+    private static bool IsOfRestore(PauseRule pause) => pause is { Label: null, By: Restorer };
+
+    private static SetPause Asked(PauseRule pause) => new(pause.Label, pause.Reason, pause.By, pause.Until);
+
+    private bool Holds(PauseRule pause) => !(pause.Until <= clock.Now());
+
+    /// <returns>True: it is not empty, since this restore has begun earlier.</returns>
+    private async Task<bool> CheckEmptyAsync(string mark, CancellationToken cancel)
+    {
+        var pauses = await PausesAsync(cancel);
+        if (pauses.FirstOrDefault(IsOfRestore) is { } begun)
+            return begun.Reason == mark ? true : throw new BackupRefusedException($"Here {begun.Reason}. Repeat that one, or begin with a new store.");
+
+        var found = (await client.ListJobsAsync(null, 1, cancel)).Items.Select(job => $"the job '{job.Definition.Name}'")
+            .Concat((await client.ListCalendarsAsync(cancel)).Select(calendar => $"the calendar '{calendar.Name}'"))
+            .Concat(pauses.Select(pause => $"a pause of {pause.Covers}"));
+        return found.FirstOrDefault() is not { } thing ? false : throw new BackupRefusedException(
+            $"The cluster is not empty: it has {thing}. A backup is never merged: restore it where there are no jobs, calendars or pauses.");
+    }
+
+    private async Task CheckRoomAsync(List<AccessToken> tokens, CancellationToken cancel)
+    {
+        var book = TokenBook.Empty.Apply(new TokenEntry(await TokensAsync(cancel), []));
+        if (TokenRules.Decide(book, new TokenCommand.Restore([.. tokens]), clock.Now()).Answer.Refusal is { } why) throw new BackupRefusedException(why);
+    }
+
+    /// <param name="then">What takes the place of the mark; null: jobs run.</param>
+    private async Task<IEnumerable<string>> WriteAsync(BackupFile backup, RestoreWish wish, string mark, SetPause? then, CancellationToken cancel)
+    {
+        var (notes, kept) = (new HashSet<string>(), new List<string>());
+        try
+        {
+            await PatientlyAsync(() => client.PauseJobsAsync(new SetPause(null, mark, Restorer, Until: null), cancel));
+            foreach (var page in backup.ReadPages())
+            {
+                await WriteSharedAsync(page, cancel);
+                kept.AddRange((await Task.WhenAll(page.Jobs.Select(job => WriteAsync(job, wish, cancel)))).OfType<string>());
+                if (!page.Troubles.IsEmpty && (await AskAsync<AlertsShown>(new RestoreTroubles(page.Troubles), cancel)).Channels.IsEmpty)
+                    notes.Add("The open alerts are left out: this cluster has no channel for alerts.");
+            }
+
+            // Somebody may have paused all jobs for a reason of their own meanwhile.
+            if ((await PausesAsync(cancel)).Any(pause => pause.Reason == mark))
+                await PatientlyAsync(() => then is null ? client.LiftPauseAsync(PauseRule.AllJobs, cancel) : client.PauseJobsAsync(then, cancel));
+            else notes.Add("The pause of all jobs was changed during the restore, and stays as it is now.");
+        }
+        catch (SchedulerUnavailableException e)
+        {
+            throw new SchedulerUnavailableException($"{e.Message} {Unfinished}", e);
+        }
+
+        return kept.Count == 0 ? notes : notes.Append($"There already, and left as they are: {NameList.Some(kept)}.");
+    }
+
+    private async Task WriteSharedAsync(BackupPage page, CancellationToken cancel)
+    {
+        foreach (var drain in page.Drains) await AskAsync<DrainAnswer>(new DrainNode(drain.Node, drain.Reason, drain.By), cancel);
+        foreach (var pause in page.Pauses.Where(pause => pause.Label is not null && Holds(pause))) await AskAsync<PauseAnswer>(Asked(pause), cancel);
+        foreach (var calendar in page.Calendars)
+        {
+            if (await AskAsync<CalendarReply>(new CalendarCommand.Put(calendar), cancel) is CalendarReply.Refused refused)
+                throw new BackupRefusedException($"Calendar '{calendar.Name}': {refused.Reason}. {Unfinished}");
+        }
+
+        if (!page.Tokens.IsEmpty && (await AskAsync<TokenAnswer>(new TokenCommand.Restore(page.Tokens), cancel)).Refusal is { } why)
+            throw new BackupRefusedException($"{why} {Unfinished}");
+    }
+
+    /// <returns>Its name, if a job of that name was there.</returns>
+    private async Task<string?> WriteAsync(JobState job, RestoreWish wish, CancellationToken cancel) =>
+        await AskAsync<JobReply>(new JobCommand.Put(job.Definition) { Saved = job, CatchesUp = wish.CatchUp }, cancel) switch
+        {
+            JobReply.Refused refused => throw new BackupRefusedException($"Job '{job.Name}': {refused.Reason}. {Unfinished}"),
+            JobReply.Accepted { Change: JobChange.None } when !job.Deleted => job.Name.Value,
+            _ => null,
+        };
+}

@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Dcron.Actors.Client;
+using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Core.Access;
+using Dcron.Core.Backups;
+using Dcron.Core.Calendars;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Backups;
+
+/// <summary>Reads a backup from the scheduler page by page, while jobs go on. Each job is as it was at one moment; not all at the same.</summary>
+/// <param name="scheduler">The singleton's proxy.</param>
+public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient client, TimeSpan timeout, TimeProvider clock) : IBackups
+{
+    // Enough for a takeover. All that is asked here may be repeated.
+    private const int Tries = 6;
+
+    public async Task<BackupFile> CreateAsync(CancellationToken cancel)
+    {
+        var partitions = (await CheckReleasesAsync(cancel)).Partitions;
+        var (at, contents, pages) = (clock.Now(), new BackupContents(), new List<ReadOnlyMemory<byte>>());
+        var pauses = await PausesAsync(cancel);
+        if (pauses.Any(IsOfRestore)) throw new BackupRefusedException("A restore is not finished, so a backup would lack jobs. Finish that first.");
+
+        var calendars = await CalendarsAsync(cancel);
+        foreach (var part in (BackupPart[])[BackupPart.Trash, BackupPart.Jobs])
+            for (var partition = 0; partition < partitions; partition++) await AddAsync(new ReadBackup(part, partition));
+        await AddAsync(new ReadBackup(BackupPart.Troubles));
+
+        var first = await AskAsync<BackupPage>(new ReadBackup(BackupPart.Drains), cancel) with
+        {
+            Pauses = pauses,
+            Tokens = (await TokensAsync(cancel)).RemoveAll(token => token.Use != TokenUse.Api),
+            // Read twice: a job may name one that was made, or deleted, meanwhile.
+            Calendars = [.. (await CalendarsAsync(cancel)).UnionBy(calendars, calendar => calendar.Name)],
+        };
+        return BackupFile.Of(at, contents.With(first), [BackupFile.Compress(first), .. pages]);
+
+        async Task AddAsync(ReadBackup asked)
+        {
+            do
+            {
+                var page = await AskAsync<BackupPage>(asked, cancel);
+                if (page.Jobs.Length + page.Troubles.Length > 0) pages.Add(BackupFile.Compress(page));
+                (contents, asked) = (contents.With(page), asked with { After = page.Next });
+            }
+            while (asked.After is not null);
+        }
+    }
+
+    // An earlier scheduler would not answer, or restore jobs without their state; of a later one's jobs this node would drop fields.
+    private async Task<ClusterView> CheckReleasesAsync(CancellationToken cancel)
+    {
+        var (cluster, own) = (await client.ShowClusterAsync(cancel), BackupFile.ThisRelease.ToString());
+        return cluster.Members.FirstOrDefault(node => node.Roles.Contains(NodeRoles.Scheduler) && node.Version != own) is { } other
+            ? throw new BackupRefusedException($"Scheduler node {other.Name} is of release {other.Version}, and this node of {own}. Finish the upgrade first.")
+            : cluster;
+    }
+
+    // Of their keeper: just after a takeover the scheduler itself knows of none.
+    private async Task<ImmutableArray<PauseRule>> PausesAsync(CancellationToken cancel) =>
+        (await AskAsync<BackupPage>(new ReadBackup(BackupPart.Pauses), cancel)).Pauses;
+
+    private async Task<ImmutableArray<AccessToken>> TokensAsync(CancellationToken cancel) =>
+        (await AskAsync<TokenAnswer>(new TokenCommand.List(Caller.Anybody), cancel)).Tokens;
+
+    private async Task<List<CalendarDefinition>> CalendarsAsync(CancellationToken cancel)
+    {
+        var all = new List<CalendarDefinition>();
+        foreach (var listed in (await AskAsync<CalendarsListed>(new ListCalendars(), cancel)).Items)
+            if ((await AskAsync<CalendarFound>(new FindCalendar(listed.Name), cancel)).Calendar is { } calendar) all.Add(calendar);
+        return all;
+    }
+
+    private Task<T> AskAsync<T>(object message, CancellationToken cancel) => PatientlyAsync(() => scheduler.Ask<T>(message, timeout, cancel));
+
+    private async Task<T> PatientlyAsync<T>(Func<Task<T>> ask)
+    {
+        for (var tried = 1; ; tried++)
+        {
+            try
+            {
+                return await ask();
+            }
+            catch (Exception e) when (e is AskTimeoutException or SchedulerUnavailableException)
+            {
+                if (tried == Tries) throw new SchedulerUnavailableException($"No scheduler answered within {Tries * timeout.TotalSeconds:0} s.", e);
+            }
+        }
+    }
+}

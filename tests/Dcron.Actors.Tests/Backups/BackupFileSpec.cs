@@ -1,0 +1,55 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Actors.Backups;
+using Dcron.Actors.Tests.Wire;
+using Dcron.Core.Backups;
+
+namespace Dcron.Actors.Tests.Backups;
+
+public sealed class BackupFileSpec
+{
+    private static readonly BackupPage Page = (BackupPage)Samples.All.Single(sample => sample.Name == "bkp").Value;
+    private static readonly BackupFile Whole = BackupFile.Of(DateTimeOffset.UnixEpoch, new BackupContents().With(Page), [BackupFile.Compress(Page)]);
+
+    [Fact]
+    public void Comes_back_whole_also_from_an_editor()
+    {
+        var edited = "\uFEFF" + JsonNode.Parse(Bytes(Whole))!.ToString().ReplaceLineEndings("\r\n") + "\r\n";
+
+        Assert.Equal(Shape.Of(Page), Shape.Of(BackupFile.Read(Encoding.UTF8.GetBytes(edited)).ReadPages().Single()));
+    }
+
+    [Fact]
+    public void Is_known_to_be_cut_off_wherever_it_ends()
+    {
+        var bytes = Bytes(Whole);
+
+        for (var length = 14; length < bytes.Length; length++) Assert.Contains($"cut off after {length} bytes", Refusal(bytes[..length]));
+    }
+
+    [Fact]
+    public void Is_refused_with_a_byte_of_a_page_changed_or_a_page_missing()
+    {
+        for (var fromEnd = 10; fromEnd < 500; fromEnd += 7)
+        {
+            var bytes = Bytes(Whole);
+            bytes[^fromEnd] ^= 1;
+            Assert.Contains("is damaged", Refusal(bytes));
+        }
+
+        Assert.Contains("checksum", Refusal(Bytes(Whole with { Pages = [] })));
+    }
+
+    [Theory]
+    [InlineData("", "is empty")]
+    [InlineData("""{"name": "job", "schedule": "@daily"}""", "is for 'dcron import'")]
+    [InlineData("""{"dcronBackup": 2, "release": "0.0.1", "other": 1}""", "newer Dcron")]
+    [InlineData("""{"dcronBackup": 1, "release": "99.0.0"}""", "newer Dcron, 99.0.0")]
+    [InlineData("""{"dcronBackup": 1, "release": null}""", "is damaged")]
+    public void Says_what_else_is_wrong(string text, string cause) => Assert.Contains(cause, Refusal(Encoding.UTF8.GetBytes(text)));
+
+    private static byte[] Bytes(BackupFile file) => JsonSerializer.SerializeToUtf8Bytes(file, BackupFile.Json);
+
+    private static string Refusal(byte[] bytes) => Assert.Throws<InvalidDataException>(() => BackupFile.Read(bytes)).Message;
+}
