@@ -24,6 +24,7 @@ using Dcron.Cli.Pbm;
 using Dcron.Cli.Queue;
 using Dcron.Cli.Store;
 using Dcron.Cli.Tokens;
+using Dcron.ManPages;
 
 namespace Dcron.Cli;
 
@@ -108,6 +109,7 @@ internal static class CommandLine
             option.Aliases.Add("-h");
         }
 
+        new ManPage("dcron", 1, "the command line of Dcron, the distributed cron", command => (command as Verb)?.Example).AddTo(root);
         return root;
     }
 

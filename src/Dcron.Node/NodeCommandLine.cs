@@ -1,5 +1,6 @@
 using System.Collections;
 using System.CommandLine;
+using Dcron.ManPages;
 using Dcron.Node.Configuration;
 using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.Setup;
@@ -43,6 +44,7 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         foreach (var flag in webhooks.SelectMany(hook => hook.Options)) root.Add(flag);
         // Without an action of its own it would ask for a verb.
         root.SetAction(_ => { });
+        new ManPage("dcrond", 8, "a node of Dcron, the distributed cron", _ => null).AddTo(root);
 
         var result = root.Parse(args);
         List<string> errors = [.. result.Errors.Select(error => error.Message)];

@@ -1,0 +1,72 @@
+using System.CommandLine;
+using System.CommandLine.Invocation;
+using System.Text;
+
+namespace Dcron.ManPages;
+
+/// <summary>With <c>[man]</c> as its argument a program prints its man page, which is made of the same commands as its help.</summary>
+/// <param name="exampleOf">Null for a command that has none.</param>
+internal sealed class ManPage(string program, int section, string summary, Func<Command, string?> exampleOf) : SynchronousCommandLineAction
+{
+    public override bool ClearsParseErrors => true;
+
+    public void AddTo(RootCommand root) => root.Directives.Add(new Directive("man") { Action = this, Hidden = true });
+
+    public override int Invoke(ParseResult parseResult)
+    {
+        var (root, page) = (parseResult.RootCommandResult.Command, parseResult.InvocationConfiguration.Output);
+        page.WriteLine($"""
+            .TH {program.ToUpperInvariant()} {section} "" "Dcron {typeof(ManPage).Assembly.GetName().Version!.ToString(fieldCount: 3)}"
+            .nh
+            .ad l
+            .SH NAME
+            {program} \- {summary}
+            .SH SYNOPSIS
+            .B {program}
+            [COMMAND] [OPTIONS]
+            .SH DESCRIPTION
+            {Roff(root.Description)}
+            .SH OPTIONS
+            """);
+        WriteParameters(page, root);
+        page.WriteLine(".SH COMMANDS");
+        WriteCommands(page, root, program);
+        page.WriteLine(".SH SEE ALSO\ndcron(1), dcrond(8), crontab(5), and the manual in /usr/share/doc/dcron");
+        return 0;
+    }
+
+    private void WriteCommands(TextWriter page, Command parent, string path)
+    {
+        foreach (var command in parent.Subcommands.Where(command => !command.Hidden))
+        {
+            string[] call = [path, command.Name, .. command.Arguments.Select(Usage)];
+            page.WriteLine($".SS {Roff(string.Join(' ', call))}\n{Roff(command.Description)}");
+            WriteParameters(page, command);
+            if (exampleOf(command) is { } example) page.WriteLine($".TP\nExample:\n{Roff(example)}");
+            WriteCommands(page, command, $"{path} {command.Name}");
+        }
+    }
+
+    private static void WriteParameters(TextWriter page, Command command)
+    {
+        foreach (var argument in command.Arguments) page.WriteLine($".TP\n.I {Roff(argument.Name)}\n{Roff(argument.Description)}");
+        foreach (var option in command.Options.Where(option => !option.Hidden))
+        {
+            var names = string.Join(", ", option.Aliases.Where(alias => alias.StartsWith('-')).Append(option.Name));
+            var isSwitch = option.Arity.MaximumNumberOfValues == 0 || option is Option<bool> or Option<bool?>;
+            var value = isSwitch ? "" : $" \\fI{Roff(option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant())}\\fR";
+            var otherwise = !isSwitch && option.HasDefaultValue && $"{option.GetDefaultValue()}" is { Length: > 0 } text ? $" Default: {text}" : "";
+            page.WriteLine($".TP\n\\fB{Roff(names)}\\fR{value}\n{Roff(option.Description + otherwise)}");
+        }
+    }
+
+    private static string Usage(Argument argument)
+    {
+        var name = argument.Arity.MaximumNumberOfValues > 1 ? argument.Name + "..." : argument.Name;
+        return argument.Arity.MinimumNumberOfValues == 0 ? $"[{name}]" : name;
+    }
+
+    // What is copied from the page is to work in a shell, and no line of it is to be taken for a request.
+    private static string Roff(string? text) => new StringBuilder("\n" + text?.ReplaceLineEndings("\n"))
+        .Replace(@"\", @"\e").Replace("-", @"\-").Replace("'", @"\(aq").Replace("\"", @"\(dq").Replace("\n.", "\n\\&.").ToString()[1..];
+}
