@@ -15,8 +15,8 @@ usage: ./build.sh VERB [arguments]
   takeover [options] strike a real cluster again and again and measure its takeovers; --help tells the options
   ci                 all tests on what is shipped; two minutes of chaos and a short benchmark count as one each
   bench [arguments]  run the benchmark program
-  publish            put dcrond and dcron into artifacts/dcrond and artifacts/dcron
-  pack               put the package Akka.Persistence.Etcd into artifacts/packages, and look into it
+  publish            put dcrond, dcron and connectors into folders of those names in artifacts
+  pack [platforms]   put debs, archives, the image and the NuGet packages into artifacts/packages
   deps               install what the tests need: etcd, PostgreSQL, Chromium and more (Debian), and fetch the crontabs of Debian packages
 USAGE
 }
@@ -103,15 +103,13 @@ publish_node() {
 do_publish() {
   publish_node
   dotnet publish src/Dcron.Cli "${publish_options[@]}" --output artifacts/dcron
+  dotnet publish src/Dcron.Connectors "${publish_options[@]}" -p:PublishReadyToRun=false --output artifacts/connectors
   ls -l artifacts/dcrond/dcrond artifacts/dcron/dcron
 }
 
-# For .NET 8 as well, which no other verb builds.
 do_pack() {
-  rm -rf artifacts/packages
-  dotnet pack src/Akka.Persistence.Etcd --configuration Release --output artifacts/packages --verbosity quiet
-  dotnet build tests/Akka.Persistence.Etcd.Tests --configuration Release --verbosity quiet
-  AKKA_PERSISTENCE_ETCD_PACKAGES=$PWD/artifacts/packages tests/Akka.Persistence.Etcd.Tests/bin/Release/net10.0/Akka.Persistence.Etcd.Tests -class '*PackageSpec'
+  spare_processors
+  dotnet run --project packaging/Dcron.Pack --configuration Release -- "$@"
 }
 
 do_deps() {

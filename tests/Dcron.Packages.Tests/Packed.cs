@@ -8,7 +8,9 @@ internal static class Packed
     /// <summary>The folder that the archives of a platform hold: both programs and their runtime.</summary>
     public static async Task<string> LayoutAsync(string platform) => Path.Combine(await Folder.Value, "layouts", platform);
 
-    public static async Task<string> PackageAsync(string pattern) => Assert.Single(Directory.GetFiles(Path.Combine(await Folder.Value, "packages"), pattern));
+    public static async Task<string> PackagesAsync() => Path.Combine(await Folder.Value, "packages");
+
+    public static async Task<string> PackageAsync(string pattern) => Assert.Single(Directory.GetFiles(await PackagesAsync(), pattern));
 
     private static async Task<string> PackAsync()
     {

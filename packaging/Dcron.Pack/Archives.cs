@@ -1,0 +1,31 @@
+using System.IO.Compression;
+
+namespace Dcron.Pack;
+
+/// <summary>tar.gz and zip. That of the connectors has the same folder at its top, so that it unpacks into the other.</summary>
+internal static class Archives
+{
+    private const int RegularFile = 0x8000;
+
+    public static void Write(Plan plan, string platform, Entry[] help)
+    {
+        var top = $"dcron-{Plan.Version}-{platform}";
+        Entry[] more = platform.Split('-')[0] switch { "linux" => [.. help, Entry.Source("dcrond.service", "dcrond.service")], "osx" => help, _ => [] };
+        WriteBoth(plan, top, [.. Entry.AllOf(top, plan.LayoutOf(platform)), .. more.Select(entry => entry.In(top))]);
+        if (!plan.WithConnectors.Contains(platform)) return;
+        WriteBoth(plan, $"dcron-connectors-{Plan.Version}-{platform}", [.. Entry.AllOf($"{top}/connectors", plan.PublishedOf("Dcron.Connectors", platform))]);
+    }
+
+    private static void WriteBoth(Plan plan, string name, Entry[] entries)
+    {
+        Tar.Write(plan.PathOf(name + ".tar.gz"), entries, plan.Compression);
+        using var zip = ZipFile.Open(plan.PathOf(name + ".zip"), ZipArchiveMode.Create);
+        foreach (var entry in entries)
+        {
+            var zipped = zip.CreateEntry(entry.Name, plan.Compression);
+            zipped.ExternalAttributes = (RegularFile | (int)entry.Mode) << 16;
+            using var content = zipped.Open();
+            entry.CopyTo(content);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using System.Text;
+
+namespace Dcron.Pack;
+
+/// <summary>The packages dcron and dcron-connectors, from packaging/debian. Written without dpkg, so that any machine can.</summary>
+internal sealed class Debs(Plan plan, string platform, string architecture)
+{
+    // Nothing runs from here: see postinst.
+    private const string Unpacked = "usr/lib/dcron/unpacked";
+
+    public void Write(Entry[] help)
+    {
+        Entry[] settings =
+        [
+            Entry.Source("etc/dcron/node.conf", "debian/node.conf"),
+            Entry.Script("etc/init.d/dcrond", "debian/dcrond.init"),
+            Entry.Source("etc/logrotate.d/dcrond", "debian/dcrond.logrotate"),
+        ];
+        Entry[] control =
+        [
+            Entry.Text("conffiles", string.Concat(settings.Select(entry => $"/{entry.Name}\n"))),
+            Entry.Text("triggers", $"interest-noawait /{Unpacked}/connectors\n"),
+            .. ((string[])["postinst", "prerm", "postrm"]).Select(script => Entry.Script(script, $"debian/{script}")),
+        ];
+        Write("dcron", control,
+        [
+            .. settings,
+            .. Entry.AllOf(Unpacked, plan.LayoutOf(platform)),
+            .. help.Select(entry => entry.In("usr")),
+            .. Entry.AllOf("usr/share/doc/dcron", "docs").Where(page => !page.Name.Contains("/images/", StringComparison.Ordinal)),
+            Entry.Text("usr/lib/systemd/system/dcrond.service", Unit()),
+            Entry.Link("usr/bin/dcron", "../lib/dcron/current/dcron"),
+            Entry.Link("usr/bin/dcrond", "../lib/dcron/current/dcrond"),
+        ]);
+        Write("dcron-connectors", [], [.. Entry.AllOf($"{Unpacked}/connectors", plan.PublishedOf("Dcron.Connectors", platform))]);
+    }
+
+    // Without its head, which tells how to install it by hand.
+    private static string Unit() => string.Concat(File.ReadLines("packaging/dcrond.service").SkipWhile(line => line.StartsWith('#'))
+        .Select(line => line.Replace("/opt/dcron/dcrond/dcrond", "/usr/bin/dcrond", StringComparison.Ordinal) + "\n"));
+
+    private void Write(string package, Entry[] control, Entry[] data)
+    {
+        data = [Entry.Source($"usr/share/doc/{package}/copyright", "debian/copyright"), .. data];
+        var fields = new StringBuilder(File.ReadAllText($"packaging/debian/{package}.control"))
+            .Replace("@VERSION@", Plan.Version).Replace("@ARCHITECTURE@", architecture).Replace("@SIZE@", $"{data.Sum(entry => (entry.Length / 1024) + 1)}");
+        var sums = data.Where(entry => entry.Target is null && entry.Name.StartsWith("usr/", StringComparison.Ordinal)).Select(e => $"{e.Md5()}  {e.Name}\n");
+        control = [Entry.Text("control", fields.ToString()), Entry.Text("md5sums", string.Concat(sums)), .. control];
+
+        var parts = Path.Combine(plan.Work, $"deb-{architecture}");
+        Folders.Empty(parts);
+        var path = plan.PathOf($"{package}_{Plan.Version}_{architecture}.deb");
+        WriteAr(path, Entry.Text("debian-binary", "2.0\n"), Part("control", control), Part("data", data));
+        Folders.Delete(parts);
+
+        Entry Part(string name, Entry[] entries) => Tar.Write(Path.Combine(parts, name + ".tar.gz"), entries.Select(entry => entry.In(".")), plan.Compression);
+    }
+
+    private static void WriteAr(string path, params Entry[] members)
+    {
+        using var file = File.Create(path);
+        file.Write("!<arch>\n"u8);
+        foreach (var member in members)
+        {
+            file.Write(Encoding.ASCII.GetBytes($"{member.Name,-16}{Entry.Time.ToUnixTimeSeconds(),-12}0     0     100644  {member.Length,-10}`\n"));
+            member.CopyTo(file);
+            if (member.Length % 2 == 1) file.Write("\n"u8);
+        }
+    }
+}

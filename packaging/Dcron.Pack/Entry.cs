@@ -1,0 +1,62 @@
+using System.IO.Compression;
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Dcron.Pack;
+
+/// <summary>A file in a package. Its mode is said here and not read from the disk, so that every machine and account packs the same.</summary>
+internal sealed record Entry(string Name, Func<Stream> Open)
+{
+    public const UnixFileMode Readable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+    public const UnixFileMode Executable = Readable | UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
+
+    public static readonly DateTimeOffset Time = TimeProvider.System.GetUtcNow();
+
+    public UnixFileMode Mode { get; init; } = Readable;
+
+    /// <summary>Null: it is no symbolic link.</summary>
+    public string? Target { get; init; }
+
+    public long Length => Read(content => content.Length);
+
+    public static Entry Of(string name, string file) => new(name, () => File.OpenRead(file));
+
+    public static Entry Text(string name, string text) => new(name, () => new MemoryStream(Encoding.UTF8.GetBytes(text.ReplaceLineEndings("\n"))));
+
+    /// <summary>A text of the folder packaging, with the line ends of Unix whatever git has made of them.</summary>
+    public static Entry Source(string name, string file) => Text(name, File.ReadAllText(Path.Combine("packaging", file)));
+
+    public static Entry Script(string name, string file) => Source(name, file) with { Mode = Executable };
+
+    public static Entry Link(string name, string target) => new(name, () => Stream.Null) { Target = target, Mode = Executable };
+
+    public static IEnumerable<Entry> AllOf(string name, string folder) =>
+        from file in Directory.GetFiles(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal)
+        let path = Path.GetRelativePath(folder, file).Replace('\\', '/')
+        select Of($"{name}/{path}", file) with { Mode = path is "dcrond" or "dcron" or "createdump" ? Executable : Readable };
+
+    public Entry In(string folder) => this with { Name = $"{folder}/{Name}" };
+
+    public Entry Gzipped(CompressionLevel level)
+    {
+        var packed = new MemoryStream();
+        using (var gzip = new GZipStream(packed, level, leaveOpen: true)) CopyTo(gzip);
+        return new Entry(Name + ".gz", () => new MemoryStream(packed.GetBuffer(), 0, (int)packed.Length));
+    }
+
+    public string Sha256() => Convert.ToHexStringLower(Read(SHA256.HashData));
+
+    public string Md5() => Convert.ToHexStringLower(Read(MD5.HashData));
+
+    public void CopyTo(Stream target)
+    {
+        using var content = Open();
+        content.CopyTo(target);
+    }
+
+    private T Read<T>(Func<Stream, T> read)
+    {
+        using var content = Open();
+        return read(content);
+    }
+}

@@ -1,0 +1,65 @@
+using System.Text;
+using System.Text.Json;
+
+namespace Dcron.Pack;
+
+/// <summary>An OCI image layout in one tar, of two layers: what packaging/image/base.sh takes from the distribution, and Dcron.</summary>
+internal static class Image
+{
+    private const string Media = "application/vnd.oci.image.";
+
+    /// <summary>Null: this machine cannot make one.</summary>
+    public static string? Platform => File.Exists("/usr/bin/apt-get") ? Plan.ThisLinux : null;
+
+    public static async Task WriteAsync(Plan plan, string architecture)
+    {
+        var work = Path.Combine(plan.Work, "image");
+        Folders.Empty(work);
+        await Programs.RunAsync("bash", "packaging/image/base.sh", work);
+        Entry[] layers =
+        [
+            Entry.Of("base.tar", Path.Combine(work, "base.tar")),
+            Tar.Write(Path.Combine(work, "dcron.tar"),
+            [
+                .. Entry.AllOf("usr/lib/dcron", plan.LayoutOf(Plan.ThisLinux)),
+                Entry.Link("usr/bin/dcron", "../lib/dcron/dcron"),
+                Entry.Link("usr/bin/dcrond", "../lib/dcron/dcrond"),
+                Entry.Script("usr/bin/dcron-health", "image/dcron-health"),
+            ]),
+        ];
+        Tar.Write(plan.PathOf($"dcron-{Plan.Version}-{Plan.ThisLinux}.oci.tar"), LayoutOf(plan, architecture, layers));
+        Folders.Delete(work);
+    }
+
+    private static Entry[] LayoutOf(Plan plan, string architecture, Entry[] layers)
+    {
+        var settings = new StringBuilder(File.ReadAllText("packaging/image/config.json")).Replace("@VERSION@", Plan.Version).ToString();
+        var rootfs = new { type = "layers", diff_ids = layers.Select(layer => $"sha256:{layer.Sha256()}") };
+        var config = Blob(Json("", new { created = Entry.Time.UtcDateTime, architecture, os = "linux", config = JsonElement.Parse(settings), rootfs }));
+        var packed = layers.Select(layer => Blob(layer.Gzipped(plan.Compression))).ToList();
+        var manifest = Blob(Json("", new
+        {
+            schemaVersion = 2,
+            mediaType = Media + "manifest.v1+json",
+            config = Descriptor(config, "config.v1+json"),
+            layers = packed.Select(layer => Descriptor(layer, "layer.v1.tar+gzip")),
+        }));
+        var (named, name) = (Descriptor(manifest, "manifest.v1+json"), $"dcron:{Plan.Version}");
+        named["annotations"] = new Dictionary<string, string> { ["org.opencontainers.image.ref.name"] = name };
+        return
+        [
+            Json("oci-layout", new { imageLayoutVersion = "1.0.0" }),
+            Json("index.json", new { schemaVersion = 2, mediaType = Media + "index.v1+json", manifests = new[] { named } }),
+            // What 'docker load' reads where it does not keep its images in containerd.
+            Json("manifest.json", new[] { new { Config = config.Name, RepoTags = new[] { name }, Layers = packed.Select(layer => layer.Name) } }),
+            manifest, config, .. packed,
+        ];
+    }
+
+    private static Entry Json(string name, object value) => Entry.Text(name, JsonSerializer.Serialize(value));
+
+    private static Entry Blob(Entry content) => content with { Name = $"blobs/sha256/{content.Sha256()}" };
+
+    private static Dictionary<string, object> Descriptor(Entry blob, string type) =>
+        new() { ["mediaType"] = Media + type, ["digest"] = $"sha256:{Path.GetFileName(blob.Name)}", ["size"] = blob.Length };
+}

@@ -1,0 +1,38 @@
+using Dcron.Pack;
+
+// Run by build.sh and build.ps1, and by the tests of the packages, from the root of the repository.
+if (Plan.Of(args) is not { } plan)
+{
+    var isAsked = args is ["--help" or "-h"];
+    (isAsked ? Console.Out : Console.Error).WriteLine($"usage: ./build.sh pack [PLATFORM...]\nWithout any, all: {string.Join(' ', Plan.AllPlatforms)}");
+    return isAsked ? 0 : 64;
+}
+
+try
+{
+    Folders.Empty(plan.Unfinished);
+    Console.WriteLine($"Publishing Dcron {Plan.Version} for {string.Join(", ", plan.Platforms)}");
+    await Layouts.PublishAsync(plan);
+    var help = await Help.OfProgramsAsync(plan);
+    await Parallel.ForEachAsync(plan.Platforms, async (platform, _) =>
+    {
+        Archives.Write(plan, platform, help);
+        if (Plan.DebianArchitectureOf(platform) is not { } architecture) return;
+        new Debs(plan, platform, architecture).Write(help);
+        if (platform == Image.Platform) await Image.WriteAsync(plan, architecture);
+    });
+
+    var files = new DirectoryInfo(plan.Unfinished).GetFiles().OrderBy(file => file.Name, StringComparer.Ordinal).ToList();
+    var sums = files.Select(file => $"{Entry.Of(file.Name, file.FullName).Sha256()}  {file.Name}\n");
+    await File.WriteAllTextAsync(plan.PathOf("SHA256SUMS"), string.Concat(sums));
+    foreach (var file in files) Console.WriteLine($"{file.Length / 1e6,6:0.0} MB  {Path.GetRelativePath(".", Path.Combine(plan.Packages, file.Name))}");
+    if (!plan.Platforms.Contains(Image.Platform)) Console.WriteLine("No image: it is made on Debian or Ubuntu, for the platform of that machine.");
+    Folders.Delete(plan.Packages);
+    Directory.Move(plan.Unfinished, plan.Packages);
+    return 0;
+}
+catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+{
+    Console.Error.WriteLine($"pack: {e.Message.TrimEnd('.')}. No new package is in {plan.Packages}.");
+    return 1;
+}

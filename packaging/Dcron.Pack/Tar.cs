@@ -1,0 +1,31 @@
+using System.Formats.Tar;
+using System.IO.Compression;
+
+namespace Dcron.Pack;
+
+internal static class Tar
+{
+    /// <summary>All is root's, and each folder stands before what it holds. In GNU's form, since dpkg does not read that of POSIX.</summary>
+    /// <param name="gzip">Null: a plain tar.</param>
+    public static Entry Write(string path, IEnumerable<Entry> entries, CompressionLevel? gzip = null)
+    {
+        using Stream file = gzip is { } level ? new GZipStream(File.Create(path), level) : File.Create(path);
+        using var tar = new TarWriter(file, leaveOpen: true);
+        var folders = new HashSet<string>();
+        foreach (var entry in entries)
+        {
+            var above = entry.Name.Index().Where(letter => letter.Item == '/').Select(slash => entry.Name[..(slash.Index + 1)]);
+            foreach (var folder in above.Where(folders.Add)) tar.WriteEntry(Header(TarEntryType.Directory, folder, Entry.Executable));
+            using var content = entry.Open();
+            var header = Header(entry.Target is null ? TarEntryType.RegularFile : TarEntryType.SymbolicLink, entry.Name, entry.Mode);
+            if (entry.Target is null) header.DataStream = content;
+            else header.LinkName = entry.Target;
+            tar.WriteEntry(header);
+        }
+
+        return Entry.Of(Path.GetFileName(path), path);
+    }
+
+    private static GnuTarEntry Header(TarEntryType type, string name, UnixFileMode mode) =>
+        new(type, name) { Mode = mode, ModificationTime = Entry.Time, UserName = "root", GroupName = "root" };
+}

@@ -1,0 +1,178 @@
+using Dcron.Packages.Tests.Upgrades;
+
+namespace Dcron.Packages.Tests.Debian;
+
+/// <summary>Each test is the life of one machine, since an installation is too dear to repeat for every assertion.</summary>
+public sealed class DebSpec
+{
+    private const string NextLine = "dcron crontab import /etc/crontab";
+    private const string NodeId = "systemctl show --value -p MainPID dcrond";
+
+    private const string Crontab = """
+        cat >>/etc/crontab <<'END'
+        # dcron: name=tick
+        @every_second dcron echo $DCRON_EXECUTION_ID $(id -un) >>/tmp/ticks
+        # dcron: name=long
+        @manually root touch /root/began; until [ -e /root/go ]; do sleep 0.2; done; touch /root/ended
+        END
+        """;
+
+    [Fact]
+    public async Task Runs_a_crontab_and_keeps_it_through_upgrade_removal_and_purge()
+    {
+        await using var machine = await DebianMachine.WithSystemdAsync();
+        await machine.DoAsync($"""
+            {Crontab}
+            cd /media
+            dpkg-deb -R dcron.deb other
+            sed -i 's/^Version: .*/&~before/' other/DEBIAN/control
+            dpkg-deb -Znone -b other before.deb
+            rm -r other/usr
+            sed -i 's/^Architecture: .*/Architecture: s390x/' other/DEBIAN/control
+            dpkg-deb -Znone -b other foreign.deb
+            """);
+
+        var said = await machine.DoAsync("apt install -y /media/before.deb");
+        Assert.True(said.EndsWith(NextLine, StringComparison.Ordinal), said);
+        Assert.DoesNotContain("dcron_api", said, StringComparison.Ordinal);
+        await machine.DoAsync(NextLine);
+        await TicksAsync(machine);
+        Assert.Matches("dcron_api", await machine.DoAsync(said.Split("sign in there: ")[1].Split('\n')[0]));
+        Assert.Equal("enabled", await machine.DoAsync("systemctl is-enabled dcrond"));
+
+        await KeepsOtherAccountsOutAsync(machine);
+        await OutlivesUpgradesThatFailAsync(machine);
+        await LetsWorkEndBeforeItUpgradesAsync(machine);
+        await KeepsItsDataAsync(machine);
+        Assert.Equal("", await machine.DoAsync("sort /tmp/ticks | uniq -d"));
+    }
+
+    [Fact]
+    public async Task Tells_of_a_port_in_use_and_runs_without_systemd()
+    {
+        await using var machine = await DebianMachine.WithoutSystemdAsync();
+        await machine.DoAsync($"{Crontab}\nsystemd-socket-activate -l 127.0.0.1:8080 true >/tmp/listener 2>&1 &");
+        await machine.UntilAsync("grep Listening /tmp/listener");
+
+        Assert.Matches("(?s)127.0.0.1:8080 is in use.*dpkg-reconfigure dcron$", await machine.DoAsync("apt install -y /media/dcron.deb"));
+        await machine.FailAsync("ls /var/lib/dcron/*");
+        Assert.Matches("runs at https://127.0.0.1:8081", await machine.DoAsync("echo 'dcron.http.port = 8081' >>/etc/dcron/node.conf; dpkg-reconfigure dcron"));
+        await machine.DoAsync(NextLine);
+        await TicksAsync(machine);
+
+        // As unattended-upgrades does from cron.daily.
+        Assert.Matches("This is a job of the Dcron node", await machine.DoAsync("""
+            printf '# dcron: name=apt\n@manually /usr/sbin/dpkg-reconfigure -f noninteractive dcron\n' | dcron crontab import -
+            dcron job run apt --follow
+            """));
+
+        var forOthers = Manual.Blocks("docs/installing.md", "sh").Single(block => block.Contains("--address host1", StringComparison.Ordinal))
+            .Replace("host1", "sandbox", StringComparison.Ordinal).Trim().Split('\n');
+        await machine.DoAsync(string.Join('\n', forOthers[..^1]));
+        await TicksAsync(machine);
+        await machine.UntilAsync($"{forOthers[^1]} | grep 'join sandbox:8081'");
+
+        await machine.DoAsync("dpkg --unpack /media/dcron.deb; dpkg --remove dcron");
+        await machine.FailAsync("readlink /proc/[0-9]*/exe | grep dcrond");
+    }
+
+    [Fact]
+    public async Task Takes_over_from_the_release_before_that_was_installed_by_hand()
+    {
+        Sandbox.SkipUnlessPossible();
+        var dotnet = Path.GetFullPath("../../..", System.Runtime.InteropServices.RuntimeEnvironment.GetRuntimeDirectory());
+        await using var machine = await DebianMachine.WithSystemdAsync($"""
+            mkdir -p opt/dcron etc/dcron media/dotnet
+            cp -r '{await OldRelease.FolderAsync()}' opt/dcron/dcrond
+            cp -r '{dotnet}/host' '{dotnet}/shared' media/dotnet
+            git -C '{Repository.Root}' show 25e219a:packaging/dcrond.service >etc/systemd/system/dcrond.service
+            """);
+        Assert.Matches("You must install .NET", await machine.FailAsync("/opt/dcron/dcrond/dcrond"));
+        await machine.DoAsync("""
+            mv /media/dotnet /usr/share/dotnet
+            echo '@every_second echo $DCRON_EXECUTION_ID dcron >>/tmp/ticks' >/root/crontab
+            printf 'include "single.conf"\ndcron.first-start.crontab = /root/crontab\n' >/etc/dcron/node.conf
+            systemctl enable --now dcrond
+            """);
+        await TicksAsync(machine);
+        var old = await machine.DoAsync($"sed -i /first-start/d /etc/dcron/node.conf; {NodeId}");
+
+        var said = await machine.DoAsync("apt install -y -o Dpkg::Options::=--force-confold /media/dcron.deb");
+        Assert.Equal(old, await machine.DoAsync(NodeId));
+        await machine.DoAsync(said.Split('\n')[^1]);
+
+        Assert.Matches("^/usr/lib/dcron/", await machine.DoAsync($"readlink /proc/$({NodeId})/exe"));
+        await TicksAsync(machine);
+        Assert.Equal("enabled", await machine.DoAsync("sort /tmp/ticks | uniq -d; systemctl is-enabled dcrond"));
+    }
+
+    private static async Task KeepsOtherAccountsOutAsync(Sandbox machine)
+    {
+        Assert.Matches("Permission denied", await machine.FailAsync("runuser -u dcron -- ls /var/lib/dcron"));
+        Assert.Matches(@"\(401\)", await machine.FailAsync("""
+            install -m 644 /var/lib/dcron/trust/authorities.pem /tmp/ca.pem
+            DCRON_CA_FILE=/tmp/ca.pem runuser -u dcron -- dcron job list --endpoint https://127.0.0.1:8080
+            """));
+        var listening = await machine.DoAsync("""cat /proc/net/tcp* | awk '$4 == "0A" { print $2 }'""");
+        Assert.All(listening.Split('\n'), address => Assert.Matches("0100007F:", address));
+    }
+
+    private static async Task OutlivesUpgradesThatFailAsync(Sandbox machine)
+    {
+        var node = await machine.DoAsync(NodeId);
+        Assert.Matches(@"architecture \(s390x\) does not match", await machine.FailAsync("dpkg -i /media/foreign.deb"));
+        Assert.Matches("Dcron was not upgraded", await machine.FailAsync("head -c 20M /media/dcron.deb >/media/cut.deb; dpkg -i /media/cut.deb"));
+
+        // Files are counted and not bytes, so that the node's own writing does not depend on the moment.
+        Assert.Matches("(?s)No space left.*Dcron was not upgraded", await machine.FailAsync("""
+            mount -o remount,nr_inodes=$(($(df --output=iused / | tail -n 1) + 100)) /
+            trap 'mount -o remount,nr_inodes=1m /' EXIT
+            dpkg -i /media/dcron.deb
+            """));
+        Assert.Matches("^installed .*~before$", await machine.DoAsync("dpkg-query -W -f '${db:Status-Status} ${Version}' dcron"));
+
+        await machine.DoAsync("dpkg --unpack /media/dcron.deb");
+        await machine.FailAsync($"grep '/usr/lib/dcron/.*deleted' /proc/{node}/maps");
+        await TicksAsync(machine);
+        Assert.Equal(node, await machine.DoAsync(NodeId));
+    }
+
+    private static async Task LetsWorkEndBeforeItUpgradesAsync(Sandbox machine)
+    {
+        await machine.DoAsync("dcron job run long");
+        await machine.UntilAsync("test -e /root/began");
+        var upgrade = machine.DoAsync("dpkg --configure -a");
+        await machine.UntilAsync("systemctl is-active dcrond | grep deactivating; touch /root/go");
+        await upgrade;
+
+        await machine.DoAsync($"test -e /root/ended; test /proc/$({NodeId})/exe -ef /usr/lib/dcron/unpacked/dcrond");
+        Assert.Equal("1", await machine.DoAsync("dpkg --verify dcron; ls -d /usr/lib/dcron/version.* | wc -l"));
+        await TicksAsync(machine);
+        Assert.Equal("tick", await machine.DoAsync("""
+            . /usr/share/bash-completion/completions/dcron
+            COMP_LINE='dcron job resu' COMP_POINT=14 COMP_WORDS=(dcron job resu) COMP_CWORD=2
+            _dcron
+            test "${COMPREPLY[*]}" = resume
+            dcron job list -o name | grep tick
+            """));
+    }
+
+    private static async Task KeepsItsDataAsync(Sandbox machine)
+    {
+        await machine.DoAsync("apt remove -y dcron; test ! -e /usr/lib/dcron; test -e /etc/dcron/node.conf");
+        await machine.FailAsync("systemctl is-active dcrond");
+        Assert.Matches("stay in /var/lib/dcron", await machine.DoAsync("apt purge -y dcron"));
+        Assert.Equal("", await machine.DoAsync("find /etc /usr -name '*dcron*'"));
+
+        await machine.DoAsync("apt install -y /media/dcron.deb /media/connectors.deb; test -e /usr/lib/dcron/current/connectors/Dcron.Connectors.dll");
+        await TicksAsync(machine);
+        Assert.Matches("stays so", await machine.DoAsync("systemctl stop dcrond; apt remove -y dcron-connectors; test ! -e /usr/lib/dcron/current/connectors"));
+    }
+
+    /// <summary>Waits for one more run of the job that is due each second, as the account dcron.</summary>
+    private static async Task TicksAsync(Sandbox machine)
+    {
+        const string count = "cat /tmp/ticks 2>/dev/null | grep '. dcron$' | wc -l";
+        await machine.UntilAsync($"test $({count}) -gt {await machine.DoAsync(count)}");
+    }
+}
