@@ -13,7 +13,7 @@ usage: ./build.sh VERB [arguments]
   explore [seconds]  try new scenarios for that long (300), each, to find a broken promise: the simulations of scheduler and membership, then all lists of jobs
   chaos [options]    run a real cluster under faults for two minutes and check what came of it; --help tells the options
   takeover [options] strike a real cluster again and again and measure its takeovers; --help tells the options
-  ci                 all tests on what is shipped; two minutes of chaos and a short benchmark count as one each
+  ci                 all tests on what is shipped, packages too; two minutes of chaos and a short benchmark count as one each
   bench [arguments]  run the benchmark program
   publish            put dcrond, dcron and connectors into folders of those names in artifacts
   pack [platforms]   put debs, archives, the image and the NuGet packages into artifacts/packages
@@ -60,6 +60,8 @@ do_ci() {
   dotnet build tests/Dcron.Chaos "${options[@]}" || fail
   dotnet build tests/Dcron.Suite "${options[@]}" || fail
   wait
+  # Beside the build of the tests. Those that need it wait for it, or try again and say why it fails.
+  bash tests/Dcron.Packages.Tests/Debian/bootstrap.sh &>/dev/null &
   echo "published after $SECONDS s"
   DCRON_PUBLISHED=$PWD/artifacts exec dotnet tests/Dcron.Suite/bin/Release/net10.0/Dcron.Suite.dll --ci "${options[@]}"
 }

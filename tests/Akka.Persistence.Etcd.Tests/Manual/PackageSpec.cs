@@ -6,7 +6,7 @@ using System.Xml.Linq;
 namespace Akka.Persistence.Etcd.Tests.Manual;
 
 /// <summary>
-/// Looks into the package. By itself it packs what was built for the tests; <c>./build.sh pack</c> shows it the one that is to be published,
+/// Looks into the package. By itself it packs what was built for the tests; it is shown the one of <c>./build.sh pack</c>
 /// by the variable AKKA_PERSISTENCE_ETCD_PACKAGES, which names its folder.
 /// </summary>
 public sealed class PackageSpec
