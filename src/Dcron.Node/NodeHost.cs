@@ -7,13 +7,16 @@ using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Sql;
 using Dcron.Actors;
 using Dcron.Actors.Alerts;
+using Dcron.Actors.History.Packs;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
+using Dcron.Actors.Upgrades;
 using Dcron.Core.Nodes;
 using Dcron.Node.Access;
 using Dcron.Node.Alerts;
 using Dcron.Node.Api;
 using Dcron.Node.Audit;
+using Dcron.Node.Backups;
 using Dcron.Node.Configuration;
 using Dcron.Node.Dkron;
 using Dcron.Node.Dkron.Webhooks;
@@ -67,6 +70,7 @@ internal static partial class NodeHost
             .AddSingleton(services => new JobProjection(services.GetRequiredService<DcronSettings>().ClientTimeout, TimeProvider.System))
             .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) => services.GetRequiredService<JobProjection>())
             .AddDcronMetrics(config.Name)
+            .AddDcronBackups()
             .AddDcronSignIn(config.SignIn, config.Trust?.Identity.Cluster ?? "local")
             .AddDcronUi(Path.Combine(config.DataDir, "keys"));
         return builder.Build().UseJoinDesk(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
@@ -93,6 +97,7 @@ internal static partial class NodeHost
             {
                 Notifies = config.Webhooks.Any && config.Has(NodeRoles.Scheduler),
                 Alerts = services.GetService<Alerting>(),
+                Formats = services.GetService<FormatGate>(),
                 KeepsList = config.KeepsList,
                 Seeds = config.Seeds,
                 Trust = config.Trust,
@@ -106,6 +111,7 @@ internal static partial class NodeHost
                 services.GetRequiredService<ActorSystem>(), services.GetRequiredService<IReadOnlyActorRegistry>(), services.GetRequiredService<DcronSettings>(), TimeProvider.System,
                 services.GetService<JobProjection>()))
             .AddDcronAccess(config, fingerprint: () => config.Trust?.Fingerprint)
+            .AddHistoryStore(config)
             .AddDcronAudit(config)
             .AddDcronAlerts(config)
             .AddDcronTrust(config)
@@ -131,7 +137,9 @@ internal static partial class NodeHost
             loggers.ClearLoggers();
             loggers.AddLogger<AkkaLog>();
         })
-        .WithDcron(services.GetRequiredService<DcronSettings>(), config.Roles, config.Has(NodeRoles.Scheduler) ? HistoryStore.Of(config) : null, MemberStore.Of(config), TimeProvider.System)
+        .WithDcron(
+            services.GetRequiredService<DcronSettings>(), config.Roles, services.GetService<PackedHistory>(), MemberStore.Of(config),
+            TimeProvider.System)
         .AddStartup((system, registry) =>
         {
             var settings = services.GetRequiredService<DcronSettings>();

@@ -39,6 +39,7 @@ internal static class NodeProcess
         using var signals = new StopSignals(log, service?.Stop ?? default);
         try
         {
+            DataFolderFormat.Check(config.DataDir);
             PortCheck.Run(config);
             await TrustAgent.PrepareAsync(config, log, signals.Told);
             SqliteFolder.CheckStart(config);

@@ -6,12 +6,12 @@ namespace Dcron.Suite;
 /// <summary>Publishing has compiled the libraries to machine code. Tests that get those files need not do it again, in each process that they start.</summary>
 internal static class Precompiled
 {
-    private static readonly string[] Published = ["artifacts/dcrond", "artifacts/dcron"];
+    private static readonly string[] Published = ["dcrond", "dcron"];
 
     /// <summary>Replaces each library of a folder by the published one that was made from the very same build of it.</summary>
-    public static void CopyInto(string folder)
+    public static void CopyInto(string folder, string artifacts = "artifacts")
     {
-        foreach (var published in Published.SelectMany(program => Directory.GetFiles(program, "*.dll")))
+        foreach (var published in Published.SelectMany(program => Directory.GetFiles(Path.Combine(artifacts, program), "*.dll")))
         {
             var own = Path.Combine(folder, Path.GetFileName(published));
             if (File.Exists(own) && BuildOf(own) is { } build && build == BuildOf(published)) File.Copy(published, own, overwrite: true);

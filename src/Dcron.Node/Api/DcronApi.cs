@@ -4,6 +4,7 @@ using Dcron.Node.Api.Bulk;
 using Dcron.Node.Api.Description;
 using Dcron.Node.Api.Http;
 using Dcron.Node.Audit;
+using Dcron.Node.Backups;
 using Dcron.Node.Changes;
 using Dcron.Node.Events;
 using Dcron.Node.Night;
@@ -70,6 +71,7 @@ public static class DcronApi
         QueueApi.Map(api);
         AlertsApi.Map(api);
         AuditApi.Map(api);
+        BackupsApi.Map(api);
         EventsApi.Map(api);
         OpsApi.Map(api);
         TokensApi.Map(api);

@@ -21,10 +21,14 @@ internal static class HistoryStore
         var history = Of(config);
         return services.AddSingleton(history).AddSingleton(s => new FormatGate(
             history.Rows,
-            () => Cluster.Get(s.GetRequiredService<ActorSystem>()).State.Members.Select(member => member.Roles),
+            () => RolesIn(Cluster.Get(s.GetRequiredService<ActorSystem>())),
             s.GetRequiredService<ILogger<FormatGate>>(),
             TimeProvider.System));
     }
+
+    // A node that has left forgets the others one by one, which is not their consent.
+    private static IEnumerable<IReadOnlySet<string>> RolesIn(Cluster cluster) =>
+        cluster.SelfMember.Status == MemberStatus.Up ? cluster.State.Members.Select(member => member.Roles) : [];
 
     private static IRowStore RowsOf(NodeConfig config) => config.History switch
     {

@@ -30,6 +30,7 @@ internal static class OldRelease
             "dotnet", "publish", "src/Dcron.Node", "--configuration", "Release", "--output", kept + ".part", "--verbosity", "quiet", "-m:1",
             "-p:RunAnalyzers=false", "-p:NuGetAudit=false", "-p:CompressionEnabled=false", "-p:DebugType=none");
         await (publish with { Folder = source.Folder, Patience = TimeSpan.FromMinutes(20) }).OutputAsync();
+        if (Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { Length: > 0 } published) Suite.Precompiled.CopyInto(kept + ".part", published);
         Directory.Move(kept + ".part", kept);
         return kept;
     }
