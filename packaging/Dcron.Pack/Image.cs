@@ -44,7 +44,8 @@ internal static class Image
             config = Descriptor(config, "config.v1+json"),
             layers = packed.Select(layer => Descriptor(layer, "layer.v1.tar+gzip")),
         }));
-        var (named, name) = (Descriptor(manifest, "manifest.v1+json"), $"dcron:{Plan.Version}");
+        // A whole name, since containerd would not complete it, and so that nobody pulls a stranger's image in its place.
+        var (named, name) = (Descriptor(manifest, "manifest.v1+json"), $"localhost/dcron:{Plan.Version}");
         named["annotations"] = new Dictionary<string, string> { ["org.opencontainers.image.ref.name"] = name };
         return
         [
