@@ -56,7 +56,8 @@ public static class DcronHosting
             var succession = system.ActorOf(Props.Create(() => new Succession($"/user/{SchedulerName}", $"/user/{ProxyName}")), "succession");
             system.EventStream.Subscribe(succession, typeof(ListRules));
             var membership = members is null ? null : StartMembership(system, settings, members, clock);
-            if (!roles.Contains(NodeRoles.Scheduler)) system.ActorOf(Props.Create(() => new OutsiderWatch(settings.Seeds, clock)), ClusterPeers.MembershipName);
+            Func<IEnumerable<string>> seeds = () => settings.Seeds;
+            if (!roles.Contains(NodeRoles.Scheduler)) system.ActorOf(Props.Create(() => new OutsiderWatch(seeds, clock)), ClusterPeers.MembershipName);
             var directory = system.ActorOf(Props.Create(() => new NodeDirectoryActor(clock, membership)), ClusterPeers.DirectoryName);
             if (settings.DeathCertificate) system.ActorOf(Props.Create(() => new CrashWatch(new PortProbe(clock), clock)), ClusterPeers.CrashWatchName);
             if (roles.Contains(NodeRoles.Scheduler))

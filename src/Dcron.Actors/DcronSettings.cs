@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Configuration;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Executor.Starts;
+using Dcron.Actors.Telemetry;
 using Dcron.Actors.Trust;
 using Dcron.Actors.Upgrades;
 using Dcron.Core.Jobs;
@@ -55,8 +56,14 @@ public sealed record DcronSettings
     /// <summary>What people call the cluster.</summary>
     public string ClusterName { get; init; } = "dcron";
 
-    /// <summary>Where other nodes of the cluster may be, each as host:port.</summary>
-    public ImmutableArray<string> Seeds { get; init; } = [];
+    /// <summary>Where other nodes of the cluster may be, each as host:port. To be read anew whenever they are missed, and only then.</summary>
+    public ImmutableArray<string> Seeds { get => FindSeeds is null ? field : [.. field.Union(FindSeeds())]; init; } = [];
+
+    /// <summary>Gives at once the seeds that were last found, and has them looked for again; null: they are only set.</summary>
+    public Func<ImmutableArray<string>>? FindSeeds { get; init; }
+
+    /// <summary>Null: no execution is traced.</summary>
+    public ExecutionTraces? Traces { get; init; }
 
     /// <summary>This node has an actor <see cref="Nodes.ClusterPeers.NotifierName"/>, which tells others of executions.</summary>
     public bool Notifies { get; init; }

@@ -38,6 +38,7 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         var root = new RootCommand(Description)
         {
             options.Config, optional, options.Set, options.DataDir, print, setup.Init(), setup.Join(), setup.AdminToken(),
+            CertifyVerb.Create(clock),
             new StoreCommands(options, environment, clock).Create(), new ServiceCommands(options, clock).Create(),
         };
         DkronFlags[] webhooks = [new("webhook", "after each run"), new("pre-webhook", "when a run begins")];

@@ -28,6 +28,7 @@ using Dcron.Node.Ops;
 using Dcron.Node.SignIn;
 using Dcron.Node.Stores;
 using Dcron.Node.Stores.Etcd;
+using Dcron.Node.Telemetry;
 using Dcron.Node.Trust;
 using Dcron.Node.Ui;
 using Microsoft.Extensions.Hosting.Systemd;
@@ -43,7 +44,7 @@ internal static partial class NodeHost
     public static readonly TimeSpan ShutdownMargin = TimeSpan.FromSeconds(60);
 
     // Akka itself would join by the seeds, or begin a cluster where the first of them is this node.
-    private static readonly Config JoinsByTheList = "akka.cluster.seed-nodes = []";
+    private static readonly Config JoinsByItself = "akka.cluster.seed-nodes = []";
 
     public static IHost Build(NodeConfig config, ILogger log, LogRing ring) => config.Has(NodeRoles.Api) ? BuildWeb(config, log, ring) : BuildPlain(config, log);
 
@@ -100,6 +101,8 @@ internal static partial class NodeHost
                 Formats = services.GetService<FormatGate>(),
                 KeepsList = config.KeepsList,
                 Seeds = config.Seeds,
+                FindSeeds = config.SeedFinder is { } finder ? finder.Latest : null,
+                Traces = config.Traces,
                 Trust = config.Trust,
             })
             .AddAkka("dcron", (akka, services) =>
@@ -116,6 +119,7 @@ internal static partial class NodeHost
             .AddDcronAlerts(config)
             .AddDcronTrust(config)
             .AddSingleton<FirstStart>()
+            .AddSingleton<Readiness>()
             .AddHostedService<ReadyNotice>();
         if (config.Etcd is not null && config.Has(NodeRoles.Scheduler))
             builder.Services.AddSingleton(services => new StoreHealth(
@@ -127,7 +131,7 @@ internal static partial class NodeHost
 
     private static void Configure(AkkaConfigurationBuilder akka, NodeConfig config, IServiceProvider services, ILogger log) => akka
         .AddHocon(config.Hocon, HoconAddMode.Prepend)
-        .AddHocon(config.KeepsList ? JoinsByTheList : Config.Empty, HoconAddMode.Prepend)
+        .AddHocon(config.KeepsList || config.FindsSeeds ? JoinsByItself : Config.Empty, HoconAddMode.Prepend)
         .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
         .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
         .AddSetup(new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new()))
@@ -156,6 +160,7 @@ internal static partial class NodeHost
             if (config.Has(NodeRoles.Scheduler)) AuditHosting.StartStore(system, config);
             if (settings.Notifies) StartNotifier(config, services, system, registry, settings);
             if (config is { StandsAlone: true, KeepsList: false }) cluster.Join(cluster.SelfAddress);
+            _ = config.SeedFinder?.JoinAsync(cluster);
         });
 
     private static void StartNotifier(NodeConfig config, IServiceProvider services, ActorSystem system, IReadOnlyActorRegistry registry, DcronSettings settings)

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Dcron.Actors.Nodes;
 using Dcron.Node.Configuration;
+using Dcron.Node.Discovery;
 using Dcron.Node.Links;
 using Dcron.Node.Logging;
 using Dcron.Node.Ops;
@@ -8,6 +9,7 @@ using Dcron.Node.Stores;
 using Dcron.Node.Stores.Copy;
 using Dcron.Node.Stores.Managed;
 using Dcron.Node.Stores.Sql;
+using Dcron.Node.Telemetry;
 using Dcron.Node.Trust;
 using Dcron.Node.Windows;
 using ILogger = Serilog.ILogger;
@@ -25,14 +27,16 @@ internal static class NodeProcess
 
     private static readonly TimeSpan LastAnswers = TimeSpan.FromMilliseconds(500);
 
-    private static string Version => typeof(NodeProcess).Assembly.GetName().Version!.ToString(fieldCount: 3);
+    public static string Version => typeof(NodeProcess).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
     public static async Task<NodeExitCode> RunAsync(NodeConfig config, Supervision? service)
     {
         ThreadPool.GetMinThreads(out var threads, out var forInput);
         ThreadPool.SetMinThreads(Math.Max(threads, LeastThreads), forInput);
         var ring = new LogRing();
-        await using var log = NodeLog.Create(config, ring, ofService: service is not null);
+        await using var export = config.Telemetry is { } telemetry ? new OtlpExport(config, telemetry) : null;
+        await using var log = NodeLog.Create(config, ring, ofService: service is not null, export?.Lines);
+        export?.Start(log);
         log.Information(
             "dcrond {Version:l} starts: node {Name:l}, roles {Roles:l}, data in {DataDir:l}", Version, config.Name, string.Join(", ", config.Roles), Path.GetFullPath(config.DataDir));
         foreach (var warning in config.Warnings) log.Warning("{Warning}", warning);
@@ -40,6 +44,8 @@ internal static class NodeProcess
         try
         {
             DataFolderFormat.Check(config.DataDir);
+            await using var probes = config.Hocon.GetInt(ProbePort.PortKey) > 0 ? await ProbePort.OpenAsync(config) : null;
+            using var certificate = config.Trust is { } trust ? new CertificateMeter(trust, TimeProvider.System) : null;
             PortCheck.Run(config);
             await TrustAgent.PrepareAsync(config, log, signals.Told);
             SqliteFolder.CheckStart(config);
@@ -50,10 +56,12 @@ internal static class NodeProcess
             foreach (var warning in await (etcd?.WhenItServesAsync(check, signals.Told) ?? check())) log.Warning("{Warning}", warning);
             config = await PostgreSqlStart.WithTablesLeftAloneAsync(config, signals.Told);
             using var sqlite = SqliteFolder.Hold(config);
+            await using var pods = config.FindsSeeds ? KubernetesPods.Open(config.Hocon) : null;
+            if (pods is not null) config = config with { SeedFinder = new SeedFinder(config, pods.ListAsync, log, TimeProvider.System) };
             service?.Started();
             while (true)
             {
-                var reason = await RunHostAsync(config, log, ring, signals.Told);
+                var reason = await RunHostAsync(config, log, ring, probes, signals.Told);
                 var revoked = TrustAgent.RevocationOf(config);
                 if (reason is CoordinatedShutdown.ClusterDowningReason) revoked ??= await Farewell.AskIfRevokedAsync(config, Farewell.AskFor);
                 if (revoked is not null)
@@ -80,9 +88,11 @@ internal static class NodeProcess
     }
 
     // Why its actors were shut down.
-    private static async Task<CoordinatedShutdown.Reason?> RunHostAsync(NodeConfig config, ILogger log, LogRing ring, CancellationToken stop)
+    private static async Task<CoordinatedShutdown.Reason?> RunHostAsync(NodeConfig config, ILogger log, LogRing ring, ProbePort? probes, CancellationToken stop)
     {
+        if (config.SeedFinder is { } finder) await finder.WaitAsync(stop);
         using var host = await LinkedHost.IsChosenAsync(config, log, stop) ? LinkedHost.Build(config, log) : NodeHost.Build(config, log, ring);
+        probes?.Follow(host);
         await host.StartAsync();
         using var stopping = stop.Register(host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication);
         var system = host.Services.GetRequiredService<ActorSystem>();

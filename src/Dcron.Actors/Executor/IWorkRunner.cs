@@ -32,6 +32,9 @@ public sealed record Run(ArmedAttempt Attempt, string Node, OutputBuffer Output,
     /// <summary>To be told what the work used, before it is said to have ended; null: nobody asks.</summary>
     public Action<ResourceUsage>? Used { get; init; }
 
+    /// <summary>The trace that the work belongs to, as W3C Trace Context writes it; null: the node traces nothing.</summary>
+    public string? TraceParent { get; init; }
+
     internal NodeRules Rules { get; init; } = NodeRules.Default;
 }
 

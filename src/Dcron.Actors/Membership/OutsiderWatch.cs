@@ -19,7 +19,7 @@ internal sealed class OutsiderWatch : UntypedActor
 
     private static readonly TimeSpan Apart = TimeSpan.FromSeconds(1);
 
-    private readonly IReadOnlyCollection<string> seeds;
+    private readonly Func<IEnumerable<string>> seeds;
     private readonly TimeProvider clock;
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -29,7 +29,7 @@ internal sealed class OutsiderWatch : UntypedActor
     private bool isRefused;
     private int roundsOutside;
 
-    public OutsiderWatch(IReadOnlyCollection<string> seeds, TimeProvider clock)
+    public OutsiderWatch(Func<IEnumerable<string>> seeds, TimeProvider clock)
     {
         (this.seeds, this.clock) = (seeds, clock);
         timer = new WakeTimer(clock, Self);
@@ -76,6 +76,8 @@ internal sealed class OutsiderWatch : UntypedActor
         var members = cluster.State.Members;
         var isMember = IsMember;
         roundsOutside = isMember && (isUnknown || isRefused) && !isKnown ? roundsOutside + 1 : 0;
+        // Seeds may have to be looked for, which a node that is known can do without.
+        var others = isKnown ? [] : seeds();
         (isKnown, isUnknown) = (false, false);
         if (roundsOutside == Patience)
         {
@@ -88,7 +90,7 @@ internal sealed class OutsiderWatch : UntypedActor
         if (!isMember) return;
         var asked = new AskMembership(new Incarnation(cluster.SelfUniqueAddress.Uid));
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler)).Select(m => m.Address);
-        foreach (var address in schedulers.Union(seeds.Select(s => ClusterPeers.AddressAt(cluster.SelfAddress, s))).Where(a => a != cluster.SelfAddress))
+        foreach (var address in schedulers.Union(others.Select(s => ClusterPeers.AddressAt(cluster.SelfAddress, s))).Where(a => a != cluster.SelfAddress))
             Context.ActorSelection(new RootActorPath(address) / "user" / ClusterPeers.MembershipName).Tell(asked);
     }
 }

@@ -17,6 +17,7 @@ internal sealed class WatchdogMeters : IDisposable
     public WatchdogMeters(object? scope = null)
     {
         meter = new Meter(Name, version: null, tags: null, scope);
+        OutcomeMeters.ShowOn(meter);
         alarms = meter.CreateCounter<long>("dcron.watchdog.alarms", unit: null, "How often the scheduler, or a part of it, was found silent.");
         meter.CreateObservableGauge("dcron.scheduler.silence", () => standing.Silence.TotalSeconds, "s", "How long the scheduler has been silent beyond its beat; 0: it is heard.");
         meter.CreateObservableGauge("dcron.scheduler.silent_parts", () => standing.SilentParts, unit: null, "Partitions of the scheduler that do not answer or wait for the journal.");

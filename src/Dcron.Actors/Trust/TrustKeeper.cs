@@ -52,8 +52,11 @@ internal sealed class TrustKeeper(long term, NodeTrust trust, Func<IEnumerable<s
         var members = cluster.State.Members.Select(member => NodeRoles.NameOf(member.Roles)).OfType<string>();
         var inFile = NodeRoles.SettingsOf(cluster.SelfRoles).GetValueOrDefault("store", "").StartsWith("SQLite", StringComparison.Ordinal);
         var (next, refusal) = TrustRules.Decide(book, command, new TrustContext(clock.Now(), [.. members, .. linked()], SharesStore: !inFile));
-        Change(next, () => asker.Tell(new TrustAnswer(book, refusal, [.. book.Cluster.Admitted().Select(node => node.Name).Where(IsBehind)])));
+        Change(next, () => asker.Tell(new TrustAnswer(book, refusal, [.. book.Cluster.Admitted().SelectMany(HoldersOf).Where(IsBehind)])));
     }
+
+    private IEnumerable<string> HoldersOf(TrustedNode node) =>
+        node.ToIdentity(book.Cluster).SharedPrefix() is { } prefix ? linked().Where(name => name.StartsWith(prefix, StringComparison.Ordinal)) : [node.Name];
 
     private bool IsBehind(string node) => !reports.TryGetValue(node, out var last) || last.Report.Version < book.Cluster.Version;
 
@@ -71,7 +74,7 @@ internal sealed class TrustKeeper(long term, NodeTrust trust, Func<IEnumerable<s
         {
             if (Pem.Certificates(report.Certificate) is [var own, .. var between]
                 && (trust.Present with { Cluster = book.Cluster }).Check(own, between, host: null, now: null).Identity is { } identity
-                && identity.Name == report.Node && Array.TrueForAll([report.Trusts, report.Remoting, report.Https], text => text.Length <= LongestText))
+                && identity.Covers(report.Node) && Array.TrueForAll([report.Trusts, report.Remoting, report.Https], text => text.Length <= LongestText))
             {
                 var node = new TrustedNode(identity.Name, NodeKeys.Of(own), identity.Roles, report.Remoting, report.Https);
                 return TrustRules.Note(book, node, SeenCertificate.Of(own, report.Trusts), clock.Now());

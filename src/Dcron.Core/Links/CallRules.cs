@@ -13,7 +13,7 @@ public static class CallRules
     /// <param name="certified">What its certificate says; null: the cluster is open.</param>
     public static string? RefuseCaller(LinkedNode node, NodeIdentity? certified) =>
         node.Name.Length is 0 or > MaxName || !node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-') ? "its name is none of a node"
-        : certified is not null && certified.Name != node.Name ? $"it calls itself '{node.Name}'; set dcron.node.name = {certified.Name} there"
+        : certified is not null && !certified.Covers(node.Name) ? $"it calls itself '{node.Name}'; set dcron.node.name = {certified.Name} there"
         : certified is not null && !certified.Has(NodeRoles.Executor) ? "its certificate lacks the role executor"
         : node.Process.Value < LinkedNode.FirstProcess ? "it speaks for another node"
         : node.Bytes() > MaxBytes ? $"its tags take more than {MaxBytes} bytes; shorten dcron.node.tags"

@@ -39,7 +39,10 @@ public sealed record ClusterTrust(string Id, long Version, string Authority, Imm
 /// <param name="Key">Its public key, in base64. A renewal keeps it, so that a revocation holds for all certificates that the node ever had.</param>
 /// <param name="Remoting">As host:port.</param>
 /// <param name="Https">As host:port; empty: it has not the role api.</param>
-public sealed record TrustedNode(string Name, string Key, ImmutableArray<string> Roles, string Remoting, string Https, DateTimeOffset? RevokedAt = null);
+public sealed record TrustedNode(string Name, string Key, ImmutableArray<string> Roles, string Remoting, string Https, DateTimeOffset? RevokedAt = null)
+{
+    public NodeIdentity ToIdentity(ClusterTrust cluster) => new(cluster.Id, Name, Roles);
+}
 
 /// <param name="Certificate">As PEM.</param>
 /// <param name="Sealed">Its key for each scheduler node, by that node's public key: only that node can open it.</param>

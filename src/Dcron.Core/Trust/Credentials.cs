@@ -24,8 +24,7 @@ public sealed record Credentials(X509Certificate2 Certificate, ImmutableArray<X5
     {
         if (RolesByName is null) return NodeIdentity.Of(certificate);
         var name = Chains.NameOf(certificate);
-        var roles = RolesByName.Where(rule => FileSystemName.MatchesSimpleExpression(rule.Key, name)).SelectMany(rule => rule.Value).Distinct().ToList();
-        return roles.Count == 0 ? null : new NodeIdentity(Cluster.Id, name, [.. roles.Order(StringComparer.Ordinal)]);
+        return RolesOf(name) is { IsEmpty: false } roles ? new NodeIdentity(Cluster.Id, name, roles) { RolesOfName = RolesOf } : null;
     }
 
     /// <param name="sent">What the peer showed besides.</param>
@@ -57,6 +56,12 @@ public sealed record Credentials(X509Certificate2 Certificate, ImmutableArray<X5
 
     public static bool Names(X509Certificate2 certificate, string host) =>
         Uri.CheckHostName(host) != UriHostNameType.Unknown && certificate.MatchesHostname(host.Trim('[', ']'), allowWildcards: true, allowCommonName: false);
+
+    private ImmutableArray<string> RolesOf(string name) =>
+    [
+        .. RolesByName!.Where(rule => FileSystemName.MatchesSimpleExpression(rule.Key, name)).SelectMany(rule => rule.Value)
+            .Distinct().Order(StringComparer.Ordinal),
+    ];
 
     private bool IsListed(X509Certificate2 peer) =>
         Cluster.WithKey(NodeKeys.Of(peer)) is { RevokedAt: null } node && new NodeIdentity(Cluster.Id, node.Name, node.Roles) == IdentityOf(peer);

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Formats.Asn1;
 using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Trust;
 
@@ -15,7 +16,18 @@ public sealed record NodeIdentity(string Cluster, string Name, ImmutableArray<st
 
     private static readonly Asn1Tag UriName = new(TagClass.ContextSpecific, 6);
 
+    /// <summary>Null: the certificate is of the cluster's own authority, and those are never shared.</summary>
+    internal Func<string, ImmutableArray<string>>? RolesOfName { get; init; }
+
     public bool Has(string role) => Roles.Contains(role);
+
+    /// <summary>How the names of all nodes begin that share a certificate named such as <c>worker-*</c>; null: it is one node's.</summary>
+    public string? SharedPrefix() => Name.EndsWith("-*", StringComparison.Ordinal) ? Name[..^1] : null;
+
+    /// <summary>Whether a linked executor may have that name. A shared certificate allows nothing but executing, and no name that allows more.</summary>
+    public bool Covers(string node) => node == Name
+        || (Roles is [NodeRoles.Executor] && SharedPrefix() is { } prefix && node.StartsWith(prefix, StringComparison.Ordinal)
+            && RolesOfName?.Invoke(node) is [NodeRoles.Executor]);
 
     /// <summary>What the certificate says, whoever signed it; null: it is none of a node.</summary>
     public static NodeIdentity? Of(X509Certificate2 certificate)

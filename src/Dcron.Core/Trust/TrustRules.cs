@@ -37,6 +37,8 @@ public static class TrustRules
         var (cluster, named) = (book.Cluster, book.Cluster.Named(node.Name));
         // Only another's authority gives a name a new key. A node that is not known has its certificate from there, or from before a restore.
         if (cluster.WithKey(node.Key) is { } holder ? holder != named : named is not null && cluster.HasAuthority()) return book;
+        // Those that share a certificate would undo each other's word for ever: the newest counts.
+        if (named?.ToIdentity(cluster).SharedPrefix() is not null && book.CertificateOf(named)?.ExpiresAt >= seen.ExpiresAt) return book;
         if (named is null || (named.Key, named.Remoting, named.Https) != (node.Key, node.Remoting, node.Https))
             book = With(book, cluster with { Nodes = [.. cluster.Nodes.Where(other => other != named), node] }, now);
         if (book.CertificateOf(node) != seen) book = book with { Certificates = [.. book.Certificates.Where(c => c.Key != named?.Key), seen] };

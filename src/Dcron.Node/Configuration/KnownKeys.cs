@@ -1,6 +1,8 @@
+using System.Net;
 using System.Reflection;
 using Dcron.Core.Documents;
 using Dcron.Core.Schedules;
+using Dcron.Node.Telemetry;
 
 namespace Dcron.Node.Configuration;
 
@@ -30,6 +32,12 @@ internal sealed class KnownKeys
         ["dcron.executor.max-running"] = Expected.Between(1, 1_000_000),
         ["dcron.scheduler.runaway.factor"] = Expected.Between(1, 1000),
         ["dcron.scheduler.runaway.floor"] = Expected.Between(0, 1_000_000),
+        ["dcron.telemetry.endpoint"] = TelemetrySettings.Endpoint,
+        ["dcron.telemetry.protocol"] = TelemetrySettings.Protocol,
+        ["dcron.telemetry.sample-ratio"] = TelemetrySettings.Ratio,
+        [TelemetrySettings.HeadersKey] = TelemetrySettings.Headers,
+        [ProbePort.PortKey] = Expected.Between(0, 65535),
+        [ProbePort.HostKey] = new("an IP address", "0.0.0.0", text => IPAddress.TryParse(text, out _)),
         ["akka.remote.dot-netty.tcp.port"] = Expected.Port,
         ["akka.cluster.roles"] = Expected.List,
         ["akka.cluster.seed-nodes"] = Expected.List,

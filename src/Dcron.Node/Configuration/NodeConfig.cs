@@ -2,13 +2,16 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.Net;
 using Akka.Configuration;
+using Dcron.Actors.Telemetry;
 using Dcron.Actors.Trust;
 using Dcron.Node.Access;
 using Dcron.Node.Alerts;
+using Dcron.Node.Discovery;
 using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.SignIn;
 using Dcron.Node.Stores.Etcd;
 using Dcron.Node.Stores.Sql;
+using Dcron.Node.Telemetry;
 using Dcron.Node.Trust;
 
 namespace Dcron.Node.Configuration;
@@ -36,6 +39,17 @@ internal sealed record NodeConfig
 
     /// <summary>Where other nodes of the cluster may be, each as host:port.</summary>
     public required ImmutableArray<string> Seeds { get; init; }
+
+    /// <summary>It asks Kubernetes where the scheduler nodes are.</summary>
+    public required bool FindsSeeds { get; init; }
+
+    /// <summary>Does so, once the process has started it.</summary>
+    public SeedFinder? SeedFinder { get; init; }
+
+    /// <summary>Null: nothing is exported by OTLP.</summary>
+    public TelemetrySettings? Telemetry { get; init; }
+
+    public ExecutionTraces? Traces => Telemetry is { Traces: not null } ? new(Hocon.GetString("dcron.cluster.name"), Telemetry.SampleRatio) : null;
 
     public required TimeSpan DrainTimeout { get; init; }
 
@@ -111,7 +125,8 @@ internal sealed record NodeConfig
     {
         var warnings = new List<string>();
         var config = Of(GivenSettings.Of(files, OverlaysOf(options, environment), warnings), isDraft: false);
-        return config with { Warnings = [.. config.Warnings, .. warnings] };
+        var telemetry = TelemetrySettings.Read(config.Given, environment, warnings);
+        return config with { Telemetry = telemetry, Warnings = [.. config.Warnings, .. warnings] };
     }
 
     /// <summary>What the environment and <c>--set</c> say, in this order.</summary>

@@ -9,6 +9,7 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Node.Access;
 using Dcron.Node.Alerts;
+using Dcron.Node.Discovery;
 using Dcron.Node.Dkron.Webhooks;
 using Dcron.Node.Links;
 using Dcron.Node.SignIn;
@@ -53,7 +54,8 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         var etcd = stores.Etcd();
         // A file is its node's alone, and another strategy is somebody's wish.
         var keepsList = roles.Contains(NodeRoles.Scheduler) && journal is null or { IsPostgreSql: true } && Text(StrategyKey) == SplitBrainResolverSettings.KeepMajorityName;
-        var seeds = Seeds(keepsList);
+        var findsSeeds = !roles.Contains(NodeRoles.Scheduler) && Text(KubernetesPods.SelectorKey).Trim().Length > 0;
+        var seeds = Seeds(keepsList || findsSeeds);
         var crontab = Text("dcron.first-start.crontab") is { Length: > 0 } path ? FullPath(path) : null;
         var (publicUrl, origins) = (PublicUrl(), Origins());
         var webhooks = new DkronWebhooks(Webhook("dcron.dkron.pre-webhook-"), Webhook("dcron.dkron.webhook-"));
@@ -75,7 +77,8 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
             Name = name,
             Tags = tags,
             Roles = roles,
-            StandsAlone = seeds.IsEmpty && IsAlone,
+            StandsAlone = seeds.IsEmpty && IsAlone && !findsSeeds,
+            FindsSeeds = findsSeeds,
             KeepsList = keepsList,
             Seeds = seeds,
             DrainTimeout = Duration("dcron.node.drain-timeout"),
@@ -181,7 +184,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
 
     private bool IsAlone => Text("dcron.cluster.alone") is "on" or "true";
 
-    /// <param name="optional">The node finds the others through the store.</param>
+    /// <param name="optional">The node finds the others through the store, or by Kubernetes.</param>
     private ImmutableArray<string> Seeds(bool optional)
     {
         const string example = "[\"akka.tcp://dcron@10.0.0.1:4053\"]";

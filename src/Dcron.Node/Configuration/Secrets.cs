@@ -2,6 +2,7 @@ using System.Data.Common;
 using System.Text.RegularExpressions;
 using Dcron.Core.Documents;
 using Dcron.Node.Alerts;
+using Dcron.Node.Telemetry;
 
 namespace Dcron.Node.Configuration;
 
@@ -17,7 +18,7 @@ internal static partial class Secrets
         var key = HoconPath.Split(setting.Path)[^1];
         // Whoever takes a webhook knows its sender by what stands in any of them.
         if (SecretNames.Includes(key) || key.Contains("webhook-", StringComparison.Ordinal)) return Replace(setting, _ => Mask);
-        if (AlertKeys.IsSecret(setting.Path)) return Replace(setting, _ => Mask);
+        if (AlertKeys.IsSecret(setting.Path) || setting.Path == TelemetrySettings.HeadersKey) return Replace(setting, _ => Mask);
         if (key.EndsWith("connection-string", StringComparison.Ordinal)) return Replace(setting, HideInConnectionString);
         return Replace(setting, HideInAddress);
     }

@@ -5,6 +5,7 @@ using Dcron.Actors.Links;
 using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
 using Dcron.Node.Logging;
+using Dcron.Node.Telemetry;
 using Dcron.Node.Trust;
 using Microsoft.Extensions.Hosting.Systemd;
 using Serilog;
@@ -19,10 +20,10 @@ internal static class LinkedHost
     public static async Task<bool> IsChosenAsync(NodeConfig config, ILogger log, CancellationToken stop)
     {
         var wish = config.Hocon.GetString(ConnectionRules.Key);
-        if (wish == "member" || config.Seeds.IsEmpty || ConnectionRules.WhyMember(config.Given) is not null) return false;
+        if (wish == "member" || config is { Seeds.IsEmpty: true, FindsSeeds: false } || ConnectionRules.WhyMember(config.Given) is not null) return false;
         // Who has set this wants the node to give up, as a member does.
         if (wish == "auto" && config.Given.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes") is { Text: not "off" }) return false;
-        log.Information("dialling the cluster of {Seeds:l}", string.Join(", ", config.Seeds));
+        log.Information("dialling the cluster of {Seeds:l}", string.Join(", ", SettingsOf(config).Seeds));
         if (wish == "link") return true;
         var why = await LinkHosting.WhyNoLinkAsync(
             SettingsOf(config), trouble => log.Warning("dcrond waits for its cluster. {Trouble:l}", trouble), TimeProvider.System, stop);
@@ -34,12 +35,13 @@ internal static class LinkedHost
     {
         var (builder, settings, systemd) = (Host.CreateEmptyApplicationBuilder(null), SettingsOf(config), new SystemdNotifier());
         var port = new IPEndPoint(PortCheck.RemotingAddress(config.RemotingHost), config.RemotingPort);
-        var isReady = false;
+        var readiness = new Readiness();
         builder.Services
             .AddSerilog(log)
             .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)
             .AddSingleton(config)
             .AddSingleton(settings)
+            .AddSingleton(readiness)
             .AddSingleton(TimeProvider.System)
             .AddAkka("dcron", akka => akka
                 .AddHocon(config.Hocon, HoconAddMode.Prepend)
@@ -53,8 +55,8 @@ internal static class LinkedHost
 
         void SayReady()
         {
-            if (isReady) return;
-            isReady = true;
+            if (readiness.IsReady) return;
+            readiness.IsReady = true;
             systemd.Notify(ServiceState.Ready);
             log.Information("dcron is ready: {Address:l} (node {Node:l})", "linked", config.Name);
         }
@@ -72,5 +74,11 @@ internal static class LinkedHost
         }
     }
 
-    private static DcronSettings SettingsOf(NodeConfig config) => DcronSettings.From(config.Hocon) with { Seeds = config.Seeds, Trust = config.Trust };
+    private static DcronSettings SettingsOf(NodeConfig config) => DcronSettings.From(config.Hocon) with
+    {
+        Seeds = config.Seeds,
+        FindSeeds = config.SeedFinder is { } finder ? finder.Latest : null,
+        Traces = config.Traces,
+        Trust = config.Trust,
+    };
 }

@@ -16,7 +16,8 @@ internal static class NodeLog
 
     /// <param name="ring">Gets the same lines, for operators.</param>
     /// <param name="ofService">Nobody keeps the output of a service of Windows, so it writes files.</param>
-    public static Logger Create(NodeConfig config, LogRing ring, bool ofService = false)
+    /// <param name="export">Gets the same lines, for a collector.</param>
+    public static Logger Create(NodeConfig config, LogRing ring, bool ofService = false, ILogEventSink? export = null)
     {
         var level = config.LogLevel switch
         {
@@ -38,6 +39,7 @@ internal static class NodeLog
             .Enrich.FromLogContext()
             .Enrich.WithProperty("Node", config.Name)
             .WriteTo.Sink(ring);
+        if (export is not null) log.WriteTo.Sink(export);
         if (ofService) return InFiles(log, config).CreateLogger();
         return (IsText(config.LogFormat) ? log.WriteTo.Console(outputTemplate: Line) : log.WriteTo.Console(new JsonLines())).CreateLogger();
     }

@@ -6,6 +6,7 @@ using Dcron.Actors.Projection;
 using Dcron.Core.Nodes;
 using Dcron.Node.Access;
 using Dcron.Node.Configuration;
+using Dcron.Node.Telemetry;
 using Microsoft.AspNetCore.Hosting.Server;
 using Microsoft.AspNetCore.Hosting.Server.Features;
 using Microsoft.Extensions.Hosting.Systemd;
@@ -26,10 +27,12 @@ internal sealed class ReadyNotice(
         using var stopping = lifetime.ApplicationStopping.Register(NotifyStopping);
         await Completed(done => lifetime.ApplicationStarted.Register(done)).WaitAsync(stoppingToken);
         var cluster = Cluster.Get(system);
-        if (!config.KeepsList && !config.StandsAlone) log.LogInformation("joining the cluster of {Seeds}", string.Join(", ", cluster.Settings.SeedNodes));
+        if (config is { KeepsList: false, StandsAlone: false, FindsSeeds: false })
+            log.LogInformation("joining the cluster of {Seeds}", string.Join(", ", cluster.Settings.SeedNodes));
         await Completed(cluster.RegisterOnMemberUp).WaitAsync(stoppingToken);
 
         systemd.Notify(ServiceState.Ready);
+        services.GetRequiredService<Readiness>().IsReady = true;
         await services.GetRequiredService<FirstStart>().LoadAsync(stoppingToken);
         if (config.Has(NodeRoles.Api))
             log.LogInformation("dcron is ready: {Address} (node {Node}, {Jobs})", Address(cluster), config.Name, await JobsAsync(stoppingToken));

@@ -9,7 +9,8 @@ namespace Dcron.Node.Metrics;
 internal static class MetricsEndpoint
 {
     // By name, since the executor's meter is a thing of its own.
-    private static readonly string[] Meters = ["Dcron.*", "Akka.Persistence.Etcd", "System.Runtime", "Microsoft.AspNetCore.Hosting", "Microsoft.AspNetCore.Server.Kestrel"];
+    public static readonly string[] Meters =
+        ["Dcron.*", "otel.sdk.*", "Akka.Persistence.Etcd", "System.Runtime", "Microsoft.AspNetCore.Hosting", "Microsoft.AspNetCore.Server.Kestrel"];
 
     public static IServiceCollection AddDcronMetrics(this IServiceCollection services, string node)
     {

@@ -9,7 +9,7 @@ namespace Dcron.Node.Trust;
 internal sealed class OwnCertificates(string folder, OwnCertificates.Source source, TimeProvider clock)
     : TrustFiles(folder, source.Read(Known(folder), now: null), clock)
 {
-    private const string ClusterId = "own";
+    public const string ClusterId = "own";
 
     private string? stamp;
 

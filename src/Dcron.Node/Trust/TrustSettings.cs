@@ -4,6 +4,7 @@ using Dcron.Core.Documents;
 using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
+using Dcron.Node.Links;
 using static Dcron.Node.Configuration.NodeConfigReader;
 
 namespace Dcron.Node.Trust;
@@ -88,15 +89,27 @@ internal sealed class TrustSettings(Settings settings, List<Problem> problems)
     {
         if (cluster.HasAuthority() && cluster.Id != Text(ClusterKey))
             problems.Add(new Problem(ClusterKey, $"the certificate in dcron.data-dir is of another cluster ({cluster.Id}). Name this node's own folder"));
-        if (Text(NameKey).Length == 0) settings.Set(NameKey, identity.Name, "the node's certificate");
-        else if (Text(NameKey) != identity.Name)
+        if (Text(NameKey).Length == 0) settings.Set(NameKey, NameBy(identity), "the node's certificate");
+        else if (!identity.Covers(Text(NameKey)))
             problems.Add(new Problem(NameKey, $"is '{Text(NameKey)}', but the node's certificate is for {identity.Name}. Another name takes another one"));
+        if (identity.SharedPrefix() is not null && (identity.Roles is not [NodeRoles.Executor] || Text(ConnectionRules.Key) != "link"))
+        {
+            problems.Add(new Problem(CertificateKey, $"is for {identity.Name}, and only linked executors can share one: "
+                + $"set {ConnectionRules.Key} = link, and give that name no other role than executor in {NodesKey}"));
+        }
+
         var roles = settings.Find(RolesKey)?.List ?? [];
         if (roles.Except(identity.Roles).FirstOrDefault() is { } beyond)
             problems.Add(new Problem(RolesKey, $"has {beyond}, which the node's certificate does not allow", $"[{string.Join(", ", identity.Roles)}]"));
         // The scheduler nodes of the day on which it joined may all be gone.
         if (cluster.HasAuthority() && !identity.Has(NodeRoles.Scheduler))
             settings.Set(new Setting(SeedsKey, null, [.. SeedsOf(cluster).Union(settings.Find(SeedsKey)?.List ?? [])], "derived"));
+    }
+
+    private static string NameBy(NodeIdentity identity)
+    {
+        var host = Environment.MachineName.ToLowerInvariant();
+        return identity.SharedPrefix() is not { } prefix ? identity.Name : identity.Covers(host) ? host : prefix + host;
     }
 
     private ImmutableArray<string> Hosts()

@@ -25,7 +25,8 @@ public sealed class OutsiderWatchSpec(ITestOutputHelper output) : TestKit(Strict
         await Cluster.Get(Sys).JoinAsync(scheduler, patience.Token);
         await cluster.JoinAsync(scheduler, patience.Token);
         await AwaitAssertAsync(() => Assert.Equal(2, cluster.State.Members.Count), Patience);
-        var watch = executor.ActorOf(Props.Create(() => new OutsiderWatch(Array.Empty<string>(), clock)));
+        Func<IEnumerable<string>> noSeeds = () => [];
+        var watch = executor.ActorOf(Props.Create(() => new OutsiderWatch(noSeeds, clock)));
         await watch.Ask<ActorIdentity>(new Identify(null), Patience);
 
         executor.EventStream.Publish(new ThisActorSystemQuarantinedEvent(cluster.SelfAddress, scheduler));

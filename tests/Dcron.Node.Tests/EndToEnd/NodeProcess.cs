@@ -64,6 +64,10 @@ public sealed class NodeProcess : IAsyncDisposable
         name, http, [.. before, "dotnet", Program, "--config", Path.Combine(dataDir, "node.conf"), "--set", "dcron.log.format=text"],
         new Dictionary<string, string>());
 
+    /// <summary>With these arguments and no others.</summary>
+    public static NodeProcess StartWith(string name, HttpClient http, string[] arguments, IReadOnlyDictionary<string, string> environment) =>
+        new(name, http, ["dotnet", Program, .. arguments], environment);
+
     public static string Program => Path.Combine(Published, "dcrond.dll");
 
     // The same specs run another release where this names the folder that ./build.sh publish filled.

@@ -25,6 +25,7 @@ internal static class HttpRequests
 
         AddDefault(request, "User-Agent", "dcron");
         foreach (var (name, value) in HeadersOf(run)) AddDefault(request, name, value);
+        if (run.TraceParent is { } trace) AddDefault(request, "traceparent", trace);
         // Without a body .NET would send a request again whose server closed the connection, and the work might be done twice.
         request.Content ??= new ByteArrayContent([]);
         if (url.UserInfo is not "") request.Headers.Authorization ??= Basic(url.UserInfo);

@@ -13,7 +13,7 @@ internal static class Redirects
     private static readonly HashSet<string> Harmless = new(StringComparer.OrdinalIgnoreCase)
     {
         "Accept", "Accept-Charset", "Accept-Encoding", "Accept-Language", "Cache-Control", "If-Match", "If-Modified-Since", "If-None-Match", "If-Unmodified-Since",
-        "Idempotency-Key", "Pragma", "Prefer", "Range", "User-Agent",
+        "Idempotency-Key", "Pragma", "Prefer", "Range", "traceparent", "User-Agent",
     };
 
     public static bool Is(int status) => status is 300 or 301 or 302 or 303 or 307 or 308;

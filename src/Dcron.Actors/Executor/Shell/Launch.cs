@@ -52,6 +52,7 @@ internal sealed record Launch(
         var environment = node.Copy();
         if (account is not null) ActAs(account, work, environment);
         else if (!OperatingSystem.IsWindows()) CompleteForNode(work, environment);
+        if (run.TraceParent is { } trace) environment["TRACEPARENT"] = trace;
         foreach (var (name, value) in work.Environment) environment[name] = value;
         Describe(run, environment);
 

@@ -220,8 +220,11 @@ internal sealed class PartitionActor : UntypedPersistentActor
             if (--left > 0) return;
             lastWrite = clock.Now() - now;
             (inFlight, inFlightSince) = (null, null);
-            JournalMeters.Written(clock.GetElapsedTime(began), round.Events.Count);
+            var (writing, durable) = (clock.GetElapsedTime(began), clock.GetUtcNow());
+            JournalMeters.Written(writing, round.Events.Count);
             Conclude(round);
+            OutcomeMeters.Count(round.Events);
+            round.Spans?.Tell(term, writing, durable);
             if (snapshots.TakeDue()) SaveSnapshot(partition.Snapshot(term, clock.Now()).Through(Formats));
         });
     }

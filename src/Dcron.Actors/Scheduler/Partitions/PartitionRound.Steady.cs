@@ -26,6 +26,7 @@ internal sealed partial class PartitionRound
         while (job.Plan(context) is { } planned)
         {
             events.Add(planned);
+            Spans?.Note(job.Before, planned);
             Effects.ArmFirst(partition, job.Before, planned);
             partition.Feed.NoteSteady(id);
         }
@@ -66,6 +67,7 @@ internal sealed partial class PartitionRound
         var (finished, ended) = end.ToEvents();
         events.Add(finished);
         events.Add(ended);
+        Spans?.Note(end);
         updates.Add(Effects.Publish(finished)!);
         Forget(finished);
         partition.Closed.Add(end);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.Telemetry;
 using Dcron.Core.Access;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
@@ -24,6 +25,9 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     private readonly List<Action<IActorRef>> replies = [];
 
     public List<JobEvent> Events => events;
+
+    /// <summary>Null: nothing is traced.</summary>
+    public RoundSpans? Spans { get; } = partition.Settings.Traces is { } traces ? new RoundSpans(traces) : null;
 
     /// <summary>Whether this round asked for the answer to a revocation.</summary>
     public bool Revoked { get; private set; }
@@ -254,6 +258,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             if (Effects.Publish(e) is { } update) updates.Add(update);
             Revoked |= e is JobEvent.AttemptsRevoked;
             Warn(e);
+            Spans?.Note(before, e);
             events.Add(e);
         }
 

@@ -1,0 +1,16 @@
+using Dcron.Actors.Links.Dialling;
+using Dcron.Actors.Trust;
+
+namespace Dcron.Actors.Nodes;
+
+/// <summary>Remoting answers only to the address that a node calls its own, which may be a name where only its IP address is known.</summary>
+public static class OwnAddress
+{
+    /// <summary>What the scheduler node at that host:port calls itself; the same, where it does not say.</summary>
+    public static async Task<string> OfAsync(string address, NodeTrust? trust, TimeProvider clock, CancellationToken stop)
+    {
+        if (await Dial.ToAsync(address, trust, clock, stop) is not Dial.Answered answer) return address;
+        answer.Line.Dispose();
+        return answer.View.Self is { Length: > 0 } own ? own : address;
+    }
+}

@@ -1,0 +1,34 @@
+using System.Diagnostics.Metrics;
+using Dcron.Core.Alerts;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Telemetry;
+
+/// <summary>What became of due times while this process scheduled. No executor can count what was lost with it, or never reached one.</summary>
+internal static class OutcomeMeters
+{
+    private static readonly Outcome[] Outcomes = Enum.GetValues<Outcome>();
+    private static readonly long[] Ended = new long[(int)Outcomes.Max() + 1];
+    private static long missed;
+
+    /// <summary>On every scheduler node, from its start: Prometheus sees no increase in a counter that is born with its first loss.</summary>
+    public static void ShowOn(Meter meter)
+    {
+        meter.CreateObservableCounter(
+            "dcron.executions.ended",
+            () => Outcomes.Select(o => new Measurement<long>(Volatile.Read(ref Ended[(int)o]), new KeyValuePair<string, object?>("outcome", o.ToString()))),
+            unit: null, "Executions that reached their final outcome.");
+        meter.CreateObservableCounter(
+            "dcron.skips.unintended", () => Volatile.Read(ref missed), unit: null, "Stretches of due times skipped for an outage, no node or a parent.");
+    }
+
+    public static void Count(List<JobEvent> durable)
+    {
+        foreach (var e in durable)
+        {
+            if (e is JobEvent.ExecutionEnded end) Interlocked.Increment(ref Ended[(int)end.Outcome]);
+            if (Setback.Of(e) is { End.Outcome: Outcome.Skipped }) Interlocked.Increment(ref missed);
+        }
+    }
+}

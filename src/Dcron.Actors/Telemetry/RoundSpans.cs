@@ -1,0 +1,67 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Telemetry;
+
+/// <summary>The scheduler's spans of one round of a partition: gathered while it decides, told when the journal has its events.</summary>
+internal sealed class RoundSpans(ExecutionTraces traces)
+{
+    private readonly List<(SampledExecution Of, JobEvent Event, OpenExecution? Before)> noted = [];
+
+    /// <param name="before">The job before the event.</param>
+    public void Note(JobState? before, JobEvent e)
+    {
+        if (ExecutionOf(e) is { } id && traces.Sample(id) is { } sampled) noted.Add((sampled, e, before?.Find(id)));
+    }
+
+    public void Note(in SteadyEnd end)
+    {
+        if (traces.Sample(end.Attempt.Execution) is not { } sampled) return;
+        var ((finished, ended), open) = (end.ToEvents(), end.ToExecution());
+        noted.Add((sampled, finished, open));
+        noted.Add((sampled, ended, open));
+    }
+
+    /// <param name="writing">How long the journal took.</param>
+    public void Tell(long term, TimeSpan writing, DateTimeOffset durable)
+    {
+        foreach (var (of, e, before) in noted)
+            foreach (var span in SpansOf(of, e, before, durable - writing, durable)) ExecutionTraces.Tell(of, span with { Term = term });
+    }
+
+    private static ExecutionId? ExecutionOf(JobEvent e) => e switch
+    {
+        JobEvent.ExecutionPlanned x => x.Execution,
+        JobEvent.AttemptPlanned x => x.Execution,
+        JobEvent.AttemptMoved { To: not null } x => x.From.Execution,
+        JobEvent.AttemptDisarmed x => x.Attempt.Execution,
+        JobEvent.AttemptFinished x => x.Attempt.Execution,
+        JobEvent.ExecutionEnded x => x.Execution,
+        _ => null,
+    };
+
+    private TraceSpan[] SpansOf(SampledExecution of, JobEvent e, OpenExecution? before, DateTimeOffset decided, DateTimeOffset durable) => e switch
+    {
+        JobEvent.AttemptDisarmed x => [new("disarm", x.At, durable) { Attempt = x.Attempt }],
+        JobEvent.AttemptFinished x => [RunOf(x, before)],
+        JobEvent.ExecutionEnded x =>
+        [
+            new("end", x.At, durable),
+            new($"job {x.Job}", before?.Attempts.Min(a => a.PlannedAt) ?? x.At, durable) { Id = of.Root, Trigger = before?.Trigger, Outcome = x.Outcome },
+        ],
+        _ => [new("plan", e.At, decided), new("persist", decided, durable)],
+    };
+
+    // Not the executor's to tell: the work's own spans have a parent also where its node is lost, and only one where its end is reported twice.
+    private TraceSpan RunOf(JobEvent.AttemptFinished e, OpenExecution? before)
+    {
+        var presumed = e.Result.Outcome == Outcome.Lost ? before?.Attempts.FirstOrDefault(a => a.Id == e.Attempt)?.StartAt : null;
+        return new TraceSpan("run", e.Result.StartedAt ?? presumed ?? e.Result.FinishedAt, e.Result.FinishedAt)
+        {
+            Id = traces.RunOf(e.Attempt),
+            Attempt = e.Attempt,
+            Outcome = e.Result.Outcome,
+            ExitCode = e.Result.ExitCode,
+        };
+    }
+}

@@ -1,0 +1,78 @@
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Discovery;
+using Akka.Discovery.KubernetesApi;
+using Dcron.Node.Configuration;
+using Dcron.Node.Trust;
+
+namespace Dcron.Node.Discovery;
+
+/// <summary>Asks the Kubernetes API for the pods of the scheduler nodes. Only this class names the library, so that no other node loads it.</summary>
+internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discovery, Lookup lookup) : IAsyncDisposable
+{
+    public const string SelectorKey = $"{Section}.selector";
+
+    private const string Section = "dcron.cluster.kubernetes";
+
+    // The library wants an actor system, and what kind the node's is to be depends on the answer.
+    private const string Idle = """
+        akka { loglevel = OFF, stdout-loglevel = OFF, loggers = [], scheduler.tick-duration = 500ms, coordinated-shutdown.run-by-clr-shutdown-hook = off }
+        """;
+
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(15);
+
+    /// <exception cref="StartException">The node is not in a pod with a service account.</exception>
+    public static KubernetesPods Open(Config settings)
+    {
+        var (account, space) = (NodeConfigReader.FullPath(Text("service-account")), Text("namespace"));
+        if (Array.Find(["KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"], name => Environment.GetEnvironmentVariable(name) is null or "") is { } unset)
+            throw Unusable($"{unset} is not: this is no pod. Name the scheduler nodes by {TrustSettings.SeedsKey} instead.");
+        if (!File.Exists(Path.Combine(account, "token")))
+            throw Unusable($"there is no token in {account}. Give the pod a service account, with automountServiceAccountToken.");
+        var config = ConfigurationFactory.ParseString($$"""
+            {{Idle}}
+            akka.discovery.kubernetes-api {
+              api-ca-path = {{FileOf("ca.crt")}}
+              api-token-path = {{FileOf("token")}}
+              pod-namespace-path = {{FileOf("namespace")}}
+              pod-namespace = {{HoconPath.QuoteText(space)}}
+              pod-label-selector = "{0}"
+            }
+            """);
+        var system = (ExtendedActorSystem)ActorSystem.Create("discovery", config.WithFallback(KubernetesDiscovery.DefaultConfiguration()));
+        try
+        {
+            return new KubernetesPods(system, new KubernetesApiServiceDiscovery(system), new Lookup(Text("selector"), Text("port-name")));
+        }
+        catch (Exception e)
+        {
+            system.Dispose();
+            throw Unusable($"the way to the Kubernetes API cannot be used: {e.Message}");
+        }
+
+        string Text(string key) => settings.GetString($"{Section}.{key}") ?? "";
+
+        string FileOf(string name) => HoconPath.QuoteText(Path.Combine(account, name));
+    }
+
+    /// <summary>Those that run, each as host:port.</summary>
+    /// <exception cref="IOException">Says why there are none.</exception>
+    public async Task<IReadOnlyList<string>> ListAsync()
+    {
+        try
+        {
+            var found = (await discovery.Lookup(lookup, Patience)).Addresses;
+            if (found.Count > 0) return [.. found.Select(pod => NodeAddress.Of(pod.Host, pod.Port ?? NodeDefaults.RemotingPort))];
+        }
+        catch (Exception e)
+        {
+            throw new IOException($"The Kubernetes API does not list pods: {e.Message.TrimEnd('.')}. {e.InnerException?.GetBaseException().Message}", e);
+        }
+
+        throw new IOException($"No running pod has the labels {lookup.ServiceName} and a port named {lookup.PortName}.");
+    }
+
+    public async ValueTask DisposeAsync() => await system.Terminate();
+
+    private static StartException Unusable(string why) => new(NodeExitCode.Configuration, $"{SelectorKey} is set, but {why}");
+}

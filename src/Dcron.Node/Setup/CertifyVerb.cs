@@ -1,0 +1,99 @@
+using System.CommandLine;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Trust;
+using Dcron.Node.Trust;
+
+namespace Dcron.Node.Setup;
+
+/// <summary><c>dcrond certify</c>: files for <c>dcron.trust</c>, where nodes are declared and nobody is there to invite them.</summary>
+internal static class CertifyVerb
+{
+    private const string AuthorityFile = "authority.pem", RootFile = "ca.pem";
+    private const int LongestName = 64;
+    private const UnixFileMode ReadByAll = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
+
+    // The most that all browsers take.
+    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(820);
+
+    public static Command Create(TimeProvider clock)
+    {
+        var folder = new Argument<string>("FOLDER") { Description = "Gets ca.pem, NAME.pem for each node, and authority.pem with the authority's key" };
+        var nodes = new Argument<string[]>("HOST")
+        {
+            Description = "A node's host name, whose first part is its name; or NAME-* for all linked executors whose names begin so",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var more = new Option<string[]>("--address") { Description = "Another name or IP address of all these nodes; may be repeated", HelpName = "HOST" };
+        var command = new Command("certify", "Makes certificates ahead, for nodes in containers; run again, it renews them") { folder, nodes, more };
+        command.SetAction(parsed =>
+        {
+            var console = parsed.InvocationConfiguration;
+            try
+            {
+                Run(parsed.GetRequiredValue(folder), parsed.GetRequiredValue(nodes), parsed.GetValue(more) ?? [], clock.GetUtcNow(), console.Output);
+                return (int)NodeExitCode.Ok;
+            }
+            catch (Exception e) when (e is StartException or TrustException or IOException or UnauthorizedAccessException)
+            {
+                console.Error.WriteLine($"dcrond certify: {e.Message}");
+                return (int)((e as StartException)?.Code ?? NodeExitCode.Store);
+            }
+        });
+        return command;
+    }
+
+    private static void Run(string folder, string[] nodes, string[] more, DateTimeOffset now, TextWriter output)
+    {
+        Check(folder, nodes, more);
+        var (authorityFile, rootFile) = (Path.Combine(folder, AuthorityFile), Path.Combine(folder, RootFile));
+        // Running nodes would refuse the certificates of a new authority.
+        var isNew = !File.Exists(authorityFile) && !File.Exists(rootFile);
+        var authority = isNew ? Authority.Create(TrustFolder.AuthorityName, now) : TrustException.Reading(authorityFile, Authority.FromPem);
+        var issued = nodes.Select(node => (Node: node, File: Path.Combine(folder, FileOf(node)))).ToDictionary(n => n.File, n => Issue(n.Node, n.File));
+
+        PrivateFile.CreateFolder(folder);
+        if (isNew) PrivateFile.Write(authorityFile, authority.ToPem());
+        WriteForContainers(folder, rootFile, Pem.Of([authority.Certificate]));
+        foreach (var (file, text) in issued)
+        {
+            WriteForContainers(folder, file, text);
+            output.WriteLine($"{file} is good until {now + Lifetime:yyyy-MM-dd}.");
+        }
+
+        if (isNew) output.WriteLine($"Keep {authorityFile} to renew them, and give it to no node: who reads it owns the cluster.");
+
+        string Issue(string node, string file)
+        {
+            // The key stays, so that a revocation holds for all certificates that the node ever had.
+            using var key = File.Exists(file) ? TrustException.Reading(file, Pem.Key) : Authority.NewKey();
+            var identity = new NodeIdentity(OwnCertificates.ClusterId, node.Split('.')[0], []);
+            using var certificate = authority.Issue(new PublicKey(key), identity, identity.SharedPrefix() is null ? [node, .. more] : more, now, Lifetime);
+            return Pem.Of(certificate, key);
+        }
+    }
+
+    private static void Check(string folder, string[] nodes, string[] more)
+    {
+        var files = nodes.Select(FileOf).Concat([AuthorityFile, RootFile]).GroupBy(file => file, StringComparer.OrdinalIgnoreCase);
+        var wrong = folder is "" ? "FOLDER is empty; name one, such as certificates"
+            : Array.Find(nodes, node => !IsNode(node)) is { } odd ? $"'{odd}' is neither a host name, such as cron-1.example.org, nor of the form worker-*"
+            : Array.Find(more, host => !NodeAddress.IsHost(host)) is { } address ? $"'{address}' is no name or IP address of one machine"
+            : files.FirstOrDefault(same => same.Skip(1).Any()) is { } twice ? $"{twice.Key} would be written twice; choose another name"
+            : null;
+        if (wrong is not null) throw new StartException(NodeExitCode.Usage, $"{wrong}. Nothing was written.");
+    }
+
+    private static bool IsNode(string node) =>
+        (node is [.. var stem, '-', '*'] && !stem.Contains('.') ? stem : node) is var host
+        && NodeAddress.IsHost(host) && Uri.CheckHostName(host) == UriHostNameType.Dns && node.Split('.')[0].Length <= LongestName;
+
+    private static string FileOf(string node) => node.Split('.')[0].TrimEnd('*', '-') + ".pem";
+
+    // A container gets the file without its folder, and has another account.
+    private static void WriteForContainers(string folder, string file, string text)
+    {
+        PrivateFile.Write(file, text);
+        if (!OperatingSystem.IsWindows() && (File.GetUnixFileMode(folder) & (UnixFileMode.GroupExecute | UnixFileMode.OtherExecute)) == UnixFileMode.None)
+            File.SetUnixFileMode(file, ReadByAll);
+    }
+}

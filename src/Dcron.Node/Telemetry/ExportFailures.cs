@@ -1,0 +1,35 @@
+using System.Diagnostics.Tracing;
+using System.Globalization;
+using Dcron.Node.Configuration;
+using ILogger = Serilog.ILogger;
+
+namespace Dcron.Node.Telemetry;
+
+/// <summary>Says in the node's log, now and then, that the collector does not take what is sent. The library tells only its event source.</summary>
+internal sealed class ExportFailures(ILogger log, TimeProvider clock) : EventListener
+{
+    private const int LongestReason = 400;
+
+    private static readonly TimeSpan WarnEvery = TimeSpan.FromMinutes(10);
+
+    private readonly Lock gate = new();
+    private long? warned;
+
+    protected override void OnEventSourceCreated(EventSource eventSource)
+    {
+        if (eventSource.Name == "OpenTelemetry-Exporter-OpenTelemetryProtocol") EnableEvents(eventSource, EventLevel.Warning);
+    }
+
+    protected override void OnEventWritten(EventWrittenEventArgs eventData)
+    {
+        if (eventData is not { EventId: > 0, Message: { } message, Payload: { } values }) return;
+        lock (gate)
+        {
+            if (warned is { } last && clock.GetElapsedTime(last) < WarnEvery) return;
+            warned = clock.GetTimestamp();
+        }
+
+        var reason = Secrets.HideInText(string.Format(CultureInfo.InvariantCulture, message, values.ToArray()).Split('\n')[0]);
+        log.Warning("Telemetry is being dropped; jobs are not affected. Look at the collector. {Reason:l}", reason[..Math.Min(reason.Length, LongestReason)]);
+    }
+}

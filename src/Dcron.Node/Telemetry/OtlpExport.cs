@@ -1,0 +1,86 @@
+using Dcron.Actors.Telemetry;
+using Dcron.Node.Configuration;
+using Dcron.Node.Metrics;
+using OpenTelemetry;
+using OpenTelemetry.Exporter;
+using OpenTelemetry.Logs;
+using OpenTelemetry.Metrics;
+using OpenTelemetry.Resources;
+using OpenTelemetry.Trace;
+using ILogger = Serilog.ILogger;
+
+namespace Dcron.Node.Telemetry;
+
+/// <summary>
+/// Sends traces, metrics and the log to a collector for as long as the process lives, also while it waits for its cluster. Each signal has a bounded
+/// queue and a thread of the library's: nothing in the node waits for them.
+/// </summary>
+internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) : IAsyncDisposable
+{
+    private static readonly TimeSpan LastExport = TimeSpan.FromSeconds(3);
+
+    private static readonly Dictionary<string, string?> Defaults = new()
+    {
+        // Cron's work comes in the same second: the library's 2048 would be 300 executions.
+        ["OTEL_BSP_MAX_QUEUE_SIZE"] = "32768",
+        // A rate needs several samples in its window.
+        ["OTEL_METRIC_EXPORT_INTERVAL"] = "15000",
+    };
+
+    private readonly List<ServiceProvider> signals = [];
+    private ExportFailures? failures;
+
+    /// <summary>Takes the node's log.</summary>
+    public OtlpLog Lines { get; } = new();
+
+    public void Start(ILogger log)
+    {
+        failures = new ExportFailures(log, TimeProvider.System);
+        Lines.Loggers = Start<ILoggerFactory>("logs", settings.Logs, log, (builder, aim) =>
+            builder.WithLogging(logs => logs.AddOtlpExporter(aim), options => options.IncludeFormattedMessage = true));
+        Start<MeterProvider>("metrics", settings.Metrics, log, (builder, aim) =>
+            builder.WithMetrics(metrics => metrics.AddMeter(MetricsEndpoint.Meters).AddOtlpExporter(aim)));
+        // What is not sampled never becomes a span.
+        Start<TracerProvider>("traces", settings.Traces, log, (builder, aim) =>
+            builder.WithTracing(traces => traces.AddSource(ExecutionTraces.Name).SetSampler(new AlwaysOnSampler()).AddOtlpExporter(aim)));
+    }
+
+    /// <summary>Sends what is left, if the collector takes it soon.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        failures?.Dispose();
+        Lines.Loggers = null;
+        await Task.WhenAll(signals.Select(signal => Task.Run(signal.Dispose))).WaitAsync(LastExport, TimeProvider.System)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    // Services of its own for each: the library heeds the variables of one signal only where it sends all three.
+    private T? Start<T>(string signal, OtlpTarget? target, ILogger log, Action<OpenTelemetryBuilder, Action<OtlpExporterOptions>> add) where T : class
+    {
+        if (target is null) return null;
+        var services = new ServiceCollection()
+            .AddSingleton<IConfiguration>(new ConfigurationBuilder().AddInMemoryCollection(Defaults).AddInMemoryCollection(target.Variables).Build())
+            .AddLogging(logging => logging.SetMinimumLevel(LogLevel.Trace));
+        add(services.AddOpenTelemetry().ConfigureResource(Describe), options =>
+            (options.Protocol, options.Endpoint) = (target.IsGrpc ? OtlpExportProtocol.Grpc : OtlpExportProtocol.HttpProtobuf, target.Endpoint));
+        signals.Add(services.BuildServiceProvider());
+        try
+        {
+            var started = signals[^1].GetRequiredService<T>();
+            log.Information("{Signal:l} go to {Endpoint:l} by OTLP", signal, target.Endpoint.GetLeftPart(UriPartial.Path));
+            return started;
+        }
+        catch (Exception e)
+        {
+            // Whatever it is, jobs are to run.
+            log.Warning("No {Signal:l} are exported; look at the OTEL_ variables. {Reason:l}", signal, e.GetBaseException().Message);
+            return null;
+        }
+    }
+
+    private void Describe(ResourceBuilder resource) => resource.Clear()
+        .AddTelemetrySdk()
+        .AddService("dcron", serviceVersion: NodeProcess.Version, serviceInstanceId: config.Name)
+        .AddAttributes([new("dcron.cluster", config.Hocon.GetString("dcron.cluster.name"))])
+        .AddEnvironmentVariableDetector();
+}

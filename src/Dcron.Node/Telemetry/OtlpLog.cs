@@ -1,0 +1,28 @@
+using System.Globalization;
+using Dcron.Node.Configuration;
+using Serilog.Core;
+using Serilog.Events;
+using Serilog.Formatting.Display;
+
+namespace Dcron.Node.Telemetry;
+
+/// <summary>Hands the lines of the node's log to OpenTelemetry as finished sentences, with passwords masked: the values apart would not be.</summary>
+internal sealed class OtlpLog : ILogEventSink
+{
+    private readonly MessageTemplateTextFormatter sentence = new("{Message:lj}", CultureInfo.InvariantCulture);
+
+    /// <summary>Null: the log is not exported.</summary>
+    public ILoggerFactory? Loggers { get; set; }
+
+    public void Emit(LogEvent logEvent)
+    {
+        if (Loggers is not { } loggers) return;
+        using var text = new StringWriter(CultureInfo.InvariantCulture);
+        sentence.Format(logEvent, text);
+        KeyValuePair<string, object?>[] attributes = logEvent.Exception is not { } fault ? []
+            : [new("exception.type", fault.GetType().FullName), new("exception.stacktrace", Secrets.HideInText(fault.ToString()))];
+        var source = (logEvent.Properties.GetValueOrDefault(Constants.SourceContextPropertyName) as ScalarValue)?.Value as string ?? "dcrond";
+        var level = Serilog.Extensions.Logging.LevelConvert.ToExtensionsLevel(logEvent.Level);
+        loggers.CreateLogger(source).Log(level, default, attributes, exception: null, (_, _) => Secrets.HideInText(text.ToString()));
+    }
+}

@@ -1,0 +1,79 @@
+using System.Net;
+using Dcron.Node.Configuration;
+using Dcron.Node.Metrics;
+
+namespace Dcron.Node.Telemetry;
+
+/// <summary>Whether the host that has this service belongs to its cluster.</summary>
+internal sealed class Readiness
+{
+    public bool IsReady { get; set; }
+}
+
+/// <summary>
+/// <c>dcron.probes.port</c>: health and metrics by plain HTTP, whatever the node's roles. It is open from before the node finds its cluster until it has
+/// drained, so that no supervisor ends one that only waits.
+/// </summary>
+internal sealed class ProbePort : IAsyncDisposable
+{
+    public const string PortKey = "dcron.probes.port", HostKey = "dcron.probes.host";
+
+    private readonly WebApplication app;
+    private volatile Func<bool> isReady = () => false;
+
+    private ProbePort(NodeConfig config, IPEndPoint endpoint)
+    {
+        var hasMetrics = config.Hocon.GetBoolean("dcron.probes.metrics");
+        var builder = WebApplication.CreateEmptyBuilder(new WebApplicationOptions { ContentRootPath = AppContext.BaseDirectory });
+        builder.WebHost.UseKestrelCore().ConfigureKestrel(kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            kestrel.Listen(endpoint);
+        });
+        builder.Services.AddSingleton<IHostLifetime, NoSignals>();
+        if (hasMetrics) builder.Services.AddDcronMetrics(config.Name);
+        app = builder.Build();
+        if (hasMetrics) app.UseOpenTelemetryPrometheusScrapingEndpoint();
+        app.Run(AnswerAsync);
+    }
+
+    /// <exception cref="StartException">The port cannot be opened.</exception>
+    public static async Task<ProbePort> OpenAsync(NodeConfig config)
+    {
+        var endpoint = new IPEndPoint(IPAddress.Parse(config.Hocon.GetString(HostKey)), config.Hocon.GetInt(PortKey));
+        PortCheck.Try(endpoint, "probe", PortKey, HostKey);
+        var port = new ProbePort(config, endpoint);
+        await port.app.StartAsync();
+        return port;
+    }
+
+    /// <summary>This is the node now.</summary>
+    public void Follow(IHost host)
+    {
+        var (readiness, lifetime) = (host.Services.GetRequiredService<Readiness>(), host.Services.GetRequiredService<IHostApplicationLifetime>());
+        isReady = () => readiness.IsReady && !lifetime.ApplicationStopping.IsCancellationRequested;
+    }
+
+    public ValueTask DisposeAsync() => app.DisposeAsync();
+
+    private Task AnswerAsync(HttpContext http)
+    {
+        (http.Response.StatusCode, var text) = http.Request.Path.Value switch
+        {
+            "/health/live" => (200, "ok"),
+            "/health/ready" => isReady() ? (200, "ok") : (503, "This node is not in its cluster yet, or stops."),
+            "/metrics" => (403, "Metrics name jobs, and this port asks for no token: set dcron.probes.metrics = on."),
+            _ => (404, "This port has /health/live, /health/ready and /metrics."),
+        };
+        http.Response.ContentType = "text/plain";
+        return http.Response.WriteAsync(text + "\n", http.RequestAborted);
+    }
+
+    // Signals are for the node.
+    private sealed class NoSignals : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}
