@@ -69,7 +69,7 @@ public sealed class NatsConnector : IConnector
             Url = string.Join(',', work.Servers().Select(server => server.AbsoluteUri)),
             Name = Connections.ClientName,
             AuthOpts = new NatsAuthOpts { Username = work.Text("user"), Password = work.Text("password"), Token = work.Text("token") },
-            TlsOpts = new NatsTlsOpts
+            TlsOpts = trust is null ? NatsTlsOpts.Default : new NatsTlsOpts
             {
                 ConfigureClientAuthentication = options =>
                 {

@@ -7,15 +7,25 @@ namespace Dcron.Connectors;
 /// <summary>Publishes one message, and waits for the broker's confirmation.</summary>
 public sealed class RabbitMqConnector : IConnector
 {
+    private static readonly TimeSpan Farewell = TimeSpan.FromSeconds(5);
+
     public string Kind => ConnectorKind.RabbitMq;
 
     public async Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
     {
         var (exchange, key, body) = (work.Text("exchange") ?? "", work.Text("routingKey")!, work.Body());
         var route = exchange.Length == 0 ? $"the queue '{key}'" : $"the routing key '{key}' of the exchange '{exchange}'";
-        var connection = await FactoryOf(work).CreateConnectionAsync(Connections.ClientName, stop);
+        var (factory, sockets) = (FactoryOf(work), new List<ITcpClient>());
+        // The library does not hang up on a broker that has fallen silent, so the sockets are kept here.
+        factory.SocketFactory = family =>
+        {
+            sockets.Add(ConnectionFactoryBase.DefaultSocketFactory(family));
+            return sockets[^1];
+        };
+        IConnection? connection = null;
         try
         {
+            connection = await factory.CreateConnectionAsync(Connections.ClientName, stop);
             connection.ConnectionBlockedAsync += (_, blocked) =>
             {
                 writeLine($"The broker takes no messages for now: {blocked.Reason}");
@@ -42,7 +52,9 @@ public sealed class RabbitMqConnector : IConnector
         finally
         {
             // A close that goes wrong must not make a failure, and then a second message, of what was confirmed.
-            await CloseAsync(connection).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (connection is not null)
+                await CloseAsync(connection).WaitAsync(Farewell, TimeProvider.System, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            sockets.ForEach(socket => socket.Dispose());
         }
     }
 

@@ -11,6 +11,7 @@ public sealed class ArchitectureSpec
         ["Dcron.Core"] = [],
         ["Dcron.Actors"] = ["Dcron.Core"],
         ["Dcron.Cli"] = ["Dcron.Core"],
+        ["Dcron.Connectors"] = ["Dcron.Core"],
         ["Dcron.Node"] = ["Dcron.Actors", "Dcron.Core", "Akka.Persistence.Etcd"],
         ["Akka.Persistence.Etcd"] = [],
     };

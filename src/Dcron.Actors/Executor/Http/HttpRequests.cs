@@ -25,7 +25,6 @@ internal static class HttpRequests
 
         AddDefault(request, "User-Agent", "dcron");
         foreach (var (name, value) in HeadersOf(run)) AddDefault(request, name, value);
-        if (run.TraceParent is { } trace) AddDefault(request, "traceparent", trace);
         // Without a body .NET would send a request again whose server closed the connection, and the work might be done twice.
         request.Content ??= new ByteArrayContent([]);
         if (url.UserInfo is not "") request.Headers.Authorization ??= Basic(url.UserInfo);
@@ -41,6 +40,7 @@ internal static class HttpRequests
         yield return ("X-Dcron-Execution-Id", id.Execution.ToString());
         yield return ("X-Dcron-Attempt", id.Number.ToString(CultureInfo.InvariantCulture));
         yield return ("X-Dcron-Due-Time", Launch.DueTime(id.Execution));
+        if (run.TraceParent is { } trace) yield return ("traceparent", trace);
     }
 
     private static Uri Url(string text)

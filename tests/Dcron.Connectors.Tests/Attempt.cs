@@ -1,0 +1,81 @@
+using System.Diagnostics;
+using System.Text.Json;
+using Akka.Configuration;
+using Dcron.Actors;
+using Dcron.Actors.Executor;
+using Dcron.Core.Documents;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Connectors.Tests;
+
+/// <summary>The work of a job document, run as a node runs it. That node has one secret, <c>bus</c>.</summary>
+internal sealed class Attempt
+{
+    public const string Password = "p@ss/word:1", Trace = "00-11111111111111111111111111111111-2222222222222222-01";
+
+    public static readonly TimeSpan Deadline = TimeSpan.FromMinutes(5);
+
+    private readonly OutputBuffer output = new();
+
+    /// <param name="work">Its JSON is the work.</param>
+    /// <param name="settings">Under dcron.executor.</param>
+    public Attempt(object work, string settings = "", CancellationToken stop = default)
+    {
+        Assert.Equal("", Read(JsonSerializer.Serialize(work), out var job));
+        var config = ConfigurationFactory.ParseString($"dcron.executor {{ {settings} }}").WithFallback(DcronSettings.Reference);
+        var rules = NodeRules.Of(config, name => name == "DCRON_SECRET_BUS" ? Password : null, Assert.Fail);
+        var runners = Runners.All(rules, new GrpcConnector(), new NatsConnector(), new RabbitMqConnector(), new KafkaConnector());
+        End = runners.RunAsync(RunOf(job!, output), stop).AsTask().WaitAsync(Deadline, TimeProvider.System, CancellationToken.None);
+    }
+
+    public Task<RunEnd> End { get; }
+
+    public string Output => output.ToText();
+
+    public static Run RunOf(JobDefinition job, OutputBuffer output)
+    {
+        var id = new AttemptId(ExecutionId.Scheduled(job.Name, new DateTimeOffset(2026, 11, 24, 7, 0, 0, TimeSpan.Zero)), "n1", 1);
+        var armed = new ArmedAttempt(id, id.Execution.Due, Trigger.Schedule, 1, job.Work, null, job.KillGrace, job.History);
+        return new Run(armed, "n1", output, TimeProvider.System) { TraceParent = Trace };
+    }
+
+    /// <returns>The problems, one a line.</returns>
+    public static string Read(string work, out JobDefinition? job)
+    {
+        JobDocument.TryRead(JsonElement.Parse($$"""{"schedule": "@daily", "work": {{work}} }"""), JobId.Of("löhne"), out job, out var problems);
+        return string.Join('\n', problems);
+    }
+
+    /// <returns>The output.</returns>
+    public static async Task<string> SucceedsAsync(object work, string settings = "")
+    {
+        var attempt = new Attempt(work, settings);
+        var end = await attempt.End;
+        Assert.True(end.Outcome == Outcome.Succeeded, end.Reason);
+        return attempt.Output;
+    }
+
+    public static async Task FailsAsync(object work, string reason, string settings = "")
+    {
+        var end = await new Attempt(work, settings).End;
+        Assert.True(end.Outcome == Outcome.Failed && end.Reason.Contains(reason, StringComparison.Ordinal), end.ToString());
+    }
+
+    public static async Task StopsAsync(object work, Func<Attempt, bool> when)
+    {
+        using var stop = new CancellationTokenSource();
+        var attempt = new Attempt(work, stop: stop.Token);
+        await UntilAsync(() => when(attempt) || attempt.End.IsCompleted, () => attempt.Output);
+        await stop.CancelAsync();
+        Assert.Equal(RunEnd.Failed("stopped before the server had confirmed"), await attempt.End);
+    }
+
+    public static Task UntilAsync(Func<bool> condition, Func<string> seen) => UntilAsync(() => Task.FromResult(condition()), seen);
+
+    public static async Task UntilAsync(Func<Task<bool>> condition, Func<string> seen)
+    {
+        for (var waited = Stopwatch.StartNew(); !await condition(); await Task.Delay(TimeSpan.FromMilliseconds(100), TimeProvider.System))
+            if (waited.Elapsed > Deadline) Assert.Fail($"It has not come about:\n{seen()}");
+    }
+}

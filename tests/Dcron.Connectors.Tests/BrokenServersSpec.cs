@@ -1,0 +1,74 @@
+using System.Net.Sockets;
+using Dcron.Connectors.Tests.Servers;
+using Dcron.Core.Executions;
+
+namespace Dcron.Connectors.Tests;
+
+/// <summary>Nothing succeeds that no server has confirmed, and whatever waits for one can be stopped.</summary>
+public sealed class BrokenServersSpec(GrpcServer grpc, NatsServer nats, RabbitMqServer rabbit)
+{
+    private const string Body = """{"iban": "never-arrives"}""";
+
+    public static TheoryData<string> Kinds => ["grpc", "nats", "rabbitmq"];
+
+    [Theory, MemberData(nameof(Kinds))]
+    public async Task Names_the_server_that_is_down(string kind)
+    {
+        using var down = Ports.Closed();
+        Assert.Matches($"{down.LocalEndPoint}.*refused", (await new Attempt(Work(kind, down.LocalEndPoint!)).End).Reason);
+    }
+
+    [Theory, MemberData(nameof(Kinds)), InlineData("kafka")]
+    public async Task Stops_while_a_server_says_nothing(string kind)
+    {
+        using var silent = Ports.Closed();
+        silent.Listen();
+        await Attempt.StopsAsync(Work(kind, silent.LocalEndPoint!), _ => silent.Poll(0, SelectMode.SelectRead));
+    }
+
+    [Theory, MemberData(nameof(Kinds))]
+    public async Task Stops_while_it_waits_for_the_confirmation_and_leaves_no_connection(string kind)
+    {
+        await using var relay = RelayTo(kind);
+        await Attempt.StopsAsync(Work(kind, relay.Address), _ => relay.Holds);
+        await Attempt.UntilAsync(() => relay.IsOver, () => "the connection is open");
+    }
+
+    [Theory, MemberData(nameof(Kinds))]
+    public async Task Fails_when_the_connection_breaks_before_the_confirmation(string kind)
+    {
+        await using var relay = RelayTo(kind);
+        var attempt = new Attempt(Work(kind, relay.Address));
+        await Attempt.UntilAsync(() => relay.Holds || attempt.End.IsCompleted, () => attempt.Output);
+        Assert.True(relay.Holds);
+
+        await relay.CutAsync();
+
+        Assert.Equal(Outcome.Failed, (await attempt.End).Outcome);
+    }
+
+    [Theory, MemberData(nameof(Kinds)), InlineData("kafka")]
+    public async Task Connects_to_nothing_that_the_node_forbids(string kind)
+    {
+        using var server = Ports.Closed();
+        server.Listen();
+        var work = Work(kind, server.LocalEndPoint!);
+
+        await Attempt.FailsAsync(work, $"dcron.executor.allow.kinds does not allow work of kind '{kind}'", "allow.kinds = [shell, http, foreign]");
+        await Attempt.FailsAsync(work, "dcron.executor.allow.urls does not allow", $"allow.urls = [\"*\", \"!*://{server.LocalEndPoint}\"]");
+
+        Assert.False(server.Poll(0, SelectMode.SelectRead));
+    }
+
+    private Relay RelayTo(string kind) =>
+        new(kind switch { "grpc" => new Uri(grpc.Url).Authority, "nats" => nats.Address, _ => rabbit.Address }, "never-arrives");
+
+    // 14 is the status that gRPC's library gives a broken connection.
+    private static object Work(string kind, object server) => kind switch
+    {
+        "grpc" => new { kind, url = $"http://{server}/billing.Payroll/Echo", body = Body, expectedStatus = 14 },
+        "nats" => new { kind, url = $"nats://{server}", user = "clerk", password = Attempt.Password, subject = "pay", body = Body },
+        "rabbitmq" => new { kind, url = $"amqp://{server}", user = "clerk", password = Attempt.Password, routingKey = "pay", mandatory = false, body = Body },
+        _ => new { kind, url = $"kafka://{server}", topic = "pay" },
+    };
+}

@@ -1,0 +1,76 @@
+using Akka.Configuration;
+using Dcron.Actors;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Executor.Allow;
+using Dcron.Actors.Wire;
+using Dcron.Core.Connectors;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+using Dcron.Core.Work;
+
+namespace Dcron.Connectors.Tests;
+
+/// <summary>What every node knows of such work, with or without the connectors. Nothing here connects.</summary>
+public sealed class ConnectorWorkSpec
+{
+    private const string Nats = """{"kind":"nats","url":"nats://a,nats://b:4222","subject":"s"}""";
+
+    [Theory]
+    [InlineData(Nats)]
+    [InlineData("""{"kind":"grpc","url":"https://a/b.C/D","body":"{}","expectedStatus":5,"headers":{"B":"1","a":""},"tls":{"caFile":"/ca.pem"}}""")]
+    [InlineData("""{"kind":"rabbitmq","url":"amqps://a/v","routingKey":"q","declareQueue":true,"durable":false,"tls":{"skipVerify":true}}""")]
+    [InlineData("""{"kind":"kafka","url":"kafka://a","user":"u","password":"p","mechanism":"plain","topic":"t","key":"","body":"AA==","base64":true}""")]
+    public void Comes_back_from_document_and_wire_as_it_was_and_travels_as_what_earlier_releases_read(string work)
+    {
+        var job = Job(work);
+
+        Assert.Contains(work, JobDocument.ToJson(job), StringComparison.Ordinal);
+        Assert.Equal(job.Work, job.Work.ToProto().ToCore());
+        Assert.Contains("upgrade it", job.Work.ToProto().Foreign.Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("""{"kind":"nats"}""", "url subject")]
+    [InlineData("""{"kind":"nats","url":"nats://me:hunter2@a","subject":"a.*","password":"hunter2","mesage":""}""", "url password subject mesage")]
+    [InlineData("""{"kind":"nats","url":"tls://a,nats://b","subject":7,"user":"u","token":"hunter2"}""", "subject url token")]
+    [InlineData("""{"kind":"grpc","url":"http://a/b","body":"hunter2","expectedStatus":17,"headers":{"te":"x"}}""", "expectedStatus url body headers.te")]
+    [InlineData("""{"kind":"rabbitmq","url":"amqp://a","routingKey":"q","exclusive":true,"tls":{"skipVerify":true}}""", "exclusive tls")]
+    [InlineData("""{"kind":"kafka","url":"a:9092","user":"u","mechanism":"md5","topic":"a b","body":"%","base64":true}""", "url user mechanism topic body")]
+    [InlineData("""{"kind":"foreign","executor":"dcron-connector:nats"}""", "executor")]
+    public void Tells_all_mistakes_by_field_and_quotes_no_password(string work, string fields)
+    {
+        var problems = Attempt.Read(work, out _);
+
+        Assert.Equal(fields.Split(' ').Select(field => $"work.{field}"), problems.Split('\n').Select(problem => problem.Split(':')[0]));
+        Assert.DoesNotContain("hunter2", problems, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Warns_of_a_secret_where_none_is_put_in() =>
+        Assert.Matches(@"^work\.subject: ", Assert.Single(SecretReferences.Warnings(((ConnectorWork)Job(Nats).Work).With("subject", "${secret:bus}"))));
+
+    [Theory]
+    [InlineData("""["nats://a:4222", "nats://b"]""", true)]
+    [InlineData("""["nats://a"]""", false)]
+    [InlineData("""["*", "!nats://b"]""", false)]
+    public void Needs_leave_for_each_of_its_servers(string urls, bool allowed)
+    {
+        var allowance = new Allowance(ConfigurationFactory.ParseString($"dcron.executor.allow.urls = {urls}").WithFallback(DcronSettings.Reference), []);
+
+        Assert.Equal(allowed, Record.Exception(() => allowance.CheckWork(Attempt.RunOf(Job(Nats), new OutputBuffer()).Attempt)) is null);
+    }
+
+    [Fact]
+    public async Task Fails_on_a_node_without_the_connectors_which_says_what_to_do()
+    {
+        var end = await Runners.All().RunAsync(Attempt.RunOf(Job(Nats), new OutputBuffer()), default);
+
+        Assert.Equal($"not allowed on node n1: nats work needs the connectors; {ConnectorTag.Remedy}", end.Reason);
+    }
+
+    private static JobDefinition Job(string work)
+    {
+        Assert.Equal("", Attempt.Read(work, out var job));
+        return job!;
+    }
+}

@@ -1,0 +1,107 @@
+using System.Text.Json.Nodes;
+using Dcron.Actors.Executor;
+using Dcron.Connectors.Protobuf;
+using Dcron.Connectors.Tests.Servers;
+using Google.Protobuf;
+using Google.Protobuf.Reflection;
+
+namespace Dcron.Connectors.Tests;
+
+public sealed class GrpcSpec(GrpcServer server)
+{
+    private static readonly TypeRegistry Types = TypeRegistry.FromMessages(Slip.Descriptor);
+
+    [Theory]
+    [InlineData("""{"fullName": "Zoë \"Z\"", "i32": -2147483648, "i64": "-9223372036854775808", "u32": 4294967295, "u64": "18446744073709551615"}""")]
+    [InlineData("""{"full_name": "a", "s32": -1, "s64": -2, "f32": "3", "f64": 4, "sf32": -5, "sf64": -6, "i32": 1e3, "due": null}""")]
+    [InlineData("""{"ratio": 0.1, "amounts": [1.5, "NaN", "-Infinity", 0], "scan": "AP8=", "states": ["PAID", 0, 7], "cash": false}""")]
+    [InlineData("""{"parts": {"0": {}, "-7": {"iban": "x", "note": null}}, "due": "2026-11-24T08:00:00+01:00", "note": {"a": [1, null]}}""")]
+    [InlineData("""{"extras": [{"i32": 1, "@type": "x/billing.Slip"}, {"@type": "x/google.protobuf.Timestamp", "value": "2026-11-24T07:00:00Z"}]}""")]
+    public async Task Reads_and_writes_JSON_as_generated_code_does(string body)
+    {
+        var meant = new JsonParser(JsonParser.Settings.Default.WithTypeRegistry(Types)).Parse<Slip>(body);
+        var shown = new JsonFormatter(JsonFormatter.Settings.Default.WithTypeRegistry(Types)).Format(meant);
+
+        var output = await Attempt.SucceedsAsync(Call("Echo", body));
+
+        Assert.Contains(server.Calls, call => call.Slip.Equals(meant));
+        Assert.True(JsonNode.DeepEquals(JsonNode.Parse(shown), JsonNode.Parse(output)), output);
+    }
+
+    [Theory]
+    [InlineData("Echo", "", "{}\n")]
+    [InlineData("Echo", """{"i64": 9007199254740993, "scan": "_w"}""", "{\"i64\":\"9007199254740993\",\"scan\":\"/w==\"}\n")]
+    [InlineData("EchoAll", "", "")]
+    [InlineData("EchoAll", """{"i32": 1} {"i32": 2}""", "{\"i32\":1}\n{\"i32\":2}\n")]
+    public async Task Writes_a_line_for_each_answer(string method, string body, string output) =>
+        Assert.Equal(output, await Attempt.SucceedsAsync(Call(method, body)));
+
+    [Theory]
+    [InlineData("Echo", """{"name": 1}""", "work.body.name is no field of billing.Slip, which has: fullName, i32")]
+    [InlineData("Echo", """{"parts": {"1": {"u32": -1}}}""", "work.body.parts.1.u32 must be a whole number from 0 to 4294967295")]
+    [InlineData("Echo", """{"i64": 1.5}""", "work.body.i64 must be a whole number")]
+    [InlineData("Echo", """{"ratio": 1e99}""", "work.body.ratio must be a number")]
+    [InlineData("Echo", """{"states": ["LOST"]}""", "work.body.states[0] must be one of OPEN, PAID")]
+    [InlineData("Echo", """{"cash": true, "iban": "x"}""", "work.body.iban is given beside cash")]
+    [InlineData("Echo", """{"due": "soon"}""", "work.body.due must be a google.protobuf.Timestamp")]
+    [InlineData("Echo", """{"extras": [{"@type": "x/a.B"}]}""", "work.body.extras[0].@type must name a type that the server knows")]
+    [InlineData("Echo", "${secret:bus}", "work.body is not JSON")]
+    [InlineData("Echo", "{} {}", "work.body has 2 requests, and Echo takes one")]
+    [InlineData("Close", "", "work.url: billing.Payroll has no method 'Close'; it has Echo, EchoAll")]
+    [InlineData("../billing.Tax/Echo", "", "work.url: the server has no service 'billing.Tax'; it has billing.Payroll")]
+    public Task Tells_by_field_what_does_not_fit_the_server(string method, string body, string reason) =>
+        Attempt.FailsAsync(Call(method, body), $"not sent: {reason}");
+
+    [Fact]
+    public void Says_that_an_answer_cannot_be_shown() =>
+        Assert.StartsWith("[2 bytes that cannot be shown", new ProtobufToJson(Types).Format(Slip.Descriptor, [10, 99]), StringComparison.Ordinal);
+
+    [Fact]
+    public async Task Judges_by_the_status_and_masks_secrets_in_what_comes_back()
+    {
+        const string body = """{"fullName": "${secret:bus}"}""";
+        Assert.Equal(RunEnd.Failed("status 6 (AlreadyExists), expected 0: ***", 6), await new Attempt(Call("Refuse", body)).End);
+        Assert.Equal(RunEnd.Succeeded(6), await new Attempt(Call("Refuse", body, 6)).End);
+        await Attempt.FailsAsync(Call("Echo", body, 6), "status 0 (OK), expected 6");
+        await Attempt.FailsAsync(Call("Refuse", $$"""{"fullName": "{{new string('x', 3000)}}"}"""), "the end of the output says why");
+        Assert.Equal("{\"fullName\":\"***\"}\n", await Attempt.SucceedsAsync(Call("Echo", body)));
+    }
+
+    [Fact]
+    public async Task Sends_the_headers_of_the_job_and_of_the_attempt()
+    {
+        var headers = new Dictionary<string, string> { ["Authorization"] = "${secret:bus}", ["seal-bin"] = "AP8=", ["idempotency-key"] = "own" };
+        await Attempt.SucceedsAsync(new { kind = "grpc", url = $"{server.Url}/Echo", headers });
+
+        var sent = server.Calls.Single(call => call.Headers.GetValue("authorization") == Attempt.Password).Headers;
+        Assert.Equal([0, 255], sent.GetValueBytes("seal-bin"));
+        Assert.Equal(Attempt.Trace, sent.GetValue("traceparent"));
+        Assert.Equal(("own", "l%C3%B6hne.20261124T070000Z"), (sent.GetValue("idempotency-key"), sent.GetValue("x-dcron-execution-id")));
+    }
+
+    [Fact]
+    public async Task Trusts_a_certificate_only_as_the_job_says()
+    {
+        using var stranger = new ServerFolder();
+        await Attempt.SucceedsAsync(With(new { caFile = server.CaFile }));
+        await Attempt.SucceedsAsync(With(new { skipVerify = true }));
+        await Attempt.FailsAsync(With(null), "certificate");
+        await Attempt.FailsAsync(With(new { caFile = stranger.Certificate }), "certificate");
+        await Attempt.FailsAsync(With(new { caFile = stranger.Key + ".none" }), "work.tls.caFile cannot be read");
+
+        object With(object? tls) => new { kind = "grpc", url = $"{server.TlsUrl}/Echo", tls };
+    }
+
+    [Fact]
+    public Task Says_that_the_server_needs_reflection() =>
+        Attempt.FailsAsync(new { kind = "grpc", url = $"{server.UrlWithoutReflection}/Echo", expectedStatus = 12 }, "the server offers no reflection");
+
+    [Fact]
+    public async Task Calls_off_a_call_that_is_stopped_even_if_it_expects_that_status()
+    {
+        await Attempt.StopsAsync(Call("Hang", """{"fullName": "stopped"}""", 1), attempt => attempt.Output.Length > 0);
+        await Attempt.UntilAsync(() => server.Abandoned.Contains("stopped"), () => "the server still has the call");
+    }
+
+    private object Call(string method, string body, int expectedStatus = 0) => new { kind = "grpc", url = $"{server.Url}/{method}", body, expectedStatus };
+}

@@ -1,0 +1,53 @@
+using Dcron.Connectors.Tests.Servers;
+
+namespace Dcron.Connectors.Tests;
+
+public sealed class NatsSpec(NatsServer server)
+{
+    [Fact]
+    public async Task Publishes_bytes_with_headers_by_any_server_that_is_up()
+    {
+        using var down = Ports.Closed();
+        var url = $"nats://{down.LocalEndPoint},nats://{server.Address}";
+        var work = new { kind = "nats", url, user = "clerk", password = "${secret:bus}", subject = "pay.now", body = "AP8=", base64 = true };
+
+        var heard = await server.HearAsync("pay.now", () => Attempt.SucceedsAsync(work, "allow { kinds = [nats], urls = [\"nats://127.0.0.1:*\"] }"));
+
+        Assert.Equal([0, 255], heard.Data);
+        Assert.Equal("1", heard.Headers!["X-Dcron-Attempt"].ToString());
+    }
+
+    [Theory]
+    [InlineData("wrong", "pay", 1, "Authorization Violation")]
+    [InlineData(Attempt.Password, "forbidden", 1, "Permissions Violation")]
+    [InlineData(Attempt.Password, "pay", 5000, "4096")]
+    public Task Fails_what_the_server_does_not_take(string password, string subject, int bytes, string reason) =>
+        Attempt.FailsAsync(new { kind = "nats", url = $"nats://{server.Address}", user = "clerk", password, subject, body = new string('x', bytes) }, reason);
+
+    [Fact]
+    public async Task Speaks_TLS_and_WebSocket_with_a_token()
+    {
+        using var folder = new ServerFolder();
+        const string tls = """tls { cert_file: "certificate.pem", key_file: "key.pem", timeout: 300 }""";
+        folder.Start(NatsServer.Program, ["-c", folder.Write("nats.conf", $$"""
+            listen: "127.0.0.1:-1", authorization { token: sesame, timeout: 300 }, {{tls}}
+            websocket { listen: "127.0.0.1:-1", {{tls}} }
+            """)]);
+
+        foreach (var url in new[] { $"tls://{await folder.SaysAsync(NatsServer.Listens)}", await folder.SaysAsync(@"wss://\S+") })
+        {
+            await Attempt.SucceedsAsync(new { kind = "nats", url, subject = "pay", token = "sesame", tls = new { caFile = folder.Certificate } });
+            await Attempt.FailsAsync(new { kind = "nats", url, subject = "pay", token = "sesame" }, "certificate");
+        }
+
+        await Attempt.FailsAsync(new { kind = "nats", url = $"tls://{server.Address}", subject = "pay" }, "does not support TLS");
+    }
+
+    [Fact]
+    public async Task Masks_a_password_that_the_server_quotes()
+    {
+        await using var relay = new Relay(server.Address, "lost.message", $"-ERR 'not with {Attempt.Password}'\r\nPONG\r\n");
+        var work = new { kind = "nats", url = $"nats://{relay.Address}", user = "clerk", password = Attempt.Password, subject = "lost.message" };
+        await Attempt.FailsAsync(work, "not with ***");
+    }
+}

@@ -1,0 +1,59 @@
+using Dcron.Connectors.Tests.Servers;
+using RabbitMQ.Client;
+
+namespace Dcron.Connectors.Tests;
+
+public sealed class RabbitMqSpec(RabbitMqServer server)
+{
+    [Fact]
+    public async Task Declares_the_queue_and_has_the_message_in_it_when_it_succeeds()
+    {
+        var output = await Attempt.SucceedsAsync(To("made", ("declareQueue", true), ("contentType", "text/csv"), ("messageId", "m1")));
+
+        var got = (await server.Channel.BasicGetAsync("made", autoAck: true))!;
+        Assert.Equal("The broker has confirmed 4 bytes for the queue 'made'.\n", output);
+        Assert.Equal("Zoë"u8, got.Body.Span);
+        Assert.Equal(("text/csv", "m1", true), (got.BasicProperties.ContentType, got.BasicProperties.MessageId, got.BasicProperties.Persistent));
+        Assert.Equal("1"u8.ToArray(), got.BasicProperties.Headers!["X-Dcron-Attempt"]);
+        await Attempt.FailsAsync(To("made", ("declareQueue", true), ("durable", false)), "inequivalent arg 'durable'");
+    }
+
+    [Fact]
+    public async Task Routes_by_an_exchange_and_fails_when_the_queue_is_full()
+    {
+        var one = new Dictionary<string, object?> { ["x-max-length"] = 1, ["x-overflow"] = "reject-publish" };
+        await server.Channel.QueueDeclareAsync("small", durable: true, exclusive: false, autoDelete: false, one);
+        await server.Channel.QueueBindAsync("small", "amq.topic", "pay.*");
+
+        await Attempt.SucceedsAsync(To("pay.now", ("exchange", "amq.topic")));
+        await Attempt.FailsAsync(To("pay.now", ("exchange", "amq.topic")), "the broker has refused the message");
+    }
+
+    [Fact]
+    public async Task Fails_what_the_broker_does_not_take()
+    {
+        await Attempt.FailsAsync(To("nowhere"), "the message for the queue 'nowhere' reached no queue");
+        await Attempt.FailsAsync(To("q", ("exchange", "none")), "no exchange 'none'");
+        await Attempt.FailsAsync(To("q", ("password", "wrong")), "ACCESS_REFUSED");
+        await Attempt.FailsAsync(To("q", ("url", $"amqp://{server.Address}/other")), "vhost other not found");
+    }
+
+    [Fact]
+    public async Task Trusts_a_certificate_only_as_the_job_says()
+    {
+        var url = ("url", $"amqps://{server.TlsAddress}/%2F");
+        await Attempt.SucceedsAsync(To("nowhere", url, ("mandatory", false), ("tls", new { caFile = server.CaFile })));
+        await Attempt.FailsAsync(To("nowhere", url), "certificate");
+    }
+
+    private Dictionary<string, object> To(string key, params (string Field, object Value)[] more)
+    {
+        var work = new Dictionary<string, object>
+        {
+            ["kind"] = "rabbitmq", ["url"] = $"amqp://{server.Address}", ["user"] = "clerk", ["password"] = "${secret:bus}",
+            ["routingKey"] = key, ["body"] = "Zoë",
+        };
+        foreach (var (field, value) in more) work[field] = value;
+        return work;
+    }
+}

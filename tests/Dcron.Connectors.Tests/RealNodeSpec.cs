@@ -1,0 +1,92 @@
+using System.Net.Http.Json;
+using System.Reflection;
+using System.Text.Json.Nodes;
+using Dcron.Connectors.Tests.Servers;
+
+namespace Dcron.Connectors.Tests;
+
+public sealed class RealNodeSpec(GrpcServer grpc, NatsServer nats, RabbitMqServer rabbit, KafkaCluster kafka) : IDisposable
+{
+    private readonly ServerFolder node = new();
+    private readonly HttpClient http = new() { BaseAddress = new Uri($"http://127.0.0.1:{Ports.Free()}"), Timeout = Attempt.Deadline };
+
+    [Fact]
+    public async Task Finds_the_folder_by_its_setting_and_runs_the_jobs_of_Dkron()
+    {
+        await StartAsync();
+        var service = grpc.Url["http://".Length..];
+
+        var answer = await RunAsync("grpc", new() { ["url"] = $"{service}/Echo", ["body"] = """{"iban": "of Dkron"}""", ["timeout"] = "300" });
+        Assert.Equal("""{"iban":"of Dkron"}""", answer.Trim());
+
+        var heard = await nats.HearAsync("dkron", () => RunAsync("nats", new()
+        {
+            ["url"] = nats.Address, ["subject"] = "dkron", ["message"] = "hello", ["userName"] = "clerk", ["password"] = Attempt.Password, ["debug"] = "true",
+        }));
+        Assert.Equal("hello"u8, heard.Data!);
+
+        await RunAsync("rabbitmq", new()
+        {
+            ["url"] = $"amqp://clerk:{Uri.EscapeDataString(Attempt.Password)}@{rabbit.Address}/",
+            ["queue.name"] = "dkron", ["queue.create"] = "true", ["message.base64Body"] = "AP8=",
+        });
+        Assert.Equal([0, 255], (await rabbit.Channel.BasicGetAsync("dkron", autoAck: true))!.Body.ToArray());
+
+        await RunAsync("kafka", new() { ["brokerAddress"] = kafka.Brokers, ["topic"] = "dkron", ["message"] = "hello" });
+        var record = kafka.First("dkron");
+        // FNV-1a of no bytes is -2128831035, and Dkron takes the remainder without its sign.
+        Assert.Equal(("", "hello", 3), (record.Message.Key, record.Message.Value, record.Partition.Value));
+
+        var late = await RunAsync("grpc", new() { ["url"] = $"{service}.Hang", ["timeout"] = "1" }, succeeds: false);
+        Assert.Contains("timeout", late, StringComparison.Ordinal);
+        Assert.DoesNotContain(Attempt.Password, Uri.UnescapeDataString(node.Log), StringComparison.Ordinal);
+    }
+
+    public void Dispose()
+    {
+        http.Dispose();
+        node.Dispose();
+    }
+
+    private static string OutputOf(string project) => typeof(RealNodeSpec).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>()
+        .Single(one => one.Key == "Output").Value!.Replace("/PROJECT/", $"/{project}/", StringComparison.Ordinal);
+
+    private async Task StartAsync()
+    {
+        var folder = Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { } published ? Path.Combine(published, "dcrond") : OutputOf("Dcron.Node");
+        node.Start("dotnet",
+        [
+            Path.Combine(folder, "dcrond.dll"), $"--set=dcron.executor.connectors={OutputOf("Dcron.Connectors")}", $"--set=dcron.data-dir={node.Root}",
+            $"--set=dcron.http.port={http.BaseAddress!.Port}", $"--set=akka.remote.dot-netty.tcp.port={Ports.Free()}",
+        ]);
+        await node.SaysAsync("is ready");
+    }
+
+    /// <returns>The output, as Dkron's API shows it.</returns>
+    private async Task<string> RunAsync(string executor, JsonObject config, bool succeeds = true)
+    {
+        var name = succeeds ? executor : "failing";
+        await PostAsync("/v1/jobs", new { name, schedule = "@manually", executor, executor_config = config });
+        await PostAsync($"/v1/jobs/{name}", new { });
+        JsonNode? ended = null;
+        await Attempt.UntilAsync(async () => (ended = await EndedAsync(name)) is not null, () => node.Log);
+        Assert.True((bool)ended!["success"]! == succeeds, ended.ToString());
+        return ended["output"]!.ToString();
+    }
+
+    // A node that has just started, or is short of processor, may refuse for a moment.
+    private Task PostAsync(string path, object body) => Attempt.UntilAsync(
+        async () =>
+        {
+            using var answer = await http.PostAsJsonAsync(path, body);
+            return answer.IsSuccessStatusCode;
+        },
+        () => $"{path}\n{node.Log}");
+
+    private async Task<JsonNode?> EndedAsync(string name)
+    {
+        using var answer = await http.GetAsync($"/v1/jobs/{name}/executions");
+        var all = answer.IsSuccessStatusCode ? await answer.Content.ReadFromJsonAsync<JsonArray>() : null;
+        return all?.FirstOrDefault(one => one!["finished_at"]!.ToString() is not ['0', ..] && one["output"]?.ToString() is { Length: > 0 });
+    }
+}

@@ -1,0 +1,50 @@
+using System.Diagnostics;
+using System.Reflection;
+using System.Runtime.InteropServices;
+using Confluent.Kafka;
+using Dcron.Connectors.Tests.Servers;
+
+[assembly: AssemblyFixture(typeof(KafkaCluster))]
+
+namespace Dcron.Connectors.Tests.Servers;
+
+/// <summary>librdkafka's mock cluster: it speaks Kafka's protocol on loopback, without TLS and SASL, and makes topics of four partitions.</summary>
+public sealed class KafkaCluster : IDisposable
+{
+    private readonly IAdminClient owner = new AdminClientBuilder([new("test.mock.num.brokers", "2")]).SetLogHandler((_, _) => { }).Build();
+
+    public KafkaCluster() => Brokers = string.Join(',', owner.GetMetadata(Attempt.Deadline).Brokers.Select(broker => $"{broker.Host}:{broker.Port}"));
+
+    public string Brokers { get; }
+
+    public string Url => string.Join(',', Brokers.Split(',').Select(broker => $"kafka://{broker}"));
+
+    public ConsumeResult<string?, string> First(string topic)
+    {
+        var config = new ConsumerConfig { BootstrapServers = Brokers, GroupId = topic, EnableAutoCommit = false };
+        using var consumer = new ConsumerBuilder<string?, string>(config).SetLogHandler((_, _) => { }).Build();
+        consumer.Assign(Enumerable.Range(0, 4).Select(partition => new TopicPartitionOffset(topic, partition, Offset.Beginning)));
+        return consumer.Consume(Attempt.Deadline);
+    }
+
+    /// <summary>The client for .NET does not offer the controls of the mock, so they are called directly.</summary>
+    public void Forbid(string topic)
+    {
+        var client = (SafeHandle)typeof(Handle).GetProperty("LibrdkafkaHandle", BindingFlags.Instance | BindingFlags.NonPublic)!.GetValue(owner.Handle)!;
+        var cluster = Export<ClusterOf>("rd_kafka_handle_mock_cluster")(client.DangerousGetHandle());
+        Export<SetError>("rd_kafka_mock_topic_set_error")(cluster, topic, ErrorCode.TopicAuthorizationFailed);
+    }
+
+    public void Dispose() => owner.Dispose();
+
+    // Of that one of its several builds which the client has chosen.
+    private static T Export<T>(string name)
+    {
+        var library = Process.GetCurrentProcess().Modules.Cast<ProcessModule>().First(one => one.ModuleName.Contains("librdkafka", StringComparison.Ordinal));
+        return Marshal.GetDelegateForFunctionPointer<T>(NativeLibrary.GetExport(NativeLibrary.Load(library.FileName), name));
+    }
+
+    private delegate nint ClusterOf(nint client);
+
+    private delegate void SetError(nint cluster, string topic, ErrorCode error);
+}

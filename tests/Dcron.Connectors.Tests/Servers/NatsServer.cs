@@ -1,0 +1,50 @@
+using Dcron.Connectors.Tests.Servers;
+using NATS.Client.Core;
+
+[assembly: AssemblyFixture(typeof(NatsServer))]
+
+namespace Dcron.Connectors.Tests.Servers;
+
+/// <summary>Debian's nats-server, with one user who may publish anywhere but on <c>forbidden</c>.</summary>
+public sealed class NatsServer : IAsyncLifetime
+{
+    public const string Program = "/usr/sbin/nats-server", Listens = @"(?<=client connections on )\S+";
+
+    private readonly ServerFolder folder = new();
+    private NatsConnection? reader;
+
+    public string Address { get; private set; } = "";
+
+    public async ValueTask InitializeAsync()
+    {
+        folder.Start(Program, ["-c", folder.Write("nats.conf", $$"""
+            listen: "127.0.0.1:-1"
+            max_payload: 4096
+            authorization { timeout: 300, users: [{ user: clerk, password: "{{Attempt.Password}}", permissions: { publish: { deny: forbidden } } }] }
+            """)]);
+        Address = await folder.SaysAsync(Listens);
+        reader = new NatsConnection(new NatsOpts
+        {
+            Url = Address,
+            AuthOpts = new NatsAuthOpts { Username = "clerk", Password = Attempt.Password },
+            ConnectTimeout = Attempt.Deadline,
+            RequestTimeout = Attempt.Deadline,
+            CommandTimeout = Attempt.Deadline,
+        });
+    }
+
+    /// <summary>The first message on the subject, once <paramref name="publish"/> has run.</summary>
+    public async Task<NatsMsg<byte[]>> HearAsync(string subject, Func<Task> publish)
+    {
+        await using var subscription = await reader!.SubscribeCoreAsync<byte[]>(subject);
+        await reader.PingAsync();
+        await publish();
+        return await subscription.Msgs.ReadAsync().AsTask().WaitAsync(Attempt.Deadline, TimeProvider.System);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (reader is not null) await reader.DisposeAsync();
+        folder.Dispose();
+    }
+}
