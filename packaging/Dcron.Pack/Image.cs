@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 
 namespace Dcron.Pack;
@@ -33,7 +32,7 @@ internal static class Image
 
     private static Entry[] LayoutOf(Plan plan, string architecture, Entry[] layers)
     {
-        var settings = new StringBuilder(File.ReadAllText("packaging/image/config.json")).Replace("@VERSION@", Plan.Version).ToString();
+        var settings = File.ReadAllText("packaging/image/config.json").Replace("@VERSION@", Plan.Version, StringComparison.Ordinal);
         var rootfs = new { type = "layers", diff_ids = layers.Select(layer => $"sha256:{layer.Sha256()}") };
         var config = Blob(Json("", new { created = Entry.Time.UtcDateTime, architecture, os = "linux", config = JsonElement.Parse(settings), rootfs }));
         var packed = layers.Select(layer => Blob(layer.Gzipped(plan.Compression))).ToList();

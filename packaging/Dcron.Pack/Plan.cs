@@ -17,6 +17,9 @@ internal sealed record Plan(string[] Platforms, bool IsForTests)
 
     public CompressionLevel Compression => IsForTests ? CompressionLevel.NoCompression : CompressionLevel.Optimal;
 
+    /// <summary>The configuration of the solution's build that is taken; empty: packing compiles for itself.</summary>
+    public string Built => IsForTests ? new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name : "";
+
     public string Work => Path.Combine(Output, "packing");
 
     public string Packages => Path.Combine(Output, "packages");
@@ -41,9 +44,6 @@ internal sealed record Plan(string[] Platforms, bool IsForTests)
     public string LayoutOf(string platform) => Path.Combine(Output, "layouts", platform);
 
     public string PublishedOf(string project, string platform) => Path.Combine(Work, "publish", project, $"release_{platform}");
-
-    /// <summary>The configuration of the solution's build that is taken; empty: packing compiles for itself.</summary>
-    public string Built => IsForTests ? new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name : "";
 
     public string CompiledOf(string project) => IsForTests ? $"src/{project}/bin/{Built}/net10.0" : Path.Combine(Work, "compiled", "bin", project, "release");
 }

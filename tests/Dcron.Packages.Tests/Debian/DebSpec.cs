@@ -48,15 +48,22 @@ public sealed class DebSpec
     }
 
     [Fact]
-    public async Task Tells_of_a_port_in_use_and_runs_without_systemd()
+    public async Task Says_why_it_sets_no_node_up_and_runs_without_systemd()
     {
         await using var machine = await DebianMachine.WithoutSystemdAsync();
         await machine.DoAsync($"{Crontab}\nsystemd-socket-activate -l 127.0.0.1:8080 true >/tmp/listener 2>&1 &");
         await machine.UntilAsync("grep Listening /tmp/listener");
 
-        Assert.Matches("(?s)127.0.0.1:8080 is in use.*dpkg-reconfigure dcron$", await machine.DoAsync("apt install -y /media/dcron.deb"));
-        await machine.FailAsync("ls /var/lib/dcron/*");
-        Assert.Matches("runs at https://127.0.0.1:8081", await machine.DoAsync("echo 'dcron.http.port = 8081' >>/etc/dcron/node.conf; dpkg-reconfigure dcron"));
+        Assert.Matches("No Dcron node is set up", await machine.DoAsync("DCRON_SETUP=no apt install -y /media/dcron.deb"));
+        Assert.Matches("lets no service start", await machine.DoAsync("""
+            printf '#!/bin/sh\nexit 101' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
+            dpkg-reconfigure dcron; rm /usr/sbin/policy-rc.d
+            """));
+        Assert.Matches("configuration cannot be used", await machine.FailAsync("service dcrond start"));
+        Assert.Matches("(?s)127.0.0.1:8080 is in use.*dpkg-reconfigure dcron$", await machine.DoAsync("dpkg-reconfigure dcron"));
+        await machine.DoAsync("echo 'dcron.http.port = 8081' >>/etc/dcron/node.conf; mount -t tmpfs -o size=4k data /var/lib/dcron");
+        Assert.Matches("(?s)No space left.*dpkg-reconfigure dcron$", await machine.DoAsync("dpkg-reconfigure dcron"));
+        Assert.Matches("runs at https://127.0.0.1:8081", await machine.DoAsync("mount -o remount,size=200m /var/lib/dcron; dpkg-reconfigure dcron"));
         await machine.DoAsync(NextLine);
         await TicksAsync(machine);
 
@@ -74,6 +81,9 @@ public sealed class DebSpec
 
         await machine.DoAsync("dpkg --unpack /media/dcron.deb; dpkg --remove dcron");
         await machine.FailAsync("readlink /proc/[0-9]*/exe | grep dcrond");
+
+        await machine.FailAsync("cat /dev/zero >/var/lib/dcron/filler");
+        Assert.Matches("(?s)cannot start.*its node is not ready", await machine.DoAsync("dpkg -i /media/dcron.deb"));
     }
 
     [Fact]
@@ -167,6 +177,9 @@ public sealed class DebSpec
         await machine.DoAsync("apt install -y /media/dcron.deb /media/connectors.deb; test -e /usr/lib/dcron/current/connectors/Dcron.Connectors.dll");
         await TicksAsync(machine);
         Assert.Matches("stays so", await machine.DoAsync("systemctl stop dcrond; apt remove -y dcron-connectors; test ! -e /usr/lib/dcron/current/connectors"));
+
+        await machine.DoAsync("systemd-run --unit other --socket-property ListenStream=127.0.0.1:8080 sleep infinity");
+        Assert.Matches("(?s)8080 is in use.*its node is not ready", await machine.DoAsync("dpkg-reconfigure dcron; systemctl stop dcrond"));
     }
 
     /// <summary>Waits for one more run of the job that is due each second, as the account dcron.</summary>
