@@ -43,16 +43,16 @@ async Task<bool> BuildAsync()
     return true;
 }
 
-// Two at a time. The largest takes longest, and its nodes and browsers have deadlines: it begins as soon as chaos is over, and not before.
+// Two at a time. The first takes longest, and its nodes and browsers have deadlines: it begins as soon as chaos is over, and not before.
 async Task TestAsync()
 {
     var waiting = new ConcurrentQueue<Func<Task<Result>>>();
-    foreach (var project in projects.OrderByDescending(project => project.Size)) waiting.Enqueue(project.RunAsync);
+    foreach (var project in projects.OrderBy(project => project.Place)) waiting.Enqueue(project.RunAsync);
     if (isCi) waiting.Enqueue(() => Dotnet.CountAsync("bench --short", Dotnet.ProgramOf("Dcron.Benchmarks", "bench"), "--short"));
-    if (!waiting.TryDequeue(out var largest)) return;
+    if (!waiting.TryDequeue(out var longest)) return;
     var beside = RunWaitingAsync();
     await chaos;
-    await TellAsync(largest());
+    await TellAsync(longest());
     await Task.WhenAll(beside, RunWaitingAsync());
 
     async Task RunWaitingAsync()

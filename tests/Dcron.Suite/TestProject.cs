@@ -8,11 +8,14 @@ internal sealed record TestProject(string Name)
 {
     public const string Results = "artifacts/test-results";
 
+    // The longest; then one that fits beside the end of chaos; then those that wait more than they work.
+    private static readonly string[] First = ["Dcron.Node.Tests", "Dcron.Actors.Tests", "Dcron.Packages.Tests", "Akka.Persistence.Etcd.Tests"];
+
     private string Program => Dotnet.ProgramOf(Name);
 
     public string Folder => Path.GetDirectoryName(Program)!;
 
-    public long Size => File.Exists(Program) ? new FileInfo(Program).Length : 0;
+    public int Place => Array.IndexOf(First, Name) is >= 0 and var place ? place : First.Length;
 
     public async Task<Result> RunAsync()
     {
