@@ -104,7 +104,8 @@ public static class DcronHosting
     {
         var cluster = Cluster.Get(system);
         var self = new ListedNode(new Incarnation(cluster.SelfUniqueAddress.Uid), settings.NodeName, NodeDirectoryActor.AddressOf(cluster.SelfAddress));
-        var keeper = new ListKeeper(self, settings.ClusterName, settings.Seeds, () => Guid.NewGuid().ToString("n"));
+        var mayPause = system.Settings.Config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause");
+        var keeper = new ListKeeper(self, settings.ClusterName, settings.Seeds, () => Guid.NewGuid().ToString("n"), mayPause);
         var stableAfter = system.Settings.Config.GetTimeSpan("akka.cluster.split-brain-resolver.stable-after");
         system.EventStream.Subscribe(system.ActorOf(Props.Create(() => new JournalWarmUp(clock)), "journal-warm-up"), typeof(MemberList));
         var membership = system.ActorOf(Props.Create(() => new MembershipActor(self, keeper, store, stableAfter, clock, new BootClock())), ClusterPeers.MembershipName);

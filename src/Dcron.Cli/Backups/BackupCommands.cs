@@ -62,7 +62,7 @@ internal static class BackupCommands
                 using var body = new StreamContent(InputFile.Open(path, session.Terminal));
                 body.Headers.ContentType = new MediaTypeHeaderValue("application/json");
                 var query = Query.Of(("catchUp", Flag(catchUp)), ("paused", Flag(paused)), ("dryRun", Flag(dryRun)));
-                var answer = await session.Api.SendLongAsync("api/backup:restore" + query, body, cancel);
+                var answer = await SendAsync(session.Api, query, body, cancel);
                 session.Print(answer, [path], () =>
                 {
                     session.Terminal.Out.WriteLine($"{(parsed.GetValue(dryRun) ? "would restore" : "restored")} {Words(answer.Member("contents") ?? default)}");
@@ -72,6 +72,20 @@ internal static class BackupCommands
                 string? Flag(Option<bool> option) => parsed.GetValue(option) ? "true" : null;
             })
         { file, catchUp, paused, dryRun };
+    }
+
+    private static async Task<JsonElement> SendAsync(DcronApi api, string query, HttpContent backup, CancellationToken cancel)
+    {
+        // So that a node which is not there, or refuses the token, is not taken for one that broke off.
+        await api.GetAsync("api/whoami", cancel);
+        try
+        {
+            return await api.SendLongAsync("api/backup:restore" + query, backup, cancel);
+        }
+        catch (Failure failure) when (failure is { ExitCode: ExitCode.Unreachable, Status: null })
+        {
+            throw Failure.Unreachable($"The connection to {api.Endpoint} broke. If the restore had begun, all jobs stay paused: repeat this command.");
+        }
     }
 
     private static string Words(JsonElement contents) => string.Join(

@@ -10,7 +10,8 @@ namespace Dcron.Core.Membership;
 /// </summary>
 /// <param name="seeds">Addresses where a cluster may live that keeps no list yet.</param>
 /// <param name="newId">Makes the ids of changes.</param>
-public sealed class ListKeeper(ListedNode self, string clusterName, ImmutableArray<string> seeds, Func<string> newId)
+/// <param name="mayPause">A node that is silent for no longer than this lives: the seeds are asked at least as long.</param>
+public sealed class ListKeeper(ListedNode self, string clusterName, ImmutableArray<string> seeds, Func<string> newId, TimeSpan mayPause = default)
 {
     /// <summary>A look that is older says nothing of now.</summary>
     public static readonly TimeSpan LookCounts = TimeSpan.FromSeconds(3);
@@ -26,7 +27,7 @@ public sealed class ListKeeper(ListedNode self, string clusterName, ImmutableArr
 
     private readonly BeatWatch beats = new();
     private readonly Removals removals = new();
-    private readonly Search search = new(self, clusterName, seeds);
+    private readonly Search search = new(self, clusterName, seeds, mayPause);
     private readonly HashSet<Incarnation> seenInGossip = [];
     private GossipView gossip = GossipView.None;
     private Look? look;

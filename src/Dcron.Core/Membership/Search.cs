@@ -5,7 +5,8 @@ namespace Dcron.Core.Membership;
 
 /// <summary>How a scheduler node that is in no cluster finds one, and when it may begin one: where nobody lives who belongs to it.</summary>
 /// <param name="seeds">Addresses where a cluster may live that keeps no list yet.</param>
-internal sealed class Search(ListedNode self, string clusterName, ImmutableArray<string> seeds)
+/// <param name="mayPause">A node that is silent for no longer than this lives.</param>
+internal sealed class Search(ListedNode self, string clusterName, ImmutableArray<string> seeds, TimeSpan mayPause)
 {
     /// <summary>A node whose beat has not moved for so long is not there.</summary>
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(10);
@@ -46,7 +47,8 @@ internal sealed class Search(ListedNode self, string clusterName, ImmutableArray
         if (list?.MayHaveGoneBack ?? !look.StoreIsNew)
         {
             var others = seeds.Remove(self.Address);
-            if (quiet < (others.All(a => IsTaken(a, default, beats)) ? QuietInPlace : AskSeedsFor)) return others.IsEmpty ? null : Join(others, now);
+            var patience = mayPause > AskSeedsFor ? mayPause : AskSeedsFor;
+            if (quiet < (others.All(a => IsTaken(a, default, beats)) ? QuietInPlace : patience)) return others.IsEmpty ? null : Join(others, now);
             if (list is null) return new SearchStep.Found("no other scheduler node answered", AllAreDead: false);
         }
 
