@@ -8,7 +8,9 @@ using Microsoft.Extensions.Hosting.WindowsServices;
 if (!OperatingSystem.IsWindows()) return await RunAsync(args, null);
 // JSON is UTF-8, whatever the code page of the console.
 if (Console.IsOutputRedirected) Console.SetOut(new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true });
-return WindowsServiceHelpers.IsWindowsService() ? new NodeService(args, RunAsync).RunToEnd() : await RunAsync(args, null);
+// The second is for a service that was made by hand.
+var isService = args is [NodeService.FolderOption, ..] || WindowsServiceHelpers.IsWindowsService();
+return isService ? new NodeService(args, RunAsync).RunToEnd() : await RunAsync(args, null);
 
 static async Task<int> RunAsync(string[] args, Supervision? service)
 {

@@ -36,8 +36,8 @@ internal sealed class EditedFile
     {
         // cmd.exe does not read the quotes that a list of arguments would be given.
         var start = OperatingSystem.IsWindows()
-            ? new ProcessStartInfo("cmd.exe", $"/d /s /c \"{editor} \"{Path}\"\"")
-            : new ProcessStartInfo("/bin/sh", ["-c", editor + " \"$1\"", "sh", Path]);
+            ? new ProcessStartInfo("cmd.exe", $"/d /s /c \"{editor} \"{Path}\"\"") { UseShellExecute = false }
+            : new ProcessStartInfo("/bin/sh", ["-c", editor + " \"$1\"", "sh", Path]) { UseShellExecute = false };
         return Process.Start(start) ?? throw Failure.WrongCall($"The editor '{editor}' cannot be started; EDITOR names another.");
     }
 }

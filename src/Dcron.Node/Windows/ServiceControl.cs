@@ -77,7 +77,11 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
     // .NET can neither make nor remove a service. The exit code of sc.exe is the number of the error.
     private async Task ScAsync(string verb, params string[] arguments)
     {
-        var start = new ProcessStartInfo(Path.Combine(Environment.SystemDirectory, "sc.exe"), [verb, name, .. arguments]) { RedirectStandardOutput = true };
+        var start = new ProcessStartInfo(Path.Combine(Environment.SystemDirectory, "sc.exe"), [verb, name, .. arguments])
+        {
+            UseShellExecute = false,
+            RedirectStandardOutput = true,
+        };
         using var sc = Process.Start(start)!;
         await sc.StandardOutput.ReadToEndAsync();
         await sc.WaitForExitAsync();

@@ -12,6 +12,7 @@ internal sealed class ConsoleText(Encoding codePage)
 {
     private readonly Decoder decoder = codePage.GetDecoder();
     private byte[] begun = [];
+    private char[] text = [];
     private bool isInCodePage;
 
     /// <summary>Null: the console speaks UTF-8 itself.</summary>
@@ -21,7 +22,8 @@ internal sealed class ConsoleText(Encoding codePage)
     public byte[] Read(ReadOnlySpan<byte> piece, bool isLast)
     {
         ReadOnlySpan<byte> rest = [.. begun, .. piece];
-        var (utf8, text) = (new List<byte>(rest.Length), new char[codePage.GetMaxCharCount(rest.Length) + 1]);
+        var utf8 = new List<byte>(rest.Length);
+        if (codePage.GetMaxCharCount(rest.Length) is var most && most > text.Length) text = new char[most];
         for (begun = []; !rest.IsEmpty;)
         {
             var line = rest.IndexOf((byte)'\n') is >= 0 and var end ? rest[..(end + 1)] : rest;

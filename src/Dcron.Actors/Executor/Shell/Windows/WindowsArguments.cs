@@ -12,6 +12,6 @@ public static partial class WindowsArguments
         ? argument
         : $"\"{BackslashesBeforeQuote().Replace(argument, "$0$0").Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 
-    [GeneratedRegex("""(?<!\\)(?>\\+)(?="|\z)""")]
+    [GeneratedRegex("""(?<!\\)(?>\\+)(?="|\z)""", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex BackslashesBeforeQuote();
 }
