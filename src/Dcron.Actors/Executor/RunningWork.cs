@@ -57,7 +57,10 @@ internal sealed class RunningWork(Runners runners, OutputCopier copier, DcronSet
     private void Begin(ArmedAttempt attempt, ValueTask<RunEnd>? begun)
     {
         var output = new OutputBuffer(settings.OutputLimit);
-        var run = new Run(attempt, settings.NodeName, output, clock, pid => began(attempt.Id, pid)) { TraceParent = settings.Traces?.TraceParentOf(attempt.Id) };
+        var run = new Run(attempt, settings.NodeName, output, clock, pid => began(attempt.Id, pid))
+        {
+            TraceParent = settings.Traces?.TraceParentOf(attempt.Id),
+        };
         var work = new Work();
         running.Add(attempt.Id, work);
         Outputs[attempt.Id] = output;

@@ -33,7 +33,7 @@ internal static class ShippedQueries
     {
         const string grouping = @"\b(?:by|on) \(([^)]*)\)";
         var labels = Find(query, grouping).SelectMany(m => m[1].Split(", ")).Concat(Find(texts, @"(?:\{\{|\$labels\.)(\w+)").Select(m => m[1])).ToList();
-        var bare = Regex.Replace(query, $@"{grouping}|\[[^]]*\]|\w+\(|\b(sum|min|max|and)\b|, job\)", " ", RegexOptions.None, Regex.InfiniteMatchTimeout);
+        var bare = Regex.Replace(query, $@"{grouping}|\[[^]]*\]|\w+\(|\b(sum|min|max|and)\b|, job\)", " ", RegexOptions.ExplicitCapture, TimeSpan.FromHours(1));
         return
             from metric in Find(bare, @"([a-z]\w*)(\{[^}]*\})?")
             let series = scraped.Split('\n').Where(line => line.StartsWith(metric[1] + "{", StringComparison.Ordinal)).ToList()
