@@ -1,0 +1,107 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Dcron.Actors.Telemetry;
+using Dcron.Actors.Tests.Scheduler;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Tests.Telemetry;
+
+public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTest(output)
+{
+    private readonly ConcurrentQueue<Activity> spans = [];
+
+    // Nodes of two releases must agree on them.
+    [Fact]
+    public void Ids_are_those_that_sha256sum_gives()
+    {
+        Assert.Equal("00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-01", new ExecutionTraces("prod", 1).TraceParentOf(AttemptOf("backup")));
+        Assert.Equal("00-eb2440ae55e3c3d1f5540aa5fc9c1bc2-c0303920b2191681-00", new ExecutionTraces("prod", 0).TraceParentOf(AttemptOf("backup")));
+    }
+
+    [Fact]
+    public void A_smaller_ratio_samples_a_part_of_what_a_larger_one_does()
+    {
+        Assert.Empty(SampledBy(0));
+        Assert.InRange(SampledBy(0.1).Count, 160, 240);
+        Assert.ProperSubset(SampledBy(0.5), SampledBy(0.1));
+        Assert.Equal(2000, SampledBy(1).Count);
+
+        static HashSet<int> SampledBy(double ratio) =>
+            [.. Enumerable.Range(0, 2000).Where(i => new ExecutionTraces("prod", ratio).Sample(AttemptOf($"j{i}").Execution) is not null)];
+    }
+
+    [Fact]
+    public async Task The_next_term_ends_the_same_trace_and_tells_nothing_twice()
+    {
+        using var listener = Listen();
+        var first = await StartAsync();
+        var attempt = (await ArmedAsync(first, Job("backup"))).Id;
+        var second = await TakeOverAsync(first);
+        Ready(second, new LedgerEntry(attempt, LedgerPhase.Running, Due));
+        await AdvanceToAsync(second, Due.AddSeconds(1));
+
+        Report(second, Finished(attempt, Outcome.Failed, Due), Finished(attempt, Outcome.Failed, Due));
+
+        var trace = await TraceAsync(attempt);
+        Assert.Equal(["plan 1", "persist 1", "run 2", "end 2", "job backup 2"], trace.Select(span => $"{span.DisplayName} {span.GetTagItem("dcron.term")}"));
+        var (run, root) = (trace[2], trace[^1]);
+        Assert.All(trace[..^1], span => Assert.Equal((root.TraceId, root.SpanId), (span.TraceId, span.ParentSpanId)));
+        Assert.Equal((default, ActivityStatusCode.Error, TimeSpan.FromSeconds(16)), (root.ParentSpanId, root.Status, root.Duration));
+        Assert.Equal(Settings.Traces!.TraceParentOf(attempt), $"00-{run.TraceId}-{run.SpanId}-01");
+    }
+
+    [Fact]
+    public async Task A_steady_job_is_traced_as_any_other()
+    {
+        using var listener = Listen();
+        var partition = await StartAsync();
+        Ready(partition);
+        await PutAsync(partition, Job("tick", "* * * * * *"));
+        var attempts = Enumerable.Range(1, 16).Select(i => new AttemptId(ExecutionId.Scheduled(JobId.Of("tick"), Noon.AddSeconds(i)), "n1", 1)).ToList();
+        foreach (var attempt in attempts)
+        {
+            await AdvanceToAsync(partition, attempt.Execution.Due);
+            Report(partition, Finished(attempt, Outcome.Succeeded, attempt.Execution.Due));
+            await FindAsync(partition, "tick");
+        }
+
+        foreach (var attempt in attempts)
+            Assert.Equal(["plan", "persist", "run", "end", "job tick"], (await TraceAsync(attempt)).Select(span => span.DisplayName));
+    }
+
+    [Fact]
+    public void What_was_lost_has_the_span_that_its_work_was_told_of_and_what_was_taken_back_says_so()
+    {
+        using var listener = Listen();
+        var (round, lost, later) = (new RoundSpans(Settings.Traces!), AttemptOf("lost"), Due.AddSeconds(20));
+        round.Note(null, new JobEvent.AttemptFinished(lost.Execution.Job, later, lost, new AttemptResult(Outcome.Lost, null, "why", null, later)));
+        round.Note(null, new JobEvent.AttemptDisarmed(JobId.Of("paused"), later, AttemptOf("paused")));
+        Assert.Empty(spans);
+
+        round.Tell(term: 1, TimeSpan.Zero, later);
+
+        Assert.Equal([("run", "Lost"), ("disarm", null)], spans.Select(span => (span.DisplayName, span.StatusDescription)));
+        Assert.Contains($"-{spans.First().SpanId}-", Settings.Traces!.TraceParentOf(lost));
+    }
+
+    private async Task<List<Activity>> TraceAsync(AttemptId attempt)
+    {
+        var trace = spans.Where(span => span.GetTagItem("dcron.execution") as string == attempt.Execution.ToString());
+        await AwaitConditionAsync(() => trace.Any(span => span.ParentSpanId == default), TimeSpan.FromSeconds(60), TimeSpan.FromMilliseconds(20));
+        return [.. trace];
+    }
+
+    private ActivityListener Listen()
+    {
+        Settings = Settings with { Traces = new ExecutionTraces("prod", 1) };
+        var listener = new ActivityListener
+        {
+            ShouldListenTo = source => source.Name == ExecutionTraces.Name,
+            Sample = (ref _) => ActivitySamplingResult.AllDataAndRecorded,
+            ActivityStopped = spans.Enqueue,
+        };
+        ActivitySource.AddActivityListener(listener);
+        return listener;
+    }
+}
