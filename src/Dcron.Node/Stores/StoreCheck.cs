@@ -141,6 +141,12 @@ internal static class StoreCheck
             await PrepareSqliteAsync(connection, cancel);
             return null;
         }
+        // SQLite calls it an I/O error when the index of its log finds no room.
+        catch (SqliteException e) when (e.SqliteExtendedErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_IOERR_SHMSIZE)
+        {
+            var file = new SqliteConnectionStringBuilder(store.ConnectionString).DataSource;
+            throw new StartException(NodeExitCode.Store, $"The {what} cannot be opened: the disk of {file} is full. Make room, and start the node again.", e);
+        }
         catch (Exception e) when (e is DbException or ArgumentException or IOException or TimeoutException)
         {
             throw new StartException(NodeExitCode.Store, $"The {what} cannot be opened ({store.Provider}, {Secrets.HideInConnectionString(store.ConnectionString)}): {e.Message}", e);

@@ -77,13 +77,13 @@ public sealed class DebSpec
             .Replace("host1", "sandbox", StringComparison.Ordinal).Trim().Split('\n');
         await machine.DoAsync(string.Join('\n', forOthers[..^1]));
         await TicksAsync(machine);
-        await machine.UntilAsync($"{forOthers[^1]} | grep 'join sandbox:8081'");
+        await machine.UntilAsync($"line=$({forOthers[^1]}); $line --name second --data-dir /root/second --set akka.remote.dot-netty.tcp.port=4054");
 
         await machine.DoAsync("dpkg --unpack /media/dcron.deb; dpkg --remove dcron");
         await machine.FailAsync("readlink /proc/[0-9]*/exe | grep dcrond");
 
-        await machine.FailAsync("cat /dev/zero >/var/lib/dcron/filler");
-        Assert.Matches("(?s)cannot start.*its node is not ready", await machine.DoAsync("dpkg -i /media/dcron.deb"));
+        await machine.FailAsync("rm -f /var/lib/dcron/*-shm; cat /dev/zero >/var/lib/dcron/filler");
+        Assert.Matches("(?s)\ndcrond cannot start.*is full.*its node is not ready", await machine.DoAsync("dpkg -i /media/dcron.deb"));
     }
 
     [Fact]
