@@ -20,7 +20,8 @@ internal static class Layouts
 
         foreach (var platform in plan.Platforms) Merge(plan, platform);
         if (muslBorrows) BorrowForMusl(plan);
-        if (plan.IsForTests && Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is not null) Precompiled.CopyInto(plan.LayoutOf(Plan.ThisLinux));
+        if (plan.IsForTests && Environment.GetEnvironmentVariable("DCRON_PUBLISHED") is { } published)
+            Precompiled.CopyInto(plan.LayoutOf(Plan.ThisLinux), published);
     }
 
     // Where both have a library the node's stays, which is the same or a later one.

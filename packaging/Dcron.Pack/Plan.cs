@@ -5,7 +5,7 @@ namespace Dcron.Pack;
 
 /// <summary>What is to be packed, and where to.</summary>
 /// <param name="IsForTests">Only what tests can run, from the libraries that the solution's build has left, and as cheaply as can be.</param>
-internal sealed record Plan(string[] Platforms, bool IsForTests)
+internal sealed record Plan(string[] Platforms, string Output, bool IsForTests = false)
 {
     public static readonly string[] AllPlatforms = ["linux-x64", "linux-arm64", "linux-musl-x64", "osx-arm64", "win-x64"];
 
@@ -27,14 +27,12 @@ internal sealed record Plan(string[] Platforms, bool IsForTests)
     /// <summary>Takes the place of <see cref="Packages"/> when all is there.</summary>
     public string Unfinished => Path.Combine(Work, "packages");
 
-    private string Output => Path.GetFullPath(IsForTests ? "artifacts/for-tests" : "artifacts");
-
     /// <returns>Null: these are no arguments of this program.</returns>
     public static Plan? Of(string[] arguments) => arguments switch
     {
-        [] => new(AllPlatforms, IsForTests: false),
-        ["--for-tests"] => new([ThisLinux, "win-x64"], IsForTests: true),
-        _ => arguments.Except(AllPlatforms).Any() ? null : new([.. AllPlatforms.Intersect(arguments)], IsForTests: false),
+        [] => new(AllPlatforms, Path.GetFullPath("artifacts")),
+        ["--for-tests", var output] => new([ThisLinux, "win-x64"], Path.GetFullPath(output), IsForTests: true),
+        _ => arguments.Except(AllPlatforms).Any() ? null : new([.. AllPlatforms.Intersect(arguments)], Path.GetFullPath("artifacts")),
     };
 
     public static string? DebianArchitectureOf(string platform) => platform switch { "linux-x64" => "amd64", "linux-arm64" => "arm64", _ => null };

@@ -16,7 +16,9 @@ internal static class Packed
     {
         if (Environment.GetEnvironmentVariable("DCRON_PACKED") is { } packed) return Repository.PathOf(packed);
         var program = $"packaging/Dcron.Pack/bin/{new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name}/net10.0/Dcron.Pack.dll";
-        await new Command("dotnet", program, "--for-tests") { Patience = TimeSpan.FromMinutes(30) }.OutputAsync();
-        return Repository.PathOf("artifacts/for-tests");
+        var output = new Scratch(inMemory: true);
+        AppDomain.CurrentDomain.ProcessExit += (_, _) => output.Dispose();
+        await new Command("dotnet", program, "--for-tests", output.Folder) { Patience = TimeSpan.FromMinutes(30) }.OutputAsync();
+        return output.Folder;
     }
 }

@@ -9,7 +9,7 @@ public sealed class ImageSpec
     public async Task Runs_jobs_as_any_user_tells_its_health_and_stops_in_order()
     {
         Sandbox.SkipUnlessPossible();
-        using var layout = new Scratch();
+        using var layout = new Scratch(inMemory: true);
         await new Command("tar", "-xf", await Packed.PackageAsync("dcron-*.oci.tar"), "-C", layout.Folder).OutputAsync();
         var image = Read("manifest.json")[0]!;
         var config = Read((string)image["Config"]!)["config"]!;

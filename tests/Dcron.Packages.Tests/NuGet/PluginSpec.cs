@@ -25,7 +25,7 @@ public sealed partial class PluginSpec
     [Fact]
     public async Task Is_added_to_an_empty_project_and_does_what_its_manual_says()
     {
-        using var scratch = new Scratch();
+        using var scratch = new Scratch(inMemory: true);
         var package = await Packed.PackageAsync($"{Name}.*.nupkg");
         await ZipFile.ExtractToDirectoryAsync(package, scratch.PathOf("package"));
         var (open, guarded) = (NextUrl(), NextUrl());

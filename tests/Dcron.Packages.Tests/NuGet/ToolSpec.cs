@@ -8,7 +8,7 @@ public sealed class ToolSpec
     public async Task Is_installed_and_does_what_its_manual_says_with_a_node_from_the_archive()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The manual's lines are for a shell.");
-        using var scratch = new Scratch();
+        using var scratch = new Scratch(inMemory: true);
         var archive = await Packed.PackageAsync($"dcron-?.*-{RuntimeInformation.RuntimeIdentifier}.tar.gz");
         await new Command("tar", "-xf", archive, "--strip-components=1", "-C", scratch.Folder).OutputAsync();
         await Outside.DotnetAsync(scratch, "tool", "install", "dcron", "--tool-path", scratch.PathOf("tools"), "--source", await Packed.PackagesAsync());
