@@ -19,7 +19,7 @@ public sealed partial record JobState
 
     private JobState CancelBackfill(JobEvent.BackfillCancelled e) =>
         Backfill is { EndedAt: null } backfill
-            ? this with { Backfill = EndIfOver(backfill with { Cancelled = backfill.Left.Length, Left = [] }, e.At) }
+            ? this with { Backfill = EndIfOver(backfill with { Cancelled = backfill.Cancelled + backfill.Left.Length, Left = [] }, e.At) }
             : this;
 
     private static Backfill EndIfOver(Backfill backfill, DateTimeOffset at) =>
