@@ -14,13 +14,13 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
 
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-bench-").FullName;
     private readonly int[] ports = FreePorts.Next(2);
-    private readonly List<string> log = [];
+    private readonly List<string> log;
     private Process? process;
 
     /// <param name="settings">As for <c>--set</c>.</param>
-    public NodeUnderTest(IReadOnlyList<string> settings)
+    public NodeUnderTest(IReadOnlyList<string> settings, List<string>? log = null)
     {
-        Settings = settings;
+        (Settings, this.log) = (settings, log ?? []);
         var handler = new SocketsHttpHandler { MaxConnectionsPerServer = MaxConnections };
         handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => IsOwn(shown);
         Http = new HttpClient(handler) { BaseAddress = Endpoint, Timeout = TimeSpan.FromMinutes(5) };
@@ -69,8 +69,8 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
         Listen(process, Note);
     }
 
-    /// <summary>With the settings of this one, and a folder and ports of its own.</summary>
-    public NodeUnderTest Another() => new(Settings);
+    /// <summary>With the settings and the log of this one, and a folder and ports of its own.</summary>
+    public NodeUnderTest Another() => new(Settings, log);
 
     /// <summary>SIGTERM, and waits for the end.</summary>
     public async Task<TimeSpan> StopAsync()

@@ -25,7 +25,7 @@ internal static class Printing
         var others = report.OtherCores <= Disturbance.Tolerable ? "" : ": DISTURBED, measure again on a quiet machine";
         Console.WriteLine($"  other programs used {report.OtherCores:0.00} cores meanwhile{others}");
         if (report.NodeLog.Count == 0) return;
-        Console.WriteLine($"  the node logged {report.NodeLog.Count} lines, first:");
+        Console.WriteLine($"  the nodes logged {report.NodeLog.Count} lines, first:");
         foreach (var line in report.NodeLog.Take(LogLinesShown)) Console.WriteLine($"    {line}");
     }
 }

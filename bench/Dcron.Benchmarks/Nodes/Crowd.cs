@@ -25,6 +25,8 @@ internal sealed class Crowd(NodeUnderTest seed, int first, int count) : IDisposa
             UseShellExecute = false,
             RedirectStandardInput = true,
             RedirectStandardOutput = true,
+            // They stand for other machines, and are to take little of this one: each collection looks at a thread of every executor.
+            Environment = { ["DOTNET_GCgen0size"] = "10000000", ["DOTNET_TieredPGO"] = "0", ["DOTNET_ThreadPool_UnfairSemaphoreSpinLimit"] = "0" },
         })!;
 
     public int ProcessId => process.Id;

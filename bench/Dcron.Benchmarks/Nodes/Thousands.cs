@@ -16,10 +16,16 @@ internal sealed class Thousands(int executors, int jobs, Timing timing) : Scenar
         await schedulers.StartAsync();
         report.Add("without executors: RSS of the scheduler's node", Measures.ResidentMiB(schedulers.First.RunningId), "MiB");
         var since = Stopwatch.StartNew();
-        var crowds = Enumerable.Range(0, executors).Chunk(InAProcess).Select(some => new Crowd(node, some[0], some.Length)).ToList();
+        List<Crowd> crowds = [];
         try
         {
-            foreach (var crowd in crowds) await crowd.UntilGreetedAsync();
+            // One after the other: making them all at once would leave no processor to those that are in.
+            foreach (var some in Enumerable.Range(0, executors).Chunk(InAProcess))
+            {
+                crowds.Add(new Crowd(node, some[0], some.Length));
+                await crowds[^1].UntilGreetedAsync();
+            }
+
             await schedulers.UntilUpAsync(executors);
             report.Add("from their start until all are admitted", since.Elapsed.TotalSeconds, "s");
             await MeasureIdleAsync(schedulers, crowds, report);
