@@ -17,6 +17,10 @@ missing_packages() {
   [[ -x /usr/sbin/debootstrap ]] || echo debootstrap
   command -v umoci >/dev/null || echo umoci
   command -v groff >/dev/null || echo groff-base
+  # Windows, and the headers of both C libraries of Linux.
+  [[ $(uname -m) != x86_64 ]] || command -v wine >/dev/null || printf '%s\n' wine wine64
+  command -v musl-gcc >/dev/null || echo musl-tools
+  [[ -e /usr/include/spawn.h ]] || echo libc6-dev
   # The chaos program goes without these, with fewer faults.
   [[ -x /usr/sbin/ip || -x /sbin/ip || -x /bin/ip ]] || echo iproute2
   [[ -x /usr/sbin/nft || -x /sbin/nft ]] || echo nftables
@@ -77,5 +81,12 @@ fetch_crontabs() {
   done
 }
 
+# For build.ps1, and for jobs under wine.
+fetch_powershell() {
+  [[ -x artifacts/powershell/pwsh ]] || dotnet tool install --tool-path artifacts/powershell PowerShell --version 7.6.10 >/dev/null ||
+    echo "build.sh deps: PowerShell could not be fetched; the tests that need it will fail" >&2
+}
+
 install_packages
+fetch_powershell
 fetch_crontabs
