@@ -1,10 +1,9 @@
 # The one entry to building Dcron: ./build.ps1 run|test|explore|chaos|takeover|ci|bench|publish|pack|deps. The work is done by dotnet; build.sh has the same verbs.
-param([Parameter(Position = 0)][string]$Verb, [Parameter(ValueFromRemainingArguments)][string[]]$Rest)
+# No param(): PowerShell would take options such as -v for its own.
+$Verb = if ($args) { $args[0] } else { '' }
+$Rest = @($args | Select-Object -Skip 1)
 $ErrorActionPreference = 'Stop'
-Set-Location $PSScriptRoot
-$env:DOTNET_CLI_TELEMETRY_OPTOUT = 1
-$env:DOTNET_NOLOGO = 1
-if ($null -eq $Rest) { $Rest = @() }
+$Usage = 'usage: ./build.ps1 run|test|explore|chaos|takeover|ci|bench|publish|pack|deps [arguments]'
 
 function Assert-Done { if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE } }
 
@@ -51,25 +50,27 @@ function Ci {
 }
 
 function Explore {
-    $env:CsCheck_Time = if ($Rest) { $Rest[0] } else { 300 }
     Explore-With Dcron.Actors.Tests '*Keeps_its_promises_whatever_happens'
     Explore-With Dcron.Node.Tests '*Lists_agree_whatever_happens'
 }
 
 function Explore-With($Project, $Method) {
     dotnet build "tests/$Project" --configuration Release --verbosity quiet; Assert-Done
-    dotnet "tests/$Project/bin/Release/net10.0/$Project.dll" -explicit only -method $Method; Assert-Done
+    $env:CsCheck_Time = if ($Rest) { $Rest[0] } else { 300 }
+    $ending = if ($env:OS -eq 'Windows_NT') { '.exe' }
+    & "tests/$Project/bin/Release/net10.0/$Project$ending" -explicit only -method "$Method"; Assert-Done
+    $env:CsCheck_Time = $null
 }
 
 # It is made of Linux: signals, /proc and network namespaces.
 function Chaos {
-    if (-not $IsLinux) { Write-Error 'chaos runs on Linux only'; exit 2 }
+    if (-not $IsLinux) { Write-Warning 'chaos runs on Linux only'; exit 2 }
     bash ./build.sh chaos @Rest
     exit $LASTEXITCODE
 }
 
 function Takeover {
-    if (-not $IsLinux) { Write-Error 'takeover runs on Linux only'; exit 2 }
+    if (-not $IsLinux) { Write-Warning 'takeover runs on Linux only'; exit 2 }
     bash ./build.sh takeover @Rest
     exit $LASTEXITCODE
 }
@@ -77,7 +78,7 @@ function Takeover {
 # What is measured is what is shipped.
 function Bench {
     Publish
-    if ($Rest -contains 'peers') { dotnet publish bench/Dcron.Peers @how --output artifacts/Dcron.Peers }
+    if ($Rest -contains 'peers') { dotnet publish bench/Dcron.Peers @how --output artifacts/Dcron.Peers; Assert-Done }
     $env:DCRON_PUBLISHED = 'artifacts'
     dotnet run --configuration Release --project bench/Dcron.Benchmarks -- @Rest
     exit $LASTEXITCODE
@@ -91,14 +92,12 @@ function Publish-Node { dotnet publish src/Dcron.Node @how --output artifacts/dc
 function Publish {
     Publish-Node; Assert-Done
     dotnet publish src/Dcron.Cli @how --output artifacts/dcron; Assert-Done
+    dotnet publish src/Dcron.Connectors @how '-p:PublishReadyToRun=false' --output artifacts/connectors; Assert-Done
 }
 
-# For .NET 8 as well, which no other verb builds.
 function Pack {
-    Remove-Item -Recurse -Force -ErrorAction Ignore artifacts/packages
-    dotnet pack src/Akka.Persistence.Etcd --configuration Release --output artifacts/packages --verbosity quiet; Assert-Done
-    $env:AKKA_PERSISTENCE_ETCD_PACKAGES = Join-Path (Get-Location) 'artifacts/packages'
-    dotnet run --project tests/Akka.Persistence.Etcd.Tests --configuration Release -- -class '*PackageSpec'; Assert-Done
+    Spare-Processors
+    dotnet run --project packaging/Dcron.Pack --configuration Release -- @Rest; Assert-Done
 }
 
 function Deps {
@@ -107,16 +106,20 @@ function Deps {
     if ($missing) { Write-Warning "please install, for the tests that need them: $($missing -join ', ')" }
 }
 
-switch ($Verb) {
-    'run' { Run }
-    'test' { Test }
-    'explore' { Explore }
-    'chaos' { Chaos }
-    'takeover' { Takeover }
-    'ci' { Ci }
-    'bench' { Bench }
-    'publish' { Publish }
-    'pack' { Pack }
-    'deps' { Deps }
-    default { 'usage: ./build.ps1 run|test|explore|chaos|takeover|ci|bench|publish|pack|deps [arguments]'; exit 64 }
+# A script runs within the session of whoever calls it, who is to keep their folder and their variables.
+$before = [Environment]::GetEnvironmentVariables()
+Push-Location -LiteralPath $PSScriptRoot
+try {
+    $env:DOTNET_CLI_TELEMETRY_OPTOUT = 1
+    $env:DOTNET_NOLOGO = 1
+    if ($Verb -in 'run', 'test', 'explore', 'chaos', 'takeover', 'ci', 'bench', 'publish', 'pack', 'deps') { & $Verb }
+    elseif ($Verb -in 'help', '-h', '--help') { $Usage }
+    else { $Usage; exit 64 }
+    exit 0
+}
+finally {
+    Pop-Location
+    foreach ($variable in Get-ChildItem env:) {
+        if ($variable.Value -cne $before[$variable.Name]) { Set-Item -LiteralPath "env:$($variable.Name)" $before[$variable.Name] }
+    }
 }
