@@ -35,7 +35,7 @@ internal static class Catalogue
         new("executors", "2,000 fires a second on 3, 10 and 100 executor processes, with three scheduler nodes", $"{Timed} --nodes",
             s => s.Jobs(20, 2000).Select(jobs => new Executors(s.Nodes(1, 3, 10, 100), jobs, s.Timing(16, 8))), OnlyByName: true),
         new("links", "5,000 simulated executors on real links: memory and CPU of the scheduler nodes, lists, a takeover", $"{Timed} --nodes",
-            s => s.Nodes(20, 5000).SelectMany(nodes => s.Jobs(20, 2000).Select(jobs => new Thousands(nodes, jobs, s.Timing(16, 10)))), OnlyByName: true),
+            s => s.Nodes(20, 5000).SelectMany(nodes => s.Jobs(20, 500).Select(jobs => new Thousands(nodes, jobs, s.Timing(16, 10)))), OnlyByName: true),
         new("pages", "the web UI with 100,000 jobs, and 50 pages open at once", Timed,
             s => s.Jobs(2000, 100_000).Select(jobs => new Pages(jobs, s.Short ? 20 : 1000, s.Short ? 2 : 50, s.Timing(30, 30))), OnlyByName: true),
         new("apply-etcd", "apply --store etcd", "--jobs",
