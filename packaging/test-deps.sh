@@ -6,8 +6,6 @@ missing_packages() {
   command -v etcdutl >/dev/null || command -v etcdctl >/dev/null || echo etcd-client
   compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || echo postgresql
   command -v chromium >/dev/null || echo chromium
-  [[ -x /usr/sbin/nats-server ]] || echo nats-server
-  [[ -x /usr/lib/rabbitmq/bin/rabbitmq-server ]] || echo rabbitmq-server
   command -v chromium-headless-shell >/dev/null || echo chromium-headless-shell
   [[ -x /usr/sbin/nats-server ]] || echo nats-server
   [[ -x /usr/lib/rabbitmq/bin/rabbitmq-server ]] || echo rabbitmq-server

@@ -13,7 +13,8 @@ internal static class Dotnet
     public static async Task<string?> RunAsync(string name, params string[] arguments)
     {
         var path = Path.Combine(TestProject.Results, name.Split(' ')[0] + ".log");
-        using var process = Process.Start(new ProcessStartInfo("dotnet", arguments) { RedirectStandardOutput = true, RedirectStandardError = true })!;
+        using var process = Process.Start(
+            new ProcessStartInfo("dotnet", arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
         await using (var log = TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }))
         {
             var copied = Task.WhenAll(CopyAsync(process.StandardOutput, log), CopyAsync(process.StandardError, log));
