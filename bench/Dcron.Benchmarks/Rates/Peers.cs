@@ -5,7 +5,7 @@ internal sealed class Peers(int[] dcronSteps, Timing timing, bool isShort) : Sce
 {
     // Around what they keep on two cores, and on for larger machines.
     private static readonly int[] QuartzSteps = [500, 750, 1000, 1250, 1500, 2000, 2500, 3000, 4000, 6000, 10_000];
-    private static readonly int[] HangfireSteps = [50, 100, 150, 200, 300, 400, 600, 1000, 2000];
+    private static readonly int[] HangfireSteps = [10, 25, 50, 100, 150, 200, 300, 400, 600, 1000, 2000];
 
     public override string Title => $"peers: Quartz.NET, Hangfire and Dcron, {timing.Seconds} s at each step";
 
