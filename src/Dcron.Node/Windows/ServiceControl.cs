@@ -41,7 +41,16 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
 
     public async Task<string> StopAsync(CancellationToken cancel)
     {
-        if (await SettledAsync(cancel) != ServiceControllerStatus.Stopped) service.Stop(stopDependentServices: false);
+        const int cannotAcceptNow = 1061, notActive = 1062;
+        try
+        {
+            if (await SettledAsync(cancel) != ServiceControllerStatus.Stopped) service.Stop(stopDependentServices: false);
+        }
+        catch (InvalidOperationException e) when (e.InnerException is Win32Exception { NativeErrorCode: cannotAcceptNow or notActive })
+        {
+            // It is ending by itself.
+        }
+
         await UntilAsync(status => status == ServiceControllerStatus.Stopped, cancel);
         return $"The service {name} is stopped.";
     }
