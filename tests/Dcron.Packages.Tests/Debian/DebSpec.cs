@@ -87,6 +87,17 @@ public sealed class DebSpec
     }
 
     [Fact]
+    public async Task Starts_no_open_node_from_settings_that_were_left_behind()
+    {
+        Sandbox.SkipUnlessPossible();
+        await using var machine = await DebianMachine.WithSystemdAsync("""mkdir etc/dcron; echo 'include "single.conf"' >etc/dcron/node.conf""");
+
+        Assert.Contains("neither started nor enabled", await machine.DoAsync("dpkg -i --force-confold /media/dcron.deb"));
+        Assert.Matches("disabled\ninactive", await machine.FailAsync("systemctl is-enabled dcrond; systemctl is-active dcrond"));
+        Assert.EndsWith("enabled", await machine.DoAsync("update-rc.d dcrond enable && systemctl is-enabled dcrond"));
+    }
+
+    [Fact]
     public async Task Takes_over_from_the_release_before_that_was_installed_by_hand()
     {
         Sandbox.SkipUnlessPossible();

@@ -57,7 +57,9 @@ internal sealed class Wine : IAsyncDisposable
     /// <summary>Where a path of drive C is for the tests.</summary>
     public string PathOf(string path) => scratch.PathOf("drive_c" + path[2..].Replace('\\', '/'));
 
-    public Command Call(string program, params string[] arguments) => new("wine", [program, .. arguments]) { Folder = PathOf(Home), Variables = Variables };
+    // Where the tests were started in the background, Ctrl+C would be ignored.
+    public Command Call(string program, params string[] arguments) =>
+        new("env", ["--default-signal=INT", "wine", program, .. arguments]) { Folder = PathOf(Home), Variables = Variables };
 
     public Command Dcrond(params string[] arguments) => Call($@"{Programs}\dcrond.exe", arguments);
 
