@@ -12,6 +12,8 @@ internal static class BackupPages
     // All jobs of a page are restored at once, and fit among the thousand messages that are kept for the next scheduler.
     private const int MaxJobs = 500, MaxBytes = 512 * 1024;
 
+    private const int MaxUnderWay = 2000, BytesOfAnId = 200;
+
     public static object PageOf(this ReadBackup asked, Partition partition, DateTimeOffset now)
     {
         if (asked.Part == BackupPart.Trash)
@@ -26,12 +28,14 @@ internal static class BackupPages
         }
 
         var all = partition.Jobs.After(asked.After, MaxJobs).ToList();
-        var jobs = Fitting(all.Select(job => SavedJobs.Of(job, now)), BackupRows.SizeOf);
+        var jobs = Fitting(
+            all.Select(job => (Saved: SavedJobs.Of(job, now), UnderWay: SavedJobs.UnderWay(job, now).Take(MaxUnderWay).ToList())),
+            job => BackupRows.SizeOf(job.Saved) + (job.UnderWay.Count * BytesOfAnId));
         return new BackupPage
         {
-            Jobs = [.. jobs],
-            UnderWay = [.. all.Take(jobs.Count).SelectMany(job => SavedJobs.UnderWay(job, now).Take(1))],
-            Next = jobs.Count < all.Count ? jobs[^1].Name : null,
+            Jobs = [.. jobs.Select(job => job.Saved)],
+            UnderWay = [.. jobs.SelectMany(job => job.UnderWay)],
+            Next = jobs.Count < all.Count ? jobs[^1].Saved.Name : null,
         };
     }
 

@@ -15,7 +15,8 @@ namespace Dcron.Actors.Backups;
 public sealed partial class ClusterBackups
 {
     private const string Restorer = "backup restore";
-    private const string Unfinished = "The restore is not finished, and all jobs stay paused. Repeat it with the same backup.";
+    private const string Unfinished = "The restore is not finished, and all jobs stay paused. Repeat it with the same backup, and resume nothing before.";
+    private const string Unknown = "Repeat the restore if 'dcron cluster show' names its pause or there are no jobs; else it has finished, and jobs may run.";
 
     public async Task<Restored> RestoreAsync(BackupFile backup, RestoreWish wish, CancellationToken cancel)
     {
@@ -95,7 +96,7 @@ public sealed partial class ClusterBackups
         }
         catch (SchedulerUnavailableException e)
         {
-            throw new SchedulerUnavailableException($"{e.Message} {Unfinished}", e);
+            throw new SchedulerUnavailableException($"{e.Message} {Unknown}", e);
         }
 
         return kept.Count == 0 ? notes : notes.Append($"There already, and left as they are: {NameList.Some(kept)}.");

@@ -32,7 +32,7 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
         var first = await AskAsync<BackupPage>(new ReadBackup(BackupPart.Drains), cancel) with
         {
             Pauses = pauses,
-            Tokens = (await TokensAsync(cancel)).RemoveAll(token => token.Use != TokenUse.Api),
+            Tokens = WithoutSessions(await TokensAsync(cancel)),
             // Read twice: a job may name one that was made, or deleted, meanwhile.
             Calendars = [.. (await CalendarsAsync(cancel)).UnionBy(calendars, calendar => calendar.Name)],
         };
@@ -48,6 +48,15 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
             }
             while (asked.After is not null);
         }
+    }
+
+    // What a session has made is still revoked with the token behind that session.
+    private static ImmutableArray<AccessToken> WithoutSessions(ImmutableArray<AccessToken> tokens)
+    {
+        var sessions = tokens.Where(token => token.Use != TokenUse.Api).ToDictionary(session => session.Id, session => session.Parent);
+        return [.. tokens.Where(token => token.Use == TokenUse.Api).Select(token => token with { Parent = Behind(token.Parent) })];
+
+        string? Behind(string? id) => id is not null && sessions.TryGetValue(id, out var parent) ? Behind(parent) : id;
     }
 
     // An earlier scheduler would not answer, or restore jobs without their state; of a later one's jobs this node would drop fields.

@@ -84,7 +84,8 @@ internal static class BackupCommands
         }
         catch (Failure failure) when (failure is { ExitCode: ExitCode.Unreachable, Status: null })
         {
-            throw Failure.Unreachable($"The connection to {api.Endpoint} broke. If the restore had begun, all jobs stay paused: repeat this command.");
+            throw Failure.Unreachable($"The connection to {api.Endpoint} broke. "
+                + "Repeat the restore if 'dcron cluster show' names its pause or there are no jobs; else it has finished, and jobs may run.");
         }
     }
 

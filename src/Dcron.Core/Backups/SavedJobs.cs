@@ -12,8 +12,9 @@ public static class SavedJobs
 {
     public const string SkipReason = "the job was restored from a backup that is older than this due time; it may have run before the restore";
 
-    /// <summary>Executions that may have started. No restore starts them again.</summary>
-    public static IEnumerable<ExecutionId> UnderWay(JobState job, DateTimeOffset now) => job.Open.Where(open => open.Due <= now).Select(open => open.Id);
+    /// <summary>Executions that may have started, also of followers that are being told. No restore starts them again.</summary>
+    public static IEnumerable<ExecutionId> UnderWay(JobState job, DateTimeOffset now) => job.Open.Where(open => open.Due <= now).Select(open => open.Id)
+        .Concat(job.ParentOutbox.Undelivered.SelectMany(end => end.Followers, (end, follower) => new ExecutionId(follower, end.Due, end.Suffix)));
 
     /// <summary>The job without all that names nodes or messages: what is only armed goes back to the schedule, and the rest counts as settled.</summary>
     public static JobState Of(JobState job, DateTimeOffset now)
