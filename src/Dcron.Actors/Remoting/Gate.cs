@@ -54,6 +54,7 @@ internal sealed class Gate(NodeIdentity peer, NodeProcessId process)
 
     private string? RefuseRoles(IReadOnlyCollection<string> roles)
     {
+        if (peer.SharedPrefix() is not null) return "its certificate is a shared one, which is for linked executors; set dcron.node.connection = link there";
         var names = roles.Select(role => NodeRoles.NameOf([role])).OfType<string>().ToList();
         if (names is not [var name] || name != peer.Name) return $"it calls itself '{string.Join("', '", names)}'; set dcron.node.name = {peer.Name} there";
         return NodeRoles.PartsOf(roles).Except(peer.Roles).FirstOrDefault() is { } role

@@ -72,7 +72,8 @@ public sealed class Authority
     public X509Certificate2 Issue(PublicKey of, NodeIdentity identity, IEnumerable<string> hosts, DateTimeOffset now, TimeSpan lifetime)
     {
         var names = new SubjectAlternativeNameBuilder();
-        foreach (var host in hosts.Union(["localhost", "127.0.0.1", "::1"], StringComparer.OrdinalIgnoreCase))
+        // Those who share a certificate only dial, and must not pass for any server.
+        foreach (var host in identity.SharedPrefix() is not null ? [] : hosts.Union(["localhost", "127.0.0.1", "::1"], StringComparer.OrdinalIgnoreCase))
         {
             if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
             else names.AddDnsName(host);

@@ -67,7 +67,7 @@ internal static class CertifyVerb
             // The key stays, so that a revocation holds for all certificates that the node ever had.
             using var key = File.Exists(file) ? TrustException.Reading(file, Pem.Key) : Authority.NewKey();
             var identity = new NodeIdentity(OwnCertificates.ClusterId, node.Split('.')[0], []);
-            using var certificate = authority.Issue(new PublicKey(key), identity, identity.SharedPrefix() is null ? [node, .. more] : more, now, Lifetime);
+            using var certificate = authority.Issue(new PublicKey(key), identity, [node, .. more], now, Lifetime);
             return Pem.Of(certificate, key);
         }
     }

@@ -47,7 +47,7 @@ internal sealed class OwnCertificates(string folder, OwnCertificates.Source sour
             var uses = own.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
             var wrong = uses is not null && (uses[Chains.ServerUse.Value!] is null || uses[Chains.ClientUse.Value!] is null)
                 ? "it is not for both server and client use"
-                : read.Check(own, [], Host, now).Refusal;
+                : read.Check(own, [], read.IdentityOf(own)?.SharedPrefix() is null ? Host : null, now).Refusal;
             return wrong is null ? read : throw new TrustException($"other nodes would refuse a node with {Files.Certificate}: {wrong}");
         }
     }

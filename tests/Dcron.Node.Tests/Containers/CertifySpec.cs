@@ -81,6 +81,15 @@ public sealed class CertifySpec : IDisposable
     }
 
     [Fact]
+    public async Task A_shared_certificate_names_no_server()
+    {
+        await deployment.CertifyAsync("executor-*", "--address=cron.example.org");
+        var shared = (await deployment.Service("executor").LoadAsync()).Trust!.Certificate;
+
+        Assert.DoesNotContain(["cron.example.org", "localhost", "127.0.0.1"], host => Credentials.Names(shared, host));
+    }
+
+    [Fact]
     public void Of_a_shared_certificate_the_newest_is_listed_whoever_reports_last()
     {
         var now = DateTimeOffset.UnixEpoch;
