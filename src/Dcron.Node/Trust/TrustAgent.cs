@@ -31,7 +31,9 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
     {
         if (config.TrustFiles is not { Trust: var trust } files) return;
         if (RevocationOf(config) is { } revoked) throw new StartException(NodeExitCode.Configuration, revoked);
-        for (var round = 0; trust.Check(trust.Certificate, host: NodeAddress.HostOf(config.Given)).Refusal is { } unfit; round++)
+        // Nobody dials those who share a certificate.
+        var host = trust.Identity.SharedPrefix() is null ? NodeAddress.HostOf(config.Given) : null;
+        for (var round = 0; trust.Check(trust.Certificate, host: host).Refusal is { } unfit; round++)
         {
             try
             {
