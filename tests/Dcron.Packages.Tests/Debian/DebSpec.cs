@@ -93,7 +93,9 @@ public sealed class DebSpec
         await using var machine = await DebianMachine.WithSystemdAsync("""mkdir etc/dcron; echo 'include "single.conf"' >etc/dcron/node.conf""");
 
         Assert.Contains("neither started nor enabled", await machine.DoAsync("dpkg -i --force-confold /media/dcron.deb"));
-        Assert.Matches("disabled\ninactive", await machine.FailAsync("systemctl is-enabled dcrond; systemctl is-active dcrond"));
+        Assert.Contains("neither started nor enabled", await machine.DoAsync("dpkg-reconfigure dcron"));
+        Assert.Equal("disabled", await machine.FailAsync("systemctl is-enabled dcrond"));
+        Assert.Equal("inactive", await machine.FailAsync("systemctl is-active dcrond"));
         Assert.EndsWith("enabled", await machine.DoAsync("update-rc.d dcrond enable && systemctl is-enabled dcrond"));
     }
 
