@@ -151,6 +151,10 @@ public sealed class UiPage : IAsyncDisposable
     /// <summary>Asserts that whoever uses the keys sees where they are: a line around each link and button, a frame around each field.</summary>
     public async Task AssertFocusIsSeenAsync()
     {
+        // A dialog whose edges get the focus has the node move it back, a moment later: perhaps while the test types into another field.
+        await Page.EvaluateAsync("""
+            () => addEventListener('focus', window.keepFocus = e => e.target.matches?.('.mud-dialog-container div') && e.stopPropagation(), true)
+            """);
         await Page.Keyboard.PressAsync("Tab");
         var unseen = await Page.EvaluateAsync<string[]>("""
             () => {
@@ -168,6 +172,7 @@ public sealed class UiPage : IAsyncDisposable
                 .map(e => e.outerHTML.slice(0, 200));
             }
             """);
+        await Page.EvaluateAsync("() => removeEventListener('focus', window.keepFocus, true)");
         Assert.True(unseen.Length == 0, $"{Page.Url}\n{string.Join("\n", unseen)}");
     }
 
