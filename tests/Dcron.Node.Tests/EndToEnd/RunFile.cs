@@ -32,9 +32,6 @@ public sealed class RunFile(string path)
     public async Task<IReadOnlyList<JsonElement>> UnrunAsync(NodeProcess asked, Func<string> evidence)
     {
         var lines = Read();
-        var doubled = lines.GroupBy(l => l.Due).Where(g => g.Count() > 1).SelectMany(g => g).ToList();
-        Assert.True(doubled.Count == 0, $"Run twice: {string.Join("; ", doubled)}\n{evidence()}");
-
         var (first, last) = (lines.Min(l => l.Due), lines.Max(l => l.Due));
         var ran = lines.Select(l => l.Due).ToHashSet();
         // What is in doubt waits for its node to come back, and is settled then or a little later; its record follows.
@@ -48,6 +45,13 @@ public sealed class RunFile(string path)
                 return accounting.All(e => ran.Contains(e.Key) || e.Value.GetProperty("outcome").GetString() is not ("Open" or "Unknown"));
             },
             evidence);
+
+        // What was waited for may have run meanwhile.
+        lines = Read();
+        ran.UnionWith(lines.Select(l => l.Due));
+        var doubled = lines.GroupBy(l => l.Due).Where(g => g.Count() > 1).SelectMany(g => g).ToList();
+        Assert.True(doubled.Count == 0, $"Run twice: {string.Join("; ", doubled)}\n{evidence()}");
+
         var unrun = new List<JsonElement>();
         for (var due = first; due <= last; due = due.AddSeconds(1))
         {
