@@ -93,6 +93,8 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
     {
         await node.KillAsync();
         await UntilLoggedAsync(Asked, $"Node {node.Name} is taken out of the cluster: it has crashed");
+        // The list follows the log by a moment, and would show the dead process as the next one.
+        await UntilUpAsync("x");
         node.Restart();
         await UntilUpAsync("x y");
     }
