@@ -3,7 +3,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler;
 
-/// <summary>Definitions that wait until it is known which jobs run after which, or for a storage format, but no longer than whoever asked.</summary>
+/// <summary>Definitions that wait until it is known which jobs run after which, or for a storage format, until the request times out.</summary>
 internal sealed class WaitingPuts(TimeSpan patience)
 {
     private readonly List<(JobCommand.Put Put, IActorRef Asker, DateTimeOffset At)> puts = [];

@@ -87,6 +87,36 @@ public sealed class PartitionResultsSpec(ITestOutputHelper output) : PartitionTe
         Assert.Equal((AttemptOf("a", "n2"), armed.StartAt), (moved.Id, moved.StartAt));
     }
 
+    [Theory]
+    [InlineData(Outcome.Skipped)]
+    [InlineData(Outcome.Cancelled)]
+    [InlineData(Outcome.Failed)]
+    public async Task Records_an_attempt_that_its_executor_ended_before_the_start(Outcome outcome)
+    {
+        var partition = await StartAsync();
+        var armed = await ArmedAsync(partition, Job("a"));
+        var result = new AttemptResult(outcome, null, "not started", null, Due);
+
+        Report(partition, new Report.Finished(armed.Id, result));
+        await OrderAsync<Order.Acknowledge>(Link1);
+
+        var record = Assert.Single((await History.ExpectMsgAsync<RecordFromScheduler>()).Attempts);
+        Assert.Equal((armed.Id, result), (record.Id, record.Result));
+    }
+
+    [Fact]
+    public async Task Leaves_the_record_of_a_started_attempt_to_its_executor()
+    {
+        var partition = await StartAsync();
+        var armed = await ArmedAsync(partition, Job("a"));
+
+        Report(partition, Finished(armed.Id, Outcome.Failed, Due));
+        await OrderAsync<Order.Acknowledge>(Link1);
+        await SettledAsync(partition);
+
+        await NothingCameAsync(History);
+    }
+
     [Fact]
     public async Task Calls_lost_what_a_lost_node_may_have_started_once_it_has_not_come_back_for_a_while_and_tells_the_history()
     {

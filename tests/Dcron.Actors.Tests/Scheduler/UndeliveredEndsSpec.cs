@@ -43,7 +43,7 @@ public sealed class UndeliveredEndsSpec
         var partition = new Partition(DcronSettings.From(DcronSettings.Reference), NoLogger.Instance);
         var end = new JobEvent.ExecutionEnded(Parent, Noon.AddHours(1), ExecutionId.Scheduled(Parent, Noon.AddHours(1)), Outcome.Succeeded, "") { Followers = [Deaf] };
 
-        Effects.Record(partition, end, jobs.Find(Parent)!, byExecutor: false);
+        Effects.Record(partition, end, jobs.Find(Parent)!);
 
         var skip = Assert.Single(partition.Outbox.Unacknowledged.Skips);
         Assert.Equal((Deaf, Noon.AddSeconds(1), "after parent"), (skip.Job, skip.Through, skip.Schedule));

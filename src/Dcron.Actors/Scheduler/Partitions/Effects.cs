@@ -41,10 +41,9 @@ internal static class Effects
     public static void ArmFirst(Partition partition, JobState job, JobEvent.ExecutionPlanned e) =>
         partition.Nodes.Order(e.Attempts[0].On, new Order.Arm(Armed(job, e.Execution, e.Trigger, e.Attempts[0], e.At)));
 
-    /// <summary>Notes for the history what no executor will tell it.</summary>
+    /// <summary>Queues the history records that no executor is certain to deliver.</summary>
     /// <param name="job">The job before the event.</param>
-    /// <param name="byExecutor">The event is an executor's report: then the executor tells the history itself.</param>
-    public static void Record(Partition partition, JobEvent e, JobState job, bool byExecutor)
+    public static void Record(Partition partition, JobEvent e, JobState job)
     {
         switch (e)
         {
@@ -65,7 +64,8 @@ internal static class Effects
                     Request = inputs is null ? null : new RunRequest(Forced: false, inputs.Masked()),
                 });
                 break;
-            case JobEvent.AttemptFinished x when !byExecutor:
+            // An executor persists only the attempts that it started. Its record of any other is lost if its process ends.
+            case JobEvent.AttemptFinished { Result.StartedAt: null } x:
                 var open = job.Find(x.Attempt.Execution)!;
                 partition.Outbox.Add(new AttemptRecord(x.Attempt, open.Trigger, open.Revision, x.Result, "", 0, job.Definition.History)
                 {

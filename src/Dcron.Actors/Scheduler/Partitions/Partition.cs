@@ -43,7 +43,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public Dictionary<AttemptId, DateTimeOffset> Started { get; } = [];
 
     /// <summary>
-    /// What the history is owed: attempts that ended without an executor to report them, and skipped due times. Not journaled by
+    /// What the history is owed: attempts that ended without a known start, and skipped due times. Not journaled by
     /// itself: it follows from the events, is kept in snapshots, and may be sent again after a recovery, which the history does not mind.
     /// </summary>
     public HistoryOutbox Outbox { get; } = new();
@@ -173,7 +173,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
             if (before is not null) Closed.Note(before, e);
             Deleted.Note(before, e);
-            if (before is not null) Effects.Record(this, e, before, byExecutor: e is JobEvent.AttemptFinished { Result.StartedAt: not null });
+            if (before is not null) Effects.Record(this, e, before);
         }
     }
 
