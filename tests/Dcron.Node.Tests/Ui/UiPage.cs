@@ -63,7 +63,19 @@ public sealed class UiPage : IAsyncDisposable
         await UntilLiveAsync();
     }
 
-    public Task UntilLiveAsync() => Page.Locator("html[data-live]").WaitForAsync(new LocatorWaitForOptions { State = WaitForSelectorState.Attached });
+    public async Task UntilLiveAsync()
+    {
+        try
+        {
+            await Page.Locator("html[data-live]").WaitForAsync(new LocatorWaitForOptions { State = WaitForSelectorState.Attached });
+        }
+        catch (TimeoutException)
+        {
+            // A page that fails to open never reaches the test, which would dispose it.
+            await WriteEvidenceAsync();
+            throw;
+        }
+    }
 
     /// <summary>Waits until the page has gone there by itself; where it has not, what it says instead tells why. WaitForURLAsync would miss a page that goes while it begins to wait.</summary>
     /// <param name="address">Below the node's, without a slash before it; <c>*</c> is any text.</param>

@@ -1,3 +1,8 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
 namespace Dcron.Node.Tests.EndToEnd.Network;
 
 /// <summary>A network namespace with an address, and a home folder that no other machine is told of.</summary>
@@ -9,28 +14,48 @@ internal sealed record Machine(string Name, string Address, string Space, string
     public string[] Inside => ["ip", "netns", "exec", Space, "env", $"HOME={Home}", $"XDG_CONFIG_HOME={Home}"];
 }
 
-/// <summary>Machines at one bridge, by which the test reaches them, too. Needs root.</summary>
-internal sealed class Machines : IAsyncDisposable
+/// <summary>
+/// Machines at one bridge. Needs root. The bridge has a namespace of its own: whenever an address of the host changes, Chromium aborts
+/// the requests of the UI tests that run at the same time.
+/// </summary>
+internal sealed partial class Machines : IAsyncDisposable
 {
-    private readonly string bridge = $"dcm{Environment.ProcessId}";
-
     // Of the addresses that are set aside for tests of networks.
-    private readonly string subnet = $"198.18.{Environment.ProcessId % 256}";
+    private const string Subnet = "198.18.0";
+
+    private readonly string bridge = $"dcm{Environment.ProcessId}";
     private readonly List<Machine> all = [];
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("dcron-machines-").FullName;
 
     public async Task<Machine> AddAsync(string name)
     {
-        if (all.Count == 0) await IpAsync($"link add {bridge} up type bridge", $"addr add {subnet}.254/24 dev {bridge}");
+        if (all.Count == 0) await IpAsync($"netns add {bridge}", $"-n {bridge} link add br0 up type bridge", $"-n {bridge} addr add {Subnet}.254/24 dev br0");
         var space = $"{bridge}-{all.Count + 1}";
-        var machine = new Machine(name, $"{subnet}.{all.Count + 1}", space, Directory.CreateDirectory(Path.Combine(Folder, name)).FullName);
+        var machine = new Machine(name, $"{Subnet}.{all.Count + 1}", space, Directory.CreateDirectory(Path.Combine(Folder, name)).FullName);
         await IpAsync($"netns add {space}");
         all.Add(machine);
         await IpAsync(
-            $"link add {space} up master {bridge} type veth peer name eth0 netns {space}",
+            $"-n {bridge} link add {space} up master br0 type veth peer name eth0 netns {space}",
             $"-n {space} addr add {machine.Address}/24 dev eth0", $"-n {space} link set eth0 up", $"-n {space} link set lo up");
         return machine;
+    }
+
+    /// <summary>Connects an HTTP client to a machine, from the bridge's namespace.</summary>
+    public async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext request, CancellationToken cancel)
+    {
+        // A socket belongs to the namespace of the thread that creates it. A long-running task has a thread of its own, which ends with it.
+        var socket = await Task.Factory.StartNew(CreateSocket, cancel, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        try
+        {
+            await socket.ConnectAsync(IPAddress.Parse(request.DnsEndPoint.Host), request.DnsEndPoint.Port, cancel);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
     }
 
     /// <summary>kill -9 of all that runs there.</summary>
@@ -49,9 +74,23 @@ internal sealed class Machines : IAsyncDisposable
             await IpAsync($"netns del {machine.Space}");
         }
 
-        await ProgramRun.OfAsync(["ip", "link", "del", bridge]);
+        if (all.Count > 0) await IpAsync($"netns del {bridge}");
         await Folders.DeleteAsync(Folder);
     }
+
+    private Socket CreateSocket()
+    {
+        using var host = File.OpenHandle("/proc/thread-self/ns/net");
+        using var space = File.OpenHandle($"/run/netns/{bridge}");
+        Assert.Equal(0, SetNamespace(space, 0));
+        var socket = new Socket(AddressFamily.InterNetwork, SocketType.Stream, ProtocolType.Tcp);
+        // Threads that this one starts would inherit the namespace.
+        Assert.Equal(0, SetNamespace(host, 0));
+        return socket;
+    }
+
+    [LibraryImport("libc", EntryPoint = "setns")]
+    private static partial int SetNamespace(SafeFileHandle space, int kind);
 
     private static async Task IpAsync(params string[] commands)
     {

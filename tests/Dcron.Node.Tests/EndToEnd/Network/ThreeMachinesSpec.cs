@@ -90,7 +90,7 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
     private TestNode Start(Machine machine, params IEnumerable<string> variables)
     {
         // By the nodes' clock, so that a certificate which was not renewed is refused.
-        var tls = new SocketsHttpHandler { UseProxy = false };
+        var tls = new SocketsHttpHandler { UseProxy = false, ConnectCallback = network.ConnectAsync };
         tls.SslOptions.RemoteCertificateValidationCallback = (_, shown, _, _) => Chains.Problem((X509Certificate2)shown!, token!.Fingerprint!, [], Now) is null;
         var http = new HttpClient(tls) { BaseAddress = new Uri($"https://{machine.Address}:8080") };
         http.DefaultRequestHeaders.Authorization = new AuthenticationHeaderValue("Bearer", token!.Text);
