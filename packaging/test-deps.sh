@@ -46,7 +46,7 @@ missing_packages() {
     command -v groff >/dev/null || echo groff-base
     [[ $(uname -m) != x86_64 ]] || command -v wine >/dev/null || printf '%s\n' wine wine64
   fi
-  if wanted Dcron.Actors.Tests; then
+  if wanted Dcron.Runners.Tests; then
     # The headers of both C libraries of Linux.
     command -v musl-gcc >/dev/null || echo musl-tools
     [[ -e /usr/include/spawn.h ]] || echo libc6-dev

@@ -8,23 +8,27 @@ using Akka.Event;
 using Akka.Hosting;
 using Dcron.Actors.Client;
 using Dcron.Actors.Executor;
-using Dcron.Actors.Executor.Connectors;
-using Dcron.Actors.Executor.Shell;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.History;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Links.Hub;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Scheduler;
-using Dcron.Actors.Updates;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Watchdog;
 using Dcron.Actors.Wire;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 using Dcron.Core.Updates;
+using Dcron.Runners;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Connectors;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors;
 
@@ -53,8 +57,8 @@ public static class DcronHosting
             // A mediator that is not there from the start misses whatever is published before it is.
             DistributedPubSub.Get(system);
             var peers = new ClusterPeers(system);
-            var succession = system.ActorOf(Props.Create(() => new Succession($"/user/{SchedulerName}", $"/user/{ProxyName}")), "succession");
-            system.EventStream.Subscribe(succession, typeof(ListRules));
+            var succession = system.ActorOf(Props.Create(() => new SingletonFailover($"/user/{SchedulerName}", $"/user/{ProxyName}")), "succession");
+            system.EventStream.Subscribe(succession, typeof(MembershipMode));
             var membership = members is null ? null : StartMembership(system, settings, members, clock);
             Func<IEnumerable<string>> seeds = () => settings.Seeds;
             if (!roles.Contains(NodeRoles.Scheduler)) system.ActorOf(Props.Create(() => new OutsiderWatch(seeds, clock)), ClusterPeers.MembershipName);
@@ -78,8 +82,8 @@ public static class DcronHosting
             }
 
             var proxy = system.ActorOf(ClusterSingletonProxy.Props($"/user/{SchedulerName}", ClusterSingletonProxySettings.Create(system).WithRole(NodeRoles.Scheduler)), ProxyName);
-            var neighbours = new HubNeighbours(directory, system.ActorSelection($"/user/{ClusterPeers.HistoryName}"), proxy, membership);
-            hub?.SetResult(system.ActorOf(Props.Create(() => new HubActor(settings, neighbours, clock, new BootClock())), ClusterPeers.HubName));
+            var neighbours = new GatewayDependencies(directory, system.ActorSelection($"/user/{ClusterPeers.HistoryName}"), proxy, membership);
+            hub?.SetResult(system.ActorOf(Props.Create(() => new GatewayActor(settings, neighbours, clock, new BootClock())), ClusterPeers.HubName));
             registry.Register<DcronClient>(proxy);
             registry.Register<NodeDirectoryActor>(directory);
         });
@@ -112,7 +116,7 @@ public static class DcronHosting
         var cluster = Cluster.Get(system);
         var self = new ListedNode(new Incarnation(cluster.SelfUniqueAddress.Uid), settings.NodeName, NodeDirectoryActor.AddressOf(cluster.SelfAddress));
         var mayPause = system.Settings.Config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause");
-        var keeper = new ListKeeper(self, settings.ClusterName, settings.Seeds, () => Guid.NewGuid().ToString("n"), mayPause)
+        var keeper = new MembershipCoordinator(self, settings.ClusterName, settings.Seeds, () => Guid.NewGuid().ToString("n"), mayPause)
         {
             ChecksRevocations = settings.Trust is not null,
         };
@@ -131,7 +135,7 @@ public static class DcronHosting
         });
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "strike-off", async () =>
         {
-            if (!IsDowned()) await membership.Ask<StruckOff>(new StrikeOff(), StrikeOffWithin).ContinueWith(_ => Done.Instance, TaskScheduler.Default);
+            if (!IsDowned()) await membership.Ask<Deregistered>(new Deregister(), StrikeOffWithin).ContinueWith(_ => Done.Instance, TaskScheduler.Default);
             await store.DisposeAsync();
             return Done.Instance;
         });
@@ -152,9 +156,9 @@ public static class DcronHosting
     {
         // A node that cannot keep this file, or that runs already, fails at its start and not at its first job.
         StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log).Dispose();
-        var rules = NodeRules.Of(system.Settings.Config, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
-        var runners = Runners.All(rules, ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key)));
-        _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings, clock));
+        var rules = NodeRules.Of(RunnerSettings.Read(system.Settings.Config), Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
+        var runners = RunnerSet.All(rules, ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key)));
+        _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimit, clock));
         var executor = system.ActorOf(
             Props.Create(() => new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock())), ClusterPeers.ExecutorName);
         Draining.Register(system, executor, settings, clock);

@@ -1,10 +1,10 @@
 using System.Collections;
 using System.CommandLine;
+using Dcron.Core.Primitives;
 using Dcron.ManPages;
 using Dcron.Node.Configuration;
-using Dcron.Node.Dkron.Webhooks;
+using Dcron.Node.Hocon;
 using Dcron.Node.Setup;
-using Dcron.Node.Stores;
 using Dcron.Node.Windows;
 
 namespace Dcron.Node;

@@ -1,18 +1,19 @@
 using Akka.Actor;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
+using Dcron.Api.Ops;
+using Dcron.Core.Primitives;
 using Dcron.Node.Configuration;
 using Dcron.Node.Discovery;
-using Dcron.Node.Links;
+using Dcron.Node.Hosting;
 using Dcron.Node.Logging;
-using Dcron.Node.Ops;
-using Dcron.Node.Stores;
-using Dcron.Node.Stores.Copy;
-using Dcron.Node.Stores.Managed;
-using Dcron.Node.Stores.Sql;
 using Dcron.Node.Telemetry;
 using Dcron.Node.Trust;
 using Dcron.Node.Windows;
+using Dcron.Runners.Platform;
+using Dcron.Storage;
+using Dcron.Storage.Managed;
+using Dcron.Storage.Sql;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
@@ -28,8 +29,6 @@ internal static class NodeProcess
 
     private static readonly TimeSpan LastAnswers = TimeSpan.FromMilliseconds(500);
 
-    public static string Version => typeof(NodeProcess).Assembly.GetName().Version!.ToString(fieldCount: 3);
-
     public static async Task<NodeExitCode> RunAsync(NodeConfig config, Supervision? service)
     {
         ThreadPool.GetMinThreads(out var threads, out var forInput);
@@ -39,32 +38,33 @@ internal static class NodeProcess
         await using var log = NodeLog.Create(config, ring, ofService: service is not null, export?.Lines);
         export?.Start(log);
         log.Information(
-            "dcrond {Version:l} starts: node {Name:l}, roles {Roles:l}, data in {DataDir:l}", Version, config.Name, string.Join(", ", config.Roles), Path.GetFullPath(config.DataDir));
+            "dcrond {Version:l} starts: node {Name:l}, roles {Roles:l}, data in {DataDir:l}",
+            Release.Version, config.Name, string.Join(", ", config.Roles), Path.GetFullPath(config.DataDir));
         foreach (var warning in config.Warnings) log.Warning("{Warning}", warning);
         using var signals = new StopSignals(log, service?.Stop ?? default);
         try
         {
             DataFolderFormat.Check(config.DataDir);
-            await using var probes = config.Hocon.GetInt(ProbePort.PortKey) > 0 ? await ProbePort.OpenAsync(config) : null;
+            await using var probes = config.Hocon.GetInt(NodePorts.ProbePortKey) > 0 ? await ProbePort.OpenAsync(config) : null;
             using var certificate = config.Trust is { } trust ? new CertificateMeter(trust, TimeProvider.System) : null;
-            PortCheck.Run(config);
+            NodePorts.Check(config);
             await TrustAgent.PrepareAsync(config, log, signals.Told);
-            SqliteFolder.CheckStart(config);
-            await using var etcd = await ManagedEtcd.StartAsync(config, Revocations.Of(config), log, TimeProvider.System);
-            config = PostgreSqlStart.WithNamedSessions(config);
-            await using var abandoned = new AbandonedTransactions(config, log);
-            var check = () => StoreCheck.RunAsync(config, CancellationToken.None);
+            SqliteFolder.CheckStart(config.Storage);
+            await using var etcd = await ManagedEtcd.StartAsync(config.Storage, Revocations.Of(config.Storage), log, TimeProvider.System);
+            config = config.With(PostgreSqlStart.WithNamedSessions(config.Storage));
+            await using var abandoned = new AbandonedTransactions(config.Storage, log);
+            var check = () => StoreCheck.RunAsync(config.Storage, CancellationToken.None);
             foreach (var warning in await (etcd?.WhenItServesAsync(check, signals.Told) ?? check())) log.Warning("{Warning}", warning);
-            config = await PostgreSqlStart.WithTablesLeftAloneAsync(config, signals.Told);
-            using var sqlite = SqliteFolder.Hold(config);
+            config = config.With(await PostgreSqlStart.WithTablesLeftAloneAsync(config.Storage, signals.Told));
+            using var sqlite = SqliteFolder.Hold(config.Storage);
             await using var pods = config.FindsSeeds ? KubernetesPods.Open(config.Hocon) : null;
-            if (pods is not null) config = config with { SeedFinder = new SeedFinder(config, pods.ListAsync, log, TimeProvider.System) };
+            if (pods is not null) config = config with { SeedFinder = new SeedFinder(config.Seeds, config.Trust, pods.ListAsync, log, TimeProvider.System) };
             service?.Started();
             while (true)
             {
                 var (reason, cause) = await RunHostAsync(config, log, ring, probes, signals.Told);
                 var revoked = TrustAgent.RevocationOf(config);
-                if (reason is CoordinatedShutdown.ClusterDowningReason) revoked ??= await Farewell.AskIfRevokedAsync(config, Farewell.AskFor);
+                if (reason is CoordinatedShutdown.ClusterDowningReason) revoked ??= await RevocationNotice.AskIfRevokedAsync(config, RevocationNotice.AskFor);
                 if (revoked is not null)
                 {
                     config.TrustFiles?.SaveRevocation();
@@ -117,7 +117,7 @@ internal static class NodeProcess
         {
             case CoordinatedShutdown.ClusterDowningReason:
                 cause ??= "the cluster went on without this node (it was unreachable, or in the smaller part)";
-                log.Error("dcrond ends: {Cause:l}. {Advice:l}", cause, Farewell.AdviceTo(config));
+                log.Error("dcrond ends: {Cause:l}. {Advice:l}", cause, RevocationNotice.AdviceTo(config));
                 return NodeExitCode.Downed;
             case CoordinatedShutdown.ClusterJoinUnsuccessfulReason:
                 log.Error("dcrond ends: no seed node answered in time (akka.cluster.shutdown-after-unsuccessful-join-seed-nodes).");

@@ -1,9 +1,11 @@
 using System.Text;
-using Dcron.Actors.Executor.Shell;
+using Dcron.Core.Primitives;
 using Dcron.Node;
 using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
 using Dcron.Node.Logging;
 using Dcron.Node.Windows;
+using Dcron.Runners.Shell;
 using Microsoft.Extensions.Hosting.WindowsServices;
 using Serilog.Events;
 

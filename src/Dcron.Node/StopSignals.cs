@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Dcron.Core.Primitives;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;

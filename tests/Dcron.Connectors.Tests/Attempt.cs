@@ -1,10 +1,14 @@
 using System.Text.Json;
 using Akka.Configuration;
-using Dcron.Actors;
 using Dcron.Actors.Executor;
+using Dcron.Actors.Settings;
+using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Runners;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Output;
 
 namespace Dcron.Connectors.Tests;
 
@@ -23,8 +27,8 @@ internal sealed class Attempt
     {
         Assert.Equal("", Read(JsonSerializer.Serialize(work), out var job));
         var config = ConfigurationFactory.ParseString($"dcron.executor {{ {settings} }}").WithFallback(DcronSettings.Reference);
-        var rules = NodeRules.Of(config, name => name == "DCRON_SECRET_BUS" ? Password : null, Assert.Fail);
-        var runners = Runners.All(rules, new GrpcConnector(), new NatsConnector(), new RabbitMqConnector(), new KafkaConnector());
+        var rules = NodeRules.Of(RunnerSettings.Read(config), name => name == "DCRON_SECRET_BUS" ? Password : null, Assert.Fail);
+        var runners = RunnerSet.All(rules, new GrpcConnector(), new NatsConnector(), new RabbitMqConnector(), new KafkaConnector());
         End = runners.RunAsync(RunOf(job!, output), stop).AsTask().WaitAsync(Deadline, TimeProvider.System, CancellationToken.None);
     }
 

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using Dcron.Connectors.Tests.Servers;
-using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Connectors.Tests;
 

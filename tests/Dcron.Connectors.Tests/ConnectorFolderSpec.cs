@@ -1,6 +1,6 @@
-using Dcron.Actors.Executor.Connectors;
 using Dcron.Connectors.Tests.Servers;
 using Dcron.Core.Connectors;
+using Dcron.Runners.Connectors;
 
 namespace Dcron.Connectors.Tests;
 

@@ -1,12 +1,15 @@
 using Akka.Configuration;
-using Dcron.Actors;
 using Dcron.Actors.Executor;
-using Dcron.Actors.Executor.Allow;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Wire;
 using Dcron.Core.Connectors;
+using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Work;
+using Dcron.Runners;
+using Dcron.Runners.Output;
+using Dcron.Runners.Policy;
 
 namespace Dcron.Connectors.Tests;
 
@@ -77,15 +80,16 @@ public sealed class ConnectorWorkSpec
     [InlineData("""["*", "!nats://b"]""", false)]
     public void Needs_leave_for_each_of_its_servers(string urls, bool allowed)
     {
-        var allowance = new Allowance(ConfigurationFactory.ParseString($"dcron.executor.allow.urls = {urls}").WithFallback(DcronSettings.Reference), []);
+        var config = ConfigurationFactory.ParseString($"dcron.executor.allow.urls = {urls}").WithFallback(DcronSettings.Reference);
+        var policy = new ExecutionPolicy(RunnerSettings.Read(config), []);
 
-        Assert.Equal(allowed, Record.Exception(() => allowance.CheckWork(Attempt.RunOf(Job(Nats), new OutputBuffer()).Attempt)) is null);
+        Assert.Equal(allowed, Record.Exception(() => policy.CheckWork(Attempt.RunOf(Job(Nats), new OutputBuffer()).Attempt)) is null);
     }
 
     [Fact]
     public async Task Fails_on_a_node_without_the_connectors_which_says_what_to_do()
     {
-        var end = await Runners.All().RunAsync(Attempt.RunOf(Job(Nats), new OutputBuffer()), default);
+        var end = await RunnerSet.All().RunAsync(Attempt.RunOf(Job(Nats), new OutputBuffer()), default);
 
         Assert.Equal($"not allowed on node n1: nats work needs the connectors; {ConnectorTag.Remedy}", end.Reason);
     }

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
-using Dcron.Actors.Executor;
 using Dcron.Connectors.Protobuf;
 using Dcron.Connectors.Tests.Servers;
+using Dcron.Runners.Attempts;
 using Google.Protobuf;
 using Google.Protobuf.Reflection;
 

@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.Connectors.Tests.Servers;
-using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Connectors.Tests;
 

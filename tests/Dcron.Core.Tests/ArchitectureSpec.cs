@@ -3,17 +3,23 @@ using System.Xml.Linq;
 
 namespace Dcron.Core.Tests;
 
-/// <summary>Arrows point to Core; only Node knows a storage plugin; nobody refers to Node or Cli, or sideways.</summary>
+/// <summary>The layers of docs/developing.md. FolderCyclesSpec checks the folders within each project.</summary>
 public sealed class ArchitectureSpec
 {
     private static readonly Dictionary<string, string[]> Allowed = new()
     {
-        ["Dcron.Core"] = [],
-        ["Dcron.Actors"] = ["Dcron.Core"],
-        ["Dcron.Cli"] = ["Dcron.Core"],
-        ["Dcron.Connectors"] = ["Dcron.Core"],
-        ["Dcron.Node"] = ["Dcron.Actors", "Dcron.Core", "Akka.Persistence.Etcd"],
         ["Akka.Persistence.Etcd"] = [],
+        ["Dcron.Core"] = [],
+        ["Dcron.Contracts"] = [],
+        ["Dcron.Connectors"] = ["Dcron.Core"],
+        ["Dcron.Cli"] = ["Dcron.Core", "Dcron.Contracts"],
+        ["Dcron.Runners"] = ["Dcron.Core"],
+        ["Dcron.Actors"] = ["Dcron.Runners"],
+        ["Dcron.Storage"] = ["Dcron.Actors", "Akka.Persistence.Etcd"],
+        ["Dcron.Application"] = ["Dcron.Actors", "Dcron.Contracts"],
+        ["Dcron.Api"] = ["Dcron.Application"],
+        ["Dcron.Ui"] = ["Dcron.Api"],
+        ["Dcron.Node"] = ["Dcron.Storage", "Dcron.Ui"],
     };
 
     private static readonly string[] StoragePlugins =
@@ -32,53 +38,45 @@ public sealed class ArchitectureSpec
         Assert.Subset(allowed!.ToHashSet(), referred);
     }
 
-    [Fact]
-    public void Keeps_Akka_and_ASP_NET_out_of_Core()
-    {
-        Assert.DoesNotContain(
-            References("Dcron.Core", "PackageReference"),
-            p => p.StartsWith("Akka", StringComparison.Ordinal) || p.StartsWith("Microsoft.AspNetCore", StringComparison.Ordinal));
-        Assert.Empty(References("Dcron.Core", "FrameworkReference"));
-        Assert.Equal("Microsoft.NET.Sdk", Project("Dcron.Core").Root!.Attribute("Sdk")!.Value);
-    }
-
-    [Theory, MemberData(nameof(Projects))]
-    public void Knows_a_storage_plugin_in_Node_alone(string project)
-    {
-        if (project is "Dcron.Node" or "Akka.Persistence.Etcd") return;
-
-        Assert.Empty(References(project, "PackageReference").Intersect(StoragePlugins));
-    }
-
     [Theory]
     [InlineData("Dcron.Core")]
-    [InlineData("Dcron.Actors")]
+    [InlineData("Dcron.Contracts")]
+    [InlineData("Dcron.Runners")]
+    [InlineData("Dcron.Connectors")]
     [InlineData("Dcron.Cli")]
-    public void Keeps_ASP_NET_in_Node(string project) =>
-        Assert.Equal("Microsoft.NET.Sdk", Project(project).Root!.Attribute("Sdk")!.Value);
+    public void Keeps_Akka_out(string project) =>
+        Assert.DoesNotContain(References(project, "PackageReference"), package => package.StartsWith("Akka", StringComparison.Ordinal));
 
-    // What stands in a project's folder itself puts the parts together, and knows them all.
+    [Theory, MemberData(nameof(Projects))]
+    public void Keeps_storage_drivers_in_Storage(string project) =>
+        Assert.True(project is "Dcron.Storage" or "Akka.Persistence.Etcd" || !References(project, "PackageReference").Intersect(StoragePlugins).Any());
+
+    [Theory, MemberData(nameof(Projects))]
+    public void Keeps_ASP_NET_in_the_adapters_and_the_host(string project) => Assert.Equal(
+        project is "Dcron.Api" or "Dcron.Ui" or "Dcron.Node",
+        References(project, "FrameworkReference").Any() || Project(project).Root!.Attribute("Sdk")!.Value != "Microsoft.NET.Sdk");
+
+    [Fact]
+    public void Keeps_the_host_thin() => Assert.InRange(
+        SourceTree.FilesIn(Path.Combine(SourceTree.Root, "src", "Dcron.Node")).Sum(file => File.ReadLines(file).Count()), 1, 10_000);
+
     [Theory]
     [InlineData("Dcron.Actors", "Google.Protobuf", "Wire")]
     [InlineData("Dcron.Actors", "Dcron.Actors.Wire.Proto", "Wire")]
-    [InlineData("Dcron.Node", "Npgsql", "Stores")]
-    [InlineData("Dcron.Node", "LinqToDB", "Stores")]
-    [InlineData("Dcron.Node", "Microsoft.Data.Sqlite", "Stores")]
-    [InlineData("Dcron.Node", "Etcdserverpb", "Stores")]
-    [InlineData("Dcron.Node", "MudBlazor", "Ui")]
-    [InlineData("Dcron.Node", "Microsoft.AspNetCore.Components", "Ui")]
-    [InlineData("Dcron.Node", "Dcron.Node.Ui", "Ui")]
     public void Uses_it_in_one_folder_alone(string project, string what, string folder) =>
-        Assert.All(UsersOf(what, project).Where(user => user.Contains('/')), user => Assert.StartsWith(folder + "/", user, StringComparison.Ordinal));
+        Assert.All(UsersOf(what, project), user => Assert.StartsWith(folder + "/", user, StringComparison.Ordinal));
 
-    // Executors are ordered by messages, and pages, APIs and rules for Dkron ask the client: none of them reaches into the scheduler.
     [Theory]
     [InlineData("Dcron.Actors/Executor", "Dcron.Actors.Scheduler")]
     [InlineData("Dcron.Actors/Executor", "Dcron.Actors.Client")]
-    [InlineData("Dcron.Node/Api", "Akka.Actor")]
-    [InlineData("Dcron.Node/Dkron", "Akka.Actor")]
-    [InlineData("Dcron.Node/Ui", "Akka.Actor")]
-    [InlineData("Dcron.Node/Ui", "Dcron.Node.Stores")]
+    [InlineData("Dcron.Api/Native", "Akka.Actor")]
+    [InlineData("Dcron.Api/Dkron", "Akka.Actor")]
+    [InlineData("Dcron.Ui", "Akka.Actor")]
+    [InlineData("Dcron.Node", "Npgsql")]
+    [InlineData("Dcron.Node", "LinqToDB")]
+    [InlineData("Dcron.Node", "Microsoft.Data.Sqlite")]
+    [InlineData("Dcron.Node", "Etcdserverpb")]
+    [InlineData("Dcron.Node", "MudBlazor")]
     [InlineData("Akka.Persistence.Etcd/Client", "Akka.Persistence.Etcd.Journal")]
     [InlineData("Akka.Persistence.Etcd/Journal", "Akka.Persistence.Etcd.Snapshot")]
     public void Does_not_know(string folder, string what) => Assert.Empty(UsersOf(what, folder));

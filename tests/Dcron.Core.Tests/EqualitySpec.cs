@@ -1,16 +1,15 @@
 using System.Collections.Immutable;
 using System.Reflection;
 using System.Runtime.CompilerServices;
-using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
 using Dcron.Core.Connectors;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Inputs;
-using Dcron.Core.Jobs;
-using Dcron.Core.Limits;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
-using Dcron.Core.Tests.Jobs;
+using Dcron.Core.Tests.Rules;
 using Dcron.Core.Trust;
 using Dcron.Core.Work;
 

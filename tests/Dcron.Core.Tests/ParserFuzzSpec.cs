@@ -1,8 +1,9 @@
 using System.Text;
 using System.Text.Json;
 using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests;

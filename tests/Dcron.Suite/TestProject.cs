@@ -15,7 +15,7 @@ internal sealed record TestProject(string Name, bool WithSystemTests)
 
     public Stage Stage => Name switch
     {
-        "Dcron.Actors.Tests" or "Dcron.Chaos.Tests" or "Dcron.Core.Tests" => Stage.BesideChaos,
+        "Dcron.Actors.Tests" or "Dcron.Chaos.Tests" or "Dcron.Core.Tests" or "Dcron.Runners.Tests" => Stage.BesideChaos,
         "Dcron.Node.Tests" => Stage.Alone,
         "Dcron.Packages.Tests" => Stage.Packages,
         _ => Stage.BesidePackages,

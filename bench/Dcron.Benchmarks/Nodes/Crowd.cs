@@ -5,10 +5,12 @@ using Akka.Actor;
 using Akka.Configuration;
 using Dcron.Actors;
 using Dcron.Actors.Executor;
-using Dcron.Actors.Links;
 using Dcron.Actors.Links.Dialling;
+using Dcron.Actors.Settings;
 using Dcron.Core.Links;
 using Dcron.Node.Configuration;
+using Dcron.Runners;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Benchmarks;
 
@@ -60,7 +62,7 @@ internal sealed class Crowd(NodeUnderTest seed, int first, int count) : IDisposa
         {
             var (settings, peers, clock) = (common with { NodeName = $"worker-{number:00000}" }, new LinkedPeers(), TimeProvider.System);
             var self = LinkHosting.NewProcess(settings, config.Tags.Add("pool", $"p{number % Pools}").Add("rack", $"r{number / 40}"));
-            var executor = system.ActorOf(Props.Create<ExecutorActor>(settings, self.Process, peers, new Runners(new NoopRunner()), clock, new BootClock()));
+            var executor = system.ActorOf(Props.Create<ExecutorActor>(settings, self.Process, peers, new RunnerSet(new NoopRunner()), clock, new BootClock()));
             var uplink = new Uplink(executor, peers, () => Greet(number), _ => Console.WriteLine($"{self.Name} was taken out"), _ => { });
             system.ActorOf(Props.Create<UplinkActor>(settings, new LinkCall(self, 0, 0), uplink, clock));
         }

@@ -17,7 +17,7 @@ internal sealed record ApiNode(string Name, Address Address, ICanTell Follower)
             .. from member in cluster.State.Members
                where member.HasRole(NodeRoles.Api)
                let address = member.Address == cluster.SelfAddress ? system.DeadLetters.Path.Address : member.Address
-               let follower = system.ActorSelection(new RootActorPath(address) / "user" / TokenFollower.Name)
+               let follower = system.ActorSelection(new RootActorPath(address) / "user" / TokenSubscriber.Name)
                select new ApiNode(NodeRoles.NameOf(member.Roles) ?? member.Address.ToString(), address, follower),
         ];
     }

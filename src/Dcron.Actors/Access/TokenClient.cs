@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
 
 namespace Dcron.Actors.Access;
@@ -20,7 +20,7 @@ public sealed class TokenClient(IActorRef scheduler, TokenCopy copy, TimeSpan ti
         AskAsync<TokenAnswer>(command, "Whether the request was carried out is not known: look at the list of tokens.", cancel);
 
     public async Task RefreshAsync(CancellationToken cancel) =>
-        copy.Take(await AskAsync<TokensTold>(copy.Report(), "Without one this node cannot tell which tokens count. Ask again, or another node.", cancel));
+        copy.Take(await AskAsync<TokensUpdate>(copy.Report(), "Without one this node cannot tell which tokens count. Ask again, or another node.", cancel));
 
     private async Task<T> AskAsync<T>(object message, string then, CancellationToken cancel)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Collections.Immutable;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
 
 namespace Dcron.Actors.Access;
@@ -17,11 +18,11 @@ public sealed class TokenCopy(TimeProvider clock)
     /// <summary>Tokens were made or revoked. A handler must not wait.</summary>
     public event EventHandler? Changed;
 
-    public TokenBook Book => heard?.Book ?? TokenBook.Empty;
+    public TokenState Book => heard?.Book ?? TokenState.Empty;
 
     public bool IsGood => heard is { } last && clock.GetElapsedTime(last.At) < GoodFor;
 
-    /// <summary>As in <see cref="TokensTold.SharedKey"/>; empty: no keeper has been heard yet.</summary>
+    /// <summary>As in <see cref="TokensUpdate.SharedKey"/>; empty: no keeper has been heard yet.</summary>
     public ImmutableArray<byte> SharedKey => heard?.SharedKey ?? [];
 
     public void NoteUse(string id) => used.TryAdd(id, true);
@@ -30,17 +31,17 @@ public sealed class TokenCopy(TimeProvider clock)
     public FollowTokens Report() => new(heard?.Version ?? 0, [.. used.Keys.Where(id => used.TryRemove(id, out _))]);
 
     /// <summary>False: it is older than what is known, as the word of a keeper whose term is over.</summary>
-    public bool Take(TokensTold told)
+    public bool Take(TokensUpdate told)
     {
         lock (gate)
         {
             // Where nothing but older ones come for long, the journal was restored.
             if ((told.Version < heard?.Version && IsGood) || (told.All is null && told.Version != heard?.Version)) return false;
-            heard = new Heard(told.Version, told.All is null ? Book : TokenBook.Empty.Apply(told.All), told.SharedKey, clock.GetTimestamp());
+            heard = new Heard(told.Version, told.All is null ? Book : TokenState.Empty.Apply(told.All), told.SharedKey, clock.GetTimestamp());
         }
         if (told.All is not null) Changed?.Invoke(this, EventArgs.Empty);
         return true;
     }
 
-    private sealed record Heard(long Version, TokenBook Book, ImmutableArray<byte> SharedKey, long At);
+    private sealed record Heard(long Version, TokenState Book, ImmutableArray<byte> SharedKey, long At);
 }

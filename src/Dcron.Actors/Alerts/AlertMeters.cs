@@ -32,7 +32,7 @@ public sealed class AlertMeters : IDisposable
 
     public void Dispose() => gauges.Dispose();
 
-    internal void Note(AlertBook book) => (open, owed) = (book.Watches.Values.Sum(w => w.Open.Length), book.Deliveries.Values.Count(d => !d.IsOver));
+    internal void Note(AlertState book) => (open, owed) = (book.Watches.Values.Sum(w => w.Open.Length), book.Deliveries.Values.Count(d => !d.IsOver));
 
     private static KeyValuePair<string, object?> Tag(string name, string value) => new(name, value);
 }

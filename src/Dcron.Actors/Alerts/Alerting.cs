@@ -5,10 +5,10 @@ namespace Dcron.Actors.Alerts;
 
 /// <summary>What a node gives its scheduler so that people are told.</summary>
 /// <param name="Client">Asked for once the actor system is up.</param>
-public sealed record Alerting(AlertPolicy Policy, IAlertPost Post, Func<IDcronClient> Client);
+public sealed record Alerting(AlertPolicy Policy, IAlertSender Post, Func<IDcronClient> Client);
 
 /// <summary>Brings messages to their channels.</summary>
-public interface IAlertPost
+public interface IAlertSender
 {
     /// <summary>One try, which has a deadline. What goes wrong is in the receipt.</summary>
     Task<Receipt> SendAsync(AlertMessage message, CancellationToken cancel);

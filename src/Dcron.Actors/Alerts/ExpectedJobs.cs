@@ -1,13 +1,15 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Alerts;
 
 /// <summary>The jobs of which something is expected, and what is needed to judge that: their last runs, and what was due before their deadline.</summary>
-internal sealed class ExpectedJobs(PartitionSights partitions, Func<IDcronClient> client)
+internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronClient> client)
 {
     private const int ReadsInLook = 50;
 
@@ -18,7 +20,7 @@ internal sealed class ExpectedJobs(PartitionSights partitions, Func<IDcronClient
     public void Forget(JobId job) => jobs.Remove(job);
 
     /// <summary>Reads the history of those that have ended since it was last read; who has waited longest goes first.</summary>
-    public IEnumerable<Func<CancellationToken, Task>> Reads(IEnumerable<JobSight> sights, DateTimeOffset now) =>
+    public IEnumerable<Func<CancellationToken, Task>> Reads(IEnumerable<JobAlertFacts> sights, DateTimeOffset now) =>
         sights.Where(job => job.Definition.Expect is not { StartsWithin: null, RunsAtMost: null, RunsAtLeast: null })
             .Select(job => (Job: job, Known: KnownOf(job.Name)))
             .Where(x => x.Known.Through != x.Job.Last.FirstOrDefault())
@@ -26,7 +28,7 @@ internal sealed class ExpectedJobs(PartitionSights partitions, Func<IDcronClient
             .Take(ReadsInLook)
             .Select(x => (Func<CancellationToken, Task>)(cancel => ReadAsync(x.Job, x.Known, now, cancel)));
 
-    public async Task<JobSight> CompleteAsync(JobSight job, DateTimeOffset now, CancellationToken cancel)
+    public async Task<JobAlertFacts> CompleteAsync(JobAlertFacts job, DateTimeOffset now, CancellationToken cancel)
     {
         if (job.Definition.Expect == Expectations.None)
         {
@@ -43,7 +45,7 @@ internal sealed class ExpectedJobs(PartitionSights partitions, Func<IDcronClient
 
     private Known KnownOf(JobId job) => jobs.TryGetValue(job, out var known) ? known : jobs[job] = new Known();
 
-    private async Task ReadAsync(JobSight job, Known known, DateTimeOffset now, CancellationToken cancel)
+    private async Task ReadAsync(JobAlertFacts job, Known known, DateTimeOffset now, CancellationToken cancel)
     {
         known.ReadAt = now;
         // The list begins with those that are open, and not all others are successes.
@@ -53,10 +55,10 @@ internal sealed class ExpectedJobs(PartitionSights partitions, Func<IDcronClient
         known.Through = job.Last.FirstOrDefault();
     }
 
-    private async Task<Dictionary<JobId, JobSight>> UpstreamAsync(JobSight job, CancellationToken cancel)
+    private async Task<Dictionary<JobId, JobAlertFacts>> UpstreamAsync(JobAlertFacts job, CancellationToken cancel)
     {
-        Dictionary<JobId, JobSight> found = [];
-        for (List<JobSight> level = [job]; level.Count > 0;)
+        Dictionary<JobId, JobAlertFacts> found = [];
+        for (List<JobAlertFacts> level = [job]; level.Count > 0;)
         {
             var parents = level.Select(step => step.Definition.Schedule).OfType<AfterSchedule>().SelectMany(after => after.Jobs);
             level = [.. (await partitions.ReadAsync(parents, cancel)).Values.Where(parent => found.TryAdd(parent.Name, parent))];

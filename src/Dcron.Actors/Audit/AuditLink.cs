@@ -1,5 +1,5 @@
 using Akka.Actor;
-using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Audit;
 
 namespace Dcron.Actors.Audit;

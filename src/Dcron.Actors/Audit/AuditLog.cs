@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using Akka.Event;
-using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Audit;
-using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Audit;
 

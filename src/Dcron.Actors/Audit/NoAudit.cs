@@ -1,5 +1,5 @@
 using Dcron.Core.Audit;
-using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Audit;
 

@@ -4,6 +4,8 @@ using Dcron.Actors.Wire;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Backups;
 
@@ -42,7 +44,7 @@ internal static class BackupPages
         };
     }
 
-    public static BackupPage Troubles(AlertBook book, JobId? after)
+    public static BackupPage Troubles(AlertState book, JobId? after)
     {
         var left = book.Watches.Values.Where(watch => watch is { IsOfJob: true, Open.IsEmpty: false } && string.CompareOrdinal(watch.Key, after?.Value) > 0);
         var next = left.OrderBy(watch => watch.Key, StringComparer.Ordinal).Take(AlertsShown.MaxShown + 1).ToList();

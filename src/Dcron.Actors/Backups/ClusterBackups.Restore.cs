@@ -1,13 +1,11 @@
-using Dcron.Actors.Client;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
-using Dcron.Core.Calendars;
-using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Backups;
 
@@ -19,7 +17,7 @@ public sealed partial class ClusterBackups
     private const string Unfinished = "The restore is not finished, and all jobs stay paused. Repeat it with the same backup, and resume nothing before.";
     private const string Unknown = "Repeat the restore if 'dcron cluster show' names its pause or there are no jobs; else it has finished, and jobs may run.";
 
-    public async Task<Restored> RestoreAsync(BackupFile backup, RestoreWish wish, CancellationToken cancel)
+    public async Task<Restored> RestoreAsync(BackupFile backup, RestoreRequest wish, CancellationToken cancel)
     {
         var (contents, underWay, pauseOfAll) = (new BackupContents(), new List<string>(), (PauseRule?)null);
         var tokens = new List<AccessToken>();
@@ -72,12 +70,12 @@ public sealed partial class ClusterBackups
 
     private async Task CheckRoomAsync(List<AccessToken> tokens, CancellationToken cancel)
     {
-        var book = TokenBook.Empty.Apply(new TokenEntry(await TokensAsync(cancel), []));
+        var book = TokenState.Empty.Apply(new TokenEntry(await TokensAsync(cancel), []));
         if (TokenRules.Decide(book, new TokenCommand.Restore([.. tokens]), clock.Now()).Answer.Refusal is { } why) throw new BackupRefusedException(why);
     }
 
     /// <param name="then">What takes the place of the mark; null: jobs run.</param>
-    private async Task<IEnumerable<string>> WriteAsync(BackupFile backup, RestoreWish wish, string mark, SetPause? then, CancellationToken cancel)
+    private async Task<IEnumerable<string>> WriteAsync(BackupFile backup, RestoreRequest wish, string mark, SetPause? then, CancellationToken cancel)
     {
         var (notes, kept) = (new HashSet<string>(), new List<string>());
         try
@@ -87,7 +85,7 @@ public sealed partial class ClusterBackups
             {
                 await WriteSharedAsync(page, cancel);
                 kept.AddRange((await Task.WhenAll(page.Jobs.Select(job => WriteAsync(job, wish, cancel)))).OfType<string>());
-                if (!page.Troubles.IsEmpty && (await AskAsync<AlertsShown>(new RestoreTroubles(page.Troubles), cancel)).Channels.IsEmpty)
+                if (!page.Troubles.IsEmpty && (await AskAsync<AlertsShown>(new RestoreIncidents(page.Troubles), cancel)).Channels.IsEmpty)
                     notes.Add("The open alerts are left out: this cluster has no channel for alerts.");
             }
 
@@ -119,7 +117,7 @@ public sealed partial class ClusterBackups
     }
 
     /// <returns>Its name, if a job of that name was there.</returns>
-    private async Task<string?> WriteAsync(JobState job, RestoreWish wish, CancellationToken cancel)
+    private async Task<string?> WriteAsync(JobState job, RestoreRequest wish, CancellationToken cancel)
     {
         var put = new JobCommand.Put(job.Definition) { Saved = job, CatchesUp = wish.CatchUp };
         try

@@ -1,12 +1,15 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Client;
-using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
 using Dcron.Core.Backups;
 using Dcron.Core.Calendars;
+using Dcron.Core.Health;
+using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Backups;
 

@@ -8,13 +8,13 @@ public interface IBackups
     Task<BackupFile> CreateAsync(CancellationToken cancel);
 
     /// <exception cref="InvalidDataException">A page cannot be read; nothing was changed.</exception>
-    Task<Restored> RestoreAsync(BackupFile backup, RestoreWish wish, CancellationToken cancel);
+    Task<Restored> RestoreAsync(BackupFile backup, RestoreRequest wish, CancellationToken cancel);
 }
 
 /// <param name="CatchUp">What was due since the backup runs as each job's misfire policy says.</param>
 /// <param name="Paused">All jobs stay paused afterwards.</param>
 /// <param name="DryRun">File and cluster are checked, and nothing changes.</param>
-public sealed record RestoreWish(bool CatchUp, bool Paused, bool DryRun);
+public sealed record RestoreRequest(bool CatchUp, bool Paused, bool DryRun);
 
 /// <param name="Notes">What whoever restores has to know, in sentences.</param>
 public sealed record Restored(BackupContents Contents, IReadOnlyList<string> Notes);

@@ -2,7 +2,9 @@ using System.Runtime.CompilerServices;
 using Akka.Actor;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Client;
 
@@ -16,7 +18,7 @@ internal sealed class AttemptOutput(IPeers peers, Func<ExecutionId, Cancellation
     private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(500);
 
     // An answer may take as long as the node waits for something to be written.
-    private static readonly TimeSpan AnswerWithin = OutputDesk.LongestWait + TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan AnswerWithin = LiveOutputActor.LongestWait + TimeSpan.FromSeconds(3);
 
     /// <summary>How long the history may take for what has ended, before its output counts as not kept.</summary>
     private static readonly TimeSpan RecordedWithin = TimeSpan.FromSeconds(30);
@@ -50,10 +52,10 @@ internal sealed class AttemptOutput(IPeers peers, Func<ExecutionId, Cancellation
 
     private async Task<OutputRead> AskNodeAsync(AskOutput asked, CancellationToken cancel)
     {
-        if (peers.OutputDesk(asked.Attempt.Node) is not { } desk) return OutputRead.Nothing;
+        if (peers.OutputDesk(asked.Attempt.Node) is not { } service) return OutputRead.Nothing;
         try
         {
-            return await desk.Ask<OutputRead>(asked, AnswerWithin, cancel);
+            return await service.Ask<OutputRead>(asked, AnswerWithin, cancel);
         }
         catch (AskTimeoutException)
         {

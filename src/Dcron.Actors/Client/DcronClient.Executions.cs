@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Executor;
-using Dcron.Actors.History;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
+using Dcron.Core.Health;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Client;
 

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Dcron.Actors.Executor;
-using Dcron.Actors.Nodes;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Health;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Client;

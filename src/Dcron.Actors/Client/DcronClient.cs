@@ -1,16 +1,17 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Dcron.Actors.Access;
-using Dcron.Actors.History;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
-using Dcron.Actors.Scheduler;
-using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Health;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Client;
@@ -117,7 +118,8 @@ public sealed partial class DcronClient : IDcronClient
         return LostParents.Of(job, parent => found.Any(view => view?.Definition.Name == parent));
     }
 
-    private async Task<ImmutableArray<AccountingEntry>> AccountAsync(JobView job, CandidateBook candidates, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel)
+    private async Task<ImmutableArray<AccountingEntry>> AccountAsync(JobView job, CandidateHistory candidates, DateTimeOffset from, DateTimeOffset to,
+        CancellationToken cancel)
     {
         var range = (await AskHistoryAsync<RangeRead>(new ReadRange(job.Definition.Name, from, to), cancel)).Range;
         // What has begun, or ended, since the job was looked at first would be missing from both.
@@ -126,12 +128,12 @@ public sealed partial class DcronClient : IDcronClient
         return Accounting.Of(job, ExecutionFacts.Whole(range, found.Closed, from, to), from, to, clock.Now(), candidates);
     }
 
-    private async Task<(JobView Job, CandidateBook Candidates)?> FindCandidatesAsync(JobId job, CancellationToken cancel)
+    private async Task<(JobView Job, CandidateHistory Candidates)?> FindCandidatesAsync(JobId job, CancellationToken cancel)
     {
         var found = await AskSchedulerAsync<JobFound>(new FindJob(job) { WithRoster = true }, cancel);
         if (Bound(found) is not { } view) return null;
         var nodes = await ListNodesAsync(cancel);
-        return (view, new CandidateBook(view, found.Roster, [.. nodes.Where(n => !n.Roles.Contains(NodeRoles.Executor)).Select(n => n.Name)]));
+        return (view, new CandidateHistory(view, found.Roster, [.. nodes.Where(n => !n.Roles.Contains(NodeRoles.Executor)).Select(n => n.Name)]));
     }
 
     public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel) => ChangeAsync<CalendarReply>(command, cancel);

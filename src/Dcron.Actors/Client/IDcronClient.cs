@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
-using Dcron.Actors.History;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Calendars;
 using Dcron.Core.Executions;
+using Dcron.Core.Health;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Client;
 
@@ -115,6 +117,3 @@ public interface IDcronClient
     /// <summary>Lets a drained node work again.</summary>
     Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel);
 }
-
-/// <summary>No scheduler (or no history) answered in time. Whether a command was carried out is not known; repeating it is safe.</summary>
-public sealed class SchedulerUnavailableException(string message, Exception? inner = null) : Exception(message, inner);

@@ -2,7 +2,8 @@ using Akka;
 using Akka.Actor;
 using Akka.Configuration;
 using Dcron.Actors.Nodes;
-using Dcron.Core.Executions;
+using Dcron.Actors.Settings;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Executor;

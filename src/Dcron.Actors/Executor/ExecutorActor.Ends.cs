@@ -1,4 +1,5 @@
 using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Executor;
 
@@ -6,7 +7,7 @@ namespace Dcron.Actors.Executor;
 internal sealed partial class ExecutorActor
 {
     // Who may not start must not make others end; and what overlaps is decided upon whether or not there is room.
-    private bool MayDecide => drainedTo is null && warrant.IsValid && starts.MayStart;
+    private bool MayDecide => drainedTo is null && lease.IsValid && starts.MayStart;
 
     private DateTimeOffset? NextDecision => MayDecide ? ledger.NextDecision : null;
 

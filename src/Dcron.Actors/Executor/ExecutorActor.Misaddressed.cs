@@ -1,5 +1,5 @@
 using Akka.Event;
-using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Executor;
 

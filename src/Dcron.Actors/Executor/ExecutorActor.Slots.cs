@@ -1,6 +1,9 @@
 using Akka.Event;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
-using Dcron.Core.Nodes;
+using Dcron.Core.Executor;
+using Dcron.Core.Health;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Executor;
 

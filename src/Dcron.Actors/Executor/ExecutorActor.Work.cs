@@ -1,9 +1,10 @@
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Executor.Starts;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Executor;
 

@@ -4,10 +4,17 @@ using Akka.Event;
 using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Runners;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor;
 
@@ -32,7 +39,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     private readonly RunningWork running;
     private readonly Orphans orphans;
     private readonly StartLedger starts;
-    private readonly Warrant warrant;
+    private readonly ExecutionLease lease;
     private readonly PulsePace pulses;
     private readonly RoundTrips roundTrips;
     private readonly ExecutorReports reports;
@@ -49,7 +56,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     private DateTimeOffset lookedAt;
     private DateTimeOffset? missedSince;
 
-    public ExecutorActor(DcronSettings settings, Incarnation self, IPeers peers, Runners runners, TimeProvider clock, IBootClock bootClock)
+    public ExecutorActor(DcronSettings settings, Incarnation self, IPeers peers, RunnerSet runners, TimeProvider clock, IBootClock bootClock)
     {
         (this.settings, this.self, this.peers, this.clock) = (settings, self, peers, clock);
         lookedAt = lastStart = clock.Now();
@@ -59,7 +66,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         reports = new ExecutorReports(ledger, starts, self, log);
         running = new RunningWork(runners, new OutputCopier(log, clock, new SystemLog()), settings, clock, ended => actor.Tell(ended, ActorRefs.NoSender), starts.Began);
         orphans = new Orphans(settings.Orphans, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
-        warrant = new Warrant(settings.Warrant, bootClock);
+        lease = new ExecutionLease(settings.Warrant, bootClock);
         pulses = new PulsePace(peers.AreLinked ? PulsePace.SecondsFor(settings.Warrant) : 1);
         roundTrips = new RoundTrips(bootClock);
         timer = WakeTimer.Punctual(clock, Self);
@@ -69,7 +76,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     protected override void PreStart()
     {
         var (outputs, time) = (running.Outputs, clock);
-        Context.ActorOf(Props.Create(() => new OutputDesk(outputs, time)), OutputDesk.Name);
+        Context.ActorOf(Props.Create(() => new LiveOutputActor(outputs, time)), LiveOutputActor.Name);
         MeasureCapacity();
         Adopt();
     }
@@ -197,9 +204,9 @@ internal sealed partial class ExecutorActor : UntypedActor
     {
         if (pulse.To != self) return;
         roundTrips.Note(Sender.Path.Address, pulse.Stamp);
-        var hadWarrant = warrant.IsValid;
-        warrant.Confirm(Sender.Path.Address, pulse.Stamp, pulse.Word);
-        if (hadWarrant || !warrant.IsValid) return;
+        var hadWarrant = lease.IsValid;
+        lease.Confirm(Sender.Path.Address, pulse.Stamp, pulse.Word);
+        if (hadWarrant || !lease.IsValid) return;
         log.Info("This node may start armed work.");
         StartDue();
     }
@@ -224,8 +231,8 @@ internal sealed partial class ExecutorActor : UntypedActor
     private void AskForWarrant(DateTimeOffset now)
     {
         var (confirmers, coming) = (peers.Confirmers(), peers.Coming());
-        var stamp = warrant.Ask([.. confirmers.Select(AddressOf)], [.. coming.Select(AddressOf)]);
-        if (!pulses.TakeDue(warrant.IsValid, now, stamp)) return;
+        var stamp = lease.Ask([.. confirmers.Select(AddressOf)], [.. coming.Select(AddressOf)]);
+        if (!pulses.TakeDue(lease.IsValid, now, stamp)) return;
         var queued = MayDecide ? ledger.Held + ledger.AwaitingSlot : ledger.Waiting(now);
         var capacity = ledger.Capacity.Limit;
         var request = new PulseRequest(settings.NodeName, self, stamp, now, ledger.Armed, ledger.Running, queued)
@@ -250,7 +257,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     // At once, and then twice a minute.
     private void WarnOfNoWarrant(DateTimeOffset now)
     {
-        if (!warrant.IsMissing || ledger.Armed == 0) warnAgainAt = DateTimeOffset.MinValue;
+        if (!lease.IsMissing || ledger.Armed == 0) warnAgainAt = DateTimeOffset.MinValue;
         else if (now >= warnAgainAt)
         {
             log.Warning("Too few scheduler nodes confirm this node: the {0} attempts armed here wait.", ledger.Armed);

@@ -2,9 +2,12 @@ using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.History;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Executor;
 
@@ -16,7 +19,7 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
 
     private readonly HistoryOutbox history = new();
     private readonly List<Report> waiting = [];
-    private readonly Repetition repetition = new();
+    private readonly ReportRetry repetition = new();
 
     /// <summary>True: it is the first that waits, and somebody should see to it that <see cref="Send"/> is called.</summary>
     public bool Add(Report report)

@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor;
 

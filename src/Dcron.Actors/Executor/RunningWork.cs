@@ -1,13 +1,19 @@
 using System.Collections.Concurrent;
 using Dcron.Actors.Executor.Copies;
+using Dcron.Actors.Settings;
 using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
+using Dcron.Runners;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Output;
 
 namespace Dcron.Actors.Executor;
 
 /// <summary>The work that runs on this node now: starts it, stops what takes too long, and says how each ended.</summary>
 /// <param name="began">Told the process of an attempt, on any thread.</param>
-internal sealed class RunningWork(Runners runners, OutputCopier copier, DcronSettings settings, TimeProvider clock, Action<WorkEnded> ended, Action<AttemptId, int> began)
+internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronSettings settings, TimeProvider clock, Action<WorkEnded> ended,
+    Action<AttemptId, int> began)
 {
     private const int MaxPast = 1000;
 

@@ -1,11 +1,13 @@
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
 using Dcron.Core.Health;
-using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Health;
 

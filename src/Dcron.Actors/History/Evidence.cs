@@ -1,4 +1,5 @@
 using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History;
 

@@ -1,10 +1,12 @@
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Telemetry;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Executor;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History;
 
@@ -153,7 +155,7 @@ public sealed class HistoryActor : UntypedActor
         var (batches, began) = (writing, clock.GetTimestamp());
         Start(Task.Run(async () =>
         {
-            var refusals = await Sieve.WriteAsync(store, Coalesced(batches), Coalesced(batches.SelectMany(b => b.Skips)), stopping);
+            var refusals = await BatchBisector.WriteAsync(store, Coalesced(batches), Coalesced(batches.SelectMany(b => b.Skips)), stopping);
             JournalMeters.Recorded(clock.GetElapsedTime(began));
             return refusals;
         }, stopping), Written, Failed);

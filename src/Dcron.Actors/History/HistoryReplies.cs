@@ -1,7 +1,9 @@
 using System.Text;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Alerts;
+using Dcron.Actors.Wire.Journal;
 using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History;
 
@@ -41,7 +43,7 @@ internal static class HistoryReplies
         var first = execution.Attempts.FirstOrDefault(a => a.Request is not null);
         var attempts = execution.Attempts.Select(a => ReferenceEquals(a, first) ? a : a with { Request = null }).ToList();
         if (!Fits(execution with { Attempts = [.. attempts.Select(WithoutOutput)] }))
-            attempts = attempts.ConvertAll(a => a with { Result = a.Result with { Reason = AlertWords.Cut(a.Result.Reason, MaxReasonLength) } });
+            attempts = attempts.ConvertAll(a => a with { Result = a.Result with { Reason = Excerpt.Head(a.Result.Reason, MaxReasonLength) } });
 
         var shown = attempts.ConvertAll(WithoutOutput);
         var room = MessageSize.MaxBytes - shown.Sum(MessageSize.Of);

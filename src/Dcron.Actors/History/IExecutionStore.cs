@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History;
 

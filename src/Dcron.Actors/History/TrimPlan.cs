@@ -1,6 +1,7 @@
 using Dcron.Actors.History.Packs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History;
 

@@ -10,15 +10,15 @@ internal sealed class GossipReader
 {
     private readonly Cluster cluster;
     private readonly TimeSpan stableAfter;
-    private readonly Hearing hearing = new();
-    private readonly Silence silence;
+    private readonly ReachabilityTracker hearing = new();
+    private readonly UnreachableTracker silence;
     private readonly Dictionary<UniqueAddress, TimeSpan> metAt = [];
 
     /// <param name="stableAfter">Silence that has lasted for so long counts.</param>
     public GossipReader(Cluster cluster, TimeSpan stableAfter)
     {
         (this.cluster, this.stableAfter) = (cluster, stableAfter);
-        silence = new Silence(cluster.SelfUniqueAddress, hearing, stableAfter, cluster.Settings.MonitoredByNrOfMembers);
+        silence = new UnreachableTracker(cluster.SelfUniqueAddress, hearing, stableAfter, cluster.Settings.MonitoredByNrOfMembers);
     }
 
     public static Incarnation Process(Member member) => new(member.UniqueAddress.Uid);
@@ -37,7 +37,7 @@ internal sealed class GossipReader
         // Those who were there before this node have listened for longer.
         var metOthers = metAt.Count == 0 ? TimeSpan.MinValue / 2 : now;
         foreach (var member in members) metAt.TryAdd(member.UniqueAddress, member.UniqueAddress == cluster.SelfUniqueAddress ? now : metOthers);
-        var voters = Hearing.Concerned(cluster).ConvertAll(m => Hearing.Voter(m) with { Listens = Listens(m, now) });
+        var voters = ReachabilityTracker.Concerned(cluster).ConvertAll(m => ReachabilityTracker.Voter(m) with { Listens = Listens(m, now) });
         var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler)).Order(Member.AgeOrdering).ToList();
         var oldest = schedulers.Find(m => m.Status is not (MemberStatus.Down or MemberStatus.Joining or MemberStatus.WeaklyUp)) ?? schedulers.FirstOrDefault();
         return new GossipView([.. members.Select(Seen)], silence.Of(voters, oldest?.UniqueAddress, now)) { Unheard = silence.Unheard };

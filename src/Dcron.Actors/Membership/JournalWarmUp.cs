@@ -1,8 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
+using Dcron.Actors.Primitives;
 using Dcron.Core.Membership;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Membership;
 

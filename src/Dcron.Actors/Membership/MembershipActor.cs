@@ -2,17 +2,20 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
-using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
 using static Dcron.Actors.Membership.GossipReader;
 
 namespace Dcron.Actors.Membership;
 
 /// <summary>
 /// Keeps the list of scheduler nodes that belong to the cluster, one on each scheduler node whose store is shared, at /user/membership. Looks
-/// at the store each second, lets <see cref="ListKeeper"/> decide by what it finds there and in gossip, and carries that out: writes the next
+/// at the store each second, lets <see cref="MembershipCoordinator"/> decide by what it finds there and in gossip, and carries that out: writes the next
 /// list, tells gossip who is out, joins, begins a cluster, or ends this node.
 /// </summary>
 internal sealed class MembershipActor : UntypedActor
@@ -24,7 +27,7 @@ internal sealed class MembershipActor : UntypedActor
     public static readonly TimeSpan WhenBusy = TimeSpan.FromMilliseconds(350);
 
     // Stores give up earlier by themselves, and then know which of their servers not to ask next.
-    private static readonly TimeSpan StoreAnswersWithin = ListKeeper.StoreTimeout;
+    private static readonly TimeSpan StoreAnswersWithin = MembershipCoordinator.StoreTimeout;
     private static readonly TimeSpan SayAgainAfter = TimeSpan.FromSeconds(10);
 
     // A process that lives behind a firewall that refuses goes on giving leave to its own executor: its beats show it.
@@ -33,7 +36,7 @@ internal sealed class MembershipActor : UntypedActor
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly ListedNode self;
-    private readonly ListKeeper keeper;
+    private readonly MembershipCoordinator keeper;
     private readonly IMemberStore store;
     private readonly MembershipEffects effects;
     private readonly TimeProvider clock;
@@ -57,7 +60,7 @@ internal sealed class MembershipActor : UntypedActor
     /// <param name="keeper">Given, so that what it knows outlives this actor.</param>
     /// <param name="stableAfter">Silence that has lasted for so long counts.</param>
     public MembershipActor(
-        ListedNode self, ListKeeper keeper, IMemberStore store, MembershipEffects effects, TimeSpan stableAfter, TimeProvider clock, IBootClock boot)
+        ListedNode self, MembershipCoordinator keeper, IMemberStore store, MembershipEffects effects, TimeSpan stableAfter, TimeProvider clock, IBootClock boot)
     {
         (this.self, this.keeper, this.store, this.effects, this.clock, this.boot) = (self, keeper, store, effects, clock, boot);
         gossip = new GossipReader(cluster, stableAfter);
@@ -96,7 +99,7 @@ internal sealed class MembershipActor : UntypedActor
             case AskMembership m: Answer(m); break;
             case AskBelongs: askers.Add((Sender, Now)); LookNow(); break;
             case WantedOut m: keeper.TakeOut(m.Nodes, m.Why); LookNow(); break;
-            case StrikeOff: OnLeft(); break;
+            case Deregister: OnLeft(); break;
             default: Unhandled(message); break;
         }
     }
@@ -123,7 +126,7 @@ internal sealed class MembershipActor : UntypedActor
             {
                 using var patience = new CancellationTokenSource(StoreAnswersWithin, clock);
                 var stored = await store.LookAsync(beat, patience.Token).WaitAsync(StoreAnswersWithin, clock);
-                return new Looked(new Look(stored.List, stored.Beats, asked, Now - asked, stored.IsNew, stored.OwnBeats), null);
+                return new Looked(new MembershipObservation(stored.List, stored.Beats, asked, Now - asked, stored.IsNew, stored.OwnBeats), null);
             }
             catch (Exception e)
             {
@@ -135,7 +138,7 @@ internal sealed class MembershipActor : UntypedActor
     private void OnLooked(Looked looked)
     {
         isLooking = false;
-        if (looked.Look?.Took > ListKeeper.StoreTimeout)
+        if (looked.Look?.Took > MembershipCoordinator.StoreTimeout)
         {
             lookAgain = true;
         }
@@ -158,7 +161,7 @@ internal sealed class MembershipActor : UntypedActor
         else timer.At(clock.Now() + (keeper.IsBusy || refusing.Count > 0 || cluster.State.Unreachable.Count > 0 ? WhenBusy : Apart));
     }
 
-    private void Write(ListStep.Write step)
+    private void Write(MembershipStep.Write step)
     {
         _ = AskAsync().PipeTo(Self);
 
@@ -193,12 +196,12 @@ internal sealed class MembershipActor : UntypedActor
         {
             switch (step)
             {
-                case ListStep.Write x: Write(x); break;
-                case ListStep.TakeOut x: TakeOut(x); break;
-                case ListStep.Join x: Join(x); break;
-                case ListStep.Begin x: Begin(x.Why); break;
-                case ListStep.ReadRevocations: _ = effects.ReadRevocationsAsync().PipeTo(Self, success: read => new RevocationsRead(read)); break;
-                case ListStep.End x: End(x); break;
+                case MembershipStep.Write x: Write(x); break;
+                case MembershipStep.TakeOut x: TakeOut(x); break;
+                case MembershipStep.Join x: Join(x); break;
+                case MembershipStep.Begin x: Begin(x.Why); break;
+                case MembershipStep.ReadRevocations: _ = effects.ReadRevocationsAsync().PipeTo(Self, success: read => new RevocationsRead(read)); break;
+                case MembershipStep.End x: End(x); break;
                 default: throw new InvalidOperationException($"Unknown step {step.GetType().Name}.");
             }
         }
@@ -207,7 +210,7 @@ internal sealed class MembershipActor : UntypedActor
         SayIfAlone();
     }
 
-    private void TakeOut(ListStep.TakeOut step)
+    private void TakeOut(MembershipStep.TakeOut step)
     {
         foreach (var member in cluster.State.Members.Where(m => m.Status != MemberStatus.Down && step.Nodes.Any(n => n.Process == Process(m))))
         {
@@ -218,7 +221,7 @@ internal sealed class MembershipActor : UntypedActor
         }
     }
 
-    private void Join(ListStep.Join step)
+    private void Join(MembershipStep.Join step)
     {
         log.Info("This node joins the cluster of {0}.", string.Join(", ", step.Addresses));
         cluster.JoinSeedNodes([.. step.Addresses.Select(AddressAt)]);
@@ -233,7 +236,7 @@ internal sealed class MembershipActor : UntypedActor
         cluster.Join(cluster.SelfAddress);
     }
 
-    private void End(ListStep.End step)
+    private void End(MembershipStep.End step)
     {
         hasEnded = true;
         log.Error("This node ends: {0}.", step.Why);
@@ -248,13 +251,13 @@ internal sealed class MembershipActor : UntypedActor
 
     private void Tell()
     {
-        if (rules != keeper.Rules) Context.System.EventStream.Publish(new ListRules((rules = keeper.Rules).Value));
+        if (rules != keeper.Rules) Context.System.EventStream.Publish(new MembershipMode((rules = keeper.Rules).Value));
         if (keeper.List is not { } list || list.Number == told) return;
         told = list.Number;
         Context.System.EventStream.Publish(list);
     }
 
-    private void Reply(Look look)
+    private void Reply(MembershipObservation look)
     {
         if (hasEnded || (keeper.List is { } list && !list.Has(self.Process))) return;
         foreach (var (asker, _) in askers.Where(a => a.At <= look.StartedAt)) asker.Tell(new Belongs(keeper.List));
@@ -293,7 +296,7 @@ internal sealed class MembershipActor : UntypedActor
 
     private void SayIfAlone()
     {
-        if (leaver is not null && keeper.List?.Has(self.Process) != true) leaver.Tell(new StruckOff());
+        if (leaver is not null && keeper.List?.Has(self.Process) != true) leaver.Tell(new Deregistered());
         if (keeper.IsMember || leaver is not null || Now - saidAt < SayAgainAfter) return;
         saidAt = Now;
         var listed = string.Join(", ", (keeper.List?.Members ?? []).Select(m => m.Name));
@@ -306,7 +309,7 @@ internal sealed class MembershipActor : UntypedActor
 
     private Address AddressAt(string hostAndPort) => ClusterPeers.AddressAt(cluster.SelfAddress, hostAndPort);
 
-    private sealed record Looked(Look? Look, Exception? Cause);
+    private sealed record Looked(MembershipObservation? Look, Exception? Cause);
 
     private sealed record Written(bool? IsStored);
 

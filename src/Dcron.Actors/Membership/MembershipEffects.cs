@@ -1,8 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Trust;
 using Dcron.Core.Membership;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Membership;
 

@@ -3,7 +3,10 @@ using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Membership;
 

@@ -2,9 +2,10 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
 using Akka.Remote;
-using Dcron.Actors.Membership;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Nodes;
 
@@ -45,7 +46,7 @@ internal sealed class CrashWatch : UntypedActor
         Context.System.EventStream.Subscribe(Self, typeof(DisassociatedEvent));
         Context.System.EventStream.Subscribe(Self, typeof(AssociationErrorEvent));
         Context.System.EventStream.Subscribe(Self, typeof(NodeClock));
-        Context.System.EventStream.Subscribe(Self, typeof(ListRules));
+        Context.System.EventStream.Subscribe(Self, typeof(MembershipMode));
     }
 
     protected override void PostStop() => Context.System.EventStream.Unsubscribe(Self);
@@ -61,7 +62,7 @@ internal sealed class CrashWatch : UntypedActor
             case DrainNotice { StoppedBy: { } stoppedBy } m: NoteStop(m.From, stoppedBy); break;
             case AskDead: foreach (var dead in votes.Dead) Sender.Tell(dead); break;
             case NodeClock m: Note(m); break;
-            case ListRules m: listRules = m.Holds; break;
+            case MembershipMode m: listRules = m.Holds; break;
             case NodeDied m: Certify(m); break;
             default: Unhandled(message); break;
         }
@@ -142,10 +143,6 @@ internal sealed class CrashWatch : UntypedActor
 
     private sealed record Probed(UniqueAddress Member, DateTimeOffset? RefusedSince);
 }
-
-/// <summary>Crash watch to those of all scheduler-role nodes: I found its port closed.</summary>
-/// <param name="StoppedBy">By the clock of the node that died: it did nothing any more from then on, and had stopped some time before. Null: a voter of an earlier version does not say.</param>
-public sealed record PortRefused(Incarnation Of, Incarnation By, DateTimeOffset? StoppedBy);
 
 /// <summary>To the crash watch of this node: whose death is certain? Answered by one <see cref="NodeDied"/> each.</summary>
 internal sealed record AskDead;

@@ -1,7 +1,8 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.Links;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Nodes;
@@ -65,7 +66,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
 
     public ICanTell? Executor(string node) => OnExecutor(node, ExecutorName);
 
-    public ICanTell? OutputDesk(string node) => OnExecutor(node, $"{ExecutorName}/{Dcron.Actors.Executor.OutputDesk.Name}");
+    public ICanTell? OutputDesk(string node) => OnExecutor(node, $"{ExecutorName}/{Dcron.Actors.Executor.LiveOutputActor.Name}");
 
     private ICanTell? OnExecutor(string node, string name) => cluster.State.Members
         .Where(m => m.HasRole(NodeRoles.Executor) && NodeRoles.NameOf(m.Roles) == node)
@@ -73,7 +74,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
 
     // Whether there is one of that name only a hub knows.
     private ICanTell? Linked(string node) => cluster.State.Members.All(m => NodeRoles.NameOf(m.Roles) != node) && Hubs() is [var hub, ..]
-        ? new PassingRef(system, new RootActorPath(cluster.SelfAddress) / "linked", (question, asker) => hub.Tell(new AskLinked(node, question), asker))
+        ? new ForwardingRef(system, new RootActorPath(cluster.SelfAddress) / "linked", (question, asker) => hub.Tell(new AskLinked(node, question), asker))
         : null;
 
     /// <summary>Hubs of the reachable scheduler-role members, this node's own first.</summary>

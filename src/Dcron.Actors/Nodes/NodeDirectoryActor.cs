@@ -4,11 +4,10 @@ using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Util;
-using Dcron.Actors.Links;
-using Dcron.Actors.Membership;
-using Dcron.Actors.Updates;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Nodes;
@@ -44,7 +43,7 @@ public sealed class NodeDirectoryActor : UntypedActor
     protected override void PreStart()
     {
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
-        Context.System.EventStream.Subscribe(Self, typeof(ListRules));
+        Context.System.EventStream.Subscribe(Self, typeof(MembershipMode));
         if (cluster.SelfRoles.Contains(NodeRoles.Scheduler)) DistributedPubSub.Get(Context.System).Mediator.Tell(new Subscribe(UpdatesTopic.Name, Self));
     }
 
@@ -63,7 +62,7 @@ public sealed class NodeDirectoryActor : UntypedActor
             case ClusterEvent.UnreachableMember m: NoteUnreachable(m.Member); break;
             case ClusterEvent.ReachableMember m: NoteReachable(m.Member); break;
             case TermKnown m: term = Math.Max(term, m.Term); break;
-            case ListRules m: listRules = m.Holds; break;
+            case MembershipMode m: listRules = m.Holds; break;
             case AskTerm: Sender.Tell(new TermKnown(term)); break;
             case Drains m when m.Term >= drains.Term: (drains, linkedShown) = (m, null); break;
             case Drains: break; // of a scheduler whose term is over

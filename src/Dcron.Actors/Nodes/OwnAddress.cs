@@ -1,4 +1,3 @@
-using Dcron.Actors.Links.Dialling;
 using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Nodes;

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Nodes;
 

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using Dcron.Actors.Membership;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Nodes;
@@ -23,14 +23,14 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
 
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly IScheduler clock = Context.System.Scheduler;
-    private readonly Hearing hearing = new();
+    private readonly ReachabilityTracker hearing = new();
     private bool listRules;
 
     public ITimerScheduler Timers { get; set; } = null!;
 
     protected override void PreStart()
     {
-        Context.System.EventStream.Subscribe(Self, typeof(ListRules));
+        Context.System.EventStream.Subscribe(Self, typeof(MembershipMode));
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IClusterDomainEvent));
     }
 
@@ -48,7 +48,7 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
             case ClusterEvent.IClusterDomainEvent m when Reachability.ReadFrom(m) is { } now: Note(now); break;
             case ClusterEvent.IClusterDomainEvent: break;
             case Due: Decide(); break;
-            case ListRules m: listRules = m.Holds; break;
+            case MembershipMode m: listRules = m.Holds; break;
             default: Unhandled(message); break;
         }
     }
@@ -75,10 +75,10 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
     {
         Timers.CancelAll();
         Wait();
-        var members = Hearing.Concerned(cluster);
+        var members = ReachabilityTracker.Concerned(cluster);
         if (members.Find(m => m.UniqueAddress == cluster.SelfUniqueAddress) is not { } self || LeavesItToTheList(self, members)) return;
         var lasting = hearing.Lasting(stableAfter, clock.MonotonicClock);
-        var survivors = Survivors.Of(members.ConvertAll(Hearing.Voter), lasting, cluster.Settings.MonitoredByNrOfMembers);
+        var survivors = Survivors.Of(members.ConvertAll(ReachabilityTracker.Voter), lasting, cluster.Settings.MonitoredByNrOfMembers);
         if (!survivors.Contains(self.UniqueAddress))
         {
             log.Warning("This node ends, since {0}. Who does not hear whom: {1}.",

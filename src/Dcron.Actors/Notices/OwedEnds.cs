@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Scheduler;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Notices;
 

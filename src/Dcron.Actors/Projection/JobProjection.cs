@@ -1,4 +1,4 @@
-using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Projection;
 
@@ -11,13 +11,13 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
     // Whoever keeps looking at withheld jobs is told of so many in a second.
     private const double ViewsPerSecond = 4000;
 
-    private volatile Shown latest = new(JobPicture.Empty, 0);
+    private volatile Shown latest = new(JobReadModel.Empty, 0);
     private long written;
     private long catchUpAt;
     private volatile int withheld;
     private int watchers;
 
-    public JobPicture Current
+    public JobReadModel Current
     {
         get
         {
@@ -32,7 +32,7 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
     /// <summary>The number of the last change that was made through this node.</summary>
     internal long Written => Interlocked.Read(ref written);
 
-    public async Task<JobPicture> NextAsync(JobPicture seen, CancellationToken cancel)
+    public async Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel)
     {
         Interlocked.Increment(ref watchers);
         try
@@ -46,7 +46,7 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
         }
     }
 
-    public async Task<JobPicture> FreshAsync(CancellationToken cancel)
+    public async Task<JobReadModel> FreshAsync(CancellationToken cancel)
     {
         CatchUp();
         var change = Written;
@@ -69,7 +69,7 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
 
     /// <summary>The latest picture, with all that the scheduler knew before.</summary>
     /// <inheritdoc cref="FreshAsync"/>
-    public Task<JobPicture> LatestAsync(CancellationToken cancel)
+    public Task<JobReadModel> LatestAsync(CancellationToken cancel)
     {
         NoteChange();
         return FreshAsync(cancel);
@@ -80,7 +80,7 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
 
     /// <summary>To be called by one at a time.</summary>
     /// <param name="change">The last change of this node that the picture has.</param>
-    internal void Show(JobPicture picture, long change)
+    internal void Show(JobReadModel picture, long change)
     {
         var before = latest;
         latest = new Shown(picture, change);
@@ -102,7 +102,7 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
         if (now >= at && Interlocked.CompareExchange(ref catchUpAt, next, at) == at) Wanted(Interlocked.Increment(ref written));
     }
 
-    private sealed record Shown(JobPicture Picture, long Change)
+    private sealed record Shown(JobReadModel Picture, long Change)
     {
         public TaskCompletionSource Replaced { get; } = new(TaskCreationOptions.RunContinuationsAsynchronously);
 

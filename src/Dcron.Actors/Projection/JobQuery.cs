@@ -1,12 +1,14 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Projection;
 
 /// <summary>Which jobs, and in which order. What is null does not matter.</summary>
 /// <param name="Text">Words that must all occur in the name, the description, the labels or the command, whatever their case.</param>
 /// <param name="State">One of <see cref="JobView.States"/>.</param>
-/// <param name="Outcome">How the latest execution ended: the name of an <see cref="Core.Executions.Outcome"/>.</param>
+/// <param name="Outcome">How the latest execution ended: the name of an <see cref="Dcron.Core.Primitives.Outcome"/>.</param>
 /// <param name="Node">Something of the job is armed or runs there.</param>
 public sealed record JobQuery(string? Text, JobLabel? Label, string? State, string? Outcome, string? Node, JobSort Sort, bool Descending)
 {

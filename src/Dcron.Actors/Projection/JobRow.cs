@@ -1,6 +1,7 @@
 using Dcron.Core.Connectors;
-using Dcron.Core.Executions;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Actors.Projection;

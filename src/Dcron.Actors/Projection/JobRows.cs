@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Projection;
 

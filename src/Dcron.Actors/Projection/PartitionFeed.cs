@@ -1,5 +1,6 @@
 using Akka.Actor;
-using Dcron.Core.Jobs;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Projection;
 
@@ -25,12 +26,12 @@ internal sealed class PartitionFeed(DateTimeOffset since)
 
     public long Mark { get; private set; }
 
-    /// <inheritdoc cref="JobsTold.Withheld"/>
+    /// <inheritdoc cref="JobsUpdate.Withheld"/>
     public int Withheld { get; private set; }
 
     /// <param name="known">The jobs of the partition that the picture has; asked for only when it begins anew.</param>
     /// <returns>What is gone by this message; null: it is not to be taken.</returns>
-    public IReadOnlyCollection<JobId>? Take(JobsTold told, IActorRef sender, Func<IEnumerable<JobId>> known, DateTimeOffset now)
+    public IReadOnlyCollection<JobId>? Take(JobsUpdate told, IActorRef sender, Func<IEnumerable<JobId>> known, DateTimeOffset now)
     {
         // The last words of a scheduler that has been replaced.
         if (told.Term < term) return null;
@@ -55,7 +56,7 @@ internal sealed class PartitionFeed(DateTimeOffset since)
         return gone;
     }
 
-    private void Begin(JobsTold told, IActorRef sender, IEnumerable<JobId> known)
+    private void Begin(JobsUpdate told, IActorRef sender, IEnumerable<JobId> known)
     {
         (from, term, Broken, Whole) = (sender, told.Term, false, false);
         untold = [.. known];

@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Projection;
 
@@ -25,7 +28,7 @@ internal sealed class ProjectionActor : UntypedActor
     private readonly PassedTimes passed = new();
     private PartitionFeed[] feeds = [];
     private ImmutableDictionary<JobId, JobRemains> remains;
-    private JobPicture picture;
+    private JobReadModel picture;
     private long wanted;
     private long shownMark;
     private DateTimeOffset askAt;
@@ -54,7 +57,7 @@ internal sealed class ProjectionActor : UntypedActor
     {
         switch (message)
         {
-            case JobsTold m: Take(m); break;
+            case JobsUpdate m: Take(m); break;
             case ChangeWanted m when m.Change > wanted: (wanted, askAt) = (m.Change, default); break;
             case ChangeWanted or Wake: break;
             default: Unhandled(message); return;
@@ -63,7 +66,7 @@ internal sealed class ProjectionActor : UntypedActor
         Work();
     }
 
-    private void Take(JobsTold told)
+    private void Take(JobsUpdate told)
     {
         var now = clock.Now();
         if (feeds.Length != told.Partitions) feeds = [.. Enumerable.Range(0, told.Partitions).Select(_ => new PartitionFeed(now))];
@@ -86,7 +89,7 @@ internal sealed class ProjectionActor : UntypedActor
         }
     }
 
-    private void TakeRemains(JobsTold told, IEnumerable<JobId> jobs)
+    private void TakeRemains(JobsUpdate told, IEnumerable<JobId> jobs)
     {
         var (left, unrecorded) = (told.Left.ToLookup(open => open.Id.Job), told.Unrecorded.ToLookup(id => id.Job));
         foreach (var job in jobs)
@@ -100,7 +103,7 @@ internal sealed class ProjectionActor : UntypedActor
     private static JobView WithKnown(JobView job, JobView? before) =>
         before is null || ReferenceEquals(before.Definition, job.Definition) || !before.Definition.Equals(job.Definition) ? job : job with { Definition = before.Definition };
 
-    private IEnumerable<JobId> KnownOf(JobsTold told) =>
+    private IEnumerable<JobId> KnownOf(JobsUpdate told) =>
         picture.Jobs.Select(j => j.Definition.Name).Concat(changed.Keys).Concat(remains.Keys).Where(told.Speaks);
 
     private void Work()

@@ -8,11 +8,13 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Remoting;
 
-/// <summary>Follows the frames of one connection: learns from the first who the peer says it is, and puts the others before its <see cref="Gate"/>.</summary>
+/// <summary>
+/// Follows the frames of one connection: learns from the first who the peer says it is, and puts the others before its <see cref="PeerAuthorization"/>.
+/// </summary>
 /// <param name="dialled">Null: the peer has called.</param>
 internal sealed class Admission(ActorSystem system, TlsSession session, Address self, Address? dialled, RefusalLog refusals)
 {
-    private volatile Gate? gate;
+    private volatile PeerAuthorization? gate;
     private volatile ImmutableSortedSet<Member>? fitted;
 
     /// <summary>This node has called, and has heard nothing yet.</summary>
@@ -54,7 +56,7 @@ internal sealed class Admission(ActorSystem system, TlsSession session, Address 
     private void Meet(NodeProcessId process)
     {
         if (Refuse(process) is { } why) throw new AuthenticationException(why);
-        gate ??= new Gate(session.Peer, process);
+        gate ??= new PeerAuthorization(session.Peer, process);
     }
 
     private string? Refuse(NodeProcessId process)

@@ -6,7 +6,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Remote.Transport;
-using Dcron.Actors.Links;
 using Dcron.Actors.Trust;
 
 namespace Dcron.Actors.Remoting;
@@ -144,7 +143,7 @@ internal sealed class SocketTransport : Transport
             var opening = new byte[sizeof(uint)];
             await peer.Stream.ReadExactlyAsync(opening, patience.Token);
             Interlocked.CompareExchange(ref callers[place], null, socket);
-            if (Line.Opening.SequenceEqual(opening))
+            if (LinkConnection.Opening.SequenceEqual(opening))
             {
                 if (hub is null) peer.Dispose();
                 else (await hub.WaitAsync(patience.Token)).Tell(peer, ActorRefs.NoSender);

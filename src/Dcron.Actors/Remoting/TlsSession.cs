@@ -12,7 +12,7 @@ namespace Dcron.Actors.Remoting;
 internal sealed class TlsSession(Socket socket, NodeTrust trust)
 {
     // Making one builds a chain, which a mere look at the port should not cost.
-    private static readonly ConditionalWeakTable<Credentials, SslStreamCertificateContext> Contexts = [];
+    private static readonly ConditionalWeakTable<NodeCredentials, SslStreamCertificateContext> Contexts = [];
 
     private X509Certificate2? certificate;
     private string? refusal;
@@ -53,7 +53,7 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
         },
         cancel));
 
-    public bool Names(string host) => Credentials.Names(certificate!, host);
+    public bool Names(string host) => NodeCredentials.Names(certificate!, host);
 
     // SslStream builds a chain of its own, which is not heeded. It must not fetch what a stranger's certificate points to.
     private static X509ChainPolicy Offline() =>

@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 
@@ -34,7 +35,7 @@ internal static class AnswerLimit
     }
 
     /// <summary>For a part of the feed that holds one job which is too large as it is.</summary>
-    public static JobsTold Fit(JobsTold told, ILoggingAdapter log)
+    public static JobsUpdate Fit(JobsUpdate told, ILoggingAdapter log)
     {
         var room = MessageSize.MaxBytes - told.Unrecorded.Sum(MessageSize.Of);
         return told with { Jobs = [.. told.Jobs.Select(job => Fit(job, room, log)).OfType<JobView>()], Left = TakeAbridged(told.Left, ref room) };
@@ -133,5 +134,5 @@ internal static class AnswerLimit
         Attempts = [.. execution.Attempts.Select(a => a.Result is { } result ? a with { Result = result with { Reason = Cut(result.Reason) } } : a)],
     };
 
-    private static string Cut(string reason) => AlertWords.Cut(reason, MaxReasonLength);
+    private static string Cut(string reason) => Excerpt.Head(reason, MaxReasonLength);
 }

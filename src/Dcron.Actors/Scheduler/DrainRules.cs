@@ -1,3 +1,4 @@
+using Dcron.Actors.Protocol;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 

@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Actors.Links;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 
@@ -8,7 +8,7 @@ namespace Dcron.Actors.Scheduler;
 
 /// <summary>Scheduler to partitions: which jobs run after which. A partition takes no round before it has heard it.</summary>
 /// <param name="Changed">The parents for which it is another than before; null: whichever.</param>
-internal sealed record FollowersKnown(ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers, ImmutableHashSet<JobId>? Changed = null);
+internal sealed record DependentsKnown(ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers, ImmutableHashSet<JobId>? Changed = null);
 
 /// <summary>Partition to scheduler: the job is saved as having these parents.</summary>
 /// <param name="Reservation">Of the command that this answers; 0: of none.</param>

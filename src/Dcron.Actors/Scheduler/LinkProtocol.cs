@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Health;
 using Dcron.Core.Jobs;
 using Dcron.Core.Membership;
-using Dcron.Core.Limits;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler;
 

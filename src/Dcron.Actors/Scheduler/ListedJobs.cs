@@ -1,4 +1,5 @@
-using Dcron.Core.Jobs;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

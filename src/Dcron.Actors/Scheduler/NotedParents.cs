@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Dcron.Core.Jobs;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

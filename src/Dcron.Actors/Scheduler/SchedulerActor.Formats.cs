@@ -1,7 +1,8 @@
 using Akka.Actor;
-using Dcron.Core.Documents;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,8 +1,11 @@
 using Akka.Actor;
 using Dcron.Actors.Links;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Links;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 
@@ -13,25 +16,26 @@ internal sealed partial class SchedulerActor
     private readonly HashSet<Incarnation> linkedThatAnswered = [];
 
     /// <summary>Null: it has not been read yet, and nobody can be called gone.</summary>
-    private volatile Roll? roll;
+    private volatile ExecutorRegistry? roll;
 
     private void StartRoll()
     {
-        var (self, time, term, warrant) = (Self, clock, state.Term, settings.Warrant);
+        var (self, time, term, lease) = (Self, clock, state.Term, settings.Warrant);
         Func<MemberList?> latest = () => Volatile.Read(ref list);
-        if (settings.TakesLinks) Context.ActorOf(Props.Create(() => new RollKeeper(term, self, latest, warrant, time)).Supervised(), "roll");
-        else roll = Roll.Empty;
+        if (settings.TakesLinks) Context.ActorOf(Props.Create(() => new ExecutorRegistryActor(term, self, latest, lease, time)).Supervised(), "roll");
+        else roll = ExecutorRegistry.Empty;
     }
 
-    private NodesKnown Known(Roll read) => new(members.MayAct(clock.Now()).Union(read.Nodes.Keys)) { List = list };
+    private NodesKnown Known(ExecutorRegistry read) => new(members.MayAct(clock.Now()).Union(read.Nodes.Keys)) { List = list };
 
-    private NodesAwaited Awaited(Roll read) => new([.. members.MayAct(DateTimeOffset.MaxValue), .. read.Admitted.Values.Select(node => node.Process)]);
+    private NodesAwaited Awaited(ExecutorRegistry read) =>
+        new([.. members.MayAct(DateTimeOffset.MaxValue), .. read.Admitted.Values.Select(node => node.Process)]);
 
-    private void OnRoll(RollKept kept)
+    private void OnRoll(RegistryPersisted kept)
     {
         var ends = kept.Ends.ToDictionary(end => end.Process, end => end.StoppedBy);
         foreach (var barred in kept.Roll.Barred.Keys) Unlink(barred, gone: null);
-        foreach (var (process, node) in (roll ?? Roll.Empty).Nodes)
+        foreach (var (process, node) in (roll ?? ExecutorRegistry.Empty).Nodes)
         {
             if (kept.Roll.Nodes.ContainsKey(process)) continue;
             var stoppedBy = ends.GetValueOrDefault(process);

@@ -6,7 +6,9 @@ using Dcron.Actors.Alerts;
 using Dcron.Actors.Backups;
 using Dcron.Actors.Health;
 using Dcron.Actors.Nodes;
-using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler.Calendars;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Trust;
 using Dcron.Core.Backups;
@@ -35,12 +37,12 @@ internal sealed partial class SchedulerActor
     {
         var (self, system, time, term) = (Self, Context.System, clock, state.Term);
         for (var i = 0; i < state.Partitions; i++) partitions.Add(StartPartition(i));
-        calendars = Context.ActorOf(Props.Create(() => new CalendarKeeper(term, partitions, time)).Supervised(), "calendars");
+        calendars = Context.ActorOf(Props.Create(() => new CalendarActor(term, partitions, time)).Supervised(), "calendars");
         Func<SetPause?> firstPause = () => initialPause;
-        pauses = Context.ActorOf(Props.Create(() => new PauseKeeper(term, self, partitions, firstPause, time)).Supervised(), "pauses");
+        pauses = Context.ActorOf(Props.Create(() => new PauseActor(term, self, partitions, firstPause, time)).Supervised(), "pauses");
         StartRoll();
         Func<IEnumerable<string>> linkedNames = () => roll?.Admitted.Keys ?? [];
-        if (settings.Trust is { } own) trust = Context.ActorOf(Props.Create(() => new TrustKeeper(term, own, linkedNames, time)).Supervised(), "trust");
+        if (settings.Trust is { } own) trust = Context.ActorOf(Props.Create(() => new TrustActor(term, own, linkedNames, time)).Supervised(), "trust");
         if (settings.Alerts is { } alerting) alerts = StartAlerts(alerting);
         Func<IReadOnlyList<ICanTell>> watchdogs = () => new ClusterPeers(system).Watchdogs();
         Context.ActorOf(Props.Create(() => new SchedulerBeats(term, settings.NodeName, self, partitions, watchdogs, time)), "beats");
@@ -56,15 +58,15 @@ internal sealed partial class SchedulerActor
 
     private IActorRef StartAlerts(Alerting alerting)
     {
-        var (time, term, since, sights) = (clock, state.Term, Since, new PartitionSights(partitions, settings.ClientTimeout));
-        return Context.ActorOf(Props.Create(() => new AlertKeeper(term, since, sights, alerting, time)).Supervised(), "alerts");
+        var (time, term, since, sights) = (clock, state.Term, Since, new PartitionAlertFacts(partitions, settings.ClientTimeout));
+        return Context.ActorOf(Props.Create(() => new AlertActor(term, since, sights, alerting, time)).Supervised(), "alerts");
     }
 
     private IActorRef StartTokens()
     {
         var (self, system, time, term) = (Self, Context.System, clock, state.Term);
         Func<IReadOnlyList<ApiNode>> apiNodes = () => ApiNode.AllOf(system);
-        return Context.ActorOf(Props.Create(() => new TokenKeeper(term, self, apiNodes, time)).Supervised(), "tokens");
+        return Context.ActorOf(Props.Create(() => new TokenActor(term, self, apiNodes, time)).Supervised(), "tokens");
     }
 
     private IActorRef StartPartition(int index)

@@ -1,6 +1,8 @@
 using Akka.Event;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
 using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

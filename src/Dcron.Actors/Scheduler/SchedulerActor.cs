@@ -3,25 +3,22 @@ using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Persistence;
-using Dcron.Actors.Access;
 using Dcron.Actors.Alerts;
-using Dcron.Actors.Health;
-using Dcron.Actors.Links;
-using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
-using Dcron.Actors.Trust;
-using Dcron.Actors.Updates;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
-using Dcron.Core.Calendars;
+using Dcron.Core.Health;
 using Dcron.Core.Jobs;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Core.Trust;
 using Dcron.Core.Updates;
@@ -47,7 +44,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private readonly ExecutorMembers members = new();
     private readonly ClusterStart start = new();
     private readonly LoadWatch loads = new();
-    private readonly FollowBook follows;
+    private readonly DependencyState follows;
     private readonly WaitingPuts puts;
     private readonly SortedDictionary<int, JournalView> journals = [];
     private PauseRules pauseRules = PauseRules.None;
@@ -60,7 +57,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     public SchedulerActor(DcronSettings settings, TimeProvider clock)
     {
         (this.settings, this.clock) = (settings, clock);
-        follows = new FollowBook(state.Parents);
+        follows = new DependencyState(state.Parents);
         puts = new WaitingPuts(settings.ClientTimeout);
         timer = new WakeTimer(clock, Self);
     }
@@ -177,7 +174,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case TrustCommand or TrustReport: trust.Forward(message); break;
             case SetPause or LiftPause: pauses.Forward(message); break;
             case AlertQuestion when alerts is null: Sender.Tell(new AlertsShown()); break;
-            case AlertQuestion or JobNews: alerts?.Forward(message); break;
+            case AlertQuestion or JobsToEvaluate: alerts?.Forward(message); break;
             case DrainNode m: Change(DrainRules.Decide(state.Drains, m, clock.Now())); break;
             case UndrainNode m: Change(DrainRules.Decide(state.Drains, m)); break;
             case ReadBackup m: Read(m); break;
@@ -202,7 +199,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case ClusterEvent.IMemberEvent m: OnMember(m); break;
             case ClusterEvent.UnreachableMember m: members.LinkOf(m.Member)?.Tell(new LinkReachable(false)); break;
             case ClusterEvent.ReachableMember m: members.LinkOf(m.Member)?.Tell(new LinkReachable(true)); break;
-            case RollKept m: OnRoll(m); break;
+            case RegistryPersisted m: OnRoll(m); break;
             case LinkRouted m: OnRoute(m); break;
             case NodeReady m: OnNodeReady(m); break;
             case NodeDied m: members.Died(m); SetTimer(); break;

@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Watchdog;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

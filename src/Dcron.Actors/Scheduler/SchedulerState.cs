@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler;

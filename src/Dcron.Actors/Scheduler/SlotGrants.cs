@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Limits;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Nodes;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,5 +1,6 @@
 using System.Diagnostics.Metrics;
 using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Telemetry;
 

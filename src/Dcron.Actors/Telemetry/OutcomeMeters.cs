@@ -1,7 +1,7 @@
 using System.Diagnostics.Metrics;
 using Dcron.Core.Alerts;
-using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Telemetry;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Diagnostics.Metrics;
-using Dcron.Core.Limits;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Telemetry;
 

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Akka.Persistence;
-using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Trust;
@@ -17,19 +17,19 @@ internal static class StoredTrust
     }
 }
 
-/// <summary>Replays the journal of the <see cref="TrustKeeper"/> once and stops. It never writes, so it needs neither a term nor a cluster.</summary>
+/// <summary>Replays the journal of the <see cref="TrustActor"/> once and stops. It never writes, so it needs neither a term nor a cluster.</summary>
 internal sealed class StoredTrustReader(TaskCompletionSource<ClusterTrust?> result) : UntypedPersistentActor
 {
     private ClusterTrust? latest;
 
-    public override string PersistenceId => TrustKeeper.JournalId;
+    public override string PersistenceId => TrustActor.JournalId;
 
     protected override void OnRecover(object message)
     {
         switch (message)
         {
-            case SnapshotOffer { Snapshot: KeeperSnapshot { State: TrustBook saved } }: latest = saved.Cluster; break;
-            case TrustBook book: latest = book.Cluster; break;
+            case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: TrustState saved } }: latest = saved.Cluster; break;
+            case TrustState book: latest = book.Cluster; break;
             case RecoveryCompleted:
                 result.TrySetResult(latest);
                 Context.Stop(Self);

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
 using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Trust;

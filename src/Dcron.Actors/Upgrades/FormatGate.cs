@@ -1,5 +1,5 @@
-using Dcron.Core.Documents;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Upgrades;

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Watchdog;
@@ -95,7 +96,7 @@ internal sealed class WatchdogActor : UntypedActor
             return;
         }
 
-        var due = Silence.DueMeanwhile(last.Expected, clock.Now());
+        var due = MissedDueTimes.DueMeanwhile(last.Expected, clock.Now());
         log.Error(
             "The scheduler on node {0} (term {1}) has been silent for {2:0} s, and no other has taken over. Since then {3}. What is armed starts by itself; nothing new is planned.",
             last.Node, last.Term, silence.TotalSeconds, Words(due));

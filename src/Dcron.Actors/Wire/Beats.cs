@@ -1,4 +1,4 @@
-using Dcron.Actors.Watchdog;
+using Dcron.Actors.Protocol;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

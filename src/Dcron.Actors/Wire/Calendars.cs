@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Runtime.Serialization;
-using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Calendars;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using static Dcron.Actors.Wire.Values;
 

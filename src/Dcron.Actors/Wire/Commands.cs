@@ -1,3 +1,4 @@
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using static Dcron.Actors.Wire.Values;
 

@@ -1,6 +1,5 @@
-using Dcron.Core.Alerts;
 using Dcron.Core.Connectors;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;

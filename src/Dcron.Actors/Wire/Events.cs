@@ -1,4 +1,5 @@
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Wire.Values;
 using Kind = Dcron.Actors.Wire.Proto.JobEvent.KindOneofCase;
 

@@ -1,5 +1,5 @@
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using static Dcron.Actors.Wire.Values;
 
@@ -19,9 +19,9 @@ internal static class Follows
         new(after.Jobs.Read(j => Job(j)), Known((AfterOn)(int)after.On), Known((AfterJoin)(int)after.Join));
 
     // Most jobs follow none and are followed by none.
-    public static Proto.Following? ToProto(this FollowerInbox inbox)
+    public static Proto.Following? ToProto(this DependencyInbox inbox)
     {
-        if (inbox == FollowerInbox.None) return null;
+        if (inbox == DependencyInbox.None) return null;
         var proto = new Proto.Following
         {
             Joins = { inbox.Joins.Write(ToProto) },
@@ -33,9 +33,9 @@ internal static class Follows
         return proto;
     }
 
-    public static FollowerInbox ToCore(this Proto.Following? inbox) => inbox is null
-        ? FollowerInbox.None
-        : new FollowerInbox(
+    public static DependencyInbox ToCore(this Proto.Following? inbox) => inbox is null
+        ? DependencyInbox.None
+        : new DependencyInbox(
             inbox.Joins.Read(ToCore),
             inbox.Heard.Read(h => new ParentOffset(Job(h.Parent), h.Line, h.Number)),
             inbox.HasFloorAt ? Instant(inbox.FloorAt) : DateTimeOffset.MinValue,

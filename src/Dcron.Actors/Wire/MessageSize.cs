@@ -1,10 +1,12 @@
 using Akka.Actor;
-using Dcron.Actors.Links;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Wire.Ends;
 using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
-using Dcron.Core.Limits;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Updates;
 using Google.Protobuf;
 
@@ -26,7 +28,7 @@ internal static class MessageSize
     private const int TagBytes = 2;
 
     /// <summary>False for an actor of this process: messages to it are never encoded, and have no size limit.</summary>
-    public static bool AppliesTo(IActorRef recipient) => recipient is PassingRef || recipient.Path.Address.HasGlobalScope;
+    public static bool AppliesTo(IActorRef recipient) => recipient is ForwardingRef || recipient.Path.Address.HasGlobalScope;
 
     /// <summary>The size of a whole message, which must be a type of <see cref="WireTable"/>.</summary>
     public static int OfMessage(object message) => WireTable.ByType[message.GetType()].Write(message).Length;

@@ -1,9 +1,8 @@
-using Dcron.Actors.Executor;
-using Dcron.Actors.Nodes;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Health;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Wire.Values;
 using Drain = Dcron.Core.Nodes.Drain;
 

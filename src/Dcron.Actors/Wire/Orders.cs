@@ -1,6 +1,7 @@
-using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Executor;
 using Dcron.Core.Membership;
 using static Dcron.Actors.Wire.Values;
 
@@ -96,7 +97,7 @@ internal static class Orders
 
     public static Pulse ToCore(this Proto.Pulse pulse) => new(pulse.Term, Process(pulse.To), pulse.Stamp)
     {
-        Word = new ListWord(pulse.HasList, pulse.Spares, pulse.HasLookAgeMs ? TimeSpan.FromMilliseconds(pulse.LookAgeMs) : null),
+        Word = new MembershipVerdict(pulse.HasList, pulse.Spares, pulse.HasLookAgeMs ? TimeSpan.FromMilliseconds(pulse.LookAgeMs) : null),
     };
 
     private static Proto.LedgerEntry ToProto(LedgerEntry entry)

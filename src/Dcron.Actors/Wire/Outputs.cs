@@ -1,4 +1,4 @@
-using Dcron.Actors.Executor;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Wire;

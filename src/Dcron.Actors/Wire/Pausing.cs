@@ -1,6 +1,7 @@
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

@@ -1,4 +1,4 @@
-using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
@@ -10,7 +10,7 @@ internal static class Projections
 
     public static FollowJobs ToCore(this Proto.FollowJobs follow) => new([.. follow.Anew], follow.Mark);
 
-    public static Proto.JobsTold ToProto(this JobsTold told) => new()
+    public static Proto.JobsTold ToProto(this JobsUpdate told) => new()
     {
         Term = told.Term,
         Partition = told.Partition,
@@ -25,7 +25,7 @@ internal static class Projections
         Unrecorded = { told.Unrecorded.Write(id => id.ToProto(default)) },
     };
 
-    public static JobsTold ToCore(this Proto.JobsTold told) =>
+    public static JobsUpdate ToCore(this Proto.JobsTold told) =>
         new(told.Term, told.Partition, told.Partitions, told.Number, told.Jobs.Read(Views.ToCore), told.Gone.Read(job => Job(job)))
         {
             Whole = told.Whole,

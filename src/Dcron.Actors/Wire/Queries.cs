@@ -1,8 +1,6 @@
-using Dcron.Actors.Nodes;
-using Dcron.Actors.Scheduler;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

@@ -1,5 +1,5 @@
-using Dcron.Actors.Scheduler;
-using Dcron.Core.Limits;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Rules;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

@@ -1,7 +1,7 @@
-using Dcron.Actors.History;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

@@ -1,5 +1,7 @@
-using Dcron.Core.Inputs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

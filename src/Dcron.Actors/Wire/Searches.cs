@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Dcron.Actors.History;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
+using Dcron.Core.History;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

@@ -1,11 +1,7 @@
-using Dcron.Actors.Notices;
-using Dcron.Actors.Scheduler;
-using Dcron.Actors.Scheduler.Keepers;
-using Dcron.Actors.Scheduler.Partitions;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
 
@@ -80,13 +76,13 @@ internal static class States
 
     public static ClusterCreated ToCore(this Proto.ClusterCreated created) => new(created.Partitions, Instant(created.At));
 
-    public static Proto.KeeperSnapshot ToProto(this KeeperSnapshot snapshot)
+    public static Proto.KeeperSnapshot ToProto(this ClusterStateSnapshot snapshot)
     {
         var type = WireTable.ByType[snapshot.State.GetType()];
         return new() { Term = snapshot.Term, Manifest = type.Manifest, State = ByteString.CopyFrom(type.Write(snapshot.State)) };
     }
 
-    public static KeeperSnapshot ToCore(this Proto.KeeperSnapshot snapshot) => new(
+    public static ClusterStateSnapshot ToCore(this Proto.KeeperSnapshot snapshot) => new(
         snapshot.Term,
         WireTable.ByManifest.TryGetValue(snapshot.Manifest, out var type) ? type.Read(snapshot.State.ToByteArray()) : throw Unknown("Kept state", snapshot.Manifest));
 

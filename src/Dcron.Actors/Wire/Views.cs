@@ -1,7 +1,9 @@
 using Dcron.Core.Executions;
+using Dcron.Core.Health;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

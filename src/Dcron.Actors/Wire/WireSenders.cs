@@ -1,27 +1,18 @@
 using System.Collections.Frozen;
-using Dcron.Actors.Access;
-using Dcron.Actors.Audit;
-using Dcron.Actors.Executor;
-using Dcron.Actors.History;
-using Dcron.Actors.Links;
-using Dcron.Actors.Membership;
-using Dcron.Actors.Nodes;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Scheduler;
-using Dcron.Actors.Scheduler.Keepers;
-using Dcron.Actors.Scheduler.Partitions;
-using Dcron.Actors.Trust;
-using Dcron.Actors.Watchdog;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
-using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Health;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
-using Dcron.Core.Limits;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Trust;
 using Dcron.Core.Updates;
 
@@ -38,7 +29,7 @@ internal static class WireSenders
     private static readonly Type[] OfExecutors =
     [
         typeof(LedgerReport), typeof(OrdersTaken), typeof(ReportBatch), typeof(PulseRequest), typeof(DrainNotice), typeof(RecordAttempts),
-        typeof(OutputRead), typeof(NodeAttempts), typeof(LinkCall), typeof(LinkFarewell),
+        typeof(OutputRead), typeof(NodeAttempts), typeof(LinkCall), typeof(LinkShutdown),
     ];
 
     private static readonly Type[] OfApiNodes =
@@ -54,8 +45,8 @@ internal static class WireSenders
     private static readonly Type[] OfSchedulersAlone =
     [
         // Orders and news.
-        typeof(Hello), typeof(OrderBatch), typeof(Pulse), typeof(SchedulerBeat), typeof(RecordFromScheduler), typeof(Drains), typeof(JobsTold),
-        typeof(UpdateBatch), typeof(TokensTold), typeof(TokenCommand.Adopt),
+        typeof(Hello), typeof(OrderBatch), typeof(Pulse), typeof(SchedulerBeat), typeof(RecordFromScheduler), typeof(Drains), typeof(JobsUpdate),
+        typeof(UpdateBatch), typeof(TokensUpdate), typeof(TokenCommand.Adopt),
 
         // Answers.
         typeof(JobReply), typeof(JobFound), typeof(JobsListed), typeof(OpenFound), typeof(EarlierFound), typeof(QueueShown), typeof(PauseAnswer),
@@ -66,11 +57,11 @@ internal static class WireSenders
         typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
 
         // Who belongs to the cluster.
-        typeof(ClusterTrust), typeof(TrustCommand.Admit), typeof(TrustCommand.Propose), typeof(TrustAnswer), typeof(TrustBook),
-        typeof(RollChange), typeof(RollTold), typeof(LinesTold), typeof(HubView), typeof(LinkAdmitted), typeof(LinkRefused),
+        typeof(ClusterTrust), typeof(TrustCommand.Admit), typeof(TrustCommand.Propose), typeof(TrustAnswer), typeof(TrustState),
+        typeof(RegistryChange), typeof(RegistryUpdate), typeof(ConnectionsReport), typeof(GatewayView), typeof(LinkAdmitted), typeof(LinkRefused),
 
         // What is stored.
-        typeof(PartitionEvents), typeof(PartitionSnapshot), typeof(KeeperSnapshot), typeof(TermEntered), typeof(TermBegan), typeof(ClusterCreated),
+        typeof(PartitionEvents), typeof(PartitionSnapshot), typeof(ClusterStateSnapshot), typeof(TermEntered), typeof(TermBegan), typeof(ClusterCreated),
         typeof(SchedulerSnapshot), typeof(ParentsNoted), typeof(JobState), typeof(JobDefinition), typeof(AttemptRecord), typeof(SkipRecord),
         typeof(PauseRules), typeof(CalendarEntry), typeof(TokenEntry), typeof(AlertEntry),
     ];

@@ -1,14 +1,5 @@
 using System.Collections.Frozen;
 using System.Collections.Immutable;
-using Dcron.Actors.History;
-using Dcron.Actors.Nodes;
-using Dcron.Actors.Scheduler;
-using Dcron.Actors.Scheduler.Keepers;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
-using Dcron.Core.Nodes;
-using Dcron.Core.Updates;
 using Google.Protobuf;
 
 namespace Dcron.Actors.Wire;

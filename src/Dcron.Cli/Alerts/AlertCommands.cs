@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Core.Schedules;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Alerts;
 

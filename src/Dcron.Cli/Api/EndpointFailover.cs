@@ -91,7 +91,7 @@ internal sealed class EndpointFailover : HttpMessageHandler
     {
         var handler = new SocketsHttpHandler
         {
-            MaxConnectionsPerServer = DcronApi.Parallelism,
+            MaxConnectionsPerServer = ApiConnection.Parallelism,
             AllowAutoRedirect = false,
             UseProxy = !endpoint.Address.IsLoopback,
             UseCookies = false,

@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Api;
-using Dcron.Cli.Jobs;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Executions;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Audit;
 

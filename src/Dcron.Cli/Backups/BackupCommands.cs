@@ -3,6 +3,9 @@ using System.Net.Http.Headers;
 using System.Runtime.InteropServices;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Backups;
 
@@ -74,7 +77,7 @@ internal static class BackupCommands
         { file, catchUp, paused, dryRun };
     }
 
-    private static async Task<JsonElement> SendAsync(DcronApi api, string query, HttpContent backup, CancellationToken cancel)
+    private static async Task<JsonElement> SendAsync(ApiConnection api, string query, HttpContent backup, CancellationToken cancel)
     {
         // So that a node which is not there, or refuses the token, is not taken for one that broke off.
         await api.GetAsync("api/whoami", cancel);

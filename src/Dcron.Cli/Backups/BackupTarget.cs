@@ -1,6 +1,7 @@
 using System.Runtime.Versioning;
 using System.Security.AccessControl;
 using System.Security.Principal;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Backups;
 

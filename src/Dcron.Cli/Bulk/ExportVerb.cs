@@ -2,6 +2,8 @@ using System.CommandLine;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Bulk;
 

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 using Spectre.Console;
 
 namespace Dcron.Cli.Bulk;
@@ -18,7 +20,7 @@ internal static class ImportVerb
         var prune = new Option<bool>("--prune") { Description = "Delete the owner's jobs that are not in the file." };
         var dryRun = new Option<bool>("--dry-run") { Description = "Show what would become of each job, and change nothing." };
         var paused = new Option<bool>("--paused") { Description = "Pause every job of the file, new ones before they can run." };
-        var consent = new Consent();
+        var consent = new Confirmation();
         return new Verb(
             "import",
             "Creates or replaces the jobs in a file. Importing it again changes nothing.",

@@ -1,7 +1,7 @@
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
-using Dcron.Cli.Jobs;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Bulk;

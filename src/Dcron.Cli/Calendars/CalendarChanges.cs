@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
-using Dcron.Cli.Api;
-using Dcron.Cli.Jobs;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Calendars;
 
 namespace Dcron.Cli.Calendars;
@@ -44,7 +44,7 @@ internal static class CalendarChanges
 
     public static Verb Delete(GlobalOptions options)
     {
-        var (name, consent) = (CalendarName.Argument(options), new Consent());
+        var (name, consent) = (CalendarName.Argument(options), new Confirmation());
         return new Verb(
             "delete",
             "Deletes a calendar that no job names.",

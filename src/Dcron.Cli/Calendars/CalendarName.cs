@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Dcron.Cli.Completion;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Calendars;
 
 namespace Dcron.Cli.Calendars;

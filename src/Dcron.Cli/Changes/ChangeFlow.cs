@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Changes;
 
 namespace Dcron.Cli.Changes;
@@ -16,7 +17,7 @@ internal sealed class ChangeFlow
     private const string Bars = " ▁▂▃▄▅▆▇█";
 
     private readonly Option<bool> dryRun = new("--dry-run") { Description = "Only show what it would do." };
-    private readonly Consent consent = new();
+    private readonly Confirmation consent = new();
 
     public Verb AddTo(Verb verb)
     {

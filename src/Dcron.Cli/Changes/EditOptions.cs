@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Changes;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
 
 namespace Dcron.Cli.Changes;
 

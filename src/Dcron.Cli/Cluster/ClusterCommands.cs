@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
-using Dcron.Cli.Api;
-using Dcron.Cli.Jobs;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Cluster;
 

@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Cluster;
 
@@ -50,7 +52,7 @@ internal static class ClusterOrders
     private static Verb Order(
         GlobalOptions options, string verb, string description, string example, bool named, string question, Func<JsonElement, string> done, Argument<string>? name = null)
     {
-        var (reason, consent) = (new ReasonOptions(), new Consent());
+        var (reason, consent) = (new ReasonOptions(), new Confirmation());
         var force = new Option<bool>("--force") { Description = "Do it although the server sees that it does harm." };
         var built = new Verb(verb, description, example, options, async (parsed, session, cancel) =>
         {

@@ -1,9 +1,9 @@
 using System.Text.Json;
-using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Doctor;
 using Dcron.Cli.Events;
-using Dcron.Cli.Jobs;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Cluster;
 

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using Dcron.Cli.Commands;
 
 namespace Dcron.Cli.Crontabs;
 

@@ -1,11 +1,12 @@
 using System.CommandLine;
 using System.Text.Json;
-using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Jobs;
-using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Crontabs;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Documents;
 

@@ -1,6 +1,8 @@
 using System.CommandLine;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Crontabs;
 using Spectre.Console;
 

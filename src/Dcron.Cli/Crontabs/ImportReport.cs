@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.Text.Json;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Jobs;
 using Dcron.Cli.Output;
 using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Cli.Crontabs;

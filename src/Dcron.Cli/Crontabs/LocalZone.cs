@@ -1,4 +1,5 @@
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Cli.Crontabs;

@@ -1,7 +1,7 @@
 using System.Text.Json;
-using Dcron.Cli.Api;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Health;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Doctor;
 

@@ -1,5 +1,7 @@
 using System.Text.Json;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Doctor;
 

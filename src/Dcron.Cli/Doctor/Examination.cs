@@ -1,11 +1,12 @@
 using System.Text.Json;
 using Dcron.Cli.Api;
-using Dcron.Core.Documents;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Doctor;
 
 /// <summary>Looks at a cluster from outside, in the order in which things depend on each other.</summary>
-internal sealed class Examination(DcronApi api, TimeProvider clock)
+internal sealed class Examination(ApiConnection api, TimeProvider clock)
 {
     /// <summary>By the checks of <c>/health/ready</c>.</summary>
     private static readonly (string Check, string Remedy)[] Remedies =

@@ -1,11 +1,10 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Cli.Api;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Connectors;
-using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Doctor;
 

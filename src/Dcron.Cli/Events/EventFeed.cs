@@ -1,13 +1,14 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Events;
 
 /// <summary>
 /// The event stream of a node. A connection that breaks is made again and goes on where it was; only the first one must succeed.
 /// </summary>
-internal sealed class EventFeed(DcronApi api, TimeProvider clock, Action<string> note)
+internal sealed class EventFeed(ApiConnection api, TimeProvider clock, Action<string> note)
 {
     // The server sends a line every 15 s when there is nothing to tell.
     private static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(45);

@@ -1,9 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
-using Dcron.Cli.Api;
-using Dcron.Cli.Jobs;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Core.Executions;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Executions;
 

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Events;
-using Dcron.Cli.Jobs;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Executions;
 
@@ -19,7 +20,7 @@ internal sealed class ExecutionFollow(Session session, string id)
         Task<JsonElement> Look() => session.Api.GetAsync(ExecutionCommands.PathOf(id), cancel);
         for (var first = true; ; first = false)
         {
-            var execution = first ? await Look() : await Patience.AskAsync(session.Terminal, Look, cancel);
+            var execution = first ? await Look() : await RetryWhileUnavailable.AskAsync(session.Terminal, Look, cancel);
             var attempts = execution.Items("attempts").ToList();
             foreach (var attempt in attempts)
                 if (Where(attempt) is var state && said.Add(state)) session.Terminal.Note(state);

@@ -2,7 +2,9 @@ using System.Collections.Concurrent;
 using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Executions;
 
@@ -14,7 +16,7 @@ internal static class ExecutionKill
         var id = ExecutionCommands.IdArgument();
         id.Arity = ArgumentArity.ZeroOrOne;
         var job = new Option<string?>("--job") { Description = "Instead of an ID: every open execution of this job.", HelpName = "NAME" };
-        var (reason, consent) = (new ReasonOptions(), new Consent());
+        var (reason, consent) = (new ReasonOptions(), new Confirmation());
         var verb = new Verb(
             "kill",
             "Ends an execution on every node, with all of its processes, and starts nothing more of it.",
@@ -49,7 +51,8 @@ internal static class ExecutionKill
     private static async Task KillAllAsync(Session session, string job, List<string> ids, string? body, CancellationToken cancel)
     {
         var killed = new ConcurrentQueue<JsonElement>();
-        await Parallel.ForEachAsync(ids, new ParallelOptions { MaxDegreeOfParallelism = DcronApi.Parallelism, CancellationToken = cancel }, async (id, stop) =>
+        await Parallel.ForEachAsync(ids, new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel },
+            async (id, stop) =>
         {
             try
             {

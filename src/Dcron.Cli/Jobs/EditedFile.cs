@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 

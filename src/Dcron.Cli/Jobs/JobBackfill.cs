@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
@@ -61,7 +63,7 @@ internal static class JobBackfill
             if (session.ForPeople && Progress(answer) is var progress && progress != said) Show(session.Terminal, Bar(answer), said = progress, ended);
             if (ended) break;
             await Task.Delay(BetweenLooks, session.Terminal.Clock, cancel);
-            answer = await Patience.AskAsync(session.Terminal, () => session.Api.GetAsync(path, cancel), cancel);
+            answer = await RetryWhileUnavailable.AskAsync(session.Terminal, () => session.Api.GetAsync(path, cancel), cancel);
         }
 
         if (!session.ForPeople) session.Print(answer, [answer.Text("id")], () => { });

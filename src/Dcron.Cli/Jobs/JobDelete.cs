@@ -1,6 +1,7 @@
 using System.CommandLine;
-using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
@@ -9,7 +10,7 @@ internal static class JobDelete
     public static Verb Build(GlobalOptions options)
     {
         var names = JobName.Several(options, ArgumentArity.OneOrMore);
-        var consent = new Consent();
+        var consent = new Confirmation();
         return new Verb(
             "delete",
             "Deletes jobs. What runs ends by itself; the history stays readable, and 'dcron job restore' brings them back from the trash.",

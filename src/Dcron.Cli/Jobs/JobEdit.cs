@@ -1,8 +1,9 @@
 using System.Net;
 using System.Text.Json;
-using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Yaml;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Yaml;
 
 namespace Dcron.Cli.Jobs;
 

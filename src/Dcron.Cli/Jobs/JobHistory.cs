@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
-using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Executions;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 

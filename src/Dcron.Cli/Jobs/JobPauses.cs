@@ -1,9 +1,11 @@
 using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 
 namespace Dcron.Cli.Jobs;
 
@@ -89,7 +91,7 @@ internal static class JobPauses
     }
 
     // The server names the pause by its id, which nobody has typed.
-    private static async Task<JsonElement> LiftAsync(DcronApi api, JobLabel label, CancellationToken cancel)
+    private static async Task<JsonElement> LiftAsync(ApiConnection api, JobLabel label, CancellationToken cancel)
     {
         var id = PauseRule.IdOf(label);
         try

@@ -1,6 +1,8 @@
 using System.Text.Json;
 using Dcron.Cli.Api;
-using Dcron.Core.Jobs;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
@@ -19,7 +21,7 @@ internal static class JobPuts
     public static async Task<IReadOnlyList<Result>> SendAsync(Session session, IReadOnlyList<JobPut> puts, CancellationToken cancel, Action? onEach = null)
     {
         var results = new Result[puts.Count];
-        var many = new ParallelOptions { MaxDegreeOfParallelism = DcronApi.Parallelism, CancellationToken = cancel };
+        var many = new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel };
         await Parallel.ForAsync(0, puts.Count, many, async (i, stop) =>
         {
             results[i] = await SendAsync(session.Api, puts[i], stop);
@@ -37,7 +39,7 @@ internal static class JobPuts
         throw Failure.Refused($"{refused.Count} of {results.Count} jobs {(refused.Count == 1 ? "was" : "were")} refused", lines);
     }
 
-    private static async Task<Result> SendAsync(DcronApi api, JobPut put, CancellationToken cancel)
+    private static async Task<Result> SendAsync(ApiConnection api, JobPut put, CancellationToken cancel)
     {
         try
         {

@@ -1,7 +1,8 @@
 using System.CommandLine;
-using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Core.Schedules;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Jobs;
 

@@ -1,7 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
-using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 

@@ -1,5 +1,8 @@
 using System.CommandLine;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 

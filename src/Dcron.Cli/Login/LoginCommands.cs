@@ -1,7 +1,8 @@
 using System.CommandLine;
-using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Contexts;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Trust;
 
 namespace Dcron.Cli.Login;

@@ -1,5 +1,7 @@
 using System.Collections.Concurrent;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Migration;
 
@@ -50,7 +52,7 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
 
     private async Task SendAsync(IReadOnlyList<DkronRecord> some, string path, CancellationToken cancel)
     {
-        var many = new ParallelOptions { MaxDegreeOfParallelism = DcronApi.Parallelism, CancellationToken = cancel };
+        var many = new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel };
         await Parallel.ForEachAsync(some, many, async (job, stop) =>
         {
             var answer = await session.Api.PostPlainAsync(path, job.Json, stop);

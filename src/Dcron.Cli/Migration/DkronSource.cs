@@ -1,13 +1,14 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.Cli.Api;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Migration;
 
 /// <summary>A running Dkron whose jobs are read.</summary>
 internal sealed class DkronSource : IDisposable
 {
-    private readonly DcronApi api;
+    private readonly ApiConnection api;
     private readonly string address;
 
     /// <exception cref="Failure">It is no address.</exception>
@@ -18,7 +19,7 @@ internal sealed class DkronSource : IDisposable
         // A Dkron that is safe has a proxy before it, which asks for a name and a password. No message shows them.
         var path = uri.AbsolutePath.TrimEnd('/');
         var root = new UriBuilder(uri) { Path = path.EndsWith("/v1", StringComparison.Ordinal) ? path[..^3] : path, Query = "", Fragment = "" };
-        api = new DcronApi(root.Uri, timeout);
+        api = new ApiConnection(root.Uri, timeout);
         this.address = api.Endpoint + "/";
     }
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
-using Dcron.Core.Schedules;
+using Dcron.Cli.Commands;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Migration;
 

@@ -1,6 +1,7 @@
 using System.Text.Json;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Core.Documents;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Migration;
 

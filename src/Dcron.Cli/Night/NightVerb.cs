@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Crontabs;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Night;
 
@@ -15,7 +17,7 @@ internal static class NightVerb
         var owner = new Option<string?>("--owner") { Description = "Only jobs whose owner has this name or e-mail address.", HelpName = "OWNER" };
         var zone = new Option<string?>("--timezone") { Description = "In which times are meant and told; this machine's if left out.", HelpName = "ZONE" };
         var from = new Option<string?>("--run-from") { Description = "Run what this job missed in that time, and the rest of its chain.", HelpName = "JOB" };
-        var consent = new Consent();
+        var consent = new Confirmation();
         return new Verb(
             "night",
             "Shows what was due, what failed and what never ran, by root cause; and runs the rest of a broken chain.",

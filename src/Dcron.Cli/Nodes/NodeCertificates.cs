@@ -1,8 +1,8 @@
 using System.CommandLine;
 using System.Text.Json;
-using Dcron.Cli.Api;
-using Dcron.Cli.Completion;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Nodes;
 
@@ -52,7 +52,7 @@ internal static class NodeCertificates
     public static Verb Revoke(GlobalOptions options)
     {
         var name = new Argument<string>("NAME") { Description = "The node's name, as 'dcron node certificates' has it." }.Suggest(options, "api/certificates");
-        var consent = new Consent();
+        var consent = new Confirmation();
         return new Verb(
             "revoke",
             "Puts a node out of the cluster for good: nobody takes its certificate any more.",
@@ -72,7 +72,7 @@ internal static class NodeCertificates
 
     public static Verb Rotate(GlobalOptions options)
     {
-        var consent = new Consent();
+        var consent = new Confirmation();
         return new Verb(
             "rotate-authority",
             "Rolls in a new authority, without a stop. Tokens go on working.",

@@ -1,8 +1,10 @@
 using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Api;
-using Dcron.Core.Nodes;
-using Dcron.Core.Schedules;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Nodes;
 

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Cli.Nodes;

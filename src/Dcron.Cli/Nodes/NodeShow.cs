@@ -1,6 +1,7 @@
 using System.Text.Json;
-using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Nodes;
 

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using Dcron.Cli.Api;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Output;
 

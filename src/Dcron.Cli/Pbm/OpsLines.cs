@@ -1,11 +1,12 @@
 using System.Text.Json;
 using Dcron.Cli.Api;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Pbm;
 
 /// <summary>The operators' commands of a node: the palettes that it has, and the answers to their lines.</summary>
-internal sealed class OpsLines(DcronApi api)
+internal sealed class OpsLines(ApiConnection api)
 {
     private List<JsonElement>? palettes;
 

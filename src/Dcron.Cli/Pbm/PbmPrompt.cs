@@ -1,10 +1,11 @@
 using Dcron.Cli.Api;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Pbm;
 
 /// <summary>The prompt: a line, its answer, the next line. What goes wrong with one line does not end it.</summary>
-internal sealed class PbmPrompt(Terminal terminal, DcronApi api, IKeyboard keys)
+internal sealed class PbmPrompt(Terminal terminal, ApiConnection api, IKeyboard keys)
 {
     private static readonly TimeSpan BetweenKeys = TimeSpan.FromMilliseconds(50);
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 
 namespace Dcron.Cli.Pbm;

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.ComponentModel;
 using System.Diagnostics;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Store;
 

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
-using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Core.Schedules;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 
 namespace Dcron.Cli.Tokens;
@@ -52,7 +53,7 @@ internal static class TokenCommands
 
     private static Verb Revoke(GlobalOptions options)
     {
-        var (name, consent) = (new Argument<string>("token") { Description = "Its name or id, or the token itself." }, new Consent());
+        var (name, consent) = (new Argument<string>("token") { Description = "Its name or id, or the token itself." }, new Confirmation());
         return new Verb(
             "revoke",
             "Ends a token at once, with its sessions and what they have open.",

@@ -1,9 +1,10 @@
 using System.CommandLine;
 using System.Text.Json.Nodes;
-using Dcron.Cli.Api;
-using Dcron.Core.Access;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Tokens;
 

@@ -1,4 +1,5 @@
-using Dcron.Core.Schedules;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Access;
 

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Access;

@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
+using Dcron.Core.Identity;
 
 namespace Dcron.Core.Access;
 
 /// <summary>What a node asks of the keeper of tokens; answered by a <see cref="TokenAnswer"/>. The node makes the secret, and tells only its hash.</summary>
 public abstract record TokenCommand
 {
-    public sealed record Create(Caller By, string Id, string Hash, TokenWish Wish) : TokenCommand;
+    public sealed record Create(Caller By, string Id, string Hash, TokenRequest Wish) : TokenCommand;
 
     /// <summary>A session, in which the caller stays who they are.</summary>
     public sealed record Begin(Caller By, string Id, string Hash, TokenUse Use) : TokenCommand;

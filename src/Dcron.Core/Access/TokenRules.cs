@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Dcron.Core.Schedules;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Access;
 
@@ -25,7 +26,7 @@ public static class TokenRules
     // So that whoever still uses it is told what has become of it.
     private static readonly TimeSpan KeptAfterEnd = TimeSpan.FromDays(7);
 
-    public static TokenDecision Decide(TokenBook book, TokenCommand command, DateTimeOffset now) => command switch
+    public static TokenDecision Decide(TokenState book, TokenCommand command, DateTimeOffset now) => command switch
     {
         TokenCommand.Create c => Ended(book, c.By, now) ?? Create(book, c, now),
         TokenCommand.Begin c => Ended(book, c.By, now) ?? Begin(book, c, now),
@@ -36,11 +37,11 @@ public static class TokenRules
         _ => throw new ArgumentOutOfRangeException(nameof(command), command, "No rule decides about it."),
     };
 
-    private static TokenDecision? Ended(TokenBook book, Caller by, DateTimeOffset now) =>
+    private static TokenDecision? Ended(TokenState book, Caller by, DateTimeOffset now) =>
         book.WhyNot(by, now) is { } why ? Refuse(TokenFault.Denied, why) : null;
 
     // A token owns itself and what was made with it, not its maker's others.
-    private static IEnumerable<AccessToken> Of(TokenBook book, Caller by)
+    private static IEnumerable<AccessToken> Of(TokenState book, Caller by)
     {
         if (by.May(Right.Administer)) return book.All;
         var root = by.Kind == CallerKind.Token ? ParentFor(book, by) : null;
@@ -49,7 +50,7 @@ public static class TokenRules
         bool Descends(AccessToken? token) => token is not null && (token.Id == root.Id || Descends(book.Find(token.Parent)));
     }
 
-    private static TokenDecision Create(TokenBook book, TokenCommand.Create asked, DateTimeOffset now)
+    private static TokenDecision Create(TokenState book, TokenCommand.Create asked, DateTimeOffset now)
     {
         var (by, wish) = (asked.By, asked.Wish);
         var holder = new Caller(CallerKind.Token, wish.Name, wish.Role, wish.Labels) { Subject = asked.Id };
@@ -69,7 +70,7 @@ public static class TokenRules
         return Add(book, token with { Holder = holder with { Subject = by.Subject }, Parent = parent?.Id, ExpiresAt = end }, [], now);
     }
 
-    private static TokenDecision Begin(TokenBook book, TokenCommand.Begin asked, DateTimeOffset now)
+    private static TokenDecision Begin(TokenState book, TokenCommand.Begin asked, DateTimeOffset now)
     {
         var by = asked.By;
         var end = Instants.Earliest(now + SessionLifetime, by.ExpiresAt);
@@ -82,7 +83,7 @@ public static class TokenRules
     }
 
     // It is the way back in, so it is never refused for want of room or of a name.
-    private static TokenDecision Adopt(TokenBook book, TokenCommand.Adopt asked, DateTimeOffset now)
+    private static TokenDecision Adopt(TokenState book, TokenCommand.Adopt asked, DateTimeOffset now)
     {
         if (book.Find(asked.Id) is { } known) return new TokenDecision(new TokenAnswer([known]));
         var name = Enumerable.Range(1, book.Count + 1).Select(n => n == 1 ? FirstName : $"{FirstName}-{n}").First(free => !IsTaken(book, free, now));
@@ -92,7 +93,7 @@ public static class TokenRules
     }
 
     // One that is known stays as it is: it may have been revoked since. Every new cluster has its own "admin", so names give way.
-    private static TokenDecision Restore(TokenBook book, ImmutableArray<AccessToken> saved, DateTimeOffset now)
+    private static TokenDecision Restore(TokenState book, ImmutableArray<AccessToken> saved, DateTimeOffset now)
     {
         var fresh = saved.RemoveAll(token => book.Find(token.Id) is not null || MayGo(token, now, crowded: false));
         if (book.Count + fresh.Length > MaxTokens)
@@ -103,7 +104,7 @@ public static class TokenRules
         static AccessToken Renamed(AccessToken token) => token with { Holder = token.Holder with { Name = $"{token.Holder.Name}-{token.Id}" } };
     }
 
-    private static TokenDecision Revoke(TokenBook book, TokenCommand.Revoke asked, DateTimeOffset now)
+    private static TokenDecision Revoke(TokenState book, TokenCommand.Revoke asked, DateTimeOffset now)
     {
         var own = Of(book, asked.By).ToList();
         var named = own.Find(token => token.Id == asked.Token)
@@ -118,7 +119,7 @@ public static class TokenRules
         return new TokenDecision(new TokenAnswer(revoked), new TokenEntry(revoked, []));
     }
 
-    private static TokenDecision Add(TokenBook book, AccessToken token, ImmutableArray<AccessToken> displaced, DateTimeOffset now)
+    private static TokenDecision Add(TokenState book, AccessToken token, ImmutableArray<AccessToken> displaced, DateTimeOffset now)
     {
         if (book.Find(token.Id) is not null) return Refuse(TokenFault.Conflict, $"There is a token with the id {token.Id} already. Ask again.");
         var forgotten = book.All.Where(old => MayGo(old, now, crowded: book.Count >= MaxTokens)).Select(old => old.Id).ToImmutableArray();
@@ -131,14 +132,14 @@ public static class TokenRules
     private static bool MayGo(AccessToken token, DateTimeOffset now, bool crowded) =>
         token.Maker.Length > 0 && !token.CountsAt(now) && (crowded || now - (token.RevokedAt ?? token.ExpiresAt) > KeptAfterEnd);
 
-    private static bool IsTaken(TokenBook book, string name, DateTimeOffset now) =>
+    private static bool IsTaken(TokenState book, string name, DateTimeOffset now) =>
         book.All.Any(token => token.Id == name || (token.Use == TokenUse.Api && token.Holder.Name == name && token.CountsAt(now)));
 
-    private static IEnumerable<AccessToken> Counting(TokenBook book, Caller by, DateTimeOffset now) =>
+    private static IEnumerable<AccessToken> Counting(TokenState book, Caller by, DateTimeOffset now) =>
         book.All.Where(token => token.Holder.Subject == by.Subject && token.CountsAt(now));
 
     // The one that the caller has shown; for a browser, the one that it has signed in with.
-    private static AccessToken? ParentFor(TokenBook book, Caller by) =>
+    private static AccessToken? ParentFor(TokenState book, Caller by) =>
         book.Find(by.TokenId) is { Use: TokenUse.Web } session ? book.Find(session.Parent) : book.Find(by.TokenId);
 
     private static TokenDecision Refuse(TokenFault fault, string why) => new(new TokenAnswer([]) { Fault = fault, Refusal = why });

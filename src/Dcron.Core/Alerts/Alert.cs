@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Alerts;
 
@@ -26,7 +27,7 @@ public enum AlertKind
 /// <param name="Subject">The name of the job, the node or the cluster.</param>
 public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, string Cause)
 {
-    /// <summary>Given when it enters an <see cref="AlertBook"/>; later ones sort after it.</summary>
+    /// <summary>Given when it enters an <see cref="AlertState"/>; later ones sort after it.</summary>
     public string Id { get; init; } = "";
 
     /// <summary>Of a recovery: what is over.</summary>
@@ -68,7 +69,7 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     {
         var room = 2000;
         var beyond = Labels.OrderBy(label => label.Value.Length).Where(label => (room -= label.Key.Length + label.Value.Length) < 0);
-        return this with { Cause = AlertWords.Cut(Cause, 500), Labels = Labels.RemoveRange([.. beyond.Select(label => label.Key)]) };
+        return this with { Cause = Excerpt.Head(Cause, 500), Labels = Labels.RemoveRange([.. beyond.Select(label => label.Key)]) };
     }
 }
 
@@ -83,7 +84,7 @@ public sealed record Watch(string Key, DateTimeOffset Seen, ImmutableArray<Alert
     public Alert? Find(AlertKind kind) => Open.FirstOrDefault(alert => alert.Kind == kind);
 }
 
-/// <summary>A change of an <see cref="AlertBook"/>, or all of it. Each item takes the place of the one with its key or id.</summary>
+/// <summary>A change of an <see cref="AlertState"/>, or all of it. Each item takes the place of the one with its key or id.</summary>
 public sealed record AlertEntry
 {
     public ImmutableArray<Watch> Watches { get; init; } = [];

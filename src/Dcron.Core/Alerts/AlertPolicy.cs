@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.IO.Enumeration;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Alerts;

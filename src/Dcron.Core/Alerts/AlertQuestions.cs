@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Alerts;
 
@@ -23,7 +23,7 @@ public sealed record RecordAlerts(ImmutableArray<Alert> Alerts, ImmutableArray<D
 /// <param name="Gets">In words.</param>
 public sealed record ChannelView(string Name, string Type, string Gets);
 
-/// <summary>An <see cref="AlertBook"/> as it is shown, the latest first.</summary>
+/// <summary>An <see cref="AlertState"/> as it is shown, the latest first.</summary>
 public sealed record AlertsShown
 {
     /// <summary>Of alerts, and of open troubles: the answer travels in one message.</summary>
@@ -48,7 +48,7 @@ public sealed record AlertsShown
 
     public static AlertsShown Of(AlertPolicy policy) => new() { Channels = [.. policy.Channels.Select(c => new ChannelView(c.Name, c.Type, c.Describe()))] };
 
-    public static AlertsShown Of(AlertBook book, AlertPolicy policy, ShowAlerts asked, DateTimeOffset now)
+    public static AlertsShown Of(AlertState book, AlertPolicy policy, ShowAlerts asked, DateTimeOffset now)
     {
         var open = book.Watches.Values.SelectMany(watch => watch.Open).Where(Fits).ToList();
         var alerts = book.Alerts.Values.Where(a => Fits(a) && (asked.Before.Length == 0 || string.CompareOrdinal(a.Id, asked.Before) < 0)).ToList();
@@ -61,7 +61,7 @@ public sealed record AlertsShown
             OpenCount = open.Count,
             Alerts = page,
             More = alerts.Count > page.Length,
-            Deliveries = [.. book.Deliveries.Values.Reverse().Take(2 * AlertBook.DeliveriesKept).Select(Show)],
+            Deliveries = [.. book.Deliveries.Values.Reverse().Take(2 * AlertState.DeliveriesKept).Select(Show)],
         };
 
         bool Fits(Alert alert) =>

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Alerts;
 
@@ -55,7 +55,7 @@ public static partial class AlertWords
     public static string Title(IReadOnlyList<Alert> alerts, int omitted)
     {
         var kinds = alerts.OrderBy(a => a.Kind).GroupBy(a => Headline(a, 2)).Select(same => Headline(same.First(), same.DistinctBy(a => a.Subject).Count()));
-        return Cut(string.Join("; ", kinds), 200) + (omitted > 0 ? $"; {omitted} more" : "");
+        return Excerpt.Head(string.Join("; ", kinds), 200) + (omitted > 0 ? $"; {omitted} more" : "");
     }
 
     /// <summary>Alerts that say the same but for their subject, bad news first; of one subject the earlier first, so that its last word is true.</summary>
@@ -76,8 +76,6 @@ public static partial class AlertWords
 
         static string Tail(string text, int most) => text.Length <= most ? text : "…" + text[^(char.IsLowSurrogate(text[^most]) ? most - 1 : most)..];
     }
-
-    public static string Cut(string text, int most) => text.Length <= most ? text : text[..(char.IsLowSurrogate(text[most]) ? most - 1 : most)] + "…";
 
     internal static string Rounded(TimeSpan length) => DurationText.Format(
         length.TotalSeconds < 10 ? TimeSpan.FromMilliseconds(Math.Max(0, (long)length.TotalMilliseconds)) : TimeSpan.FromSeconds((long)length.TotalSeconds));

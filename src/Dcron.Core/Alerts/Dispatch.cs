@@ -1,4 +1,4 @@
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Alerts;
 
@@ -18,7 +18,7 @@ public static class Dispatch
 
     /// <summary>Those that are to be tried now, as they are while that is done.</summary>
     /// <param name="underWay">Ids of those that are being tried.</param>
-    public static AlertEntry Due(AlertBook book, AlertPolicy policy, IReadOnlySet<string> underWay, DateTimeOffset now) => new()
+    public static AlertEntry Due(AlertState book, AlertPolicy policy, IReadOnlySet<string> underWay, DateTimeOffset now) => new()
     {
         Deliveries =
         [
@@ -33,11 +33,11 @@ public static class Dispatch
     public static Delivery Settle(Delivery tried, Receipt receipt, AlertPolicy policy, DateTimeOffset now)
     {
         var givenUp = receipt.State == DeliveryState.Sending && (tried.IsTest || now - tried.FirstTriedAt >= policy.RetryFor);
-        return tried with { State = givenUp ? DeliveryState.Failed : receipt.State, Detail = AlertWords.Cut(receipt.Detail, 300), ChangedAt = now };
+        return tried with { State = givenUp ? DeliveryState.Failed : receipt.State, Detail = Excerpt.Head(receipt.Detail, 300), ChangedAt = now };
     }
 
     /// <summary>The first message of each receiver: when it may leave, and why not before.</summary>
-    internal static IEnumerable<(Delivery Delivery, DateTimeOffset At, string Why)> Turns(AlertBook book, AlertPolicy policy, DateTimeOffset now) =>
+    internal static IEnumerable<(Delivery Delivery, DateTimeOffset At, string Why)> Turns(AlertState book, AlertPolicy policy, DateTimeOffset now) =>
         from line in book.Deliveries.Values.GroupBy(d => (d.Channel, d.IsTest ? d.Id : d.To))
         from first in line.Where(d => !d.IsOver).Take(1)
         let hold = Holds(first, line, policy, now).MaxBy(hold => hold.Until)

@@ -1,5 +1,6 @@
-using Dcron.Core.Executions;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using static Dcron.Core.Alerts.AlertWords;
 
@@ -22,14 +23,14 @@ public static class ExpectationRules
 
     /// <summary>The last due time in the day before a deadline; a job that runs after others has theirs. Null: nothing was due.</summary>
     /// <param name="upstream">All that it runs after, however far up.</param>
-    public static DateTimeOffset? Owed(JobSight job, DateTimeOffset deadline, IReadOnlyDictionary<JobId, JobSight> upstream)
+    public static DateTimeOffset? Owed(JobAlertFacts job, DateTimeOffset deadline, IReadOnlyDictionary<JobId, JobAlertFacts> upstream)
     {
         var through = deadline.AddSeconds(-1);
         var after = Instants.Later(Deadline(job.Definition, through)!.Value.AddSeconds(-1), job.CreatedAt);
         var found = new Dictionary<JobId, DateTimeOffset?>();
         return after < through ? DueOf(job) : null;
 
-        DateTimeOffset? DueOf(JobSight? step)
+        DateTimeOffset? DueOf(JobAlertFacts? step)
         {
             if (step is null or { IsPaused: true } or { Definition.Schedule: AfterSchedule { On: AfterOn.Failure } }) return null;
             if (!found.TryAdd(step.Name, null)) return found[step.Name];
@@ -53,7 +54,7 @@ public static class ExpectationRules
         _ => true,
     };
 
-    internal static string? WhyOverdue(JobSight job)
+    internal static string? WhyOverdue(JobAlertFacts job)
     {
         if (job.Owed is not { } due || job.Last.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due)) return null;
         // Later ends may have pushed the success out of sight.
@@ -63,7 +64,7 @@ public static class ExpectationRules
     }
 
     /// <summary>For each expectation the run that decides, with how it breaks it; null: it meets it.</summary>
-    internal static IEnumerable<(AlertKind Kind, RunTimes Run, string? Broken)> Verdicts(JobSight job)
+    internal static IEnumerable<(AlertKind Kind, RunTimes Run, string? Broken)> Verdicts(JobAlertFacts job)
     {
         var (expect, runs) = (job.Definition.Expect, job.Runs.OrderByDescending(run => run.SeenAt).ThenBy(run => run.Id.Due).ToList());
         if (expect.StartsWithin is { } within && runs.Find(run => run.Delay > within || run is { Delay: not null, Outcome: not null }) is { } start)

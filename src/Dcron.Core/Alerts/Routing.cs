@@ -15,7 +15,7 @@ public static class Routing
     private const string LetterTitle = "The night's letter";
 
     /// <summary>What was found, with ids for its alerts and the deliveries that tell them.</summary>
-    public static AlertEntry Route(AlertBook book, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry Route(AlertState book, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
         if (found.Alerts.IsEmpty) return found;
         var newId = book.NewIds(now);
@@ -47,7 +47,7 @@ public static class Routing
     }
 
     /// <summary>A test for one channel or letter, or for all channels; with a job, for those that would hear of it.</summary>
-    public static AlertEntry Test(AlertBook book, TestAlert test, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry Test(AlertState book, TestAlert test, AlertPolicy policy, DateTimeOffset now)
     {
         var newId = book.NewIds(now);
         var alert = new Alert(AlertKind.Test, test.Job, now, "Nothing is wrong: somebody wanted to see whether alerts arrive here.")
@@ -72,7 +72,7 @@ public static class Routing
     }
 
     /// <summary>Letters whose time has come; of those that were missed, one is sent late.</summary>
-    public static AlertEntry Letters(AlertBook book, AlertPolicy policy, DateTimeOffset now)
+    public static AlertEntry Letters(AlertState book, AlertPolicy policy, DateTimeOffset now)
     {
         var newId = book.NewIds(now);
         return AlertEntry.Of(

@@ -1,4 +1,4 @@
-using Dcron.Core.Access;
+using Dcron.Core.Identity;
 
 namespace Dcron.Core.Audit;
 
@@ -8,7 +8,7 @@ public static class AuditCallers
     public static AuditCaller ForAudit(this Caller? caller, string from, string door) =>
         new((caller?.Kind ?? CallerKind.Anonymous).ToString().ToLowerInvariant(), caller?.Name ?? "", caller?.TokenId ?? "", from, door);
 
-    /// <param name="creator">As in <see cref="TokenBook.CreatorOf"/>.</param>
+    /// <param name="creator">As in <see cref="TokenState.CreatorOf"/>.</param>
     public static AuditEntry WithTokenCreator(this AuditEntry entry, string? creator) =>
         creator is null ? entry : entry with { Detail = $"token created by {creator}" + (entry.Detail.Length > 0 ? $"; {entry.Detail}" : "") };
 }

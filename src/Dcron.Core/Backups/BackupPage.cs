@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
-using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Backups;
 
@@ -24,7 +24,7 @@ public enum BackupPart
 public sealed record ReadBackup(BackupPart Part, int Partition = 0, JobId? After = null);
 
 /// <summary>Client to scheduler: these troubles have been told, so only their end is news.</summary>
-public sealed record RestoreTroubles(ImmutableArray<Watch> Troubles) : AlertQuestion;
+public sealed record RestoreIncidents(ImmutableArray<Watch> Troubles) : AlertQuestion;
 
 /// <summary>As much of a backup as fits into a message. Restored in their order, no page needs a later one.</summary>
 public sealed record BackupPage

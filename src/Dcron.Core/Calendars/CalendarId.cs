@@ -1,5 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Calendars;
 

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Dcron.Core.Documents;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Calendars;

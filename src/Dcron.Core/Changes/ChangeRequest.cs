@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
-using Dcron.Core.Access;
 using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Changes;
 
@@ -53,7 +54,7 @@ public sealed record ChangeRequest(string Action)
 
     private static ChangeRequest? Read(JobDocumentObject document, DateTimeOffset now)
     {
-        var word = new JobDocumentText(256);
+        var word = new TextRule(256);
         if (document.Text("action", word) is not { } action || !Actions.ContainsKey(action))
         {
             document.Wrong("action", $"must be one of {string.Join(", ", Actions.Keys)}", "edit");
@@ -62,9 +63,9 @@ public sealed record ChangeRequest(string Action)
 
         var request = new ChangeRequest(action)
         {
-            By = document.Text("by", new JobDocumentText(100, Empty: true)) ?? "",
+            By = document.Text("by", new TextRule(100, Empty: true)) ?? "",
             Fingerprint = document.Text("fingerprint", word),
-            Reason = action is "pause" or "drain" ? document.Text("reason", new JobDocumentText(500, Empty: true)) ?? "" : "",
+            Reason = action is "pause" or "drain" ? document.Text("reason", new TextRule(500, Empty: true)) ?? "" : "",
             Until = action is "pause" && document.Instant("until") is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end.ToUnixTimeMilliseconds()) : null,
             Edit = Wants("edit", "set") && document.Child("set", JobDocumentReader.EditExample) is { } set ? JobDocumentReader.ReadEdit(set) : null,
             Hour = Wants("spread", "hour") ? document.Instant("hour") : null,
@@ -90,7 +91,7 @@ public sealed record ChangeRequest(string Action)
     {
         if (new[] { document.Has("jobs"), document.Has("q") || document.Has("label"), document.Flag("all") == true }.Count(said => said) != 1)
             document.Wrong("jobs", "must be said in one way: by their names, by q and label, or by all", """["backup"]""");
-        var names = document.Texts("jobs", MaxNamed, new JobDocumentText(4 * JobId.MaxLength, "backup"), """["backup"]""");
+        var names = document.Texts("jobs", MaxNamed, new TextRule(4 * JobId.MaxLength, "backup"), """["backup"]""");
         var jobs = ImmutableArray.CreateBuilder<JobId>();
         foreach (var (i, name) in (names ?? []).Index())
         {
@@ -98,7 +99,7 @@ public sealed record ChangeRequest(string Action)
             else document.Wrong($"jobs[{i}]", $"is not a job name, which is {JobId.WhyNot(name)}", "backup");
         }
 
-        var (search, text) = (document.Text("q", new JobDocumentText(1000, "backup")), document.Text("label", new JobDocumentText(1200, "team=billing")));
+        var (search, text) = (document.Text("q", new TextRule(1000, "backup")), document.Text("label", new TextRule(1200, "team=billing")));
         JobLabel? label = JobLabel.TryParse(text ?? "", out var read) ? read : null;
         if (text is not null && label is null) document.Wrong("label", "must be name=value", "team=billing");
         if (search?.Trim() is "") document.Wrong("q", "has no word", "backup");

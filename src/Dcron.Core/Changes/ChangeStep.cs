@@ -1,6 +1,9 @@
 using Dcron.Core.Access;
 using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Changes;
 
@@ -77,7 +80,7 @@ public abstract record ChangeStep
 
         public override string Thing => Label is null ? "all jobs" : $"all jobs with label {Label}";
 
-        public override Right Needs => Rights.ForPause(Id);
+        public override Right Needs => RequiredRights.ForPause(Id);
     }
 
     public sealed record NodeDrain(string Node, Pause? After) : Hold(After)

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
-using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Changes;
 

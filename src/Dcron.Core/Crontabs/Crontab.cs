@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Crontabs;
 

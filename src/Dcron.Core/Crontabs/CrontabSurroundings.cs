@@ -1,5 +1,4 @@
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Definitions;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Text;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;

@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using Dcron.Core.Calendars;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Documents;
 
@@ -65,7 +66,7 @@ public static class CalendarDocument
         {
             writer.WriteStartObject();
             writer.WriteString("start", window.Start.Text);
-            writer.WriteString("duration", Schedules.DurationText.Format(window.Duration));
+            writer.WriteString("duration", DurationText.Format(window.Duration));
             if (window.Start.TimeZone != calendar.TimeZone) writer.WriteString("timezone", window.Start.TimeZone ?? "UTC");
             writer.WriteEndObject();
         }

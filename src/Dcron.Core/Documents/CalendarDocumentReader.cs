@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using System.Globalization;
 using System.Text.Json;
 using Dcron.Core.Calendars;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
@@ -17,12 +17,12 @@ internal static class CalendarDocumentReader
     private const string Example = """{"dates": ["2026-12-25", "01-01"], "weekly": ["sat", "sun"]}""";
     private const string DateFormat = "yyyy-MM-dd";
 
-    private static readonly JobDocumentText Description = new(4096, Lines: true, Empty: true);
-    private static readonly JobDocumentText ZoneText = new(128, "Europe/Berlin");
-    private static readonly JobDocumentText DateText = new(32, "2026-12-25");
-    private static readonly JobDocumentText DayText = new(16, "sat");
-    private static readonly JobDocumentText StartText = new(1024, "0 22 * * FRI");
-    private static readonly JobDocumentText LabelValue = new(1024, "billing", Empty: true);
+    private static readonly TextRule Description = new(4096, Lines: true, Empty: true);
+    private static readonly TextRule ZoneText = new(128, "Europe/Berlin");
+    private static readonly TextRule DateText = new(32, "2026-12-25");
+    private static readonly TextRule DayText = new(16, "sat");
+    private static readonly TextRule StartText = new(1024, "0 22 * * FRI");
+    private static readonly TextRule LabelValue = new(1024, "billing", Empty: true);
 
     public static string Format(DateOnly day) => day.ToString(DateFormat, CultureInfo.InvariantCulture);
 
@@ -57,7 +57,7 @@ internal static class CalendarDocumentReader
             return nameFromUrl;
         }
 
-        if (document.Text("name", new JobDocumentText(4 * CalendarId.MaxLength, "holidays")) is not { } text) return null;
+        if (document.Text("name", new TextRule(4 * CalendarId.MaxLength, "holidays")) is not { } text) return null;
         if (!CalendarId.TryOf(text, out var name)) document.Wrong("name", $"is not a calendar name, which is {CalendarId.WhyNot(text)}", "holidays");
         else if (nameFromUrl is { } url && url != name) document.Wrong("name", $"differs from the name in the address, '{url}'; leave it out or make them the same", url.Value);
         else return name;
@@ -83,7 +83,8 @@ internal static class CalendarDocumentReader
             if (DateOnly.TryParseExact(text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)) dates.Add(date);
             // A leap year, so that 29 February is a day of some years.
             else if (DateOnly.TryParseExact("2000-" + text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var day)) yearly.Add(new YearlyDate(day.Month, day.Day));
-            else document.Wrong("dates", $"has '{JobDocumentText.Shown(text)}', which is neither a date (year-month-day) nor a day of every year (month-day)", "2026-12-25");
+            else document.Wrong("dates", $"has '{TextRule.Shown(text)}', which is neither a date (year-month-day) nor a day of every year (month-day)",
+                "2026-12-25");
         }
 
         return (dates.ToImmutable(), yearly.ToImmutable());
@@ -94,7 +95,8 @@ internal static class CalendarDocumentReader
         var days = ImmutableSortedSet.CreateBuilder<DayOfWeek>();
         foreach (var text in document.Texts("weekly", 7, DayText, """["sat", "sun"]""") ?? [])
         {
-            if (Weekdays.Value(text) is not { } day) document.Wrong("weekly", $"must hold {string.Join(", ", Weekdays.All)}, not '{JobDocumentText.Shown(text)}'", "sat");
+            if (Weekdays.Value(text) is not { } day) document.Wrong("weekly", $"must hold {string.Join(", ", Weekdays.All)}, not '{TextRule.Shown(text)}'",
+                "sat");
             else if (!days.Add(day)) document.Wrong("weekly", $"names {text} twice; keep one");
         }
 
@@ -140,7 +142,7 @@ internal static class CalendarDocumentReader
     {
         var blackout = document.Flag("blackout") ?? false;
         if (document.Child("appliesTo", """{"labels": {"team": "billing"}}""") is not { } to) return blackout ? Blackout.OfAll : null;
-        var labels = to.Map("labels", 20, LabelValue, """{"team": "billing"}""", name => new JobDocumentText(128).Wrong(name));
+        var labels = to.Map("labels", 20, LabelValue, """{"team": "billing"}""", name => new TextRule(128).Wrong(name));
         if (labels is null or { Count: 0 }) to.Wrong("labels", "is missing; a blackout without appliesTo applies to every job", """{"team": "billing"}""");
         to.Close();
         if (!blackout) document.Wrong("appliesTo", "is only used with blackout: true; without it a calendar applies to the jobs that name it");

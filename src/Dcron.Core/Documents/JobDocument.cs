@@ -4,8 +4,8 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Documents;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
@@ -18,7 +18,7 @@ internal static class JobDocumentAfter
         if (document.Child("after", Example) is not { } after) return null;
 
         if (!after.Has("jobs")) after.Wrong("jobs", "is missing", """["extract"]""");
-        var named = after.Texts("jobs", AfterSchedule.MaxJobs, new JobDocumentText(4 * JobId.MaxLength, "extract"), """["extract"]""");
+        var named = after.Texts("jobs", AfterSchedule.MaxJobs, new TextRule(4 * JobId.MaxLength, "extract"), """["extract"]""");
         var jobs = named is { } texts ? ReadJobs(after, texts, own) : null;
         var on = after.Word("on", JobDocumentWords.AfterOn) ?? AfterOn.Success;
         var join = after.Word("join", JobDocumentWords.AfterJoin) ?? AfterJoin.All;

@@ -1,13 +1,14 @@
 using System.Text.Json;
 using Dcron.Core.Connectors;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Documents;
 
 /// <summary>Reads and writes connector work, by the fields that its <see cref="ConnectorKind"/> lists.</summary>
 internal static class JobDocumentConnectors
 {
-    private static readonly JobDocumentText HeaderValue = new(8192, "eu", Empty: true);
-    private static readonly JobDocumentText CaFile = new(4096, "/etc/ssl/ours.pem");
+    private static readonly TextRule HeaderValue = new(8192, "eu", Empty: true);
+    private static readonly TextRule CaFile = new(4096, "/etc/ssl/ours.pem");
 
     public static ConnectorWork Read(JobDocumentObject document, ConnectorKind kind)
     {
@@ -56,6 +57,6 @@ internal static class JobDocumentConnectors
         FieldType.Flag => document.Flag(field.Name)?.ToString().ToLowerInvariant(),
         FieldType.Whole => document.Whole(field.Name, 0, field.Most, 0)?.ToString(),
         _ => document.Text(
-            field.Name, new JobDocumentText(field.Most, field.Example ?? field.Default, Lines: field.Content, Empty: field.Content || field.Empty)),
+            field.Name, new TextRule(field.Most, field.Example ?? field.Default, Lines: field.Content, Empty: field.Content || field.Empty)),
     };
 }

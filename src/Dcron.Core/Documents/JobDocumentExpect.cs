@@ -1,5 +1,6 @@
 using System.Text.Json;
-using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
@@ -40,7 +41,7 @@ internal static class JobDocumentExpect
 
     private static TimeOnly? ReadDoneBy(JobDocumentObject expect)
     {
-        if (expect.Text("doneBy", new JobDocumentText(128, "06:00")) is not { } text) return null;
+        if (expect.Text("doneBy", new TextRule(128, "06:00")) is not { } text) return null;
         if (DayTime.TryParse(text, out var time)) return time;
         expect.Wrong("doneBy", "is not a time of day from 00:00 to 23:59", "06:00");
         return null;
@@ -48,7 +49,7 @@ internal static class JobDocumentExpect
 
     private static string? ReadZone(JobDocumentObject expect)
     {
-        if (expect.Text("timezone", new JobDocumentText(128, "Europe/Berlin")) is not { } zone) return null;
+        if (expect.Text("timezone", new TextRule(128, "Europe/Berlin")) is not { } zone) return null;
         List<Problem> unknown = [];
         if (ZoneClock.Read(zone, unknown) is null) expect.Wrong("timezone", unknown[0].Message, unknown[0].Example);
         else if (!expect.Has("doneBy")) expect.Wrong("timezone", "is the zone of doneBy, which is missing; give both or neither");

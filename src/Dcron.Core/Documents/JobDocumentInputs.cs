@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Inputs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 
@@ -60,16 +61,16 @@ internal static class JobDocumentInputs
     private static JobInput ReadOne(JobDocumentObject item)
     {
         if (!item.Has("name")) item.Wrong("name", "is missing", "region");
-        var name = item.Text("name", new JobDocumentText(256, "region"));
+        var name = item.Text("name", new TextRule(256, "region"));
         if (name is not null && JobInput.WrongName(name) is { } wrongName) item.Wrong("name", wrongName, "dry_run");
         var input = new JobInput(name ?? "", item.Word("kind", Kinds) ?? (item.Has("choices") ? InputKind.Choice : InputKind.Text))
         {
-            Choices = item.Texts("choices", 100, new JobDocumentText(256, "eu"), ChoicesExample) ?? [],
+            Choices = item.Texts("choices", 100, new TextRule(256, "eu"), ChoicesExample) ?? [],
             // In YAML nobody puts 5 or true in quotes.
             Default = item.Take("default") is { ValueKind: JsonValueKind.Number or JsonValueKind.True or JsonValueKind.False } plain
                 ? plain.GetRawText()
                 : item.Text("default", JobInput.Value),
-            Description = item.Text("description", new JobDocumentText(512, Empty: true)) ?? "",
+            Description = item.Text("description", new TextRule(512, Empty: true)) ?? "",
         };
         if (input.Kind == InputKind.Choice && !item.Has("choices")) item.Wrong("choices", "is missing; a choice needs some", ChoicesExample);
         else if (input.Kind != InputKind.Choice && item.Has("choices")) item.Wrong("choices", "is for the kind choice only; leave out one of them");

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Documents;
 
@@ -41,7 +40,7 @@ internal sealed class JobDocumentObject
     public JobDocumentObject? Child(string name, string example) =>
         Take(name) is { } element ? Open(element, PathOf(name), this.problems, example) : null;
 
-    public string? Text(string name, JobDocumentText rule) => Take(name) is { } element ? TextOf(element, name, rule) : null;
+    public string? Text(string name, TextRule rule) => Take(name) is { } element ? TextOf(element, name, rule) : null;
 
     public bool? Flag(string name)
     {
@@ -100,13 +99,13 @@ internal sealed class JobDocumentObject
         if (Take(name) is not { } element) return null;
         var text = element.ValueKind == JsonValueKind.String ? StringOf(element) : null;
         if (text is not null && words.Value(text) is { } value) return value;
-        var given = text is null ? Kind(element) : $"'{JobDocumentText.Shown(text)}'";
+        var given = text is null ? Kind(element) : $"'{TextRule.Shown(text)}'";
         Wrong(name, $"must be one of {string.Join(", ", words.All)}, not {given}", (text is null ? null : NearestWord.Of(text, words.All)) ?? words.All.First());
         return null;
     }
 
     /// <summary>An object of texts. <paramref name="wrongName"/> says what is wrong with a name of the user's own, or null.</summary>
-    public ImmutableSortedDictionary<string, string>? Map(string name, int most, JobDocumentText rule, string example, Func<string, string?> wrongName)
+    public ImmutableSortedDictionary<string, string>? Map(string name, int most, TextRule rule, string example, Func<string, string?> wrongName)
     {
         if (Child(name, example) is not { } map) return null;
         if (map.members.Count > most) Wrong(name, $"must not have more than {most} members");
@@ -121,7 +120,7 @@ internal sealed class JobDocumentObject
         return read.ToImmutable();
     }
 
-    public ImmutableArray<string>? Texts(string name, int most, JobDocumentText rule, string example)
+    public ImmutableArray<string>? Texts(string name, int most, TextRule rule, string example)
     {
         if (Items(name, most, example) is not { } items) return null;
         var read = ImmutableArray.CreateBuilder<string>(items.Count);
@@ -167,7 +166,7 @@ internal sealed class JobDocumentObject
     }
 
     private string PathOf(string name) =>
-        name.Length == 0 ? this.path : this.path.Length == 0 ? JobDocumentText.Shown(name) : $"{this.path}.{JobDocumentText.Shown(name)}";
+        name.Length == 0 ? this.path : this.path.Length == 0 ? TextRule.Shown(name) : $"{this.path}.{TextRule.Shown(name)}";
 
     // The items of an array, each with the name by which a problem calls it.
     private List<(JsonElement Element, string Name)>? Items(string name, int most, string example)
@@ -184,7 +183,7 @@ internal sealed class JobDocumentObject
         return null;
     }
 
-    private string? TextOf(JsonElement element, string name, JobDocumentText rule)
+    private string? TextOf(JsonElement element, string name, TextRule rule)
     {
         if (element.ValueKind != JsonValueKind.String)
         {

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Documents;
@@ -11,7 +11,7 @@ internal static class JobDocumentOutput
     private const string Example = """[{"to": "file", "folder": "/var/log/jobs"}]""";
     private const int Max = 10;
 
-    private static readonly JobDocumentText Folder = new(4096, "/var/log/jobs");
+    private static readonly TextRule Folder = new(4096, "/var/log/jobs");
 
     public static ImmutableArray<OutputCopy> Read(JobDocumentObject document) =>
         [.. document.Children("copyOutput", Max, Example).Select(ReadOne).OfType<OutputCopy>()];

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Calendars;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Documents;
 
@@ -7,7 +8,7 @@ internal static partial class JobDocumentReader
 {
     private const int MaxCalendars = 20;
 
-    private static readonly JobDocumentText CalendarName = new(4 * CalendarId.MaxLength, "holidays");
+    private static readonly TextRule CalendarName = new(4 * CalendarId.MaxLength, "holidays");
 
     private static ImmutableArray<CalendarId> ReadCalendars(JobDocumentObject document)
     {
@@ -15,7 +16,7 @@ internal static partial class JobDocumentReader
         foreach (var text in document.Texts("calendars", MaxCalendars, CalendarName, """["holidays"]""") ?? [])
         {
             if (!CalendarId.TryOf(text, out var name))
-                document.Wrong("calendars", $"has '{JobDocumentText.Shown(text)}', which is not a calendar name: {CalendarId.WhyNot(text)}", """["holidays"]""");
+                document.Wrong("calendars", $"has '{TextRule.Shown(text)}', which is not a calendar name: {CalendarId.WhyNot(text)}", """["holidays"]""");
             else if (names.Contains(name)) document.Wrong("calendars", $"names '{name}' twice; keep one");
             else names.Add(name);
         }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Changes;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
@@ -12,12 +13,12 @@ internal static partial class JobDocumentReader
 
     public static JobEdit ReadEdit(JobDocumentObject document)
     {
-        var (none, name) = (ImmutableSortedDictionary<string, string>.Empty, new JobDocumentText(128));
+        var (none, name) = (ImmutableSortedDictionary<string, string>.Empty, new TextRule(128));
         var edit = new JobEdit
         {
             Tags = document.Map("tags", JobEdit.MaxTags, TagValue, """{"dc": "eu"}""", WrongTag) ?? none,
             RemoveTags = Names("removeTags", JobEdit.MaxTags),
-            Labels = document.Map("labels", JobEdit.MaxLabels, LabelValue, """{"team": "billing"}""", WrongLabel) ?? none,
+            Labels = document.Map("labels", JobEdit.MaxLabels, JobLabel.ValueRule, """{"team": "billing"}""", WrongLabel) ?? none,
             RemoveLabels = Names("removeLabels", JobEdit.MaxLabels),
             Zone = document.Text("timezone", ZoneText),
             Minute = document.Take("minute") is { ValueKind: JsonValueKind.Number } number ? number.GetRawText() : document.Text("minute", name),

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;
@@ -14,14 +15,13 @@ internal static partial class JobDocumentReader
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan Day = TimeSpan.FromDays(1);
 
-    private static readonly JobDocumentText Description = new(4096, Lines: true, Empty: true);
-    private static readonly JobDocumentText OwnerText = new(512, Empty: true);
-    private static readonly JobDocumentText PauseText = new(2048, Empty: true);
-    internal static readonly JobDocumentText LabelValue = new(16 * 1024, "billing", Lines: true, Empty: true);
-    private static readonly JobDocumentText ForeignValue = new(512 * 1024, "{}", Lines: true, Empty: true);
-    private static readonly JobDocumentText TagValue = new(256, "eu", Empty: true);
-    private static readonly JobDocumentText ScheduleText = new(1024, "0 3 * * *");
-    private static readonly JobDocumentText ZoneText = new(128, "Europe/Berlin");
+    private static readonly TextRule Description = new(4096, Lines: true, Empty: true);
+    private static readonly TextRule OwnerText = new(512, Empty: true);
+    private static readonly TextRule PauseText = new(2048, Empty: true);
+    private static readonly TextRule ForeignValue = new(512 * 1024, "{}", Lines: true, Empty: true);
+    private static readonly TextRule TagValue = new(256, "eu", Empty: true);
+    private static readonly TextRule ScheduleText = new(1024, "0 3 * * *");
+    private static readonly TextRule ZoneText = new(128, "Europe/Berlin");
 
     public static JobDefinition? Read(JsonElement root, JobId? nameFromUrl, JobDocumentProblems problems) =>
         JobDocumentObject.Open(root, "", problems, Example) is { } document ? Read(document, nameFromUrl, problems) : null;
@@ -48,7 +48,7 @@ internal static partial class JobDocumentReader
             Work = work!,
             Inputs = JobDocumentInputs.Read(document, schedule, work),
             Description = document.Text("description", Description) ?? "",
-            Labels = document.Map("labels", 200, LabelValue, """{"team": "billing"}""", WrongLabel) ?? ImmutableSortedDictionary<string, string>.Empty,
+            Labels = document.Map("labels", 200, JobLabel.ValueRule, """{"team": "billing"}""", WrongLabel) ?? ImmutableSortedDictionary<string, string>.Empty,
             Owner = ReadOwner(document),
             Target = ReadTarget(document),
             Overlap = document.Word("overlap", JobDocumentWords.Overlap) ?? OverlapPolicy.Allow,
@@ -90,7 +90,7 @@ internal static partial class JobDocumentReader
             return nameFromUrl;
         }
 
-        if (document.Text("name", new JobDocumentText(4 * JobId.MaxLength, "nightly-backup")) is not { } text) return null;
+        if (document.Text("name", new TextRule(4 * JobId.MaxLength, "nightly-backup")) is not { } text) return null;
         if (!JobId.TryOf(text, out var name)) document.Wrong("name", $"is not a job name, which is {JobId.WhyNot(text)}", "nightly-backup");
         else if (nameFromUrl is { } url && url != name) document.Wrong("name", $"differs from the name in the address, '{url}'; leave it out or make them the same", url.Value);
         else return name;
@@ -185,11 +185,11 @@ internal static partial class JobDocumentReader
         return new HistoryPolicy(keep, maxAge);
     }
 
-    private static string? WrongLabel(string name) => new JobDocumentText(128).Wrong(name);
+    private static string? WrongLabel(string name) => new TextRule(128).Wrong(name);
 
     // Tags travel as text in the form name=value.
     private static string? WrongTag(string name) =>
-        name.Length > 0 && name.All(c => char.IsLetterOrDigit(c) || c is '_' or '-' or '.' or '/') ? new JobDocumentText(128).Wrong(name)
+        name.Length > 0 && name.All(c => char.IsLetterOrDigit(c) || c is '_' or '-' or '.' or '/') ? new TextRule(128).Wrong(name)
         : "is not a tag name, which is letters, digits, '_', '-', '.' or '/'";
 
     private static string? ServerOwned(string name) => name switch

@@ -1,4 +1,4 @@
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
@@ -32,9 +32,11 @@ internal static class JobDocumentWords
 {
     public static readonly JobDocumentWords<OverlapPolicy> Overlap = new(
         ("allow", OverlapPolicy.Allow), ("skip", OverlapPolicy.Skip), ("queue", OverlapPolicy.Queue), ("replace", OverlapPolicy.Replace));
-    public static readonly JobDocumentWords<CatchUp> CatchUp = new(("skip", Jobs.CatchUp.Skip), ("latest", Jobs.CatchUp.Latest), ("all", Jobs.CatchUp.All));
-    public static readonly JobDocumentWords<OnLost> OnLost = new(("mark", Jobs.OnLost.Mark), ("rerun", Jobs.OnLost.Rerun));
-    public static readonly JobDocumentWords<OnExcluded> OnExcluded = new(("skip", Jobs.OnExcluded.Skip), ("next", Jobs.OnExcluded.Next));
+    public static readonly JobDocumentWords<CatchUp> CatchUp = new(("skip", Dcron.Core.Definitions.CatchUp.Skip),
+        ("latest", Dcron.Core.Definitions.CatchUp.Latest), ("all", Dcron.Core.Definitions.CatchUp.All));
+    public static readonly JobDocumentWords<OnLost> OnLost = new(("mark", Dcron.Core.Definitions.OnLost.Mark), ("rerun", Dcron.Core.Definitions.OnLost.Rerun));
+    public static readonly JobDocumentWords<OnExcluded> OnExcluded = new(("skip", Dcron.Core.Definitions.OnExcluded.Skip),
+        ("next", Dcron.Core.Definitions.OnExcluded.Next));
 
     public static readonly JobDocumentWords<PlacementPolicy> Place =
         new(("random", PlacementPolicy.Random), ("round-robin", PlacementPolicy.RoundRobin), ("least-running", PlacementPolicy.LeastRunning));

@@ -2,8 +2,7 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
 using Dcron.Core.Connectors;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Documents;
@@ -15,16 +14,16 @@ internal static class JobDocumentWorkReader
 
     private const string Example = """{"kind": "shell", "command": "backup.sh"}""";
 
-    private static readonly JobDocumentText Command = new(64 * 1024, "backup.sh", Lines: true);
-    internal static readonly JobDocumentText Argument = new(64 * 1024, "--verbose", Lines: true, Empty: true);
-    private static readonly JobDocumentText Content = new(256 * 1024, Lines: true, Empty: true);
-    internal static readonly JobDocumentText Value = new(32 * 1024, Lines: true, Empty: true);
-    private static readonly JobDocumentText FilePath = new(4096, "/srv/backup");
-    private static readonly JobDocumentText Url = new(8192, "https://example.org/refresh");
-    private static readonly JobDocumentText HeaderValue = new(8192, "application/json", Empty: true);
-    private static readonly JobDocumentText Pattern = new(4096, "^ok");
-    private static readonly JobDocumentText Remark = new(1024);
-    private static readonly JobDocumentText Name = new(64);
+    private static readonly TextRule Command = new(64 * 1024, "backup.sh", Lines: true);
+    internal static readonly TextRule Argument = new(64 * 1024, "--verbose", Lines: true, Empty: true);
+    private static readonly TextRule Content = new(256 * 1024, Lines: true, Empty: true);
+    internal static readonly TextRule Value = new(32 * 1024, Lines: true, Empty: true);
+    private static readonly TextRule FilePath = new(4096, "/srv/backup");
+    private static readonly TextRule Url = new(8192, "https://example.org/refresh");
+    private static readonly TextRule HeaderValue = new(8192, "application/json", Empty: true);
+    private static readonly TextRule Pattern = new(4096, "^ok");
+    private static readonly TextRule Remark = new(1024);
+    private static readonly TextRule Name = new(64);
 
     // Less would kill a shell as it starts.
     private const long LeastMemory = 1L << 20;
@@ -49,7 +48,7 @@ internal static class JobDocumentWorkReader
             case ForeignWork.KindName: return Close(work, ReadForeign(work));
             case { } name when ConnectorKind.Find(name) is { } kind: return Close(work, JobDocumentConnectors.Read(work, kind));
             case { } other:
-                work.Wrong("kind", $"must be one of {string.Join(", ", kinds)}, not '{JobDocumentText.Shown(other)}'", NearestWord.Of(other, kinds) ?? kinds[0]);
+                work.Wrong("kind", $"must be one of {string.Join(", ", kinds)}, not '{TextRule.Shown(other)}'", NearestWord.Of(other, kinds) ?? kinds[0]);
                 return null;
             case null: return null;
         }
@@ -172,7 +171,7 @@ internal static class JobDocumentWorkReader
         }
         catch (ArgumentException e)
         {
-            work.Wrong("expectedBody", $"is not a regular expression: {JobDocumentText.Shown(e.Message)}", Pattern.Example);
+            work.Wrong("expectedBody", $"is not a regular expression: {TextRule.Shown(e.Message)}", Pattern.Example);
         }
         catch (NotSupportedException)
         {
@@ -218,7 +217,7 @@ internal static class JobDocumentWorkReader
         return name.ToLowerInvariant() is "content-length" or "transfer-encoding" or "connection" ? "is a header that the node sets itself; leave it out" : null;
     }
 
-    private static string? WrongKey(string name) => new JobDocumentText(256).Wrong(name);
+    private static string? WrongKey(string name) => new TextRule(256).Wrong(name);
 
     internal static string? WrongVariable(string name)
     {

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Inputs;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Documents;
 
@@ -11,9 +11,9 @@ namespace Dcron.Core.Documents;
 public sealed record RunDocument(bool Force, RunOverrides Overrides)
 {
     // 100 letters, of whatever script.
-    private static readonly JobDocumentText Name = new(400, "ada@example.org", Empty: true);
+    private static readonly TextRule Name = new(400, "ada@example.org", Empty: true);
 
-    private static readonly JobDocumentText Execution = new(400, "backup.20261124T070000Z");
+    private static readonly TextRule Execution = new(400, "backup.20261124T070000Z");
 
     /// <summary>Who asks; empty: not said.</summary>
     public string By { get; init; } = "";

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Executions;

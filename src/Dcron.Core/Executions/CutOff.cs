@@ -1,3 +1,5 @@
+using Dcron.Core.Primitives;
+
 namespace Dcron.Core.Executions;
 
 /// <summary>

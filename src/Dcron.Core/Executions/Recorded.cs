@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Executions;
 

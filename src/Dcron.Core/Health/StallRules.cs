@@ -1,8 +1,5 @@
 using System.Collections.Immutable;
-using Dcron.Core.Alerts;
-using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Health;
 
@@ -94,7 +91,7 @@ internal static class StallRules
     // A process that started later shows that the node works again, whichever job it belonged to.
     private static Symptom? FailedStarts(NodeEvidence node) =>
         node.In(WorkState.FailedToStart).FindAll(item => !(node.LastProcess > item.Since)) is { Count: > 0 } failed
-            ? new(StallCauses.StartFailures, $"attempts fail to start: {AlertWords.Cut(failed.MaxBy(item => item.Since).Reason, MaxReason)}", JobsOf(failed))
+            ? new(StallCauses.StartFailures, $"attempts fail to start: {Excerpt.Head(failed.MaxBy(item => item.Since).Reason, MaxReason)}", JobsOf(failed))
             : null;
 
     // A node that is shutting down also refuses work, but only for as long as its attempts run.

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
-using Dcron.Core.Executions;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Health;

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Jobs;
 

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 
 namespace Dcron.Core.Jobs;

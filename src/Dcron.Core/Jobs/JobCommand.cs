@@ -1,6 +1,8 @@
 using System.Collections.Immutable;
-using Dcron.Core.Access;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Jobs;
 
@@ -17,7 +19,7 @@ public abstract record JobCommand(JobId Job)
         public JobVersion? Expected { get; init; }
 
         /// <summary>Unless it is paused already, the job is from the moment on at which it is put; null: that stays as it is.</summary>
-        public Jobs.Pause? Paused { get; init; }
+        public Definitions.Pause? Paused { get; init; }
 
         /// <summary>The deleted job that comes back by this; null: none does.</summary>
         public DeletedJob? Restores { get; init; }

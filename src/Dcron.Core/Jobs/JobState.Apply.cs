@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Jobs;
 
@@ -74,7 +74,7 @@ public sealed partial record JobState
             UpdatedAt = e.At,
             EarlierDefinitions = EarlierDefinition.After(state, e),
         };
-        if (!state.FollowerInbox.Equals(FollowerInbox.None) && !state.Definition.Schedule.Equals(e.Definition.Schedule)) edited = edited.ForgetJoins();
+        if (!state.FollowerInbox.Equals(DependencyInbox.None) && !state.Definition.Schedule.Equals(e.Definition.Schedule)) edited = edited.ForgetJoins();
         // Where nothing that matters to a launch changed, what is armed stays armed and the cursor stays where it is.
         return state.Definition.LaunchesLike(e.Definition) ? edited : edited.Withdraw(state.BackTo(e.At), e.At);
     }
@@ -92,7 +92,7 @@ public sealed partial record JobState
         foreach (var attempt in e.Attempts) attempts.Add(Armed(e.Execution, attempt, e.At));
         var open = new OpenExecution(e.Execution, e.Trigger, state.Revision, attempts.MoveToImmutable()) { Forced = e.Forced, Overrides = e.Overrides, By = e.By, InPlaceOf = e.InPlaceOf };
         if (e.Trigger == Trigger.After) open = open with { ChainInputs = state.FollowerInbox.Find(open.Due, open.Id.Suffix)?.Inputs };
-        var next = (state with { Open = state.Open.Add(open), Rate = Runaway.Count(state.Rate, open, e.At, 1) }).NotePlace(e.Attempts.LastOrDefault());
+        var next = (state with { Open = state.Open.Add(open), Rate = state.Rate.Counting(open, e.At, 1) }).NotePlace(e.Attempts.LastOrDefault());
         if (open.IsByHand)
         {
             var asked = RecentRun.FingerprintOf(e.Forced, e.Overrides ?? RunOverrides.None, e.InPlaceOf);
@@ -193,7 +193,7 @@ public sealed partial record JobState
     {
         var open = Find(id)!;
         return open.IsScheduled && open.Due > Cursor && open.KillReason is null && open.Attempts.All(a => a.NeverStarted)
-            ? this with { Open = Open.Remove(open), Rate = Runaway.Count(Rate, open, at, -1) }
+            ? this with { Open = Open.Remove(open), Rate = Rate.Counting(open, at, -1) }
             : this;
     }
 

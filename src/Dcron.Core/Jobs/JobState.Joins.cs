@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using Dcron.Core.Executions;
-using Dcron.Core.Inputs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Jobs;
@@ -9,7 +7,7 @@ namespace Dcron.Core.Jobs;
 public sealed partial record JobState
 {
     /// <summary>Of a job that runs after others.</summary>
-    public FollowerInbox FollowerInbox { get; init; } = FollowerInbox.None;
+    public DependencyInbox FollowerInbox { get; init; } = DependencyInbox.None;
 
     /// <summary>Of a job that others run after.</summary>
     public ParentOutbox ParentOutbox { get; init; } = ParentOutbox.None;
@@ -116,7 +114,7 @@ public sealed partial record JobState
         return this with { FollowerInbox = FollowerInbox with { Joins = [], Missed = [], Floor = floor } };
     }
 
-    private FollowerInbox WithJoin(FollowerInbox inbox, Join join)
+    private DependencyInbox WithJoin(DependencyInbox inbox, Join join)
     {
         var others = inbox.Joins.RemoveAll(j => j.Is(join.Due, join.Suffix));
         // Every parent has ended: nothing will ask for it again.
@@ -128,17 +126,17 @@ public sealed partial record JobState
     // Only then can it be forgotten: what a parent says of a due time that is not known begins it anew.
     private bool HasAllEnds(Join join) => Parents.All(p => join.Ends.Any(end => end.Parent == p && !end.Silent));
 
-    private FollowerInbox WithMissed(FollowerInbox inbox, Join join)
+    private DependencyInbox WithMissed(DependencyInbox inbox, Join join)
     {
         var missed = inbox.Missed.Insert(inbox.Missed.Count(j => j.IsBefore(join.Due, join.Suffix)), join);
-        if (missed.Length <= FollowerInbox.MaxMissed) return inbox with { Missed = missed };
+        if (missed.Length <= DependencyInbox.MaxMissed) return inbox with { Missed = missed };
         // A parent that has not spoken yet must not begin it anew.
         return inbox with { Missed = missed.RemoveAt(0), Floor = HasAllEnds(missed[0]) ? inbox.Floor : Instants.Later(inbox.Floor, missed[0].Due) };
     }
 
-    private static FollowerInbox Forget(FollowerInbox inbox)
+    private static DependencyInbox Forget(DependencyInbox inbox)
     {
-        while (inbox.Joins.Length > FollowerInbox.MaxJoins)
+        while (inbox.Joins.Length > DependencyInbox.MaxJoins)
             inbox = inbox with { Joins = inbox.Joins.RemoveAt(0), Floor = Instants.Later(inbox.Floor, inbox.Joins[0].Due) };
         return inbox;
     }

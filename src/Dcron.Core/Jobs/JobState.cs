@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Jobs;
 
@@ -117,25 +117,6 @@ public sealed partial record JobState
             if (open.Due == due && open.IsScheduled) return true;
         return EndedAhead.Contains(due);
     }
-}
-
-/// <param name="At">Since when nothing starts.</param>
-public sealed record Pause(DateTimeOffset At, string Reason)
-{
-    /// <summary>Who asked for it, as they called themselves; empty: not said.</summary>
-    public string By { get; init; } = "";
-
-    /// <summary>When it ends by itself; null: when the job is resumed.</summary>
-    public DateTimeOffset? Until { get; init; }
-
-    /// <summary>The <see cref="PauseRule"/> that holds the job; null: the pause is the job's own.</summary>
-    public string? Rule { get; init; }
-
-    /// <summary>An authenticated administrator set it. Recorded for the job's own pause only.</summary>
-    public bool ByAdministrator { get; init; }
-
-    /// <summary>Whether it is the job's own pause and lasts at least until <paramref name="until"/> (null: indefinitely).</summary>
-    public bool Outlasts(DateTimeOffset? until) => Rule is null && (Until is null || Until >= until);
 }
 
 /// <summary>How the attempts of a job have ended since it was created. Cancelled and skipped ones count as neither.</summary>

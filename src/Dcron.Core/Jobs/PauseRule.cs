@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Dcron.Core.Documents;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Jobs;
 
@@ -26,25 +27,6 @@ public sealed record PauseRule(JobLabel? Label, string Reason, string By, DateTi
         label is { } l ? StableHash.Of($"{l.Name}\0{l.Value}").ToString("x16", CultureInfo.InvariantCulture) : AllJobs;
 
     public bool Holds(JobDefinition job) => Label is not { } label || label.IsOn(job);
-}
-
-/// <summary>A label with its value.</summary>
-public readonly record struct JobLabel(string Name, string Value)
-{
-    /// <summary>Reads <c>name=value</c>; the name ends at the first <c>=</c>.</summary>
-    public static bool TryParse(string text, out JobLabel label)
-    {
-        var equals = text.IndexOf('=', StringComparison.Ordinal);
-        label = equals > 0 ? new JobLabel(text[..equals], text[(equals + 1)..]) : default;
-        return equals > 0;
-    }
-
-    /// <summary>Why no label of a job can have this value; null: it can.</summary>
-    public static string? WrongValue(string value) => JobDocumentReader.LabelValue.Wrong(value);
-
-    public bool IsOn(JobDefinition job) => job.Labels.TryGetValue(Name, out var value) && value == Value;
-
-    public override string ToString() => $"{Name}={Value}";
 }
 
 /// <summary>All pause rules at one moment.</summary>

@@ -1,6 +1,6 @@
 using System.Collections;
 using System.Numerics;
-using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Jobs;
 

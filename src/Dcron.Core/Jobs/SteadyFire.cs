@@ -1,5 +1,6 @@
 using Dcron.Core.Executions;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Jobs;
 

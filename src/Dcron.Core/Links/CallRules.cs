@@ -23,7 +23,7 @@ public static class CallRules
     /// <summary>By the roll, when it calls and whenever that changes.</summary>
     /// <param name="wasAdmitted">By this hub.</param>
     /// <param name="isThere">Whether a member, or a linked executor that is heard, has a name.</param>
-    public static LinkRefused? Refuse(LinkedNode node, Roll roll, bool wasAdmitted, Func<string, bool> isThere)
+    public static LinkRefused? Refuse(LinkedNode node, ExecutorRegistry roll, bool wasAdmitted, Func<string, bool> isThere)
     {
         if (roll.Barred.TryGetValue(node.Process, out var why)) return new LinkRefused($"it was taken out of the cluster: {why}", IsFinal: true);
         if (roll.Nodes.TryGetValue(node.Process, out var listed))
@@ -32,7 +32,7 @@ public static class CallRules
         // This copy of the roll may be behind: the scheduler judges.
         if (node.Ticket != 0) return null;
         if (isThere(node.Name)) return new LinkRefused($"another node is called {node.Name}; if that lasts, set dcron.node.name", IsFinal: false);
-        return roll.Bytes + node.Bytes() <= Roll.MaxBytes ? null : new LinkRefused(
-            $"the cluster is full: names and tags of its {roll.Nodes.Count} linked executors take {Roll.MaxBytes} bytes", IsFinal: false);
+        return roll.Bytes + node.Bytes() <= ExecutorRegistry.MaxBytes ? null : new LinkRefused(
+            $"the cluster is full: names and tags of its {roll.Nodes.Count} linked executors take {ExecutorRegistry.MaxBytes} bytes", IsFinal: false);
     }
 }

@@ -8,7 +8,7 @@ namespace Dcron.Core.Links;
 /// <param name="Hubs">All scheduler nodes that it sees as members, reachable or not, the lowest address first.</param>
 /// <param name="Coming">Those that are joining.</param>
 /// <param name="Spread">Executors whose lines break together dial again over so long a time.</param>
-public sealed record HubView(string Self, long Term, LinkOffer Offer, ImmutableArray<string> Hubs, ImmutableArray<string> Coming, TimeSpan Spread);
+public sealed record GatewayView(string Self, long Term, LinkOffer Offer, ImmutableArray<string> Hubs, ImmutableArray<string> Coming, TimeSpan Spread);
 
 /// <summary>Whether a cluster takes links. The numbers are a wire contract: append only.</summary>
 public enum LinkOffer
@@ -39,4 +39,4 @@ public sealed record LinkRefused(string Why, bool IsFinal);
 
 /// <summary>Executor to hubs: it has stopped in order.</summary>
 /// <param name="StoppedBy">By its own clock.</param>
-public sealed record LinkFarewell(DateTimeOffset StoppedBy);
+public sealed record LinkShutdown(DateTimeOffset StoppedBy);

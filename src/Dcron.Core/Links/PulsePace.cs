@@ -13,7 +13,7 @@ public sealed class PulsePace(int seconds)
     private long toldOffset;
 
     /// <summary>Three within a warrant, so that one may be lost.</summary>
-    public static int SecondsFor(TimeSpan warrant) => (int)Math.Clamp(warrant.TotalSeconds / 3, 1, MaxSeconds);
+    public static int SecondsFor(TimeSpan lease) => (int)Math.Clamp(lease.TotalSeconds / 3, 1, MaxSeconds);
 
     /// <summary>Asked each second. A clock that was set is told at once: after a crash it says what may have started.</summary>
     /// <param name="stamp">Milliseconds on a clock that nobody sets.</param>

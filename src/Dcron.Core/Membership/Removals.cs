@@ -45,7 +45,8 @@ internal sealed class Removals
     public bool IsGone(Incarnation process) => refusals.ContainsKey(process) || silentSince.ContainsKey(process);
 
     /// <summary>Null: nobody, or not yet.</summary>
-    public (ImmutableArray<ListedNode> Nodes, string Why)? Of(MemberList list, Incarnation self, BeatWatch beats, Look look, TimeSpan now)
+    public (ImmutableArray<ListedNode> Nodes, string Why)? Of(MemberList list, Incarnation self, HeartbeatMonitor beats, MembershipObservation look,
+        TimeSpan now)
     {
         if (gossip.Silent is null) return null;
         foreach (var (process, refusal) in refusals)
@@ -68,15 +69,15 @@ internal sealed class Removals
         return (gone, gone.Any(g => silentSince.ContainsKey(g.Process)) ? "it and others did not hear each other" : "it has crashed");
     }
 
-    private bool IsOut(Incarnation process, BeatWatch beats) =>
+    private bool IsOut(Incarnation process, HeartbeatMonitor beats) =>
         silentSince.ContainsKey(process)
         || (refusals.TryGetValue(process, out var refusal) && (refusal.IsCertain || beats.StandsStill(process, refusal.At, Still)));
 
     // Whoever has just been without the store may have been cut off itself. An executor has no beat to speak for it, and holds up no takeover.
-    private bool MayBeHeardSoon(Incarnation process, BeatWatch beats, TimeSpan now) =>
+    private bool MayBeHeardSoon(Incarnation process, HeartbeatMonitor beats, TimeSpan now) =>
         now - beats.BackAt < ConnectionsReturn && !refusals.ContainsKey(process) && gossip.Find(process) is { Schedules: false };
 
-    private bool MayGoWithout(Incarnation process, BeatWatch beats, Look look, TimeSpan now)
+    private bool MayGoWithout(Incarnation process, HeartbeatMonitor beats, MembershipObservation look, TimeSpan now)
     {
         if (refusals.TryGetValue(process, out var refusal) && beats.StandsStill(process, refusal.At, Still)) return true;
         // Of another part, which this one has never seen.

@@ -29,12 +29,12 @@ internal sealed class RevocationCheck
         pendingSince = null;
     }
 
-    public bool AllowsSearch(Look look, DateTimeOffset at) => readAt is not null || IsNewStore(look, at);
+    public bool AllowsSearch(MembershipObservation look, DateTimeOffset at) => readAt is not null || IsNewStore(look, at);
 
     /// <summary>
     /// Members revoke nodes for as long as they live. Founding therefore needs a read that began after all of them were found gone.
     /// </summary>
-    public bool AllowsFounding(Look look, TimeSpan now)
+    public bool AllowsFounding(MembershipObservation look, TimeSpan now)
     {
         if (founding is null || founding.Value.List != look.List?.Number) founding = (look.List?.Number, now);
         return look.StoreIsNew || readAt >= founding.Value.Since;
@@ -43,14 +43,14 @@ internal sealed class RevocationCheck
     public void CancelFounding() => founding = null;
 
     /// <summary>The read that is due, if any.</summary>
-    public ImmutableArray<ListStep> Refresh(Look look, TimeSpan now, DateTimeOffset at)
+    public ImmutableArray<MembershipStep> Refresh(MembershipObservation look, TimeSpan now, DateTimeOffset at)
     {
         var isDue = founding is not null || (!IsNewStore(look, at) && (readAt is null || now - readAt >= RefreshInterval));
         if (!isDue || pendingSince is not null || now - failedAt < RetryInterval) return [];
         pendingSince = now;
-        return [new ListStep.ReadRevocations()];
+        return [new MembershipStep.ReadRevocations()];
     }
 
-    private static bool IsNewStore(Look look, DateTimeOffset at) =>
+    private static bool IsNewStore(MembershipObservation look, DateTimeOffset at) =>
         look.StoreIsNew || (look.List?.Founding is { Number: 1 } first && (at - first.At).Duration() < NewStoreGrace);
 }

@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Core.Night;
 

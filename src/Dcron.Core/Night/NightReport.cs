@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
-using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Night;
 
@@ -66,7 +66,7 @@ public sealed record NightGroup(string Cause, ImmutableArray<DueFate> Roots, Imm
     public ImmutableArray<ExecutionId> Reruns { get; } =
     [
         .. Roots.Where(root => root.CanRunAgain).GroupBy(root => root.Job)
-            .SelectMany(job => job.OrderByDescending(root => root.Due).Take(FollowerInbox.MaxMissed)).Take(MaxReruns).Select(root => root.Place),
+            .SelectMany(job => job.OrderByDescending(root => root.Due).Take(DependencyInbox.MaxMissed)).Take(MaxReruns).Select(root => root.Place),
     ];
 
     public bool NeedsLook => Root.Fate is not (Fate.Ran or Fate.LeftOut) || !Downstream.IsEmpty;

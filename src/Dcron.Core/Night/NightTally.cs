@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Night;
 
@@ -60,7 +61,7 @@ public sealed class NightTally
     private bool IsNotable(JobDefinition job, DueFate due) => due.Fate switch
     {
         Fate.Ran => due.IsRerun,
-        Fate.Open => due.IsRerun || now - (due.Entry.StartedAt ?? Schedules.Instants.Latest(due.Entry.DecidedAt, job.StartOf(due.Due))) > LongOpen,
+        Fate.Open => due.IsRerun || now - (due.Entry.StartedAt ?? Instants.Latest(due.Entry.DecidedAt, job.StartOf(due.Due))) > LongOpen,
         Fate.LeftOut => !due.Entry.Reason.StartsWith(DueFate.After, StringComparison.Ordinal),
         _ => due.Entry.Outcome != "Trimmed",
     };

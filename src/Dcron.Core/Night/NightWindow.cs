@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Night;
 

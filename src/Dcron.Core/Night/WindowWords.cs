@@ -1,5 +1,5 @@
 using System.Globalization;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 using Stretch = (System.DateTimeOffset From, System.DateTimeOffset To);
 
 namespace Dcron.Core.Night;

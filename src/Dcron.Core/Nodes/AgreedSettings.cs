@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Dcron.Core.Documents;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Nodes;
 

@@ -1,8 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Dcron.Core.Connectors;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Nodes;
 

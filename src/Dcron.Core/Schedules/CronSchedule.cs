@@ -1,6 +1,5 @@
 using Cronos;
-using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Schedules;
 

@@ -1,4 +1,4 @@
-using Dcron.Core.Documents;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Schedules;
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Schedules;
 

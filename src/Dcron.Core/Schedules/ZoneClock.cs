@@ -1,6 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using Dcron.Core.Documents;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Schedules;
 

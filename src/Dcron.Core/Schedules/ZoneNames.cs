@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using Dcron.Core.Documents;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Schedules;
 

@@ -17,7 +17,7 @@ public static class TrustRules
     private static readonly TimeSpan Remembered = TimeSpan.FromDays(7);
 
     /// <returns>The same book where nothing changes.</returns>
-    public static (TrustBook Book, string? Refusal) Decide(TrustBook book, TrustCommand command, TrustContext context) => command switch
+    public static (TrustState Book, string? Refusal) Decide(TrustState book, TrustCommand command, TrustContext context) => command switch
     {
         TrustCommand.Show => (book, null),
         TrustCommand.Revoke revoke => Revoke(book, revoke.Name, context.Now),
@@ -32,7 +32,7 @@ public static class TrustRules
 
     /// <summary>A node whose certificate has been checked tells of itself.</summary>
     /// <returns>The same book where that is nothing new.</returns>
-    public static TrustBook Note(TrustBook book, TrustedNode node, SeenCertificate seen, DateTimeOffset now)
+    public static TrustState Note(TrustState book, TrustedNode node, SeenCertificate seen, DateTimeOffset now)
     {
         var (cluster, named) = (book.Cluster, book.Cluster.Named(node.Name));
         // Only another's authority gives a name a new key. A node that is not known has its certificate from there, or from before a restore.
@@ -45,7 +45,7 @@ public static class TrustRules
         return Advance(book, now);
     }
 
-    private static (TrustBook, string?) Invite(TrustBook book, TrustCommand.Invite invite, TrustContext context)
+    private static (TrustState, string?) Invite(TrustState book, TrustCommand.Invite invite, TrustContext context)
     {
         if (invite.Lasts > LongestInvitation) return (book, $"An invitation lasts {LongestInvitation.Days} days at most.");
         var roles = !invite.Roles.IsEmpty ? invite.Roles : context.SharesStore ? NodeRoles.All : NodeRoles.All.Remove(NodeRoles.Scheduler);
@@ -61,7 +61,7 @@ public static class TrustRules
         return (book with { Invitations = kept.Add(new Invitation(invite.Id, invite.Hash, roles, context.Now + invite.Lasts)) }, null);
     }
 
-    private static (TrustBook, string?) Admit(TrustBook book, TrustCommand.Admit admit, TrustContext context)
+    private static (TrustState, string?) Admit(TrustState book, TrustCommand.Admit admit, TrustContext context)
     {
         var node = admit.Node;
         if (book.WhyNotInvited(admit.Id, admit.Hash, node.Key, context.Now) is { } uninvited) return (book, uninvited);
@@ -92,7 +92,7 @@ public static class TrustRules
         return old.Roles.Except(invitation.Roles).FirstOrDefault() is { } role ? $"{taken}. To replace it, get an invitation with its role {role}." : null;
     }
 
-    private static (TrustBook, string?) Revoke(TrustBook book, string name, DateTimeOffset now)
+    private static (TrustState, string?) Revoke(TrustState book, string name, DateTimeOffset now)
     {
         var cluster = book.Cluster;
         if (cluster.Named(name) is not { } node) return (book, null);
@@ -102,7 +102,7 @@ public static class TrustRules
         return (Advance(Revoked(book, node, now), now), null);
     }
 
-    private static TrustBook Revoked(TrustBook book, TrustedNode node, DateTimeOffset now)
+    private static TrustState Revoked(TrustState book, TrustedNode node, DateTimeOffset now)
     {
         var cluster = book.Cluster;
         var next = cluster with
@@ -115,16 +115,16 @@ public static class TrustRules
         return With(node.Roles is [NodeRoles.Executor] ? book : Uninvited(book), next, now);
     }
 
-    private static TrustBook Uninvited(TrustBook book) => book with { Invitations = book.Invitations.RemoveAll(open => open.SpentBy is null) };
+    private static TrustState Uninvited(TrustState book) => book with { Invitations = book.Invitations.RemoveAll(open => open.SpentBy is null) };
 
     // Each step waits for all nodes, also those that are off: so none is ever locked out.
-    private static TrustBook Advance(TrustBook book, DateTimeOffset now) =>
+    private static TrustState Advance(TrustState book, DateTimeOffset now) =>
         book.Cluster.Next is not { } next || !book.Awaited().IsEmpty ? book
         : next.Signs ? With(book, book.Cluster with { Authority = next.Certificate, Next = null }, now)
         : With(book, book.Cluster with { Next = next with { Signs = true } }, now);
 
     // By the clock, so that a change after a restore from a backup is newer than what the nodes have.
-    private static TrustBook With(TrustBook book, ClusterTrust cluster, DateTimeOffset now) =>
+    private static TrustState With(TrustState book, ClusterTrust cluster, DateTimeOffset now) =>
         book with { Cluster = cluster with { Version = Math.Max(cluster.Version + 1, now.ToUnixTimeMilliseconds()) } };
 }
 

@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Akka.Configuration;
+using Dcron.Application.Alerts;
 using Dcron.Core.Nodes;
-using Dcron.Core.Schedules;
-using Dcron.Node.Alerts;
+using Dcron.Core.Primitives;
+using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 

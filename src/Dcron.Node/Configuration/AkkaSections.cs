@@ -1,3 +1,5 @@
+using Dcron.Node.Hocon;
+
 namespace Dcron.Node.Configuration;
 
 internal static class AkkaSections

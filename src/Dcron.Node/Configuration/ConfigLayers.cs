@@ -1,4 +1,5 @@
 using Dcron.Actors.Client;
+using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
@@ -26,7 +27,7 @@ internal static class ConfigLayers
     /// <exception cref="ConfigException">That is no path.</exception>
     public static string DataDirOf(IEnumerable<Setting> given) => Defaults.Concat(given).Last(setting => setting.Path == DataDirKey) switch
     {
-        { Text: { Length: > 0 } path } when !path.Contains('\0') => Path.TrimEndingDirectorySeparator(NodeConfigReader.FullPath(path)),
+        { Text: { Length: > 0 } path } when !path.Contains('\0') => Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path)),
         var wrong => throw new ConfigException(DataDirKey, $"'{wrong.Show()}' ({wrong.Origin}) is wrong: expected a folder"),
     };
 

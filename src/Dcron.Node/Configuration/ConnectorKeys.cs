@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Executor.Connectors;
 using Dcron.Core.Connectors;
-using Dcron.Core.Documents;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Node.Hocon;
+using Dcron.Runners.Connectors;
 
 namespace Dcron.Node.Configuration;
 

@@ -1,9 +1,10 @@
 using Akka.Configuration;
-using Dcron.Actors.Executor.Shell;
 using Dcron.Core.Connectors;
-using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
+using Dcron.Node.Hocon;
+using Dcron.Runners.Policy;
 
 namespace Dcron.Node.Configuration;
 

@@ -1,4 +1,4 @@
-using Dcron.Node.Setup;
+using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 

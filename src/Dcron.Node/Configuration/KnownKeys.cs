@@ -1,8 +1,7 @@
 using System.Net;
 using System.Reflection;
-using Dcron.Core.Documents;
-using Dcron.Core.Schedules;
-using Dcron.Node.Telemetry;
+using Dcron.Core.Primitives;
+using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
@@ -37,8 +36,8 @@ internal sealed class KnownKeys
         ["dcron.telemetry.protocol"] = TelemetrySettings.Protocol,
         ["dcron.telemetry.sample-ratio"] = TelemetrySettings.Ratio,
         [TelemetrySettings.HeadersKey] = TelemetrySettings.Headers,
-        [ProbePort.PortKey] = Expected.Between(0, 65535),
-        [ProbePort.HostKey] = new("an IP address", "0.0.0.0", text => IPAddress.TryParse(text, out _)),
+        [NodePorts.ProbePortKey] = Expected.Between(0, 65535),
+        [NodePorts.ProbeHostKey] = new("an IP address", "0.0.0.0", text => IPAddress.TryParse(text, out _)),
         ["akka.remote.dot-netty.tcp.port"] = Expected.Port,
         ["akka.cluster.roles"] = Expected.List,
         ["akka.cluster.seed-nodes"] = Expected.List,

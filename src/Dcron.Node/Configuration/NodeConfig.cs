@@ -4,15 +4,17 @@ using System.Net;
 using Akka.Configuration;
 using Dcron.Actors.Telemetry;
 using Dcron.Actors.Trust;
-using Dcron.Node.Access;
-using Dcron.Node.Alerts;
+using Dcron.Api.SignIn;
+using Dcron.Application.Access;
+using Dcron.Application.Alerts;
+using Dcron.Application.Options;
+using Dcron.Application.Webhooks;
+using Dcron.Core.Nodes;
+using Dcron.Node.Certificates;
 using Dcron.Node.Discovery;
-using Dcron.Node.Dkron.Webhooks;
-using Dcron.Node.SignIn;
-using Dcron.Node.Stores.Etcd;
-using Dcron.Node.Stores.Sql;
-using Dcron.Node.Telemetry;
-using Dcron.Node.Trust;
+using Dcron.Node.Hocon;
+using Dcron.Storage.Managed;
+using Dcron.Storage.Options;
 
 namespace Dcron.Node.Configuration;
 
@@ -115,7 +117,32 @@ internal sealed record NodeConfig
     /// <summary>What looks like a mistake and may be none.</summary>
     public required ImmutableArray<string> Warnings { get; init; }
 
+    /// <summary>Where other nodes reach this one, as host:port.</summary>
+    public string RemotingAddress =>
+        NodeAddress.Of(NodeAddress.HostOf(Given), Hocon.GetInt($"{NodeAddress.Remoting}.public-port") is > 0 and var port ? port : RemotingPort);
+
+    /// <summary>Empty without the role api.</summary>
+    public string HttpsAddress => Has(NodeRoles.Api) ? NodeAddress.Of(NodeAddress.HostOf(Given), Http.Port) : "";
+
+    public StorageOptions Storage => new(Name, DataDir, RemotingHost, Hocon)
+    {
+        IsScheduler = Has(NodeRoles.Scheduler),
+        KeepsList = KeepsList,
+        Journal = Journal,
+        History = History,
+        Etcd = Etcd,
+        Trust = Trust,
+    };
+
+    public ApplicationOptions Application => new(Name, DataDir, Has(NodeRoles.Scheduler))
+    {
+        ObjectToRevocationAsync = (node, cancel) => Revocations.ObjectionAsync(Storage, node, cancel),
+    };
+
     public bool Has(string role) => Roles.Contains(role);
+
+    /// <summary>Takes over the connection settings that the storage layer has adjusted.</summary>
+    public NodeConfig With(StorageOptions storage) => this with { Journal = storage.Journal, History = storage.History, Hocon = storage.Hocon };
 
     /// <summary>Layers the sources, each over the ones before: reference.conf, hocon/dcron.conf, the files, the environment, the options.</summary>
     /// <param name="files">As given by <c>--config</c>; none: node.conf of the data folder, else single.conf.</param>

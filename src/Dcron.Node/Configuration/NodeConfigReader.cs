@@ -4,17 +4,12 @@ using System.Net;
 using System.Text.RegularExpressions;
 using Akka.Cluster.SBR;
 using Akka.Configuration;
-using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
+using Dcron.Application.Webhooks;
+using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
-using Dcron.Node.Access;
-using Dcron.Node.Alerts;
+using Dcron.Core.Primitives;
 using Dcron.Node.Discovery;
-using Dcron.Node.Dkron.Webhooks;
-using Dcron.Node.Links;
-using Dcron.Node.SignIn;
-using Dcron.Node.Stores;
-using Dcron.Node.Trust;
+using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;
 
@@ -23,7 +18,6 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
 {
     private const string Derived = "derived";
     private const string RolesKey = "akka.cluster.roles";
-    private const string SeedsKey = "akka.cluster.seed-nodes";
     private const string SeedTimeoutKey = "akka.cluster.seed-node-timeout";
     private const string StrategyKey = "akka.cluster.split-brain-resolver.active-strategy";
     private const string RemotingHostKey = "akka.remote.dot-netty.tcp.hostname";
@@ -48,7 +42,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         var tags = Tags();
         var roles = Roles();
         var http = Http();
-        var dataDir = FullPath(Text("dcron.data-dir"));
+        var dataDir = HoconFile.FullPath(Text("dcron.data-dir"));
         var stores = new StoreSettings(settings, problems, dataDir, roles);
         var (journal, history) = (stores.Journal(), stores.History());
         var etcd = stores.Etcd();
@@ -56,11 +50,11 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         var keepsList = roles.Contains(NodeRoles.Scheduler) && journal is null or { IsPostgreSql: true } && Text(StrategyKey) == SplitBrainResolverSettings.KeepMajorityName;
         var findsSeeds = !roles.Contains(NodeRoles.Scheduler) && Text(KubernetesPods.SelectorKey).Trim().Length > 0;
         var seeds = Seeds(keepsList || findsSeeds);
-        var crontab = Text("dcron.first-start.crontab") is { Length: > 0 } path ? FullPath(path) : null;
+        var crontab = Text("dcron.first-start.crontab") is { Length: > 0 } path ? HoconFile.FullPath(path) : null;
         var (publicUrl, origins) = (PublicUrl(), Origins());
         var webhooks = new DkronWebhooks(Webhook("dcron.dkron.pre-webhook-"), Webhook("dcron.dkron.webhook-"));
         var alerts = new AlertSettingsReader(settings, problems).Read();
-        var access = AccessSettings.Read(settings, secured, problems, warnings);
+        var access = AccessSettingsReader.Read(settings, secured, problems, warnings);
         var signIn = new SignInSettingsReader(settings, problems).Read(access.Required, https: secured || httpsFiles is not null);
         if (!secured) CheckBindings(http, httpIsGuarded: httpsFiles is not null && access.Required);
         CheckCrontab(crontab);
@@ -122,7 +116,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     // Akka's reference files do not list every key that Akka reads, so an unknown one is a warning; a wrong value is a problem.
     private void CheckAkka(Setting setting)
     {
-        if (setting.Path is RolesKey or SeedsKey or SeedTimeoutKey or RemotingPortKey && akka.Check(setting) is { } problem) problems.Add(problem);
+        if (setting.Path is RolesKey or NodeAddress.SeedsKey or SeedTimeoutKey or RemotingPortKey && akka.Check(setting) is { } problem) problems.Add(problem);
         if (akka.Knows(setting.Path) || AkkaSections.IsOpen(setting.Path)) return;
         var nearest = akka.Nearest(setting.Path) is { } known ? $"; did you mean {known}?" : "";
         warnings.Add($"{setting.Path} ({setting.Origin}) is in none of Akka's reference files{nearest}");
@@ -188,15 +182,17 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     private ImmutableArray<string> Seeds(bool optional)
     {
         const string example = "[\"akka.tcp://dcron@10.0.0.1:4053\"]";
-        var seeds = settings.Find(SeedsKey)?.List ?? [];
-        foreach (var seed in seeds.Where(s => !Seed().IsMatch(s))) Wrong(SeedsKey, $"addresses akka.tcp://dcron@HOST:PORT in place of '{seed}'", example);
+        var seeds = settings.Find(NodeAddress.SeedsKey)?.List ?? [];
+        foreach (var seed in seeds.Where(s => !Seed().IsMatch(s))) Wrong(NodeAddress.SeedsKey, $"addresses akka.tcp://dcron@HOST:PORT in place of '{seed}'",
+            example);
         if (seeds.IsEmpty && !IsAlone && !optional)
-            Wrong(SeedsKey, "the addresses of the nodes that this one is to join, the same list on every node; or dcron.cluster.alone = on for a cluster of one node", example);
+            Wrong(NodeAddress.SeedsKey, "the addresses of the nodes that this one is to join, the same list on every node; or dcron.cluster.alone = on for a cluster of one node", example);
         return [.. seeds.Select(s => s[(s.IndexOf('@', StringComparison.Ordinal) + 1)..])];
     }
 
     // The first seed waits this long before it forms a cluster; for all others it is only when they ask again.
-    private bool IsFirstSeed => settings.Find(SeedsKey)?.List is [var first, ..] && first == $"akka.tcp://dcron@{Public("hostname", RemotingHostKey)}:{Public("port", RemotingPortKey)}";
+    private bool IsFirstSeed => settings.Find(NodeAddress.SeedsKey)?.List is [var first, ..]
+        && first == $"akka.tcp://dcron@{Public("hostname", RemotingHostKey)}:{Public("port", RemotingPortKey)}";
 
     // In a container a node is reached by another address than the one that it binds.
     private string Public(string what, string boundKey) => Text($"akka.remote.dot-netty.tcp.public-{what}") is { Length: > 0 } given and not "0" ? given : Text(boundKey);
@@ -332,13 +328,6 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     private void GiveUpOnProblems()
     {
         if (problems.Count > 0) throw new ConfigException([.. problems.DistinctBy(p => (p.Field, p.Message))]);
-    }
-
-    // No shell has expanded the '~' of a file, and a folder of that name would be made.
-    public static string FullPath(string path)
-    {
-        var inHome = path == "~" || path.StartsWith("~/", StringComparison.Ordinal);
-        return Path.GetFullPath(inHome ? Environment.GetFolderPath(Environment.SpecialFolder.UserProfile) + path[1..] : path);
     }
 
     private static bool IsLoopback(string host) => host == "localhost" || (IPAddress.TryParse(host, out var address) && IPAddress.IsLoopback(address));

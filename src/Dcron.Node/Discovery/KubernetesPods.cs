@@ -2,8 +2,8 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Discovery;
 using Akka.Discovery.KubernetesApi;
-using Dcron.Node.Configuration;
-using Dcron.Node.Trust;
+using Dcron.Core.Primitives;
+using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Discovery;
 
@@ -24,9 +24,9 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
     /// <exception cref="StartException">The node is not in a pod with a service account.</exception>
     public static KubernetesPods Open(Config settings)
     {
-        var (account, space) = (NodeConfigReader.FullPath(Text("service-account")), Text("namespace"));
+        var (account, space) = (HoconFile.FullPath(Text("service-account")), Text("namespace"));
         if (Array.Find(["KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"], name => Environment.GetEnvironmentVariable(name) is null or "") is { } unset)
-            throw Unusable($"{unset} is not: this is no pod. Name the scheduler nodes by {TrustSettings.SeedsKey} instead.");
+            throw Unusable($"{unset} is not: this is no pod. Name the scheduler nodes by {NodeAddress.SeedsKey} instead.");
         if (!File.Exists(Path.Combine(account, "token")))
             throw Unusable($"there is no token in {account}. Give the pod a service account, with automountServiceAccountToken.");
         var config = ConfigurationFactory.ParseString($$"""

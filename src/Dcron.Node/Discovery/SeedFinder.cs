@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Nodes;
-using Dcron.Node.Configuration;
+using Dcron.Actors.Trust;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Discovery;
@@ -12,7 +12,8 @@ namespace Dcron.Node.Discovery;
 /// finds is only ever joined: whatever the answer, no cluster begins by it.
 /// </summary>
 /// <param name="list">Where scheduler nodes are now, each as host:port; else an <see cref="IOException"/> that says why none is known.</param>
-internal sealed class SeedFinder(NodeConfig config, Func<Task<IReadOnlyList<string>>> list, ILogger log, TimeProvider clock)
+internal sealed class SeedFinder(
+    ImmutableArray<string> configured, NodeTrust? trust, Func<Task<IReadOnlyList<string>>> list, ILogger log, TimeProvider clock)
 {
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan WarnEvery = TimeSpan.FromSeconds(30);
@@ -50,7 +51,7 @@ internal sealed class SeedFinder(NodeConfig config, Func<Task<IReadOnlyList<stri
     /// <summary>Until there is somebody to ask, however long that takes.</summary>
     public async Task WaitAsync(CancellationToken stop)
     {
-        while (Latest().IsEmpty && config.Seeds.IsEmpty) await Task.Delay(AskEvery, clock, stop);
+        while (Latest().IsEmpty && configured.IsEmpty) await Task.Delay(AskEvery, clock, stop);
     }
 
     /// <summary>Has a member ask the latest seeds, until one has let it in.</summary>
@@ -60,7 +61,7 @@ internal sealed class SeedFinder(NodeConfig config, Func<Task<IReadOnlyList<stri
         while (!cluster.IsTerminated && cluster.State.Members.IsEmpty)
         {
             // Akka begins a cluster where a node is the first of its own seeds.
-            var seeds = config.Seeds.Union(Joinable()).Select(seed => Address.Parse($"akka.tcp://dcron@{seed}"))
+            var seeds = configured.Union(Joinable()).Select(seed => Address.Parse($"akka.tcp://dcron@{seed}"))
                 .Where(address => address != cluster.SelfAddress).ToList();
             if (seeds.Count > 0 && !seeds.SequenceEqual(asked)) cluster.JoinSeedNodes(asked = seeds);
             await Task.Delay(AskEvery, clock);
@@ -72,7 +73,7 @@ internal sealed class SeedFinder(NodeConfig config, Func<Task<IReadOnlyList<stri
         try
         {
             var pods = await list();
-            var own = await Task.WhenAll(pods.Select(pod => OwnAddress.OfAsync(pod, config.Trust, clock, CancellationToken.None)));
+            var own = await Task.WhenAll(pods.Select(pod => OwnAddress.OfAsync(pod, trust, clock, CancellationToken.None)));
             ImmutableArray<string> now = [.. pods.Zip(own, (pod, address) => address ?? pod).Distinct().Order(StringComparer.Ordinal)];
             if (!now.SequenceEqual(found)) log.Information("Kubernetes names the scheduler nodes {Seeds:l}", string.Join(", ", now));
             lock (gate) (found, answering) = (now, [.. now.Intersect(own.OfType<string>())]);

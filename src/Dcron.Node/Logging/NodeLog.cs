@@ -1,6 +1,7 @@
+using Dcron.Api.Ops;
+using Dcron.Api.SignIn;
 using Dcron.Node.Configuration;
-using Dcron.Node.Ops;
-using Dcron.Node.Trust;
+using Dcron.Runners.Platform;
 using Serilog;
 using Serilog.Core;
 using Serilog.Events;
@@ -31,7 +32,7 @@ internal static class NodeLog
             // The host and the web server tell little that a node's own lines do not.
             .MinimumLevel.Override("Microsoft", AtLeastWarning(level))
             // ASP.NET's handler logs under the name of our subclass.
-            .MinimumLevel.Override(typeof(SignIn.OidcHandler).FullName!, AtLeastWarning(level))
+            .MinimumLevel.Override(typeof(OidcHandler).FullName!, AtLeastWarning(level))
             // Its keys guard nothing but the pages that are open, and lie where nobody else may read.
             .MinimumLevel.Override("Microsoft.AspNetCore.DataProtection", LogEventLevel.Error)
             // What Akka does from minute to minute is for whoever asks for debug lines.

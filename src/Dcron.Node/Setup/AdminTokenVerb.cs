@@ -1,7 +1,8 @@
+using Dcron.Application.Access;
 using Dcron.Core.Nodes;
-using Dcron.Node.Access;
+using Dcron.Core.Primitives;
 using Dcron.Node.Configuration;
-using Dcron.Node.Trust;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 

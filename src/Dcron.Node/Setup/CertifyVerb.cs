@@ -1,7 +1,10 @@
 using System.CommandLine;
 using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
-using Dcron.Node.Trust;
+using Dcron.Node.Certificates;
+using Dcron.Node.Hocon;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 
@@ -48,7 +51,8 @@ internal static class CertifyVerb
         var (authorityFile, rootFile) = (Path.Combine(folder, AuthorityFile), Path.Combine(folder, RootFile));
         // Running nodes would refuse the certificates of a new authority.
         var isNew = !File.Exists(authorityFile) && !File.Exists(rootFile);
-        var authority = isNew ? Authority.Create(TrustFolder.AuthorityName, now) : TrustException.Reading(authorityFile, Authority.FromPem);
+        var authority = isNew ? CertificateAuthority.Create(TrustFolder.AuthorityName, now)
+            : TrustException.Reading(authorityFile, CertificateAuthority.FromPem);
         var issued = nodes.Select(node => (Node: node, File: Path.Combine(folder, FileOf(node)))).ToDictionary(n => n.File, n => Issue(n.Node, n.File));
 
         PrivateFile.CreateFolder(folder);
@@ -65,7 +69,7 @@ internal static class CertifyVerb
         string Issue(string node, string file)
         {
             // The key stays, so that a revocation holds for all certificates that the node ever had.
-            using var key = File.Exists(file) ? TrustException.Reading(file, Pem.Key) : Authority.NewKey();
+            using var key = File.Exists(file) ? TrustException.Reading(file, Pem.Key) : CertificateAuthority.NewKey();
             var identity = new NodeIdentity(OwnCertificates.ClusterId, node.Split('.')[0], []);
             using var certificate = authority.Issue(new PublicKey(key), identity, [node, .. more], now, Lifetime);
             return Pem.Of(certificate, key);

@@ -1,8 +1,10 @@
 using System.Collections;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
-using Dcron.Node.Trust;
+using Dcron.Node.Hocon;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 
@@ -13,7 +15,7 @@ internal static class CliContext
     public static string Add(IDictionary environment, NodeConfig config, string cluster, string token)
     {
         var isHere = NodeAddress.IsAny(config.Http.Address) && config.HttpsFiles is null;
-        var endpoint = "https://" + (isHere ? NodeAddress.Of("127.0.0.1", config.Http.Port) : NodeAddress.HttpsOf(config));
+        var endpoint = "https://" + (isHere ? NodeAddress.Of("127.0.0.1", config.Http.Port) : config.HttpsAddress);
         var otherwise = $"Give it to dcron as DCRON_TOKEN, with DCRON_ENDPOINT={endpoint}";
         if (FolderOf(environment) is not { } folder) return otherwise;
         var path = Path.Combine(folder, "dcron", "contexts.json");

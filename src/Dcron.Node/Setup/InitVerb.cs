@@ -2,14 +2,17 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using Dcron.Application.Access;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
-using Dcron.Node.Access;
+using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
-using Dcron.Node.Stores;
-using Dcron.Node.Stores.Copy;
-using Dcron.Node.Stores.Managed;
-using Dcron.Node.Trust;
+using Dcron.Node.Hocon;
+using Dcron.Storage;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Managed;
+using Dcron.Storage.Sql;
 
 namespace Dcron.Node.Setup;
 
@@ -37,18 +40,18 @@ internal static class InitVerb
         ChooseStore(draft, store, call.Files.Length > 0);
         var config = draft.Read();
         if (!config.KeepsList) ChooseSeeds(draft, config);
-        PortCheck.Run(config);
+        NodePorts.Check(config);
         var grant = config.Etcd?.Managed is null ? null : StoreSetup.Found();
-        if (grant is not null) await StoreSetup.CheckAsync(config, grant);
-        else if (config.Journal is not { IsSqlite: true }) await StoreCheck.ReachAsync(config, cancel);
+        if (grant is not null) await StoreSetup.CheckAsync(config.Storage, grant);
+        else if (config.Journal is not { IsSqlite: true }) await StoreCheck.ReachAsync(config.Storage, cancel);
         Found(call, draft, config, grant);
     }
 
     private static void Found(SetupCall call, NodeDraft draft, NodeConfig config, string? grant)
     {
         var now = call.Clock.GetUtcNow();
-        var authority = Authority.Create(TrustFolder.AuthorityName, now);
-        using var key = Authority.NewKey();
+        var authority = CertificateAuthority.Create(TrustFolder.AuthorityName, now);
+        using var key = CertificateAuthority.NewKey();
         var identity = new NodeIdentity(RandomNumberGenerator.GetHexString(12, lowercase: true).Insert(0, "c"), config.Name, config.Roles);
         var cluster = new ClusterTrust(identity.Cluster, 1, Pem.Of([authority.Certificate]), [NodeDraft.NodeOf(config, key)]);
         using var certificate = authority.Issue(new PublicKey(key), identity, draft.Hosts, now, config.Hocon.GetTimeSpan(TrustSettings.LifetimeKey));
@@ -70,7 +73,7 @@ internal static class InitVerb
             Next:
               Start the node:           {draft.StartLine}
               Invite the next machine:  dcron node invite
-              Sign in with the token:   https://{NodeAddress.HttpsOf(config)}
+              Sign in with the token:   https://{config.HttpsAddress}
             """);
     }
 
@@ -88,8 +91,8 @@ internal static class InitVerb
     {
         var isAlone = config.Seeds.IsEmpty || config.Journal is { IsSqlite: true };
         if (isAlone) draft.Set("dcron.cluster.alone", "on");
-        var seeds = isAlone ? [] : config.Seeds.Prepend(NodeAddress.RemotingOf(config)).Distinct();
-        if (!config.Seeds.IsEmpty) draft.Set(TrustSettings.SeedsKey, seeds.Select(seed => $"akka.tcp://dcron@{seed}"));
+        var seeds = isAlone ? [] : config.Seeds.Prepend(config.RemotingAddress).Distinct();
+        if (!config.Seeds.IsEmpty) draft.Set(NodeAddress.SeedsKey, seeds.Select(seed => $"akka.tcp://dcron@{seed}"));
     }
 
     private static void ChooseStore(NodeDraft draft, string? store, bool hasFiles)
@@ -97,7 +100,7 @@ internal static class InitVerb
         var ownEtcd = draft.Has("akka.persistence.etcd.endpoints");
         // Files say their store; the address of one alone would be passed over.
         store ??= hasFiles ? null : ownEtcd ? "etcd" : draft.Has("dcron.postgresql.connection-string") ? "postgresql" : null;
-        if (store == "etcd" && !ownEtcd) draft.Set(ManagedEtcdSettings.RunKey, "on");
+        if (store == "etcd" && !ownEtcd) draft.Set(ManagedEtcdKeys.RunKey, "on");
         else if (store is "etcd" or "postgresql")
             draft.Take([.. HoconFile.Load(Path.Combine(HoconFile.ShippedFolder, $"{store}.conf")).Where(setting => !draft.Has(setting.Path))]);
         else if (store == "sqlite" && draft.Read().Journal is not { IsSqlite: true })

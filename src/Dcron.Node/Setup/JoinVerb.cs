@@ -1,12 +1,15 @@
 using System.Net;
 using System.Security.Cryptography;
 using Dcron.Core.Nodes;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
+using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
-using Dcron.Node.Stores.Copy;
-using Dcron.Node.Stores.Managed;
-using Dcron.Node.Trust;
+using Dcron.Node.Hocon;
+using Dcron.Runners.Platform;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Managed;
+using Dcron.Storage.Sql;
 
 namespace Dcron.Node.Setup;
 
@@ -32,7 +35,7 @@ internal static class JoinVerb
         using var signer = new SignerClient(
             AddressIn(address), shown => Chains.Problem(shown, fingerprint, [NodeRoles.Scheduler, NodeRoles.Api], now: null), Patience);
         var keyFile = Path.Combine(draft.DataDir, KeyFile);
-        using var key = File.Exists(keyFile) ? TrustException.Reading(keyFile, Pem.Key) : Authority.NewKey();
+        using var key = File.Exists(keyFile) ? TrustException.Reading(keyFile, Pem.Key) : CertificateAuthority.NewKey();
         var offer = await signer.PostAsync<Offer>(JoinProtocol.Offer, new OfferRequest(token, NodeKeys.Of(key)), cancel);
         CheckClock(call.Clock.GetUtcNow(), offer.Clock);
         draft.Place(signer.LocalAddress!.ToString());
@@ -43,7 +46,7 @@ internal static class JoinVerb
         var answer = await KeepingAsync(key, keyFile, () => signer.PostAsync<JoinAnswer>(JoinProtocol.Join, request, cancel));
         draft.Take(HoconFile.Read(answer.Settings, $"the settings of {address}"));
         config = draft.Read();
-        if (answer.StoreGrant is { } grant) await StoreSetup.CheckAsync(config, grant);
+        if (answer.StoreGrant is { } grant) await StoreSetup.CheckAsync(config.Storage, grant);
         var ofStore = draft.Commit(config, answer.Issued, key, answer.StoreGrant);
         File.Delete(keyFile);
         TellJoined(call.Out, draft, config, answer.Issued.Cluster, ofStore);
@@ -61,11 +64,11 @@ internal static class JoinVerb
         draft.Set(TrustSettings.RolesKey, roles);
         if (draft.Has("dcron.cluster.alone")) draft.Set("dcron.cluster.alone", "off");
         var runsEtcd = offer.RunsEtcd && roles.Contains(NodeRoles.Scheduler);
-        if (runsEtcd) draft.Set(ManagedEtcdSettings.RunKey, "on");
+        if (runsEtcd) draft.Set(ManagedEtcdKeys.RunKey, "on");
         var config = draft.Read();
-        PortCheck.Run(config);
+        NodePorts.Check(config);
         // The real grant is secret, and comes with the certificate.
-        if (runsEtcd) await StoreSetup.CheckAsync(config, joins: true, offer.EtcdVersion);
+        if (runsEtcd) await StoreSetup.CheckAsync(config.Storage, joins: true, offer.EtcdVersion);
         return config;
     }
 
@@ -116,7 +119,7 @@ internal static class JoinVerb
             + "Jobs would start at wrong times. Set the one that is wrong, best by NTP, and join again: the invitation is still good.");
     }
 
-    private static void TellOf(Credentials there, NodeDraft draft, string fingerprint, TextWriter output)
+    private static void TellOf(NodeCredentials there, NodeDraft draft, string fingerprint, TextWriter output)
     {
         var name = Chains.NameOf(there.Certificate);
         if (there.RevokedAt(there.Certificate) is { } at) throw new StartException(NodeExitCode.Refused, TrustFolder.Revoked(name, at) + ".");
@@ -133,7 +136,7 @@ internal static class JoinVerb
 
     private static void TellJoined(TextWriter output, NodeDraft draft, NodeConfig config, ClusterTrust cluster, string? ofStore)
     {
-        output.WriteLine($"{config.Name} has joined the cluster {cluster.Id} as {string.Join(", ", config.Roles)}, at {NodeAddress.RemotingOf(config)}.");
+        output.WriteLine($"{config.Name} has joined the cluster {cluster.Id} as {string.Join(", ", config.Roles)}, at {config.RemotingAddress}.");
         output.WriteLine($"Its settings and keys are in {draft.DataDir}.");
         if (ofStore is not null) output.WriteLine(ofStore);
         else if (new SqliteFolder(draft.DataDir).LeftBehind is not null)

@@ -3,12 +3,15 @@ using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography;
-using Dcron.Actors.Executor.Shell;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
+using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
-using Dcron.Node.Stores.Managed;
-using Dcron.Node.Trust;
+using Dcron.Node.Hocon;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Policy;
+using Dcron.Storage.Managed;
 
 namespace Dcron.Node.Setup;
 
@@ -66,7 +69,7 @@ internal sealed class NodeDraft
     }
 
     /// <summary>The credentials of the node that is set up in this folder; null: there is none.</summary>
-    public Credentials? FindNode()
+    public NodeCredentials? FindNode()
     {
         if (NodeFile.IsIn(DataDir)) return TrustFolder.Read(TrustFiles.FolderIn(DataDir));
         if (TrustSettings.IsOn(settings))
@@ -111,12 +114,12 @@ internal sealed class NodeDraft
     public NodeConfig Read()
     {
         var config = NodeConfig.Of([.. settings.All, new Setting("dcron.cluster.alone", "on", null, Origin)], isDraft: true);
-        return config.RemotingPort != 0 && !NodeAddress.HttpsOf(config).EndsWith(":0", StringComparison.Ordinal) ? config : throw new StartException(
+        return config.RemotingPort != 0 && !config.HttpsAddress.EndsWith(":0", StringComparison.Ordinal) ? config : throw new StartException(
             NodeExitCode.Configuration, $"Other nodes must find this one again: dcron.http.port and {NodeAddress.Remoting}.port cannot be 0.");
     }
 
     public static TrustedNode NodeOf(NodeConfig config, ECDsa key) =>
-        new(config.Name, NodeKeys.Of(key), config.Roles, NodeAddress.RemotingOf(config), NodeAddress.HttpsOf(config));
+        new(config.Name, NodeKeys.Of(key), config.Roles, config.RemotingAddress, config.HttpsAddress);
 
     /// <summary>Writes all. What an attempt leaves that is cut short counts for nothing without node.conf, and the next one sets it aside.</summary>
     /// <returns>What to tell about the store; null: nothing.</returns>
@@ -133,7 +136,7 @@ internal sealed class NodeDraft
 
         if (File.Exists(file)) File.Copy(file, file + aside);
         TrustFolder.Write(folder, issued, key);
-        var said = storeGrant is null ? null : StoreSetup.Write(config, storeGrant);
+        var said = storeGrant is null ? null : StoreSetup.Write(config.Storage, storeGrant);
         WriteSettings(config, issued.Cluster.Id);
         return said;
     }

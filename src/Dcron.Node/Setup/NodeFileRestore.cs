@@ -1,8 +1,11 @@
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
+using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
-using Dcron.Node.Stores.Managed;
-using Dcron.Node.Trust;
+using Dcron.Node.Hocon;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Options;
 
 namespace Dcron.Node.Setup;
 
@@ -17,7 +20,7 @@ internal static class NodeFileRestore
     {
         var draft = new NodeDraft(call);
         var (trust, hasFile) = (TrustFiles.FolderIn(draft.DataDir), File.Exists(NodeFile.In(draft.DataDir)));
-        if (call.Addresses.Length == 0 && (hasFile || draft.Has(ManagedEtcdSettings.RunKey))) return;
+        if (call.Addresses.Length == 0 && (hasFile || draft.Has(ManagedEtcdKeys.RunKey))) return;
         if (!Directory.Exists(trust))
         {
             throw new StartException(NodeExitCode.Configuration, $"{draft.DataDir} has no folder 'trust'. Check --data-dir, or copy 'trust' and 'node.conf' "
@@ -36,7 +39,7 @@ internal static class NodeFileRestore
         if (!bindsElsewhere) await InitVerb.CheckAddressAsync(draft.Hosts[0], cancel);
         var config = draft.Read();
         // Refuses a node of another store before anything is written.
-        ManagedEtcdSettings.Of(config);
+        ManagedEtcdSettings.Of(config.Storage);
         if (hasFile) File.Copy(NodeFile.In(draft.DataDir), $"{NodeFile.In(draft.DataDir)}.before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
         draft.WriteSettings(config, own.Cluster.Id);
         await call.Out.WriteLineAsync(hasFile
@@ -57,7 +60,7 @@ internal static class NodeFileRestore
         const string origin = "the node's certificate";
         yield return new Setting(TrustSettings.NameKey, node.Name, null, origin);
         yield return new Setting(TrustSettings.RolesKey, null, node.Roles, origin);
-        yield return new Setting(ManagedEtcdSettings.RunKey, "on", null, origin);
+        yield return new Setting(ManagedEtcdKeys.RunKey, "on", null, origin);
         yield return new Setting($"{NodeAddress.Remoting}.port", $"{NodeAddress.Parse(node.Remoting)!.Port}", null, origin);
         if (NodeAddress.Parse(node.Https) is { } https) yield return new Setting("dcron.http.port", $"{https.Port}", null, origin);
     }

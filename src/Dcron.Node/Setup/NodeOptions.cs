@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Setup;
 

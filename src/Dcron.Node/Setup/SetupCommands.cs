@@ -1,7 +1,10 @@
 using System.Collections;
 using System.CommandLine;
+using Dcron.Core.Primitives;
+using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
-using Dcron.Node.Trust;
+using Dcron.Node.Hocon;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Setup;
 

@@ -1,6 +1,6 @@
 using System.Diagnostics.Tracing;
 using System.Globalization;
-using Dcron.Node.Configuration;
+using Dcron.Core.Primitives;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Telemetry;
@@ -29,7 +29,7 @@ internal sealed class ExportFailures(ILogger log, TimeProvider clock) : EventLis
             warned = clock.GetTimestamp();
         }
 
-        var reason = Secrets.HideInText(string.Format(CultureInfo.InvariantCulture, message, values.ToArray()).Split('\n')[0]);
+        var reason = Redaction.HideInText(string.Format(CultureInfo.InvariantCulture, message, values.ToArray()).Split('\n')[0]);
         log.Warning(
             "Telemetry is being dropped unless a retry succeeds; jobs are not affected. Check the collector. {Reason:l}",
             reason[..Math.Min(reason.Length, LongestReason)]);

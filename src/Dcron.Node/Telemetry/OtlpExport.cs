@@ -1,6 +1,7 @@
 using Dcron.Actors.Telemetry;
+using Dcron.Api.Metrics;
+using Dcron.Core.Primitives;
 using Dcron.Node.Configuration;
-using Dcron.Node.Metrics;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;
 using OpenTelemetry.Logs;
@@ -82,7 +83,7 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
 
     private void Describe(ResourceBuilder resource) => resource.Clear()
         .AddTelemetrySdk()
-        .AddService("dcron", serviceVersion: NodeProcess.Version, serviceInstanceId: config.Name)
+        .AddService("dcron", serviceVersion: Release.Version, serviceInstanceId: config.Name)
         .AddAttributes([new("dcron.cluster", config.Hocon.GetString("dcron.cluster.name"))])
         .AddEnvironmentVariableDetector();
 }

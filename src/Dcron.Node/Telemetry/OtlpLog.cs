@@ -1,5 +1,5 @@
 using System.Globalization;
-using Dcron.Node.Configuration;
+using Dcron.Core.Primitives;
 using Serilog.Core;
 using Serilog.Events;
 using Serilog.Formatting.Display;
@@ -20,9 +20,9 @@ internal sealed class OtlpLog : ILogEventSink
         using var text = new StringWriter(CultureInfo.InvariantCulture);
         sentence.Format(logEvent, text);
         KeyValuePair<string, object?>[] attributes = logEvent.Exception is not { } fault ? []
-            : [new("exception.type", fault.GetType().FullName), new("exception.stacktrace", Secrets.HideInText(fault.ToString()))];
+            : [new("exception.type", fault.GetType().FullName), new("exception.stacktrace", Redaction.HideInText(fault.ToString()))];
         var source = (logEvent.Properties.GetValueOrDefault(Constants.SourceContextPropertyName) as ScalarValue)?.Value as string ?? "dcrond";
         var level = Serilog.Extensions.Logging.LevelConvert.ToExtensionsLevel(logEvent.Level);
-        loggers.CreateLogger(source).Log(level, default, attributes, exception: null, (_, _) => Secrets.HideInText(text.ToString()));
+        loggers.CreateLogger(source).Log(level, default, attributes, exception: null, (_, _) => Redaction.HideInText(text.ToString()));
     }
 }

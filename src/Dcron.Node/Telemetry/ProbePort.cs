@@ -1,6 +1,7 @@
 using System.Net;
+using Dcron.Api.Metrics;
 using Dcron.Node.Configuration;
-using Dcron.Node.Metrics;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Node.Telemetry;
 
@@ -16,8 +17,6 @@ internal sealed class Readiness
 /// </summary>
 internal sealed class ProbePort : IAsyncDisposable
 {
-    public const string PortKey = "dcron.probes.port", HostKey = "dcron.probes.host";
-
     private readonly WebApplication app;
     private volatile Func<bool> isReady = () => false;
 
@@ -40,8 +39,8 @@ internal sealed class ProbePort : IAsyncDisposable
     /// <exception cref="StartException">The port cannot be opened.</exception>
     public static async Task<ProbePort> OpenAsync(NodeConfig config)
     {
-        var endpoint = new IPEndPoint(IPAddress.Parse(config.Hocon.GetString(HostKey)), config.Hocon.GetInt(PortKey));
-        PortCheck.Try(endpoint, "probe", PortKey, HostKey);
+        var endpoint = new IPEndPoint(IPAddress.Parse(config.Hocon.GetString(NodePorts.ProbeHostKey)), config.Hocon.GetInt(NodePorts.ProbePortKey));
+        PortCheck.Try(endpoint, "probe", NodePorts.ProbePortKey, NodePorts.ProbeHostKey);
         var port = new ProbePort(config, endpoint);
         await port.app.StartAsync();
         return port;

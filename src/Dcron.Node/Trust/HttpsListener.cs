@@ -1,6 +1,7 @@
 using System.Net.Security;
 using Dcron.Actors.Trust;
 using Dcron.Core.Trust;
+using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
 using Microsoft.AspNetCore.Server.Kestrel.Https;
@@ -15,7 +16,7 @@ internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, T
     private static readonly TimeSpan LookEvery = TimeSpan.FromSeconds(1);
 
     private readonly Lock gate = new();
-    private (Credentials? Of, SslStreamCertificateContext? Context) ofNode;
+    private (NodeCredentials? Of, SslStreamCertificateContext? Context) ofNode;
     private (string? Stamp, SslStreamCertificateContext? Context) ofFiles;
     private long looked;
     private string? complaint;
@@ -51,7 +52,7 @@ internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, T
         lock (gate) return trust is not null && (files is null || serverName == JoinProtocol.ServerName) ? OfNode(trust.Present) : OfFiles(files!);
     }
 
-    private SslStreamCertificateContext OfNode(Credentials own)
+    private SslStreamCertificateContext OfNode(NodeCredentials own)
     {
         if (!ReferenceEquals(ofNode.Of, own)) ofNode = (own, SslStreamCertificateContext.Create(own.Certificate, [.. own.Intermediates], offline: true));
         return ofNode.Context!;

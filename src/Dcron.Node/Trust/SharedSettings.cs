@@ -2,7 +2,8 @@ using System.Data.Common;
 using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
-using Dcron.Node.Stores.Managed;
+using Dcron.Node.Hocon;
+using Dcron.Storage.EtcdMembers;
 
 namespace Dcron.Node.Trust;
 
@@ -15,7 +16,7 @@ internal static class SharedSettings
     private static readonly string[] OfSchedulers =
     [
         "akka.persistence", "akka.coordination", "akka.cluster.singleton", "akka.cluster.split-brain-resolver", "dcron.postgresql", "dcron.history",
-        "dcron.scheduler", "dcron.limits", "dcron.dkron", "dcron.audit", ManagedEtcdSettings.RunKey, TrustSettings.LifetimeKey,
+        "dcron.scheduler", "dcron.limits", "dcron.dkron", "dcron.audit", ManagedEtcdKeys.RunKey, TrustSettings.LifetimeKey,
     ];
 
     public static Settings For(TrustedNode node, NodeConfig own, ClusterTrust cluster)
@@ -25,7 +26,7 @@ internal static class SharedSettings
         var shared = new Settings();
         shared.Set(ConfigLayers.BeyondDefaults(own.Given).ExceptBy(LocalOf(own), s => s.Path)
             .Where(s => sections.Any(section => s.Path == section || HoconPath.IsUnder(s.Path, section))));
-        if (schedules && !own.KeepsList) shared.Set(new Setting(TrustSettings.SeedsKey, null, [.. TrustSettings.SeedsOf(cluster)], own.Name));
+        if (schedules && !own.KeepsList) shared.Set(new Setting(NodeAddress.SeedsKey, null, [.. TrustSettings.SeedsOf(cluster)], own.Name));
         return shared;
     }
 

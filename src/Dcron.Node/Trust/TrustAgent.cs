@@ -1,10 +1,13 @@
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Trust;
+using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
+using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Trust;
 
@@ -81,7 +84,7 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
         var own = files.Trust.Present;
         var report = new TrustReport(
             config.Name, Pem.Of([own.Certificate, .. own.Intermediates]), own.Cluster.Version, Chains.NameOf(own.Roots[^1]),
-            NodeAddress.RemotingOf(config), NodeAddress.HttpsOf(config));
+            config.RemotingAddress, config.HttpsAddress);
         if (await keeper.ReportAsync(report, cancel) is { } told) files.Follow(told);
     }
 

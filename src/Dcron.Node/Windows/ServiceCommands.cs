@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.ComponentModel;
 using System.Runtime.Versioning;
+using Dcron.Core.Primitives;
 using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
 using Dcron.Node.Logging;
 using Dcron.Node.Setup;
 

@@ -2,7 +2,8 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.Versioning;
 using System.ServiceProcess;
-using Dcron.Actors.Executor.Shell.Windows;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Node.Windows;
 

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Dcron.Actors.Audit;
-using Dcron.Actors.Client;
-using Dcron.Actors.Tests.Executor;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Audit;
+using Dcron.Runners.Tests;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Audit;

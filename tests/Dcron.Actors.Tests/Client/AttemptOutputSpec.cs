@@ -2,10 +2,10 @@ using Akka.Actor;
 using Akka.TestKit;
 using Akka.TestKit.Xunit;
 using Dcron.Actors.Client;
-using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Client;
@@ -17,10 +17,10 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
     private static readonly AttemptId Attempt = new(ExecutionId.Scheduled(JobId.Of("backup"), Noon), "n1", 1);
 
     private readonly FakeTimeProvider clock = new(Noon);
-    private readonly TestProbe desk;
+    private readonly TestProbe service;
     private AttemptView? known;
 
-    public AttemptOutputSpec(ITestOutputHelper output) : base(Patient.Settings + "akka.loggers = []", "output", output) => desk = CreateTestProbe();
+    public AttemptOutputSpec(ITestOutputHelper output) : base(Patient.Settings + "akka.loggers = []", "output", output) => service = CreateTestProbe();
 
     [Fact]
     public async Task Asks_for_the_next_part_only_when_the_last_is_taken()
@@ -28,16 +28,16 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
         await using var parts = Read(follow: true);
 
         var first = parts.MoveNextAsync();
-        Assert.Equal(new AskOutput(Attempt, 0, Wait: true), await desk.ExpectMsgAsync<AskOutput>());
-        desk.Reply(new OutputRead(true, false, 70, new OutputPart(0, "one", 3, 0)));
+        Assert.Equal(new AskOutput(Attempt, 0, Wait: true), await service.ExpectMsgAsync<AskOutput>());
+        service.Reply(new OutputRead(true, false, 70, new OutputPart(0, "one", 3, 0)));
         Assert.True(await first);
-        await desk.ExpectNoMsgAsync(TimeSpan.Zero);
+        await service.ExpectNoMsgAsync(TimeSpan.Zero);
 
         var second = parts.MoveNextAsync();
-        Assert.Equal(3, (await desk.ExpectMsgAsync<AskOutput>()).Offset);
-        desk.Reply(new OutputRead(true, false, 70, null));
-        Assert.Equal(3, (await desk.ExpectMsgAsync<AskOutput>()).Offset);
-        desk.Reply(new OutputRead(true, true, 70, new OutputPart(67, "end", 70, 64)));
+        Assert.Equal(3, (await service.ExpectMsgAsync<AskOutput>()).Offset);
+        service.Reply(new OutputRead(true, false, 70, null));
+        Assert.Equal(3, (await service.ExpectMsgAsync<AskOutput>()).Offset);
+        service.Reply(new OutputRead(true, true, 70, new OutputPart(67, "end", 70, 64)));
         Assert.True(await second);
         Assert.Equal("end", parts.Current.Text);
         Assert.False(await parts.MoveNextAsync());
@@ -49,12 +49,12 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
         await using var parts = Read(follow: false);
 
         var first = parts.MoveNextAsync();
-        Assert.False((await desk.ExpectMsgAsync<AskOutput>()).Wait);
-        desk.Reply(new OutputRead(true, false, 6, new OutputPart(0, "one", 3, 0)));
+        Assert.False((await service.ExpectMsgAsync<AskOutput>()).Wait);
+        service.Reply(new OutputRead(true, false, 6, new OutputPart(0, "one", 3, 0)));
         Assert.True(await first);
         var second = parts.MoveNextAsync();
-        await desk.ExpectMsgAsync<AskOutput>();
-        desk.Reply(new OutputRead(true, false, 900, new OutputPart(3, "two", 6, 0)));
+        await service.ExpectMsgAsync<AskOutput>();
+        service.Reply(new OutputRead(true, false, 900, new OutputPart(3, "two", 6, 0)));
         Assert.True(await second);
         Assert.False(await parts.MoveNextAsync());
     }
@@ -66,8 +66,8 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
         await using var parts = Read(follow: true, offset: 2);
 
         var first = parts.MoveNextAsync();
-        await desk.ExpectMsgAsync<AskOutput>();
-        desk.Reply(OutputRead.Nothing);
+        await service.ExpectMsgAsync<AskOutput>();
+        service.Reply(OutputRead.Nothing);
 
         Assert.True(await first);
         Assert.Equal(new OutputPart(2, "llo", 5, 0), parts.Current);
@@ -81,16 +81,16 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
         await using var parts = Read(follow: true);
 
         var first = parts.MoveNextAsync().AsTask();
-        await desk.ExpectMsgAsync<AskOutput>();
-        desk.Reply(OutputRead.Nothing);
-        while (!desk.HasMessages)
+        await service.ExpectMsgAsync<AskOutput>();
+        service.Reply(OutputRead.Nothing);
+        while (!service.HasMessages)
         {
             clock.Advance(TimeSpan.FromMilliseconds(500));
             await Task.Yield();
         }
 
-        await desk.ExpectMsgAsync<AskOutput>();
-        desk.Reply(new OutputRead(true, true, 1, new OutputPart(0, "x", 1, 0)));
+        await service.ExpectMsgAsync<AskOutput>();
+        service.Reply(new OutputRead(true, true, 1, new OutputPart(0, "x", 1, 0)));
 
         Assert.True(await first);
     }
@@ -101,8 +101,8 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
         await using var parts = Read(follow: true);
 
         var first = parts.MoveNextAsync();
-        await desk.ExpectMsgAsync<AskOutput>();
-        desk.Reply(OutputRead.Nothing);
+        await service.ExpectMsgAsync<AskOutput>();
+        service.Reply(OutputRead.Nothing);
 
         Assert.False(await first);
     }
@@ -117,7 +117,7 @@ public sealed class AttemptOutputSpec : TestKit, IPeers
 
     public ICanTell? Executor(string node) => null;
 
-    public ICanTell? OutputDesk(string node) => node == "n1" ? desk.Ref : null;
+    public ICanTell? OutputDesk(string node) => node == "n1" ? service.Ref : null;
 
     private IAsyncEnumerator<OutputPart> Read(bool follow, long offset = 0) =>
         new AttemptOutput(this, FindAsync, clock).ReadAsync(Attempt, offset, follow, CancellationToken.None).GetAsyncEnumerator();

@@ -2,13 +2,16 @@ using Akka.Actor;
 using Akka.TestKit;
 using Akka.TestKit.Xunit;
 using Dcron.Actors.Client;
-using Dcron.Actors.History;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 using Microsoft.Extensions.Time.Testing;
@@ -256,7 +259,7 @@ public sealed class DcronClientSpec : TestKit
         Assert.True((await scheduler.ExpectMsgAsync<FindJob>()).WithRuns);
         scheduler.Reply(found);
         await scheduler.ExpectMsgAsync<AskQueue>();
-        scheduler.Reply(new QueueShown([], [new Core.Limits.QueuedView(4, open.Id, 0, Noon, "full")]));
+        scheduler.Reply(new QueueShown([], [new QueuedView(4, open.Id, 0, Noon, "full")]));
 
         var answer = (await asking)!;
 
@@ -297,7 +300,7 @@ public sealed class DcronClientSpec : TestKit
     private DcronClient ClientThatKnows(params ExecutionView[] open)
     {
         var projection = new JobProjection(TimeSpan.FromSeconds(60), new FakeTimeProvider(Noon));
-        projection.Show(JobPicture.Of([], 1, complete: true, staleSince: null, open), long.MaxValue);
+        projection.Show(JobReadModel.Of([], 1, complete: true, staleSince: null, open), long.MaxValue);
         return new DcronClient(scheduler.Ref, directory.Ref, new Peers([elsewhere.Ref], [history1.Ref]), TimeSpan.FromSeconds(60), new FakeTimeProvider(Noon), projection);
     }
 

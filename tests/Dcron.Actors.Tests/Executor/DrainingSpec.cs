@@ -3,6 +3,8 @@ using Akka.Configuration;
 using Akka.TestKit;
 using Akka.TestKit.Xunit;
 using Dcron.Actors.Executor;
+using Dcron.Actors.Settings;
+using Dcron.Runners.Tests;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Executor;

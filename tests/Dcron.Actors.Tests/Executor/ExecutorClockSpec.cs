@@ -1,5 +1,6 @@
 using Akka.Actor;
-using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Executor;
 

@@ -1,7 +1,9 @@
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Executor;
-using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 

@@ -1,7 +1,8 @@
 using Akka.Actor;
-using Dcron.Actors.Executor;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 

@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Dcron.Actors.Executor;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
+using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 
@@ -12,19 +14,19 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     [Fact]
     public async Task Tells_at_once_what_there_is()
     {
-        var (_, desk, run) = await StartWorkAsync();
+        var (_, service, run) = await StartWorkAsync();
         run.Run.Output.Append("hello");
 
-        Assert.Equal(new OutputRead(true, false, 5, new OutputPart(0, "hello", 5, 0)), await AskAsync(desk, 0, wait: true));
-        Assert.Equal(new OutputRead(true, false, 5, null), await AskAsync(desk, 5, wait: false));
+        Assert.Equal(new OutputRead(true, false, 5, new OutputPart(0, "hello", 5, 0)), await AskAsync(service, 0, wait: true));
+        Assert.Equal(new OutputRead(true, false, 5, null), await AskAsync(service, 5, wait: false));
     }
 
     [Fact]
     public async Task Answers_who_waits_when_something_is_written()
     {
-        var (_, desk, run) = await StartWorkAsync();
-        var asked = AskAsync(desk, 0, wait: true);
-        await SettledAsync(desk);
+        var (_, service, run) = await StartWorkAsync();
+        var asked = AskAsync(service, 0, wait: true);
+        await SettledAsync(service);
 
         run.Run.Output.Append("hello");
         Clock.Advance(TimeSpan.FromMilliseconds(100));
@@ -35,11 +37,11 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     [Fact]
     public async Task Answers_who_waits_in_vain_so_that_it_knows_that_the_node_lives()
     {
-        var (_, desk, _) = await StartWorkAsync();
-        var asked = AskAsync(desk, 0, wait: true);
-        await SettledAsync(desk);
+        var (_, service, _) = await StartWorkAsync();
+        var asked = AskAsync(service, 0, wait: true);
+        await SettledAsync(service);
 
-        Clock.Advance(OutputDesk.LongestWait);
+        Clock.Advance(LiveOutputActor.LongestWait);
 
         Assert.Equal(new OutputRead(true, false, 0, null), await asked);
     }
@@ -47,18 +49,18 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
     [Fact]
     public async Task Tells_a_reader_the_end_although_the_attempt_is_over()
     {
-        var (executor, desk, run) = await StartWorkAsync();
-        await AskAsync(desk, 0, wait: false);
+        var (executor, service, run) = await StartWorkAsync();
+        await AskAsync(service, 0, wait: false);
 
         run.Run.Output.Append("bye");
         run.End(RunEnd.Succeeded(0));
         await FinishedAsync();
         await SettledAsync(executor);
 
-        Assert.Equal(new OutputRead(true, true, 3, new OutputPart(0, "bye", 3, 0)), await AskAsync(desk, 0, wait: true));
+        Assert.Equal(new OutputRead(true, true, 3, new OutputPart(0, "bye", 3, 0)), await AskAsync(service, 0, wait: true));
         Clock.Advance(TimeSpan.FromSeconds(30));
-        await SettledAsync(desk);
-        Assert.Equal(OutputRead.Nothing, await AskAsync(desk, 0, wait: true));
+        await SettledAsync(service);
+        Assert.Equal(OutputRead.Nothing, await AskAsync(service, 0, wait: true));
     }
 
     [Fact]
@@ -69,14 +71,15 @@ public sealed class ExecutorOutputSpec(ITestOutputHelper output) : ExecutorTest(
         Assert.Equal(OutputRead.Nothing, await AskAsync(await DeskAsync(executor), 0, wait: true));
     }
 
-    private async Task<(IActorRef Executor, IActorRef Desk, ScriptedRun Run)> StartWorkAsync()
+    private async Task<(IActorRef Executor, IActorRef Service, ScriptedRun Run)> StartWorkAsync()
     {
         var executor = await StartObeyingAsync();
         var run = await RunningAsync(executor, Work);
         return (executor, await DeskAsync(executor), run);
     }
 
-    private Task<IActorRef> DeskAsync(IActorRef executor) => Sys.ActorSelection(executor.Path / OutputDesk.Name).ResolveOne(TimeSpan.FromSeconds(60));
+    private Task<IActorRef> DeskAsync(IActorRef executor) => Sys.ActorSelection(executor.Path / LiveOutputActor.Name).ResolveOne(TimeSpan.FromSeconds(60));
 
-    private static Task<OutputRead> AskAsync(IActorRef desk, long offset, bool wait) => desk.Ask<OutputRead>(new AskOutput(Work.Id, offset, wait), TimeSpan.FromSeconds(60));
+    private static Task<OutputRead> AskAsync(IActorRef service, long offset, bool wait) =>
+        service.Ask<OutputRead>(new AskOutput(Work.Id, offset, wait), TimeSpan.FromSeconds(60));
 }

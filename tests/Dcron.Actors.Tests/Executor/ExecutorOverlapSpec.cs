@@ -1,7 +1,9 @@
 using Akka.Actor;
-using Dcron.Actors.Executor;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 

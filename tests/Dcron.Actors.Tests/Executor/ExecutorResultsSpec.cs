@@ -1,6 +1,8 @@
 using Akka.Actor;
-using Dcron.Actors.Executor;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 

@@ -1,9 +1,13 @@
 using Akka.Actor;
 using Akka.Configuration;
-using Dcron.Actors.Executor;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
+using Dcron.Core.Executor;
+using Dcron.Core.Health;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Tests;
 
 namespace Dcron.Actors.Tests.Executor;
 

@@ -1,8 +1,9 @@
 using Akka.Actor;
-using Dcron.Actors.Executor;
-using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Executor;
 

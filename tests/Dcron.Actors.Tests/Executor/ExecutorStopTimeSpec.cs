@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Wire;
-using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Tests.Executor;
 
@@ -43,5 +43,5 @@ public sealed class ExecutorStopTimeSpec(ITestOutputHelper output) : ExecutorTes
         Assert.Equal(notice, row.Read(row.Write(notice)));
     }
 
-    private static Task<DateTimeOffset> StopTimeAsync(IActorRef executor) => executor.Ask<DateTimeOffset>(AskStopTime.Instance, Runs.Deadline);
+    private static Task<DateTimeOffset> StopTimeAsync(IActorRef executor) => executor.Ask<DateTimeOffset>(AskStopTime.Instance, Runners.Tests.Runs.Deadline);
 }

@@ -4,11 +4,16 @@ using Akka.TestKit;
 using Akka.TestKit.Xunit;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Settings;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
+using Dcron.Runners;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Executor;
@@ -35,7 +40,7 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
 
     private protected IActorRef Start(Incarnation self)
     {
-        var (settings, peers, runners, clock, boot) = (Settings, new Peers([Directory.Ref], [History.Ref]), new Runners(Runner, Noop), Clock, BootClock);
+        var (settings, peers, runners, clock, boot) = (Settings, new Peers([Directory.Ref], [History.Ref]), new RunnerSet(Runner, Noop), Clock, BootClock);
         return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)));
     }
 

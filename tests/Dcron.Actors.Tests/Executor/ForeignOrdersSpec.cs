@@ -3,10 +3,14 @@ using Akka.TestKit.Xunit;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Scheduler;
+using Dcron.Actors.Settings;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
+using Dcron.Runners;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Executor;
@@ -25,7 +29,7 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(Patien
     public async Task An_executor_ignores_the_orders_for_an_earlier_process_of_its_node()
     {
         var (settings, time, boot) = (DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" }, clock, new SteppedBootClock(clock));
-        var executor = Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, Self, new NoPeers(), Runners.All(), time, boot)));
+        var executor = Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, Self, new NoPeers(), RunnerSet.All(), time, boot)));
         var armed = new ArmedAttempt(Attempt, Noon, Trigger.Schedule, 1, new ShellWork { Command = "hush" }, null, TimeSpan.Zero, HistoryPolicy.Default);
 
         await EventFilter.Info($"Orders for another process of this node (incarnation a1; this is b2) are ignored: arm {Attempt}, kill {Attempt}, disarm {Attempt} and 1 more.").ExpectOneAsync(() =>

@@ -4,8 +4,10 @@ using Akka.Event;
 using Akka.TestKit.Xunit;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Executor.Copies;
-using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Tests;
 
 namespace Dcron.Actors.Tests.Executor;
 

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Dcron.Actors.Executor;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Executor;
 

@@ -1,5 +1,6 @@
 using System.Threading.Channels;
-using Dcron.Actors.Executor;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Tests;
 
 namespace Dcron.Actors.Tests.Executor;
 

@@ -3,10 +3,13 @@ using Akka.TestKit;
 using Akka.TestKit.Xunit;
 using Dcron.Actors.History;
 using Dcron.Actors.History.Packs;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Executor;
+using Dcron.Core.History;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Microsoft.Extensions.Time.Testing;
 using static Dcron.Actors.Tests.History.HistoryRecords;
 

@@ -1,6 +1,6 @@
 using CsCheck;
 using Dcron.Actors.History;
-using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Tests.History.HistoryRecords;
 
 namespace Dcron.Actors.Tests.History;

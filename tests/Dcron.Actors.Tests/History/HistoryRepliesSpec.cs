@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using Dcron.Actors.History;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Tests.History.HistoryRecords;
 
 namespace Dcron.Actors.Tests.History;

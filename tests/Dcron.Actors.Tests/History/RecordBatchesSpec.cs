@@ -1,7 +1,9 @@
 using Dcron.Actors.Wire;
 using Dcron.Actors.Wire.Ends;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
 using Google.Protobuf;
 using static Dcron.Actors.Tests.History.HistoryRecords;
 using Proto = Dcron.Actors.Wire.Proto;

@@ -1,7 +1,8 @@
 using Dcron.Actors.History;
 using Dcron.Actors.History.Packs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Tests.History.HistoryRecords;
 
 namespace Dcron.Actors.Tests.History;

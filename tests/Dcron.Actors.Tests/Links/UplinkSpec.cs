@@ -4,12 +4,15 @@ using System.Net.Sockets;
 using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Actors.Links;
 using Dcron.Actors.Links.Dialling;
 using Dcron.Actors.Links.Hub;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Wire;
-using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 using Microsoft.Extensions.Time.Testing;
@@ -22,7 +25,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     private readonly TcpListener[] hubs = [new(IPAddress.Loopback, 0), new(IPAddress.Loopback, 0)];
     private readonly CancellationTokenSource patience = new(TimeSpan.FromMinutes(2), TimeProvider.System);
     private readonly Channel<object> heard = Channel.CreateUnbounded<object>();
-    private readonly List<Line> lines = [];
+    private readonly List<LinkConnection> lines = [];
     private readonly FakeTimeProvider clock = new();
     private readonly DcronSettings settings;
     private ActorSystem? system;
@@ -60,7 +63,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     public async Task Links_only_where_all_scheduler_and_api_nodes_know_links(string other, bool links)
     {
         var asking = LinkHosting.WhyNoLinkAsync(settings, _ => { }, new FakeTimeProvider(), patience.Token);
-        await AnswerAsync(0, HubSight.OfferOf([["scheduler", "setting:links=on"], other.Split(' ')]));
+        await AnswerAsync(0, GatewayViewBuilder.OfferOf([["scheduler", "setting:links=on"], other.Split(' ')]));
         Assert.Equal(links, await asking is null);
     }
 
@@ -103,7 +106,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     public async Task Without_a_link_it_names_the_setting_for_a_moved_scheduler()
     {
         Start(logLevel: "WARNING");
-        var subscriber = new PassingRef(system!, new RootActorPath(Address.AllSystems) / "log", (message, _) => heard.Writer.TryWrite(message));
+        var subscriber = new ForwardingRef(system!, new RootActorPath(Address.AllSystems) / "log", (message, _) => heard.Writer.TryWrite(message));
         system!.EventStream.Subscribe(subscriber, typeof(Warning));
 
         await Until.TrueAsync("the executor logs the advice", Until.Patience, () =>
@@ -129,18 +132,18 @@ public sealed class UplinkSpec : IAsyncDisposable
             akka.cluster { failure-detector.acceptable-heartbeat-pause = 3s, split-brain-resolver.stable-after = 5s }
             """);
         var self = LinkHosting.NewProcess(settings, ImmutableSortedDictionary<string, string>.Empty);
-        var executor = new PassingRef(system, new RootActorPath(Address.AllSystems), (message, _) => heard.Writer.TryWrite(message));
+        var executor = new ForwardingRef(system, new RootActorPath(Address.AllSystems), (message, _) => heard.Writer.TryWrite(message));
         var uplink = new Uplink(executor, new LinkedPeers(), () => { }, reason => heard.Writer.TryWrite(reason), _ => { });
         system.ActorOf(Props.Create<UplinkActor>(settings, new LinkCall(self, 0, 0), uplink, clock));
         return self.Process;
     }
 
-    private async Task<Line> AnswerAsync(int hub, LinkOffer offer)
+    private async Task<LinkConnection> AnswerAsync(int hub, LinkOffer offer)
     {
         var peer = new PeerSocket(await hubs[hub].AcceptSocketAsync(patience.Token), trust: null);
-        await peer.Stream.ReadExactlyAsync(new byte[Line.Opening.Length], patience.Token);
-        lines.Add(new Line(peer));
-        lines[^1].Send(new HubView($"{hubs[hub].LocalEndpoint}", 1, offer, [.. hubs.Select(h => $"{h.LocalEndpoint}")], [], TimeSpan.Zero));
+        await peer.Stream.ReadExactlyAsync(new byte[LinkConnection.Opening.Length], patience.Token);
+        lines.Add(new LinkConnection(peer));
+        lines[^1].Send(new GatewayView($"{hubs[hub].LocalEndpoint}", 1, offer, [.. hubs.Select(h => $"{h.LocalEndpoint}")], [], TimeSpan.Zero));
         return lines[^1];
     }
 }

@@ -3,13 +3,14 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Configuration;
 using Akka.TestKit.Xunit;
-using Dcron.Actors.Executor;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Tests.Wire;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Membership;
 
@@ -32,9 +33,9 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         Assert.True(belongs.List!.Has(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid)));
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], Names(store.List!.Members)), Patience);
 
-        membership.Tell(new StrikeOff(), TestActor);
+        membership.Tell(new Deregister(), TestActor);
 
-        await ExpectMsgAsync<StruckOff>(Patience);
+        await ExpectMsgAsync<Deregistered>(Patience);
         Assert.Equal(["b"], Names(store.List!.Members));
         Assert.Equal(ListChangeKind.Left, store.List.Changes[^1].Kind);
     }
@@ -80,7 +81,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         await AwaitAssertAsync(() => Assert.Equal(["a", "b"], Names(store.List!.Members)), Patience);
         var directory = Sys.ActorOf(Props.Create(() => new NodeDirectoryActor(TimeProvider.System, membership)), ClusterPeers.DirectoryName);
         await KnowsBothAsync(directory);
-        Sys.EventStream.Publish(new ListRules(Holds: true));
+        Sys.EventStream.Publish(new MembershipMode(Holds: true));
         var asked = other.ActorOf(Props.Create(() => new NodeDirectoryActor(TimeProvider.System, null)), ClusterPeers.DirectoryName);
         await KnowsBothAsync(asked);
 
@@ -113,7 +114,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         using var patience = new CancellationTokenSource(Patience);
         var address = Cluster.Get(Sys).SelfAddress;
         var self = new ListedNode(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), "a", NodeDirectoryActor.AddressOf(address));
-        var keeper = new ListKeeper(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
+        var keeper = new MembershipCoordinator(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
         var stableAfter = TimeSpan.FromSeconds(2);
         var effects = new MembershipEffects(Sys, DcronSettings.From(DcronSettings.Reference) with { RollbackFile = rollback }, TimeProvider.System);
         var membership = Sys.ActorOf(

@@ -12,17 +12,17 @@ namespace Dcron.Actors.Tests.Membership;
 /// <summary>One process of a node: what gossip has told it, the real rules of the list, the real warrant, and of the scheduler as much as matters here.</summary>
 internal sealed class SimulatedNode(SimulatedWorld world, string name, int host, bool schedules, Incarnation process)
 {
-    private readonly Warrant warrant = new(SimulatedWorld.Warrant, world);
+    private readonly ExecutionLease lease = new(SimulatedWorld.Warrant, world);
     private readonly Dictionary<Incarnation, TimeSpan> heard = [];
     private readonly Dictionary<Incarnation, TimeSpan> metAt = [];
-    private readonly Hearing hearing = new();
+    private readonly ReachabilityTracker hearing = new();
     private readonly SortedDictionary<long, Standing> members = [];
     private Dictionary<Incarnation, Standing>? view;
     private TimeSpan nextLook;
     private TimeSpan nextAsk;
     private long beat;
     private TimeSpan? strangerSince;
-    private Silence? silence;
+    private UnreachableTracker? silence;
     private bool isLooking;
     private int ids;
 
@@ -41,7 +41,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
     public TimeSpan StoppedUntil { get; set; }
     public bool IsRunning => IsAlive && world.Now >= StoppedUntil;
     public bool IsMember => View.ContainsKey(process);
-    public ListKeeper? Keeper { get; private set; }
+    public MembershipCoordinator? Keeper { get; private set; }
 
     /// <summary>By process: the status, which only grows; what was removed stays as such.</summary>
     public IReadOnlyDictionary<long, Standing> Members => members;
@@ -52,14 +52,15 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
     /// <summary>It has begun a term; null: it does not schedule.</summary>
     public Term? Term { get; set; }
 
-    public bool HasWarrant => warrant.IsValid;
+    public bool HasWarrant => lease.IsValid;
 
     /// <summary>So it may have been handed work.</summary>
     public bool HadWarrant { get; private set; }
 
     public void Start()
     {
-        if (schedules) Keeper = new ListKeeper(Self, "sim", world.Seeds, () => $"{process}-{++ids}") { ChecksRevocations = world.ChecksRevocations(host) };
+        if (schedules) Keeper = new MembershipCoordinator(Self, "sim", world.Seeds, () =>
+            $"{process}-{++ids}") { ChecksRevocations = world.ChecksRevocations(host) };
     }
 
     public void Set(long member, Standing standing)
@@ -105,7 +106,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         world.AskStore(this, store => store.Look(own), (answer, took) =>
         {
             isLooking = false;
-            Keeper!.Note(new Look(answer.List, answer.Beats, asked, took, !world.Store.HasTerms));
+            Keeper!.Note(new MembershipObservation(answer.List, answer.Beats, asked, took, !world.Store.HasTerms));
         }, () => isLooking = false);
     }
 
@@ -114,7 +115,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         nextAsk = world.Now + SimulatedWorld.Second;
         var voters = View.Where(m => m.Value is Standing.Up && world.SchedulesOf(m.Key)).Select(m => AddressOf(m.Key)).ToList();
         var coming = View.Where(m => m.Value is Standing.Joining && world.SchedulesOf(m.Key)).Select(m => AddressOf(m.Key)).ToList();
-        var stamp = warrant.Ask(voters, coming);
+        var stamp = lease.Ask(voters, coming);
         var isStranger = false;
         foreach (var scheduler in View.Where(m => m.Value != Standing.Down && world.SchedulesOf(m.Key)).Select(m => m.Key))
         {
@@ -125,8 +126,8 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
                     var word = other.Keeper!.WordOn(process, world.Now);
                     return () =>
                     {
-                        warrant.Confirm(AddressOf(scheduler), stamp, word);
-                        HadWarrant |= warrant.IsValid;
+                        lease.Confirm(AddressOf(scheduler), stamp, word);
+                        HadWarrant |= lease.IsValid;
                     };
                 }
 
@@ -154,7 +155,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         }))];
         var voters = view.Where(m => m.Value != Standing.Down).Select(m => new Voter(UniqueOf(m.Key), world.SchedulesOf(m.Key), m.Value == Standing.Up) { Listens = Listens(m.Key) }).OrderBy(v => v.Id.Address.Host, StringComparer.Ordinal).ToList();
         var oldest = view.Where(m => m.Value != Standing.Joining && world.SchedulesOf(m.Key)).OrderBy(m => m.Key.Value).Select(m => UniqueOf(m.Key));
-        silence ??= new Silence(UniqueOf(process), hearing, SimulatedWorld.StableAfter, watchers: 9);
+        silence ??= new UnreachableTracker(UniqueOf(process), hearing, SimulatedWorld.StableAfter, watchers: 9);
         return new GossipView(nodes, silence.Of(voters, oldest.FirstOrDefault(), world.Now)) { Unheard = silence.Unheard };
     }
 

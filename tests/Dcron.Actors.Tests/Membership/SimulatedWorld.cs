@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Executor;
 using Dcron.Actors.Tests.Simulation;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Membership;
 
@@ -204,31 +204,31 @@ internal sealed partial class SimulatedWorld : IBootClock
         from unheard in other.Unheard()
         select (member, unheard);
 
-    public void Carry(SimulatedNode node, IEnumerable<ListStep> steps)
+    public void Carry(SimulatedNode node, IEnumerable<MembershipStep> steps)
     {
         foreach (var step in steps)
         {
             switch (step)
             {
-                case ListStep.Write x:
+                case MembershipStep.Write x:
                     CheckFounder(node, x.Next);
                     AskStore(node, store => store.TryReplace(x.Next, node.Self.Process, Now), (isStored, _) => Written(node, isStored), () => Written(node, null), mayArrive: true);
                     break;
-                case ListStep.TakeOut x:
+                case MembershipStep.TakeOut x:
                     foreach (var out_ in x.Nodes.Where(n => node.Members.GetValueOrDefault(n.Process.Value, Standing.Removed) < Standing.Down)) node.Set(out_.Process.Value, Standing.Down);
                     break;
-                case ListStep.Join x:
+                case MembershipStep.Join x:
                     Require(!IsRevokedSinceStart(node), $"{node.Self.Name} tries to join though it is revoked");
                     Join(node, x.Addresses);
                     break;
-                case ListStep.Begin:
+                case MembershipStep.Begin:
                     Tell($"{node.Self.Name}{node.Self.Process} begins a cluster");
                     node.Set(node.Self.Process.Value, Standing.Up);
                     break;
-                case ListStep.ReadRevocations:
+                case MembershipStep.ReadRevocations:
                     ReadRevocations(node);
                     break;
-                case ListStep.End x:
+                case MembershipStep.End x:
                     Require(node.Keeper!.List is null || !x.Why.Contains("taken it out", StringComparison.Ordinal) || !Store.List!.Has(node.Self.Process), $"{node.Self.Name} ends though it is on the list");
                     End(node, x.Why);
                     break;

@@ -1,4 +1,5 @@
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Tests.Nodes;

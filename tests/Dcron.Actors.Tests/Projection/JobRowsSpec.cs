@@ -1,6 +1,7 @@
 using CsCheck;
 using Dcron.Actors.Projection;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using static Dcron.Actors.Tests.Projection.SomeJobs;
 
 namespace Dcron.Actors.Tests.Projection;

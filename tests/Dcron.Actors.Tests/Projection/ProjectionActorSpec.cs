@@ -2,11 +2,12 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.TestKit;
 using Akka.TestKit.Xunit;
-using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Tests.Scheduler;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Microsoft.Extensions.Time.Testing;
 using static Dcron.Actors.Tests.Projection.SomeJobs;
 
@@ -77,7 +78,7 @@ public sealed class ProjectionActorSpec : TestKit
         await KnowsAsync(Job("a"));
         var (a, gone) = (ExecutionId.Scheduled(JobId.Of("a"), Noon), ExecutionId.Scheduled(JobId.Of("gone"), Noon));
 
-        actor.Tell(new JobsTold(3, 0, 1, ++number, [Job("a")], [gone.Job]) { Whole = true, Unrecorded = [a, gone] }, TestActor);
+        actor.Tell(new JobsUpdate(3, 0, 1, ++number, [Job("a")], [gone.Job]) { Whole = true, Unrecorded = [a, gone] }, TestActor);
         Assert.True((await ShownAsync(p => p.IsUnsettled(a))).IsUnsettled(gone));
         Tell(++number, [Job("a")], gone: ["gone"]);
 
@@ -181,12 +182,12 @@ public sealed class ProjectionActorSpec : TestKit
     public async Task Asks_for_what_is_withheld_when_somebody_looks_and_not_for_each_look()
     {
         await KnowsAsync(Job("a"));
-        actor.Tell(new JobsTold(3, 0, 1, ++number, [], []) { Whole = true, Withheld = 100 }, TestActor);
+        actor.Tell(new JobsUpdate(3, 0, 1, ++number, [], []) { Whole = true, Withheld = 100 }, TestActor);
         await actor.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
 
         var reading = projection.FreshAsync(Cancel);
         await scheduler.FishForMessageAsync(m => m is FollowJobs { Mark: 1 });
-        actor.Tell(new JobsTold(3, 0, 1, ++number, [Job("b")], []) { Whole = true, Withheld = 100, Mark = 1 }, TestActor);
+        actor.Tell(new JobsUpdate(3, 0, 1, ++number, [Job("b")], []) { Whole = true, Withheld = 100, Mark = 1 }, TestActor);
 
         Assert.Equal("a b", Names((await reading).Jobs));
         Assert.True(projection.FreshAsync(Cancel).IsCompleted);
@@ -201,7 +202,7 @@ public sealed class ProjectionActorSpec : TestKit
         var late = Sys.ActorOf(Props.Create(() => new ProjectionActor(early, partition.Ref, time)));
 
         Assert.Equal(1, (await partition.ExpectMsgAsync<FollowJobs>(cancellationToken: Cancel)).Mark);
-        late.Tell(new JobsTold(3, 0, 1, 1, [Job("a")], []) { Whole = true, Mark = 1 }, TestActor);
+        late.Tell(new JobsUpdate(3, 0, 1, 1, [Job("a")], []) { Whole = true, Mark = 1 }, TestActor);
         Assert.Equal("a", Names((await reading).Jobs));
     }
 
@@ -209,7 +210,7 @@ public sealed class ProjectionActorSpec : TestKit
         long count, JobView[] jobs, string[]? gone = null, int partition = 0, int partitions = 1, long term = 3, bool whole = true, long mark = 0,
         ImmutableArray<ExecutionView>? left = null)
     {
-        var told = new JobsTold(term, partition, partitions, count, [.. jobs], [.. (gone ?? []).Select(JobId.Of)]);
+        var told = new JobsUpdate(term, partition, partitions, count, [.. jobs], [.. (gone ?? []).Select(JobId.Of)]);
         actor.Tell(told with { Whole = whole, Mark = mark, Left = left ?? [] }, TestActor);
     }
 
@@ -220,7 +221,7 @@ public sealed class ProjectionActorSpec : TestKit
     }
 
     /// <summary>Lets time pass until there is such a picture.</summary>
-    private async Task<JobPicture> ShownAsync(Func<JobPicture, bool> isSo)
+    private async Task<JobReadModel> ShownAsync(Func<JobReadModel, bool> isSo)
     {
         for (var steps = 0; !isSo(projection.Current); steps++)
         {

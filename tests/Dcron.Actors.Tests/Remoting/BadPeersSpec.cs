@@ -5,6 +5,7 @@ using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
 using Akka.Actor;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Core.Trust;
 
@@ -20,10 +21,10 @@ public sealed class BadPeersSpec : TlsTest
     public async Task Keeps_out_nodes_in_plain_text_of_another_authority_and_with_an_expired_certificate()
     {
         var first = await FoundAsync();
-        (Credentials? Credentials, string Why)[] strangers =
+        (NodeCredentials? Credentials, string Why)[] strangers =
         [
             (null, "If it is a node without certificates, bring it in with dcrond join"),
-            (Issue("foreign", "scheduler", by: Authority.Create("other", Now)), "is refused: its certificate is of another authority"),
+            (Issue("foreign", "scheduler", by: CertificateAuthority.Create("other", Now)), "is refused: its certificate is of another authority"),
             (Issue("old", "scheduler", daysAgo: 100), "is refused: the certificate of old expired"),
         ];
         foreach (var (credentials, why) in strangers)

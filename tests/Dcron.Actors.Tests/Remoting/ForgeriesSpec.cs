@@ -3,10 +3,11 @@ using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Dispatch.SysMsg;
 using Akka.Remote;
-using Dcron.Actors.Nodes;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Remoting;
 

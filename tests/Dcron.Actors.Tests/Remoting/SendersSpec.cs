@@ -1,14 +1,13 @@
 using Akka.Actor;
-using Dcron.Actors.Membership;
-using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Tests.Wire;
-using Dcron.Actors.Trust;
 using Dcron.Actors.Wire;
 using Dcron.Actors.Wire.Frames;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Tests.Remoting;
@@ -90,7 +89,7 @@ public sealed class SendersSpec
 
     private static AttemptId On(string node) => new(ExecutionId.Scheduled(JobId.Of("wages"), DateTimeOffset.UnixEpoch), node, 1);
 
-    private static Gate GateOf(string role, NodeProcessId process) => new(new NodeIdentity("c1", "web", [role]), process);
+    private static PeerAuthorization GateOf(string role, NodeProcessId process) => new(new NodeIdentity("c1", "web", [role]), process);
 
     private static string? Judge(string role, Content content) => GateOf(role, Web).Refuse(new Frame.Delivery(null, content), Members);
 

@@ -2,8 +2,7 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Cluster.Tools.Singleton;
 using Akka.Remote;
-using Dcron.Actors.History;
-using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Trust;
 using Dcron.Core.Updates;
 

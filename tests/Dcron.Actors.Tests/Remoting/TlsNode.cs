@@ -4,7 +4,7 @@ using Akka.Actor.Setup;
 using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Event;
-using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Tests.Wire;
 using Dcron.Actors.Trust;

@@ -6,7 +6,7 @@ namespace Dcron.Actors.Tests.Remoting;
 /// <summary>An authority, and the nodes that a test starts with certificates of it.</summary>
 public abstract class TlsTest : IAsyncDisposable
 {
-    private readonly Authority authority = Authority.Create("test", Now.AddYears(-1));
+    private readonly CertificateAuthority authority = CertificateAuthority.Create("test", Now.AddYears(-1));
     private readonly List<TlsNode> nodes = [];
 
     private protected static DateTimeOffset Now => TimeProvider.System.GetUtcNow();
@@ -18,13 +18,13 @@ public abstract class TlsTest : IAsyncDisposable
     }
 
     /// <param name="by">Who signs in place of the cluster's authority; that is the one which is believed all the same.</param>
-    private protected Credentials Issue(string name, string role, Authority? by = null, int daysAgo = 0) => Credentials.Of(
-        Pem.WithKey((by ?? authority).IssuePem(new NodeIdentity("c1", name, [role]), [], Now.AddDays(-daysAgo), Authority.Lifetime)),
+    private protected NodeCredentials Issue(string name, string role, CertificateAuthority? by = null, int daysAgo = 0) => NodeCredentials.Of(
+        Pem.WithKey((by ?? authority).IssuePem(new NodeIdentity("c1", name, [role]), [], Now.AddDays(-daysAgo), CertificateAuthority.Lifetime)),
         new ClusterTrust("c1", 1, Pem.Of([authority.Certificate]), []));
 
     private protected TlsNode Start(string name, string role, string settings = "") => Start(Issue(name, role), settings);
 
-    private protected TlsNode Start(Credentials? credentials, string settings = "")
+    private protected TlsNode Start(NodeCredentials? credentials, string settings = "")
     {
         nodes.Add(new TlsNode(credentials is null ? null : new NodeTrust(credentials, TimeProvider.System), settings));
         return nodes[^1];

@@ -1,11 +1,13 @@
 using System.Collections.Immutable;
 using Akka.Event;
-using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Tests.Projection;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
@@ -36,7 +38,7 @@ public sealed class AnswerLimitSpec
     public void A_job_that_fits_no_message_does_not_block_the_list_or_the_feed()
     {
         Assert.Equal("a z", SomeJobs.Names(Fit<JobsListed>(new JobsListed([Job("a", 1), Oversized, Job("z", 1)], More: false)).Items));
-        Assert.Empty(AnswerLimit.Fit(new JobsTold(1, 0, 1, 1, [Oversized], []), NoLogger.Instance).Jobs);
+        Assert.Empty(AnswerLimit.Fit(new JobsUpdate(1, 0, 1, 1, [Oversized], []), NoLogger.Instance).Jobs);
     }
 
     [Fact]

@@ -1,6 +1,7 @@
 using System.Text;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 

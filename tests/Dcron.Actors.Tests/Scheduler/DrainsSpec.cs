@@ -1,8 +1,9 @@
 using Akka.Actor;
-using Dcron.Actors.Nodes;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 

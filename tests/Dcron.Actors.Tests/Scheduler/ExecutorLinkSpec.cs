@@ -2,12 +2,14 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.TestKit;
 using Akka.TestKit.Xunit;
-using Dcron.Actors.Links;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Executor;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using Microsoft.Extensions.Time.Testing;
 

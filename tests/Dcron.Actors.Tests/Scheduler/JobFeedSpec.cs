@@ -1,10 +1,11 @@
 using Akka.Actor;
 using Akka.TestKit;
-using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
-using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
@@ -21,8 +22,8 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         await PutAsync(partition, Job($"j{count - 1:000}", "@manually"));
         var projection = Follow(partition);
 
-        var told = new List<JobsTold>();
-        do told.Add(await projection.ExpectMsgAsync<JobsTold>());
+        var told = new List<JobsUpdate>();
+        do told.Add(await projection.ExpectMsgAsync<JobsUpdate>());
         while (!told[^1].Whole);
 
         Assert.Equal(Enumerable.Range(1, told.Count).Select(n => (long)n), told.Select(t => t.Number));
@@ -39,10 +40,10 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
 
         for (var i = 0; i < 20; i++) await PutAsync(partition, Job("a", "@manually") with { Description = $"{i}" });
 
-        Assert.Equal("0", Assert.Single((await projection.ExpectMsgAsync<JobsTold>()).Jobs).Definition.Description);
+        Assert.Equal("0", Assert.Single((await projection.ExpectMsgAsync<JobsUpdate>()).Jobs).Definition.Description);
         await NothingCameAsync(projection);
         await AdvanceToAsync(partition, Noon + JobFeed.Gather);
-        Assert.Equal("19", Assert.Single((await projection.ExpectMsgAsync<JobsTold>()).Jobs).Definition.Description);
+        Assert.Equal("19", Assert.Single((await projection.ExpectMsgAsync<JobsUpdate>()).Jobs).Definition.Description);
         await NothingCameAsync(projection);
     }
 
@@ -96,7 +97,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         var projection = await FollowedAsync(partition);
         var (a, x) = (JobId.Of("a"), JobId.Of("x"));
 
-        partition.Tell(new FollowersKnown(Followers.Add(a, [x]).Add(JobId.Of("of-another-partition"), [x])));
+        partition.Tell(new DependentsKnown(Followers.Add(a, [x]).Add(JobId.Of("of-another-partition"), [x])));
 
         var told = await NewsAsync(projection);
         Assert.Equal([x], Assert.Single(told.Jobs).Followers);
@@ -132,7 +133,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
 
         partition.Tell(new ProjectionFollows(projection.Ref, 8, Anew: false, 7));
 
-        var told = await projection.ExpectMsgAsync<JobsTold>();
+        var told = await projection.ExpectMsgAsync<JobsUpdate>();
         Assert.Equal(("b", 7L), (Assert.Single(told.Jobs).Definition.Name.Value, told.Mark));
     }
 
@@ -145,7 +146,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
 
         partition.Tell(new ProjectionFollows(projection.Ref, 8, Anew: true, 0));
 
-        Assert.Equal(1, (await projection.ExpectMsgAsync<JobsTold>()).Number);
+        Assert.Equal(1, (await projection.ExpectMsgAsync<JobsUpdate>()).Number);
     }
 
     [Fact]
@@ -155,7 +156,7 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
         var (stays, leaves) = (await FollowedAsync(partition), await FollowedAsync(partition));
         await AdvanceToAsync(partition, Noon + JobFeed.Patience - TimeSpan.FromSeconds(1));
         partition.Tell(new ProjectionFollows(stays.Ref, 8, Anew: false, 0));
-        await stays.ExpectMsgAsync<JobsTold>();
+        await stays.ExpectMsgAsync<JobsUpdate>();
 
         await AdvanceToAsync(partition, Noon + JobFeed.Patience);
         await PutAsync(partition, Job("a"));
@@ -175,10 +176,10 @@ public sealed class JobFeedSpec(ITestOutputHelper output) : PartitionTest(output
     private async Task<TestProbe> FollowedAsync(IActorRef partition)
     {
         var projection = Follow(partition);
-        await projection.FishForMessageAsync(m => m is JobsTold { Whole: true });
+        await projection.FishForMessageAsync(m => m is JobsUpdate { Whole: true });
         return projection;
     }
 
-    private static async Task<JobsTold> NewsAsync(TestProbe projection) =>
-        (JobsTold)await projection.FishForMessageAsync(m => m is JobsTold told && !(told.Jobs.IsEmpty && told.Gone.IsEmpty));
+    private static async Task<JobsUpdate> NewsAsync(TestProbe projection) =>
+        (JobsUpdate)await projection.FishForMessageAsync(m => m is JobsUpdate told && !(told.Jobs.IsEmpty && told.Gone.IsEmpty));
 }

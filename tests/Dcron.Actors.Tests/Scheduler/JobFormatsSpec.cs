@@ -1,8 +1,10 @@
 using Akka.Actor;
 using Dcron.Actors.Upgrades;
 using Dcron.Core.Connectors;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Microsoft.Extensions.Logging.Abstractions;
 

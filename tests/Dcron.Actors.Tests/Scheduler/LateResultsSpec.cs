@@ -1,12 +1,17 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Tests.Simulation;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 

@@ -1,11 +1,11 @@
 using Akka.Actor;
-using Dcron.Actors.Executor;
-using Dcron.Actors.Scheduler;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Limits;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Scheduler;
 

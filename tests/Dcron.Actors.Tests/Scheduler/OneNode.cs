@@ -6,12 +6,17 @@ using Akka.Pattern;
 using Akka.TestKit.Xunit;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Tests.Executor;
 using Dcron.Actors.Tests.Wire;
-using Dcron.Core.Executions;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Runners;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Scheduler;
@@ -58,7 +63,7 @@ public abstract class OneNode : TestKit
 
     private protected IActorRef StartExecutor()
     {
-        var runners = new Runners(Runner, new NoopRunner()) { SetUp = (_, step, _) => Task.FromResult(step()) };
+        var runners = new RunnerSet(Runner, new NoopRunner()) { SetUp = (_, step, _) => Task.FromResult(step()) };
         var (settings, self, peers, clock, boot) =
             (Settings, new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), new ClusterPeers(Sys), Clock, bootClock);
         return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)), ClusterPeers.ExecutorName);

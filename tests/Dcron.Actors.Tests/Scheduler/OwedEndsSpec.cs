@@ -1,8 +1,9 @@
 using Akka.Actor;
 using Akka.TestKit;
 using Dcron.Actors.Nodes;
-using Dcron.Actors.Notices;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 

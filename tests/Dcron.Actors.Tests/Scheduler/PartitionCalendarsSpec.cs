@@ -1,11 +1,12 @@
 using Akka.Actor;
 using Akka.TestKit;
-using Dcron.Actors.Scheduler;
-using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Calendars;
-using Dcron.Core.Executions;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Scheduler;
@@ -156,7 +157,7 @@ public sealed class PartitionCalendarsSpec(ITestOutputHelper output) : Partition
     }
 
     private void Tell(IActorRef partition, long version, params CalendarDefinition[] calendars) =>
-        partition.Tell(new CalendarsTold(CalendarCatalogue.Of(version, calendars), Keeper.Ref));
+        partition.Tell(new CalendarsUpdate(CalendarCatalogue.Of(version, calendars), Keeper.Ref));
 
     private async Task<(int Partition, long Version)> RecordedAsync()
     {

@@ -1,6 +1,7 @@
 using Akka.Actor;
-using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 

@@ -1,9 +1,13 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.TestKit;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
-using Dcron.Core.Executions;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Scheduler;
@@ -172,7 +176,7 @@ public sealed class PartitionFollowsSpec(ITestOutputHelper output) : PartitionTe
         var asker = Ask(partition, new JobCommand.Put(Job("a")));
         await SettledAsync(partition);
         await NothingCameAsync(asker);
-        partition.Tell(new FollowersKnown(Followers));
+        partition.Tell(new DependentsKnown(Followers));
 
         await asker.ExpectMsgAsync<JobReply.Accepted>();
     }

@@ -1,10 +1,13 @@
 using Akka.Actor;
-using Dcron.Actors.History;
-using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
@@ -74,11 +77,11 @@ public sealed class PartitionMemorySpec(ITestOutputHelper output) : PartitionTes
         await AwaitConditionAsync(async () => (await ToldAsync()).Unrecorded.IsEmpty);
         Assert.Null((await AskAsync<OpenFound>(partition, new AskOpen(first.Id.Execution).AnswerIn)).Closed);
 
-        async Task<JobsTold> ToldAsync()
+        async Task<JobsUpdate> ToldAsync()
         {
             var projection = CreateTestProbe();
             partition.Tell(new ProjectionFollows(projection.Ref, 8, Anew: true, 0));
-            return (JobsTold)await projection.FishForMessageAsync(m => m is JobsTold { Whole: true });
+            return (JobsUpdate)await projection.FishForMessageAsync(m => m is JobsUpdate { Whole: true });
         }
 
         AttemptRecord Record(ArmedAttempt a) => new(a.Id, a.Trigger, 1, new AttemptResult(Outcome.Failed, 1, "", Due, Due), "", 0, HistoryPolicy.Default);

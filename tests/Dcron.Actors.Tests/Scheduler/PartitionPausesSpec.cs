@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.TestKit;
 using Dcron.Actors.Scheduler;
-using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Tests.Scheduler;

@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Actors.Scheduler;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 

@@ -1,8 +1,10 @@
 using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
-using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Tests.Scheduler;

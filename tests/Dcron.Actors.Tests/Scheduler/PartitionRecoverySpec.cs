@@ -1,9 +1,12 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 

@@ -1,7 +1,10 @@
 using Akka.Actor;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 

@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;

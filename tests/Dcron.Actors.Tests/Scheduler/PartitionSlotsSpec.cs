@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Dcron.Actors.Scheduler;
-using Dcron.Core.Executions;
-using Dcron.Core.Limits;
+using Dcron.Core.Executor;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Scheduler;
 

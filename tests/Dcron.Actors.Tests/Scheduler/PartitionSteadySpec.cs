@@ -1,10 +1,12 @@
 using Akka.Actor;
 using Akka.TestKit;
-using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
-using Dcron.Core.Executions;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
@@ -57,8 +59,8 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
 
     private static AttemptId Attempt(DateTimeOffset due, string job = "j0") => new(ExecutionId.Scheduled(JobId.Of(job), due), "n1", 1);
 
-    private static async Task<JobsTold> NewsAsync(TestProbe projection) =>
-        (JobsTold)await projection.FishForMessageAsync(m => m is JobsTold { Jobs.IsEmpty: false });
+    private static async Task<JobsUpdate> NewsAsync(TestProbe projection) =>
+        (JobsUpdate)await projection.FishForMessageAsync(m => m is JobsUpdate { Jobs.IsEmpty: false });
 
     private async Task<IActorRef> SteadyAsync(int jobs)
     {

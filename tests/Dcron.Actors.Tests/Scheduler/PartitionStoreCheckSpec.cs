@@ -1,4 +1,4 @@
-using Dcron.Actors.Membership;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Tests.Scheduler;

@@ -3,11 +3,16 @@ using Akka.Actor;
 using Akka.Pattern;
 using Akka.TestKit;
 using Akka.TestKit.Xunit;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Settings;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 using Microsoft.Extensions.Time.Testing;
@@ -154,7 +159,7 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
         owner.IgnoreMessages<PartitionDown>();
         owner.SetAutoPilot(new DelegateAutoPilot((sender, message) =>
         {
-            if (message is PartitionUp) sender.Tell(new FollowersKnown(Followers), owner.Ref);
+            if (message is PartitionUp) sender.Tell(new DependentsKnown(Followers), owner.Ref);
             return AutoPilot.KeepRunning;
         }));
         return owner;

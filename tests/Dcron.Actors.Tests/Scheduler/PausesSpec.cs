@@ -1,8 +1,9 @@
 using Akka.Actor;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Scheduler;

@@ -1,8 +1,12 @@
 using Akka.Event;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Tests.Simulation;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 

@@ -2,13 +2,16 @@ using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
-using Dcron.Actors.Scheduler;
-using Dcron.Actors.Tests.Executor;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Tests;
 
 namespace Dcron.Actors.Tests.Scheduler;
 

@@ -1,10 +1,9 @@
 using Akka.Actor;
 using Akka.TestKit;
 using Akka.TestKit.Xunit;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
-using Dcron.Actors.Scheduler.Partitions;
-using Dcron.Actors.Watchdog;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Scheduler;

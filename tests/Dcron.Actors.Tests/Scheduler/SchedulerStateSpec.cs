@@ -1,6 +1,7 @@
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
-using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Scheduler;
 

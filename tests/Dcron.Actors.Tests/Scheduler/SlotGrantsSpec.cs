@@ -1,7 +1,7 @@
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Limits;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Scheduler;
 

@@ -1,12 +1,14 @@
 using Akka.Actor;
-using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executor;
 using Dcron.Core.Health;
 using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
 
 namespace Dcron.Actors.Tests.Scheduler;
 

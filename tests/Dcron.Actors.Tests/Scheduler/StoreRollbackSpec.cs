@@ -1,8 +1,10 @@
 using Akka.Actor;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Wire;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 

@@ -2,8 +2,10 @@ using System.Collections.Immutable;
 using Akka.Event;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
-using Dcron.Core.Executions;
+using Dcron.Actors.Settings;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 

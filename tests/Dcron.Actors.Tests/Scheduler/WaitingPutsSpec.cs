@@ -1,6 +1,8 @@
 using Akka.Actor;
 using Dcron.Actors.Scheduler;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 

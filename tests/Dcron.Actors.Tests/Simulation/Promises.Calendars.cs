@@ -1,5 +1,5 @@
-using Dcron.Actors.Scheduler.Keepers;
-using Dcron.Core.Calendars;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 
 namespace Dcron.Actors.Tests.Simulation;

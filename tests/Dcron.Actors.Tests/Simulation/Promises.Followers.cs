@@ -1,6 +1,6 @@
 using Dcron.Actors.Scheduler.Partitions;
-using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 

@@ -1,6 +1,6 @@
-using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Simulation;
 

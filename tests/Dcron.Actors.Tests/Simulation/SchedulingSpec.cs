@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using CsCheck;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 
@@ -25,7 +27,7 @@ public sealed class SchedulingSpec
     private static readonly AfterSchedule AfterC = new([JobId.Of("a")], AfterOn.Done, AfterJoin.All);
     private static readonly AfterSchedule AfterD = new([JobId.Of("a"), JobId.Of("b"), JobId.Of("c")], AfterOn.Success, AfterJoin.Any);
 
-    private static readonly FollowGraph Follows = GraphOf((JobId.Of("c"), AfterC), (JobId.Of("d"), AfterD));
+    private static readonly DependencyGraph Follows = GraphOf((JobId.Of("c"), AfterC), (JobId.Of("d"), AfterD));
 
     /// <summary>The same thousand scenarios each time, so that a failure is one of the change at hand.</summary>
     [Fact]
@@ -57,7 +59,7 @@ public sealed class SchedulingSpec
 
     private static void Run(Step[] scenario, bool followers)
     {
-        var world = new World(ClockErrors, followers ? Follows : new FollowGraph());
+        var world = new World(ClockErrors, followers ? Follows : new DependencyGraph());
         world.Ask(new JobCommand.Put(Definition("a", 0)));
         world.Ask(new JobCommand.Put(Definition("b", scenario.Length)));
         if (followers)
@@ -76,9 +78,9 @@ public sealed class SchedulingSpec
         world.CheckSettled();
     }
 
-    private static FollowGraph GraphOf(params (JobId Job, AfterSchedule After)[] jobs)
+    private static DependencyGraph GraphOf(params (JobId Job, AfterSchedule After)[] jobs)
     {
-        var graph = new FollowGraph();
+        var graph = new DependencyGraph();
         foreach (var (job, after) in jobs) graph.Settle(job, 0, after.Jobs);
         return graph;
     }

@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Dcron.Actors.Scheduler;
-using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Tests.Simulation;
 

@@ -1,13 +1,12 @@
 using System.Collections.Immutable;
 using Akka.Actor;
-using Dcron.Actors.Executor.Starts;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
-using Dcron.Actors.Scheduler.Keepers;
 using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Settings;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
-using Dcron.Core.Limits;
-using Dcron.Core.Nodes;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Simulation;
 
@@ -27,7 +26,8 @@ internal sealed class SimulatedScheduler
     private DateTimeOffset? repeatRevocationsAt;
 
     /// <param name="calendars">What of the journal is about calendars; no event depends on them once it is there.</param>
-    public SimulatedScheduler(long term, List<PartitionEvents> journal, List<CalendarEntry> calendars, List<PauseRules> pauses, FollowGraph follows, DateTimeOffset now)
+    public SimulatedScheduler(long term, List<PartitionEvents> journal, List<CalendarEntry> calendars, List<PauseRules> pauses, DependencyGraph follows,
+        DateTimeOffset now)
     {
         (Term, this.journal, this.calendars, this.pauses) = (term, journal, calendars, pauses);
         self = new Mailbox("partition", _ => { });

@@ -1,12 +1,13 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
-using Dcron.Actors.Scheduler.Keepers;
-using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Simulation;
@@ -29,7 +30,7 @@ internal sealed partial class World
     private readonly Dictionary<SimulatedExecutor, DateTimeOffset> certainlyDead = [];
     private readonly Dictionary<string, SimulatedExecutor> latest = [];
     private readonly TimeSpan[] clockErrors;
-    private readonly FollowGraph follows;
+    private readonly DependencyGraph follows;
     private SimulatedScheduler scheduler;
     private Drains drains = Drains.None;
     private DateTimeOffset? knownAt;
@@ -38,7 +39,7 @@ internal sealed partial class World
 
     /// <param name="clockErrors">How wrong the clocks of the executors are, in turn.</param>
     /// <param name="follows">Who follows whom, all the time.</param>
-    public World(TimeSpan[] clockErrors, FollowGraph follows)
+    public World(TimeSpan[] clockErrors, DependencyGraph follows)
     {
         (this.clockErrors, this.follows) = (clockErrors, follows);
         Promises = new Promises(journal);
@@ -146,7 +147,8 @@ internal sealed partial class World
         TellCalendars();
     }
 
-    private void TellCalendars() => scheduler.Tell(new CalendarsTold(calendars, new Mailbox("keeper", reply => Promises.CalendarsAnswered((CalendarsRecorded)reply, Now))));
+    private void TellCalendars() =>
+        scheduler.Tell(new CalendarsUpdate(calendars, new Mailbox("keeper", reply => Promises.CalendarsAnswered((CalendarsRecorded)reply, Now))));
 
     public void CrashExecutor(int which)
     {

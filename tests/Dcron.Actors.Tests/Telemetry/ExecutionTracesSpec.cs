@@ -4,6 +4,7 @@ using Dcron.Actors.Telemetry;
 using Dcron.Actors.Tests.Scheduler;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Telemetry;
 

@@ -1,8 +1,9 @@
 using System.Diagnostics.Metrics;
 using Dcron.Actors.Telemetry;
-using Dcron.Actors.Tests.Executor;
 using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
+using Dcron.Runners.Tests;
 
 namespace Dcron.Actors.Tests.Telemetry;
 

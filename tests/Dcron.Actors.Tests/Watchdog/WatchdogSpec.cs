@@ -3,8 +3,9 @@ using Akka.Actor;
 using Akka.Event;
 using Akka.TestKit;
 using Akka.TestKit.Xunit;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Watchdog;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
 using CsCheck;
-using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
-using Dcron.Core.Inputs;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 

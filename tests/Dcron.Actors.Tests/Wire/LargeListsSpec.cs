@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Backups;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Wire;
 using Dcron.Core.Alerts;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Limits;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Wire;
 
@@ -33,7 +34,7 @@ public sealed class LargeListsSpec
     [Fact]
     public void A_backup_gets_all_open_alerts_in_pages_that_fit()
     {
-        var book = new AlertBook("n1");
+        var book = new AlertState("n1");
         AlertKind[] kinds = [AlertKind.Failed, AlertKind.Lost, AlertKind.Overdue];
         book.Apply(new AlertEntry { Watches = [.. Enumerable.Range(0, 100).Select(i => new Watch(Name(i), At, [.. kinds.Select(k => Largest(i, k))]))] });
 

@@ -1,10 +1,12 @@
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
 using Dcron.Actors.Wire;
 using Dcron.Actors.Wire.Journal;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 using Google.Protobuf;

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Access;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
+using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Tests.Wire;
@@ -18,8 +19,8 @@ internal static partial class Samples
     [
         ("aob", new OnBehalf(Deployer, new JobCommand.Pause(Backup, "the disk is full"))),
         ("ate", new TokenEntry([FirstToken, EndedSession], ["t9"])),
-        ("atc", new TokenCommand.Create(Deployer, "t3", "ef56", new TokenWish("ci", Role.Operator, [new("team", "web")], TimeSpan.FromDays(30)))),
-        ("atc.ever", new TokenCommand.Create(Caller.Anybody, "t3", "ef56", new TokenWish("ci", Role.Viewer, [], null))),
+        ("atc", new TokenCommand.Create(Deployer, "t3", "ef56", new TokenRequest("ci", Role.Operator, [new("team", "web")], TimeSpan.FromDays(30)))),
+        ("atc.ever", new TokenCommand.Create(Caller.Anybody, "t3", "ef56", new TokenRequest("ci", Role.Viewer, [], null))),
         ("atb", new TokenCommand.Begin(Deployer, "t2", "cd34", TokenUse.Cli)),
         ("ato", new TokenCommand.Adopt("t0", "ab12")),
         ("atr", new TokenCommand.Revoke(Deployer, "ci")),
@@ -27,7 +28,7 @@ internal static partial class Samples
         ("ata", new TokenAnswer([EndedSession]) { Unreached = ["node-2"] }),
         ("ata.refused", new TokenAnswer([]) { Fault = TokenFault.Conflict, Refusal = "the name is taken" }),
         ("atf", new FollowTokens(7, ["t1"])),
-        ("att", new TokensTold(7, new TokenEntry([FirstToken], []), [1, 2, 3])),
-        ("att.same", new TokensTold(7, null, [1, 2, 3])),
+        ("att", new TokensUpdate(7, new TokenEntry([FirstToken], []), [1, 2, 3])),
+        ("att.same", new TokensUpdate(7, null, [1, 2, 3])),
     ];
 }

@@ -1,5 +1,5 @@
 using Dcron.Core.Alerts;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
 
 namespace Dcron.Actors.Tests.Wire;
 

@@ -1,7 +1,8 @@
-using Dcron.Actors.Audit;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Audit;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Wire;
 

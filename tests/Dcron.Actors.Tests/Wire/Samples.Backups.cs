@@ -1,4 +1,4 @@
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
 using Dcron.Core.Backups;
 using Dcron.Core.Jobs;
@@ -17,7 +17,7 @@ internal static partial class Samples
             UnderWay = [Scheduled], Troubles = [new("backup", At, [Alerted])], Next = Backup,
         }),
         ("bkt", new TokenCommand.Restore([FirstToken])),
-        ("bka", new RestoreTroubles([new("backup", At, [Alerted])])),
+        ("bka", new RestoreIncidents([new("backup", At, [Alerted])])),
         ("cp.saved", new JobCommand.Put(Fresh.Definition) { Saved = Fresh, CatchesUp = true }),
         ("pe.saved", new PartitionEvents([new JobEvent.Put(Fresh.Name, At, Fresh.Definition, 1) { Saved = Fresh }])),
     ];

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Scheduler;
-using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Wire;

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Tests.Wire;
@@ -19,7 +21,8 @@ internal static partial class Samples
         ("js.following", Fresh with
         {
             Definition = AfterTwo,
-            FollowerInbox = new FollowerInbox([new Join(Noon, "m1", At, true, [new ParentEnd(Café, Outcome.TimedOut)])], [new ParentOffset(Café, 638_000_000_000_000_000, 7)], Noon, Noon.AddSeconds(1)),
+            FollowerInbox = new DependencyInbox([new Join(Noon, "m1", At, true, [new ParentEnd(Café, Outcome.TimedOut)])],
+                [new ParentOffset(Café, 638_000_000_000_000_000, 7)], Noon, Noon.AddSeconds(1)),
             ParentOutbox = new ParentOutbox(638_000_000_000_000_001, 9, [new UndeliveredEnd(9, Noon, "", Outcome.Lost, At, [Café])]),
             Backfill = Filling with { EndedAt = At, Succeeded = 1, Failed = 2, Cancelled = 3 },
         }),
@@ -36,12 +39,14 @@ internal static partial class Samples
         ("js.missed", Fresh with
         {
             Definition = AfterTwo,
-            FollowerInbox = new FollowerInbox([new Join(Noon, "", At, false, []) { Again = true }], [], Noon, Noon) { Missed = [new Join(Noon, "m1", At, true, [new ParentEnd(Café, Outcome.Skipped) { Cause = Failure }])] },
+            FollowerInbox = new DependencyInbox([new Join(Noon, "", At, false, []) { Again = true }], [], Noon,
+                Noon) { Missed = [new Join(Noon, "m1", At, true, [new ParentEnd(Café, Outcome.Skipped) { Cause = Failure }])] },
             ParentOutbox = new ParentOutbox(638_000_000_000_000_001, 9, [new UndeliveredEnd(9, Noon, "", Outcome.Skipped, At, [Café]) { Cause = Failure, Again = true }]),
             Open = [new OpenExecution(Manual, Trigger.Backfill, 1, []) { InPlaceOf = "" }],
             RecentRuns = [new RecentRun(Manual, 7) { At = Noon.AddDays(1) }],
         }),
-        ("js.silent", Fresh with { Definition = AfterTwo, FollowerInbox = new FollowerInbox([new Join(Noon, "", At, true, [new ParentEnd(Café, Outcome.Skipped) { Silent = true }])], [], Noon, Noon) }),
+        ("js.silent", Fresh with { Definition = AfterTwo,
+            FollowerInbox = new DependencyInbox([new Join(Noon, "", At, true, [new ParentEnd(Café, Outcome.Skipped) { Silent = true }])], [], Noon, Noon) }),
         ("pe.skipped", new PartitionEvents(
         [
             new JobEvent.ExecutionPlanned(Backup, At, Manual, Trigger.Backfill, [Planned]) { InPlaceOf = "" },

@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Health;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
-using Dcron.Core.Limits;
 using Dcron.Core.Nodes;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Tests.Wire;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Executor;
-using Dcron.Actors.Links;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 
@@ -11,18 +10,19 @@ internal static partial class Samples
     private static LinkedNode Dialler =>
         new(new Incarnation(1L << 40), "web-1", "10.0.0.7:4053", Node.Tags, "0.1.0", TimeSpan.FromSeconds(3)) { Ticket = 5, ListNumber = 12 };
 
-    private static RollChange Rolled => new(4, 5, [Dialler], [new Bar(Process, "no scheduler node heard it")], [new Incarnation(7)]);
+    private static RegistryChange Rolled => new(4, 5, [Dialler], [new Bar(Process, "no scheduler node heard it")], [new Incarnation(7)]);
 
     private static ImmutableArray<(string Name, object Value)> OfLinks =>
     [
         ("lkc", Rolled),
-        ("lkr", new RollTold(Process, 3, Rolled)),
-        ("lkl", new LinesTold(Process, 5, [new LinkCall(Dialler, 3, 4053)], [new Absence(Process), new Absence(Dialler.Process, At, true)], Rolled.Barred)),
-        ("lkv", new HubView("a:4053", 3, LinkOffer.Limited, ["a:4053", "b:4053"], ["c:4053"], TimeSpan.FromSeconds(10))),
+        ("lkr", new RegistryUpdate(Process, 3, Rolled)),
+        ("lkl", new ConnectionsReport(Process, 5, [new LinkCall(Dialler, 3, 4053)], [new Absence(Process), new Absence(Dialler.Process, At, true)],
+            Rolled.Barred)),
+        ("lkv", new GatewayView("a:4053", 3, LinkOffer.Limited, ["a:4053", "b:4053"], ["c:4053"], TimeSpan.FromSeconds(10))),
         ("lkh", new LinkCall(Dialler, 3, 4053)),
         ("lka", new LinkAdmitted(5)),
         ("lkn", new LinkRefused("it was taken out of the cluster", IsFinal: true)),
-        ("lkf", new LinkFarewell(At)),
+        ("lkf", new LinkShutdown(At)),
         ("lkq", new AskLinked("web-1", new AskAttempts(1000), IsPassedOn: true)),
         ("vn.linked", Stranger with { IsLinked = true }),
     ];

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Membership;
-using Dcron.Actors.Nodes;
-using Dcron.Actors.Scheduler;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Executor;
+using Dcron.Core.Health;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 
@@ -24,8 +23,8 @@ internal static partial class Samples
         ("nz", new DownNodes(["node-2", "node-3"], "its power is gone")),
         ("mq", new AskMembership(Process)),
         ("ms", new MembershipSaid(IsMember: true)),
-        ("pu.read", new Pulse(3, Process, 1234) { Word = new ListWord(HasList: true, Spares: true, TimeSpan.FromMilliseconds(350)) }),
-        ("pu.spared", new Pulse(3, Process, 1234) { Word = new ListWord(HasList: true, Spares: true, LookAge: null) }),
+        ("pu.read", new Pulse(3, Process, 1234) { Word = new MembershipVerdict(HasList: true, Spares: true, TimeSpan.FromMilliseconds(350)) }),
+        ("pu.spared", new Pulse(3, Process, 1234) { Word = new MembershipVerdict(HasList: true, Spares: true, LookAge: null) }),
         ("sn.list", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Members = Belonging }),
         ("vc.list", new ClusterView("node-1", "127.0.0.1:4053", 3, At, 8, []) { List = Belonging }),
     ];

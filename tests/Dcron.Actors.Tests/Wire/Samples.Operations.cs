@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Executor;
-using Dcron.Actors.Nodes;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
+using Dcron.Core.Health;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Drain = Dcron.Core.Nodes.Drain;
 
 namespace Dcron.Actors.Tests.Wire;
@@ -23,7 +23,7 @@ internal static partial class Samples
         ("na", new DrainAnswer(JobChange.Created, Drained)),
         ("na.none", new DrainAnswer(JobChange.None, null)),
         ("nq", new AskAttempts(1000)),
-        ("nq.job", new AskAttempts(0) { Job = Core.Jobs.JobId.Of("backup") }),
+        ("nq.job", new AskAttempts(0) { Job = JobId.Of("backup") }),
         ("nw.reason", new NodeAttempts([], 1, 2, 3) { WaitReason = "full" }),
         ("nw", new NodeAttempts(
             [new AttemptView(First, AttemptState.Running, Noon, At, null), new AttemptView(Second, AttemptState.Armed, Noon, null, null)], 1, 2, 3)),

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
-using Dcron.Actors.History;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Wire;

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Projection;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Wire;
 
@@ -10,10 +10,10 @@ internal static partial class Samples
     private static ImmutableArray<(string Name, object Value)> Projections =>
     [
         ("pjf", new FollowJobs([2, 7], 5)),
-        ("pjt", new JobsTold(3, 2, 8, 14, [View, PausedView], [Café]) { Whole = true, Mark = 5 }),
-        ("pjt.nothing", new JobsTold(3, 2, 8, 15, [], [])),
-        ("pjt.left", new JobsTold(3, 2, 8, 16, [], [Backup]) { Left = View.Open }),
-        ("pjt.unrecorded", new JobsTold(3, 2, 8, 17, [], [Backup]) { Unrecorded = [Scheduled, Manual] }),
+        ("pjt", new JobsUpdate(3, 2, 8, 14, [View, PausedView], [Café]) { Whole = true, Mark = 5 }),
+        ("pjt.nothing", new JobsUpdate(3, 2, 8, 15, [], [])),
+        ("pjt.left", new JobsUpdate(3, 2, 8, 16, [], [Backup]) { Left = View.Open }),
+        ("pjt.unrecorded", new JobsUpdate(3, 2, 8, 17, [], [Backup]) { Unrecorded = [Scheduled, Manual] }),
         ("js.ended", Busy with { Recent = RecentOutcomes.Of([Outcome.Succeeded, Outcome.Lost]) }),
         ("vj.recent", View with { Recent = RecentOutcomes.Of([Outcome.Skipped, .. Enumerable.Repeat(Outcome.Failed, 30)]) }),
     ];

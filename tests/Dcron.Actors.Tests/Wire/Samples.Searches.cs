@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
-using Dcron.Actors.History;
-using Dcron.Core.Executions;
+using Dcron.Actors.Protocol;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Wire;
 

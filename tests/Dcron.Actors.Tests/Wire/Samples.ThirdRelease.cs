@@ -1,10 +1,11 @@
-using Dcron.Actors.Scheduler;
-using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Health;
-using Dcron.Core.Inputs;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Wire;
 
@@ -19,7 +20,7 @@ internal static partial class Samples
         ("js.inherited", Fresh with
         {
             Open = [new OpenExecution(Manual, Trigger.After, 1, []) { ChainInputs = Inherited }],
-            FollowerInbox = FollowerInbox.None with { Joins = [new Join(Noon, "m1", At, false, []) { Inputs = Inherited }] },
+            FollowerInbox = DependencyInbox.None with { Joins = [new Join(Noon, "m1", At, false, []) { Inputs = Inherited }] },
             ParentOutbox = new ParentOutbox(1, 2, [new UndeliveredEnd(2, Noon, "m1", Outcome.Failed, At, [Backup]) { Inputs = Inherited }]),
         }),
         ("jd.secret", Plain with { Inputs = [new JobInput("day", InputKind.Secret)] }),

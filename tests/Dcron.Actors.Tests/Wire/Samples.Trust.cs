@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Trust;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Tests.Wire;
@@ -11,7 +11,7 @@ internal static partial class Samples
         var node = new TrustedNode("node-1", "key", ["scheduler", "api"], "host1:4053", "host1:8080");
         var next = new NextAuthority("next", ImmutableSortedDictionary<string, string>.Empty.Add("key", "sealed"), Signs: true);
         var cluster = new ClusterTrust("c1", 7, "authority", [node, node with { Key = "old", RevokedAt = At }]) { Next = next, WantsAuthority = true };
-        var book = new TrustBook(cluster, [new("one", "hash", ["api"], At), new("two", "hash", ["api"], At, "key")], [new("key", "4A", "first", At, "next")]);
+        var book = new TrustState(cluster, [new("one", "hash", ["api"], At), new("two", "hash", ["api"], At, "key")], [new("key", "4A", "first", At, "next")]);
         return
         [
             ("trb", book),

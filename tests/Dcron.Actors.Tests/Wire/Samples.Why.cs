@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Notices;
-using Dcron.Actors.Scheduler;
-using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Tests.Wire;
@@ -29,8 +31,8 @@ internal static partial class Samples
         ("ps.term", new PartitionSnapshot([], [], []) { Term = 14 }),
         ("pe.ends", new PartitionEvents([]) { OwesEnds = true, EndsTold = [Manual] }),
         ("ps.ends", new PartitionSnapshot([], [], []) { OwedEnds = [new OwedEnd(Manual, Outcome.Failed, At)] }),
-        ("ks", new KeeperSnapshot(14, new CalendarEntry(4, [Holidays], []))),
-        ("ks.pauses", new KeeperSnapshot(14, new PauseRules(2, [PoolPaused]))),
+        ("ks", new ClusterStateSnapshot(14, new CalendarEntry(4, [Holidays], []))),
+        ("ks.pauses", new ClusterStateSnapshot(14, new PauseRules(2, [PoolPaused]))),
         ("cx.by", new JobCommand.Run(Backup, "k00ff") { By = "ada" }),
         ("pe.by", new PartitionEvents([new JobEvent.ExecutionPlanned(Backup, At, Manual, Trigger.Manual, [Planned]) { By = "ada" }])),
         ("js.by", Busy with { Open = [new OpenExecution(Manual, Trigger.Manual, 1, []) { By = "ada" }] }),

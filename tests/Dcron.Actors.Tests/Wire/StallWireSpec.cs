@@ -1,8 +1,8 @@
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Alerts;
 using Dcron.Core.Health;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Wire;
 

@@ -4,10 +4,9 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.TestKit.Xunit;
 using CsCheck;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Wire;
 

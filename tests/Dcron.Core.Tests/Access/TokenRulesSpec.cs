@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Dcron.Core.Access;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
 
 namespace Dcron.Core.Tests.Access;
 
@@ -10,7 +11,7 @@ public sealed class TokenRulesSpec
     private static readonly Caller Root = new(CallerKind.Person, "root", Role.Administrator, []);
     private static readonly Caller Ada = new(CallerKind.Person, "ada", Role.Operator, [Web]);
 
-    private TokenBook book = TokenBook.Empty;
+    private TokenState book = TokenState.Empty;
     private DateTimeOffset now = new(2026, 11, 24, 7, 0, 0, TimeSpan.Zero);
     private int made;
 
@@ -23,7 +24,7 @@ public sealed class TokenRulesSpec
     [InlineData(Role.Viewer, "web", null, TokenFault.Denied)]
     public void Nobody_makes_more_than_they_have(Role role, string? team, int? days, TokenFault fault)
     {
-        var wish = new TokenWish("ci", role, team is null ? [] : [new("team", team)], days * TimeSpan.FromDays(1));
+        var wish = new TokenRequest("ci", role, team is null ? [] : [new("team", team)], days * TimeSpan.FromDays(1));
 
         Assert.Equal((fault, fault == TokenFault.None ? 1 : 0), (Do(new TokenCommand.Create(Ada, "t", "hash", wish)).Fault, book.Count));
     }
@@ -120,13 +121,13 @@ public sealed class TokenRulesSpec
     [InlineData("""{"name": "ci", "role": "viewer", "labels": {"team": null}}""", "labels")]
     public void A_wish_is_read_with_all_its_problems(string json, string fields)
     {
-        var wish = TokenWish.Read(JsonElement.Parse(json), out var problems);
+        var wish = TokenRequest.Read(JsonElement.Parse(json), out var problems);
 
         Assert.Equal((fields, fields.Length > 0), (string.Join(' ', problems.Select(problem => problem.Field).Order(StringComparer.Ordinal)), wish is null));
     }
 
     private TokenAnswer Make(Caller by, string name, Role role = Role.Viewer) =>
-        Do(new TokenCommand.Create(by, $"t{++made:000}", "hash", new TokenWish(name, role, [Web], TimeSpan.FromDays(30))));
+        Do(new TokenCommand.Create(by, $"t{++made:000}", "hash", new TokenRequest(name, role, [Web], TimeSpan.FromDays(30))));
 
     private AccessToken Begin(Caller by) => Do(new TokenCommand.Begin(by, $"t{++made:000}", "hash", TokenUse.Web)).Tokens[0];
 

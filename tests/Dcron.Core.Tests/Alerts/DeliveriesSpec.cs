@@ -1,9 +1,10 @@
 using System.Collections.Immutable;
 using Dcron.Core.Alerts;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
-using Dcron.Core.Tests.Jobs;
+using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Alerts;
 
@@ -13,7 +14,7 @@ public sealed class DeliveriesSpec
     private static readonly ImmutableSortedDictionary<string, string> NoPairs = ImmutableSortedDictionary<string, string>.Empty;
 
     private readonly List<(int Second, AlertMessage Message)> sent = [];
-    private AlertBook book = new("test");
+    private AlertState book = new("test");
     private AlertChannel channel = Plain;
     private DeliveryState answer = DeliveryState.Delivered;
     private int second;
@@ -103,7 +104,7 @@ public sealed class DeliveriesSpec
         Until(62);
 
         Assert.Equal(["60 3 jobs failed; flaps works again; 1190 more"], Sent);
-        Assert.Equal(AlertBook.AlertsKept, book.Alerts.Count);
+        Assert.Equal(AlertState.AlertsKept, book.Alerts.Count);
     }
 
     [Fact]
@@ -146,7 +147,7 @@ public sealed class DeliveriesSpec
     [Fact]
     public void Tells_of_a_node_that_stays_away_and_was_not_drained()
     {
-        var troubles = new ClusterTroubles();
+        var troubles = new ClusterIncidents();
         var (a, b, c) = (Node("a"), Node("b"), Node("c"));
         NodeView[][] views = [[a, b, c], [a with { Status = "unreachable" }, c with { Drain = new Drain("c", "", "", Now) }], [b], [b], [b], [a, b]];
         foreach (var view in views)
@@ -179,7 +180,7 @@ public sealed class DeliveriesSpec
         while (second < last)
         {
             second++;
-            (var whole, book) = (book.Whole, new AlertBook("test"));
+            (var whole, book) = (book.Whole, new AlertState("test"));
             book.Apply(whole);
             book.Apply(Routing.Letters(book, Policy, Now));
             foreach (var tried in Dispatch.Due(book, Policy, new HashSet<string>(), Now).Deliveries)

@@ -3,7 +3,7 @@ using System.Text.Json;
 using CsCheck;
 using Dcron.Core.Calendars;
 using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Calendars;

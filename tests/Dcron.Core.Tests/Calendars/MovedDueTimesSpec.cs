@@ -1,5 +1,6 @@
 using CsCheck;
 using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
 

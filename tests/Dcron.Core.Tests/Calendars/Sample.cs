@@ -1,4 +1,5 @@
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 

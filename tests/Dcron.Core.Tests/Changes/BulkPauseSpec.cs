@@ -1,6 +1,6 @@
 using Dcron.Core.Changes;
 using Dcron.Core.Jobs;
-using Dcron.Core.Tests.Jobs;
+using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Changes;
 

@@ -1,5 +1,6 @@
 using Dcron.Core.Calendars;
 using Dcron.Core.Changes;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using static Dcron.Core.Tests.Changes.Scene;
 

@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Calendars;
 using Dcron.Core.Changes;
+using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Tests.Changes;
 

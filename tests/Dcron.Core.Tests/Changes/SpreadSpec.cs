@@ -1,6 +1,6 @@
 using Dcron.Core.Changes;
-using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using static Dcron.Core.Tests.Changes.Scene;
 
 namespace Dcron.Core.Tests.Changes;

@@ -1,6 +1,7 @@
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.History;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using static Dcron.Core.Tests.Executions.ExecutionSamples;
 
 namespace Dcron.Core.Tests.Executions;

@@ -1,7 +1,7 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Health;
-using Dcron.Core.Jobs;
-using Dcron.Core.Tests.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Health;
 
@@ -10,7 +10,7 @@ public sealed class StallAlertsSpec
     private static readonly Stall Full = new("n1", StallCauses.SlotsFull, Story.Noon, "2 of 2 in use", [JobId.Of("hung")]);
     private static readonly AlertPolicy Policy = new([], TimeSpan.Zero, TimeSpan.FromDays(1), TimeSpan.Zero, 0);
 
-    private readonly AlertBook book = new("test");
+    private readonly AlertState book = new("test");
 
     [Fact]
     public void A_stall_alerts_once_through_a_failover_and_resolves_once()
@@ -29,7 +29,7 @@ public sealed class StallAlertsSpec
 
     private List<Alert> Judge(bool isSettled, params Stall[] stalls)
     {
-        var entry = Routing.Route(book, ClusterTroubles.JudgeStalls(book.Watches, new StallReport([.. stalls], isSettled), Story.Noon), Policy, Story.Noon);
+        var entry = Routing.Route(book, ClusterIncidents.JudgeStalls(book.Watches, new StallReport([.. stalls], isSettled), Story.Noon), Policy, Story.Noon);
         book.Apply(entry);
         return [.. entry.Alerts];
     }

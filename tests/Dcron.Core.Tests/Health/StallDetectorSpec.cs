@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Dcron.Core.Health;
-using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Tests.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Health;
 

@@ -1,9 +1,11 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Health;
-using Dcron.Core.Jobs;
-using Dcron.Core.Limits;
 using Dcron.Core.Nodes;
-using Dcron.Core.Tests.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Tests.Rules;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Health;
@@ -68,7 +70,7 @@ public sealed class WorkSamplerSpec
     [Fact]
     public void A_wait_for_a_limit_does_not_count()
     {
-        var story = new Story { Slots = new SlotBook(new SlotLimits(1, [])) };
+        var story = new Story { Slots = new SlotState(new SlotLimits(1, [])) };
         story.Put(Minutely);
         story.At(60).Plan();
 

@@ -1,4 +1,5 @@
 using System.Text;
+using Dcron.Core.Tests.Rules;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Jobs;

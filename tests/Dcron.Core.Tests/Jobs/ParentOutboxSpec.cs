@@ -1,6 +1,7 @@
-using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Jobs;
 

@@ -1,6 +1,7 @@
 using CsCheck;
-using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Jobs;
 

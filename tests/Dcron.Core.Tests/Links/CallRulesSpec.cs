@@ -2,7 +2,7 @@ using Dcron.Core.Links;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
-using static Dcron.Core.Tests.Links.RollCallSpec;
+using static Dcron.Core.Tests.Links.ExecutorRegistrationSpec;
 
 namespace Dcron.Core.Tests.Links;
 
@@ -30,8 +30,9 @@ public sealed class CallRulesSpec
     [InlineData("full", false, false, false)]
     public void Holds_it_to_the_roll(string roll, bool wasAdmitted, bool isNameTaken, bool? isRefusedForGood)
     {
-        var listed = roll == "full" ? Web with { Process = default, Address = new string('x', Roll.MaxBytes) } : Web;
-        var known = Roll.Empty.With(new RollChange(0, 1, roll == "empty" ? [] : [listed], roll == "barred" ? [new Bar(Web.Process, "")] : [], []));
+        var listed = roll == "full" ? Web with { Process = default, Address = new string('x', ExecutorRegistry.MaxBytes) } : Web;
+        var known = ExecutorRegistry.Empty.With(
+            new RegistryChange(0, 1, roll == "empty" ? [] : [listed], roll == "barred" ? [new Bar(Web.Process, "")] : [], []));
         Assert.Equal(isRefusedForGood, CallRules.Refuse(Web, known, wasAdmitted, _ => isNameTaken)?.IsFinal);
     }
 
@@ -45,11 +46,11 @@ public sealed class CallRulesSpec
     [InlineData("a 1 ab, x 2 x, x, a 1 ab", "xab")]
     public void An_executor_needs_the_word_of_all_whom_its_hubs_see(string story, string needed)
     {
-        var views = new HubViews();
+        var views = new GatewayViews();
         foreach (var step in story.Split(", "))
         {
             if (step.Split(' ') is not [var hub, var term, var seen]) views.Closed(step);
-            else views.Note(new HubView(hub, int.Parse(term), LinkOffer.Open, [.. seen.Select(c => $"{c}")], [], TimeSpan.Zero));
+            else views.Note(new GatewayView(hub, int.Parse(term), LinkOffer.Open, [.. seen.Select(c => $"{c}")], [], TimeSpan.Zero));
         }
 
         Assert.Equal(needed, string.Concat(views.Hubs));

@@ -13,9 +13,9 @@ public sealed class PulsePaceSpec
     [InlineData(3600, Never, Never, "0 10")]
     [InlineData(15, 8, Never, "0 5 8 9 10")]
     [InlineData(15, Never, 2, "0 2 7")]
-    public void Asks_three_times_a_warrant_and_at_once_without_one_or_when_the_clock_is_set(int warrant, int lapses, int clockIsSet, string seconds)
+    public void Asks_three_times_a_warrant_and_at_once_without_one_or_when_the_clock_is_set(int lease, int lapses, int clockIsSet, string seconds)
     {
-        var pace = new PulsePace(PulsePace.SecondsFor(TimeSpan.FromSeconds(warrant)));
+        var pace = new PulsePace(PulsePace.SecondsFor(TimeSpan.FromSeconds(lease)));
 
         var asked = Enumerable.Range(0, 11).Where(s => pace.TakeDue(s < lapses, DateTimeOffset.UnixEpoch.AddSeconds(s < clockIsSet ? s : s + 1), s * 1000L));
 

@@ -15,7 +15,7 @@ public sealed class ListKeeperSpec
         var story = new ListStory(A);
 
         Assert.Equal([A], Written(story, within: 0).Nodes);
-        Assert.IsType<ListStep.Begin>(story.Until(1)?.Step);
+        Assert.IsType<MembershipStep.Begin>(story.Until(1)?.Step);
     }
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class ListKeeperSpec
     {
         var story = new ListStory(A) { List = ListOf(B, C) }.Beats(B, moves: true).Beats(C, moves: false);
 
-        Assert.Equal([B.Address], Assert.IsType<ListStep.Join>(story.Until(2)?.Step).Addresses);
+        Assert.Equal([B.Address], Assert.IsType<MembershipStep.Join>(story.Until(2)?.Step).Addresses);
     }
 
     [Fact]
@@ -34,7 +34,7 @@ public sealed class ListKeeperSpec
 
         story.Beats(C, moves: true);
 
-        Assert.Equal([B.Address, C.Address], Assert.IsType<ListStep.Join>(story.Until(1.5)?.Step).Addresses);
+        Assert.Equal([B.Address, C.Address], Assert.IsType<MembershipStep.Join>(story.Until(1.5)?.Step).Addresses);
     }
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class ListKeeperSpec
         var list = ListOf(B, C).With(new ListChange("out", ListChangeKind.TakenOut, B.Name, "", default, [C]));
         var story = new ListStory(A) { List = list }.Beats(B, moves: true).Beats(C, moves: true);
 
-        Assert.Equal([B.Address], Assert.IsType<ListStep.Join>(story.Until(2)?.Step).Addresses);
+        Assert.Equal([B.Address], Assert.IsType<MembershipStep.Join>(story.Until(2)?.Step).Addresses);
     }
 
     [Fact]
@@ -70,7 +70,7 @@ public sealed class ListKeeperSpec
         story.Gossip = story.Gossip with { Silent = [B.Process] };
 
         Assert.Null(story.Until(3.5));
-        Assert.IsType<ListStep.Write>(story.Until(1)?.Step);
+        Assert.IsType<MembershipStep.Write>(story.Until(1)?.Step);
     }
 
     [Fact]
@@ -98,7 +98,7 @@ public sealed class ListKeeperSpec
         if (othersAreBack) story.Beats(Node("b", 2), moves: true, belongs: false);
 
         Assert.Equal([Node("a", 2)], Written(story, within: after + 1, notBefore: after).Nodes);
-        Assert.IsType<ListStep.Begin>(story.Until(1)?.Step);
+        Assert.IsType<MembershipStep.Begin>(story.Until(1)?.Step);
     }
 
     [Fact]
@@ -112,7 +112,7 @@ public sealed class ListKeeperSpec
         Assert.Null(story.Until(2));
         story.Beats(other, moves: true, belongs: true);
 
-        Assert.Equal([other.Address], Assert.IsType<ListStep.Join>(story.Until(2)?.Step).Addresses);
+        Assert.Equal([other.Address], Assert.IsType<MembershipStep.Join>(story.Until(2)?.Step).Addresses);
     }
 
     [Fact]
@@ -120,10 +120,10 @@ public sealed class ListKeeperSpec
     {
         var story = new ListStory(A, B.Address) { HasTerms = true };
 
-        Assert.Equal([B.Address], Assert.IsType<ListStep.Join>(story.Until(0)?.Step).Addresses);
+        Assert.Equal([B.Address], Assert.IsType<MembershipStep.Join>(story.Until(0)?.Step).Addresses);
         var next = story.Until(30);
-        while (next?.Step is ListStep.Join) next = story.Until(30);
-        Assert.Equal(ListChangeKind.Founded, Assert.IsType<ListStep.Write>(next?.Step).Next.Changes[^1].Kind);
+        while (next?.Step is MembershipStep.Join) next = story.Until(30);
+        Assert.Equal(ListChangeKind.Founded, Assert.IsType<MembershipStep.Write>(next?.Step).Next.Changes[^1].Kind);
     }
 
     [Fact]
@@ -205,7 +205,7 @@ public sealed class ListKeeperSpec
 
         story.List = story.List!.With(new ListChange("x", ListChangeKind.TakenOut, "b", "it has crashed", default, [A]));
 
-        Assert.Equal("node b has taken it out of the cluster: it has crashed", Assert.IsType<ListStep.End>(story.Until(0)?.Step).Why);
+        Assert.Equal("node b has taken it out of the cluster: it has crashed", Assert.IsType<MembershipStep.End>(story.Until(0)?.Step).Why);
     }
 
     [Fact]
@@ -219,7 +219,7 @@ public sealed class ListKeeperSpec
 
         story.List = older;
 
-        Assert.StartsWith("the store holds an older state than before", Assert.IsType<ListStep.End>(story.Until(0)?.Step).Why, StringComparison.Ordinal);
+        Assert.StartsWith("the store holds an older state than before", Assert.IsType<MembershipStep.End>(story.Until(0)?.Step).Why, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -232,7 +232,7 @@ public sealed class ListKeeperSpec
 
         story.OwnBeats -= lostBeats;
 
-        Assert.Equal(ends, story.Until(1)?.Step is ListStep.End { StoreRolledBack: true });
+        Assert.Equal(ends, story.Until(1)?.Step is MembershipStep.End { StoreRolledBack: true });
     }
 
     [Fact]
@@ -240,7 +240,7 @@ public sealed class ListKeeperSpec
     {
         var story = new ListStory(A) { List = ListOf(B) with { Name = "reports" } };
 
-        var why = Assert.IsType<ListStep.End>(story.Until(0)?.Step).Why;
+        var why = Assert.IsType<MembershipStep.End>(story.Until(0)?.Step).Why;
 
         Assert.Contains("belongs to cluster 'reports', and this node to 'payroll'", why, StringComparison.Ordinal);
         Assert.Contains("key-prefix", why, StringComparison.Ordinal);
@@ -270,6 +270,6 @@ public sealed class ListKeeperSpec
     {
         var (seconds, step) = Assert.NotNull(story.Until(within));
         Assert.InRange(seconds, notBefore, within);
-        return Assert.IsType<ListStep.Write>(step).Next.Changes[^1];
+        return Assert.IsType<MembershipStep.Write>(step).Next.Changes[^1];
     }
 }

@@ -21,10 +21,10 @@ internal sealed class ListStory
     public ListStory(ListedNode self, params ImmutableArray<string> seeds)
     {
         (this.self, now) = (self, beginning);
-        Keeper = new ListKeeper(self, Name, seeds, () => $"id{++ids}");
+        Keeper = new MembershipCoordinator(self, Name, seeds, () => $"id{++ids}");
     }
 
-    public ListKeeper Keeper { get; }
+    public MembershipCoordinator Keeper { get; }
 
     public MemberList? List { get; set; }
 
@@ -55,10 +55,10 @@ internal sealed class ListStory
     /// <summary>Lets time pass in which it does not reach the store.</summary>
     public void WithoutStore(double seconds) => now += TimeSpan.FromSeconds(seconds);
 
-    public ListWord WordOn(ListedNode executor) => Keeper.WordOn(executor.Process, now);
+    public MembershipVerdict WordOn(ListedNode executor) => Keeper.WordOn(executor.Process, now);
 
     /// <summary>Lets time pass until it does something; null: it does nothing for that long.</summary>
-    public (double Seconds, ListStep Step)? Until(double seconds)
+    public (double Seconds, MembershipStep Step)? Until(double seconds)
     {
         var from = now;
         while (now - from <= TimeSpan.FromSeconds(seconds))
@@ -76,15 +76,15 @@ internal sealed class ListStory
         return null;
     }
 
-    private ImmutableArray<ListStep> Look()
+    private ImmutableArray<MembershipStep> Look()
     {
         foreach (var (node, beat) in beats.ToList())
             if (beat.Moves) beats[node] = beat with { Count = beat.Count + 1 };
         Keeper.Note(Gossip, now);
         var stored = beats.Select(b => new ListBeat(b.Key, b.Value.Count, b.Value.Belongs));
-        Keeper.Note(new Look(List, [.. stored], now, TimeSpan.Zero, List is null && !HasTerms, ++OwnBeats));
+        Keeper.Note(new MembershipObservation(List, [.. stored], now, TimeSpan.Zero, List is null && !HasTerms, ++OwnBeats));
         var steps = Keeper.Decide(now, Noon + (now - beginning));
-        foreach (var write in steps.OfType<ListStep.Write>())
+        foreach (var write in steps.OfType<MembershipStep.Write>())
         {
             List = write.Next;
             Keeper.NoteWritten(true);

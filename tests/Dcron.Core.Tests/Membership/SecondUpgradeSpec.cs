@@ -13,10 +13,10 @@ public sealed class SecondUpgradeSpec
     {
         var story = new ListStory(Again, Old.Address) { List = LeftToTheOld() };
 
-        Assert.Equal([Old.Address], Assert.IsType<ListStep.Join>(story.Until(1)?.Step).Addresses);
+        Assert.Equal([Old.Address], Assert.IsType<MembershipStep.Join>(story.Until(1)?.Step).Addresses);
         story.Gossip = BesideTheOld(Again);
 
-        Assert.Equal([Again], Assert.IsType<ListStep.Write>(story.Until(1)?.Step).Next.Members);
+        Assert.Equal([Again], Assert.IsType<MembershipStep.Write>(story.Until(1)?.Step).Next.Members);
     }
 
     [Fact]
@@ -24,9 +24,9 @@ public sealed class SecondUpgradeSpec
     {
         var story = new ListStory(Again, Old.Address) { List = LeftToTheOld() };
 
-        for (var asked = 0; asked < 4; asked++) Assert.IsType<ListStep.Join>(story.Until(6)?.Step);
+        for (var asked = 0; asked < 4; asked++) Assert.IsType<MembershipStep.Join>(story.Until(6)?.Step);
 
-        Assert.IsType<ListStep.Write>(story.Until(6)?.Step);
+        Assert.IsType<MembershipStep.Write>(story.Until(6)?.Step);
     }
 
     [Fact]
@@ -35,7 +35,7 @@ public sealed class SecondUpgradeSpec
         var adopted = MemberList.First("c1", Name, new ListChange("1", ListChangeKind.Founded, "a", MemberList.Adopted, default, [A]));
         var story = new ListStory(Again, Old.Address) { List = adopted.With(new ListChange("2", ListChangeKind.Left, "a", "", default, [A])) };
 
-        Assert.IsType<ListStep.Join>(story.Until(1)?.Step);
+        Assert.IsType<MembershipStep.Join>(story.Until(1)?.Step);
     }
 
     private static GossipView BesideTheOld(ListedNode node) => new([.. Sees(node).Nodes, new(Old, Schedules: true, KeepsList: false, SeenStatus.Up)], []);
@@ -46,6 +46,6 @@ public sealed class SecondUpgradeSpec
         last.Until(1);
         last.Keeper.HasLeft();
         last.Gossip = GossipView.None;
-        return Assert.IsType<ListStep.Write>(last.Until(1)?.Step).Next;
+        return Assert.IsType<MembershipStep.Write>(last.Until(1)?.Step).Next;
     }
 }

@@ -1,8 +1,7 @@
 using System.Collections.Immutable;
 using CsCheck;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Tests.Nodes;
 

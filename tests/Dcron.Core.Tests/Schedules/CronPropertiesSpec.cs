@@ -1,6 +1,6 @@
 using Cronos;
 using CsCheck;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Schedules;

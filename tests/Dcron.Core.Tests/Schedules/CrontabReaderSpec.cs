@@ -1,6 +1,5 @@
 using Dcron.Core.Crontabs;
-using Dcron.Core.Jobs;
-using Dcron.Core.Schedules;
+using Dcron.Core.Definitions;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Schedules;

@@ -1,5 +1,5 @@
 using CsCheck;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Tests.Schedules;

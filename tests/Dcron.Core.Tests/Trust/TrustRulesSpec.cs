@@ -11,10 +11,10 @@ public sealed class TrustRulesSpec
     private static readonly TrustedNode B = new("b", "key b", NodeRoles.All, "b:4053", "b:8080");
     private static readonly TrustedNode C = new("c", "key c", ["executor"], "c:4053", "");
     private static readonly TrustedNode New = C with { Name = "new", Key = "key new" };
-    private static readonly Authority Next = Authority.Create("Next", Now);
+    private static readonly CertificateAuthority Next = CertificateAuthority.Create("Next", Now);
     private static readonly string NextName = Chains.NameOf(Next.Certificate);
 
-    private TrustBook book = new(new ClusterTrust("c1", 1, "old", [A, B, C]), [new Invitation("id", "hash", ["executor"], Now.AddHours(1))], []);
+    private TrustState book = new(new ClusterTrust("c1", 1, "old", [A, B, C]), [new Invitation("id", "hash", ["executor"], Now.AddHours(1))], []);
     private TrustContext context = new(Now, ["a"], SharesStore: true);
 
     [Fact]

@@ -1,6 +1,6 @@
 using System.Net.Sockets;
 using System.Text;
-using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -1,7 +1,7 @@
 using System.Net.Http.Headers;
 using System.Text;
 using System.Text.Json;
-using Dcron.Node.Api;
+using Dcron.Api.Http;
 using Dcron.Node.Tests.Api.Description;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;

@@ -6,14 +6,16 @@ using Dcron.Actors.Backups;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Trust;
-using Dcron.Node.Access;
-using Dcron.Node.Api;
-using Dcron.Node.Dkron;
-using Dcron.Node.Stores;
-using Dcron.Node.Tests.Alerts;
-using Dcron.Node.Tests.Audit;
-using Dcron.Node.Tests.Backups;
-using Dcron.Node.Tests.Trust;
+using Dcron.Api;
+using Dcron.Api.Dkron;
+using Dcron.Api.Http;
+using Dcron.Application.Access;
+using Dcron.Core.Health;
+using Dcron.Node.Tests.Application.Alerts;
+using Dcron.Node.Tests.Application.Audit;
+using Dcron.Node.Tests.Application.Backups;
+using Dcron.Node.Tests.Hosting.Trust;
+using Dcron.Storage.Etcd;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
 using Microsoft.AspNetCore.Routing;
@@ -102,10 +104,10 @@ internal sealed class ApiServer : IAsyncDisposable
         .AddSingleton(client.Access)
         .AddSingleton(client.Tokens.Copy)
         .AddSingleton<ITokenClient>(client.Tokens)
-        .AddSingleton(new TokenMint(() => null))
+        .AddSingleton(new TokenFactory(() => null))
         .AddKeyedSingleton<IDcronClient>(Unguarded.Key, client)
         .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
-        .AddSingleton(new StoreHealth(() => client.Store))
+        .AddSingleton(new StoreHealth(() => EtcdStatus.Of(client.Store)))
         .AddSingleton<IAudit, FakeAudit>()
         .AddSingleton<IAlertClient, FakeAlerts>()
         .AddSingleton<IBackups, FakeBackups>()

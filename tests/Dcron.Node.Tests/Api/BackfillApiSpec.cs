@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -1,4 +1,4 @@
-using Dcron.Node.Api;
+using Dcron.Api.Http;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -1,6 +1,8 @@
 using System.Text;
 using Dcron.Core.Calendars;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -1,5 +1,5 @@
-using Dcron.Core.Nodes;
-using Dcron.Node.Api;
+using Dcron.Api.Http;
+using Dcron.Core.Health;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 

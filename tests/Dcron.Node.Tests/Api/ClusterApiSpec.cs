@@ -1,4 +1,4 @@
-using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 

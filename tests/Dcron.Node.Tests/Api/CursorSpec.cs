@@ -1,5 +1,5 @@
 using CsCheck;
-using Dcron.Node.Api.Http;
+using Dcron.Api.Http;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -4,17 +4,20 @@ using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using Akka.Persistence.Etcd.Housekeeping;
 using Dcron.Actors.Client;
-using Dcron.Actors.History;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
 using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Health;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
-using Dcron.Node.Access;
-using Dcron.Node.Tests.Access;
+using Dcron.Node.Tests.Application.Access;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -19,11 +19,11 @@ internal sealed class FakeProjection(Func<IEnumerable<JobView>> jobs) : IJobProj
     /// <summary>It has heard of no job yet; ends when somebody waits for what was changed through this node.</summary>
     public bool Lags { get; set; }
 
-    public JobPicture Current => JobPicture.Of(Lags ? [] : jobs(), Interlocked.Increment(ref version), complete: true, StaleSince, Left);
+    public JobReadModel Current => JobReadModel.Of(Lags ? [] : jobs(), Interlocked.Increment(ref version), complete: true, StaleSince, Left);
 
-    public Task<JobPicture> NextAsync(JobPicture seen, CancellationToken cancel) => Task.FromResult(Current);
+    public Task<JobReadModel> NextAsync(JobReadModel seen, CancellationToken cancel) => Task.FromResult(Current);
 
-    public Task<JobPicture> FreshAsync(CancellationToken cancel)
+    public Task<JobReadModel> FreshAsync(CancellationToken cancel)
     {
         Lags = false;
         return Task.FromResult(Current);

@@ -1,9 +1,6 @@
-extern alias cli;
-
-using Dcron.Node.Api.Icalendar;
+using Dcron.Application.Calendars;
 using Microsoft.Extensions.Time.Testing;
-using UnreadableYamlException = cli::Dcron.Yaml.UnreadableYamlException;
-using YamlDocuments = cli::Dcron.Yaml.YamlDocuments;
+using Dcron.Core.Yaml;
 
 namespace Dcron.Node.Tests.Api;
 

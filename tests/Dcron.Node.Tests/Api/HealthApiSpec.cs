@@ -1,8 +1,7 @@
 using Akka.Persistence.Etcd.Housekeeping;
-using Dcron.Actors.Client;
-using Dcron.Actors.History;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Health;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Tests.Api;
 

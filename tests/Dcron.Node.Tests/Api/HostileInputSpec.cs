@@ -1,4 +1,5 @@
 using System.Text;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Tests.Api;
 
@@ -150,7 +151,7 @@ public sealed class HostileInputSpec : ApiSpec
         foreach (var (method, rest) in new[] { ("PUT", ""), ("GET", ""), ("DELETE", ""), ("POST", "/run"), ("POST", "/pause"), ("POST", "/resume"), ("GET", "/executions"), ("GET", "/accounting") })
         {
             var answer = await Host.SendAsync(HttpMethod.Parse(method), $"/api/jobs/{name}{rest}", method == "PUT" ? Backup : null);
-            Assert.Contains(Core.Jobs.JobId.Rule, answer.AssertField("name", "invalid-name"));
+            Assert.Contains(JobId.Rule, answer.AssertField("name", "invalid-name"));
         }
 
         Assert.Empty(Client.Commands);

@@ -1,5 +1,5 @@
 using CsCheck;
-using Dcron.Node.Api.Icalendar;
+using Dcron.Application.Calendars;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Node.Tests.Api;

@@ -1,7 +1,8 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Text.Json;
-using Dcron.Actors.Client;
-using Dcron.Core.Jobs;
-using Dcron.Node.Tests.EndToEnd;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,6 +1,6 @@
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
+using Dcron.Core.Health;
+using Dcron.Core.Primitives;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 

@@ -1,8 +1,8 @@
 using System.Text;
 using System.Threading.Channels;
+using Dcron.Api.Native;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Node.Api;
+using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;

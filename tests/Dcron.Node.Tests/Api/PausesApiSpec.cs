@@ -1,5 +1,5 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -1,4 +1,5 @@
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -1,7 +1,6 @@
-using Dcron.Actors.Scheduler;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Core.Limits;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -1,5 +1,6 @@
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
 using System.Text;
-using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -1,5 +1,5 @@
 using System.Xml.Linq;
-using Dcron.Node.Dkron.Webhooks;
+using Dcron.Application.Webhooks;
 
 namespace Dcron.Node.Tests.Api;
 

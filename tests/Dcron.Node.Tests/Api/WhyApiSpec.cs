@@ -1,4 +1,4 @@
-using Dcron.Core.Executions;
+using Dcron.Core.History;
 
 namespace Dcron.Node.Tests.Api;
 

@@ -86,8 +86,9 @@ public sealed class ContextEndpointsSpec : IDisposable
     public async Task Sends_the_token_in_use_to_any_node_of_its_cluster_and_to_no_other_server(bool sameCluster)
     {
         var now = TimeProvider.System.GetUtcNow();
-        var (ours, foreign, received) = (Authority.Create("Ours", now), Authority.Create("Foreign", now), new ConcurrentQueue<string>());
-        using var certificate = Pem.WithKey((sameCluster ? ours : foreign).IssuePem(new NodeIdentity("c1", "n2", ["api"]), [], now, Authority.Lifetime));
+        var (ours, foreign, received) = (CertificateAuthority.Create("Ours", now), CertificateAuthority.Create("Foreign", now), new ConcurrentQueue<string>());
+        using var certificate = Pem.WithKey((sameCluster ? ours : foreign)
+            .IssuePem(new NodeIdentity("c1", "n2", ["api"]), [], now, CertificateAuthority.Lifetime));
         var builder = WebApplication.CreateEmptyBuilder(new());
         builder.WebHost.UseKestrel(kestrel => kestrel.Listen(IPAddress.Loopback, 0, listen => listen.UseHttps(certificate)));
         await using var server = builder.Build();

@@ -1,6 +1,6 @@
 using System.Text.Json;
 using Akka.Persistence.Etcd.Housekeeping;
-using Dcron.Node.Stores.Managed;
+using Dcron.Storage.EtcdMembers;
 
 namespace Dcron.Node.Tests.Cli;
 

@@ -1,7 +1,7 @@
 using System.CommandLine;
-using Dcron.Cli;
+using Dcron.Application.Dkron;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Node.Dkron.Translation;
 
 namespace Dcron.Node.Tests.Cli;
 

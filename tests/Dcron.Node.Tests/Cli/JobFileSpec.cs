@@ -1,5 +1,5 @@
-using Dcron.Cli;
-using Dcron.Cli.Jobs;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Node.Tests.Cli;
 
@@ -157,7 +157,7 @@ public sealed class JobFileSpec
     private static string Refusal(string text, string name)
     {
         var failure = Assert.Throws<Failure>(() => JobFile.Parse(text, name));
-        Assert.Equal(Dcron.Cli.ExitCode.WrongCall, failure.ExitCode);
+        Assert.Equal(ExitCode.WrongCall, failure.ExitCode);
         return failure.Message;
     }
 }

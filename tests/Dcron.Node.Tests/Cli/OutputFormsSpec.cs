@@ -1,10 +1,8 @@
-extern alias cli;
-
 using System.Text.Json;
 using CsCheck;
-using Dcron.Cli.Jobs;
+using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using YamlWriter = cli::Dcron.Yaml.YamlWriter;
+using Dcron.Core.Yaml;
 
 namespace Dcron.Node.Tests.Cli;
 

@@ -1,3 +1,4 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Node.Tests.Cli;

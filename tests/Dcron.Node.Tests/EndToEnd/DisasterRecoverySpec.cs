@@ -1,7 +1,10 @@
-using Dcron.Actors;
-using Dcron.Node.Stores.Managed;
-using Dcron.Node.Tests.Trust;
-using static Dcron.Node.Tests.Trust.TestMachine;
+using Dcron.Actors.Settings;
+using Dcron.Core.Primitives;
+using Dcron.Node.Tests.Hosting.Trust;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Managed;
+using Dcron.Storage.Options;
+using static Dcron.Node.Tests.Hosting.Trust.TestMachine;
 
 namespace Dcron.Node.Tests.EndToEnd;
 
@@ -105,12 +108,12 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
     // The daily snapshot, taken now and moved off the machine.
     private async Task<string> TakeSnapshotAsync()
     {
-        var (settings, cancel) = (ManagedEtcdSettings.Of(await machine.LoadAsync()), TestContext.Current.CancellationToken);
+        var (settings, cancel) = (ManagedEtcdSettings.Of((await machine.LoadAsync()).Storage), TestContext.Current.CancellationToken);
         using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
         var elsewhere = new ManagedEtcdSettings(new StoreFolder(machine.Home), "etcd", settings.Host, settings.ClientPort, settings.PeerPort, Snapshots: 1);
-        var upkeep = new Upkeep(elsewhere, quota: 0, admin, Serilog.Core.Logger.None);
+        var upkeep = new EtcdMaintenance(elsewhere, quota: 0, admin, Serilog.Core.Logger.None);
         await upkeep.SnapshotAsync((await admin.LookAsync(cancel))!, TimeProvider.System.GetUtcNow(), cancel);
-        return Assert.Single(Upkeep.SnapshotsIn(elsewhere.Folder));
+        return Assert.Single(EtcdMaintenance.SnapshotsIn(elsewhere.Folder));
     }
 
     private async Task LoseMachineAsync()

@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.Text.RegularExpressions;
+using Dcron.Application.Dkron;
 using Dcron.Cli.Output;
-using Dcron.Node.Dkron.Translation;
 
 namespace Dcron.Node.Tests.Manual;
 

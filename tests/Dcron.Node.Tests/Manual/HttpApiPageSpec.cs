@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
-using Dcron.Node.Api.Description;
-using Dcron.Node.Api.Http;
-using Dcron.Node.Events;
+using Dcron.Api.Description;
+using Dcron.Application.Events;
+using Dcron.Contracts.Errors;
 using Dcron.Node.Tests.Api;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;

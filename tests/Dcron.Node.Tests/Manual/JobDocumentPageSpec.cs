@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Dcron.Cli.Jobs;
-using Dcron.Node.Api.Description;
+using Dcron.Api.Description;
+using Dcron.Cli.Commands;
 using Dcron.Node.Tests.Api;
 
 namespace Dcron.Node.Tests.Manual;

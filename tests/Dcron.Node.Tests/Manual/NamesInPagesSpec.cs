@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Tests.Manual;
 

@@ -1,4 +1,4 @@
-using Dcron.Node.Ui.Runs;
+using Dcron.Ui.Runs;
 
 namespace Dcron.Node.Tests.Ui;
 

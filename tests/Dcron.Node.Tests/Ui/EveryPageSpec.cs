@@ -1,5 +1,5 @@
 using Dcron.Node.Tests.Ui.Access;
-using Dcron.Node.Ui.Layout;
+using Dcron.Ui.Layout;
 using Microsoft.Playwright;
 
 namespace Dcron.Node.Tests.Ui;

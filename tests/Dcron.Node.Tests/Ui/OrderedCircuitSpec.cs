@@ -1,5 +1,5 @@
 using System.Collections.Concurrent;
-using Dcron.Node.Ui.Layout;
+using Dcron.Ui.Layout;
 using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Node.Tests.Ui;

@@ -1,4 +1,4 @@
-using Dcron.Node.Tests.Alerts;
+using Dcron.Node.Tests.Application.Alerts;
 using Dcron.Node.Tests.EndToEnd;
 
 namespace Dcron.Node.Tests.Ui;

@@ -1,10 +1,12 @@
 using System.Text;
 using Akka.Event;
-using Dcron.Actors.Executor.Allow;
-using Dcron.Actors.Executor.Files;
-using Dcron.Actors.Executor.Shell;
 using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Output;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Policy;
 
 namespace Dcron.Actors.Executor.Copies;
 
@@ -19,7 +21,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
 
     /// <summary>The same end, with the output that the history is to keep. Never throws.</summary>
     /// <param name="hurry">The node stops and cannot wait for copies any longer.</param>
-    public async Task<WorkEnded> CopyAsync(WorkEnded ended, Allowance allow, CancellationToken hurry)
+    public async Task<WorkEnded> CopyAsync(WorkEnded ended, ExecutionPolicy allow, CancellationToken hurry)
     {
         if (ended.Attempt.CopyOutput.IsEmpty) return ended;
         var text = ended.Output.ToText();
@@ -49,7 +51,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
     }
 
     /// <returns>For people: where it is now.</returns>
-    private async Task<string> CopyAsync(OutputCopy copy, WorkEnded ended, Allowance allow, string text, CancellationToken cancel)
+    private async Task<string> CopyAsync(OutputCopy copy, WorkEnded ended, ExecutionPolicy allow, string text, CancellationToken cancel)
     {
         switch (copy.To)
         {
@@ -75,7 +77,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         else log.Warning("Output of {0}, which ended as {1}:\n{2}", ended.Attempt.Id, ended.Outcome, text);
     }
 
-    private static string WriteFile(string folder, ArmedAttempt attempt, Allowance allow, string text)
+    private static string WriteFile(string folder, ArmedAttempt attempt, ExecutionPolicy allow, string text)
     {
         // Once more: the attempt may have been refused for this very folder, or have made a link of it.
         allow.CheckOutputFolder(attempt, folder);

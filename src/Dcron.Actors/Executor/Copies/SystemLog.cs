@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
-using Dcron.Actors.Executor.Shell;
+using Dcron.Runners.Output;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Copies;
 

@@ -1,18 +1,10 @@
-using Dcron.Actors.Executor.Shell;
-using Dcron.Actors.Executor.Shell.Windows;
-using Dcron.Core.Executions;
+using Dcron.Actors.Settings;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell;
+using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Actors.Executor.Starts;
-
-/// <summary>What becomes of work that outlived its node's process.</summary>
-public enum OrphanPolicy
-{
-    /// <summary>End it: SIGTERM, and SIGKILL to all that is left.</summary>
-    Kill = 0,
-
-    /// <summary>Let it end by itself.</summary>
-    Wait = 1,
-}
 
 /// <summary>
 /// Work that an earlier process of this node started and left behind. It is no child of this process, so its exit code can never be known:

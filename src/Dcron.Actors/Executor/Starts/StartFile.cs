@@ -1,7 +1,8 @@
 using System.Globalization;
 using System.Text;
-using Dcron.Core.Executions;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 

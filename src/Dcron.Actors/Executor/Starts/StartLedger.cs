@@ -3,7 +3,10 @@ using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
 using Akka.Event;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 

@@ -1,6 +1,8 @@
 using System.Globalization;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;
 

@@ -1,6 +1,7 @@
 using System.Globalization;
-using Dcron.Actors.Executor.Shell;
-using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell;
 
 namespace Dcron.Actors.Executor.Starts;
 

@@ -1,6 +1,8 @@
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History.Packs;
 

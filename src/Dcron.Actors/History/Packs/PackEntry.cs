@@ -1,7 +1,7 @@
 using System.Buffers.Binary;
 using System.Text;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Actors.History.Packs;

@@ -1,5 +1,6 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Actors.History.Packs;

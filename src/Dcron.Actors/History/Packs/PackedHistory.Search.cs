@@ -1,4 +1,7 @@
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History.Packs;
 

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
 using Dcron.Core.Nodes;
 

@@ -4,9 +4,13 @@ using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
-using Dcron.Actors.Trust;
-using Dcron.Core.Executions;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Remoting;
+using Dcron.Actors.Settings;
+using Dcron.Core.Executor;
 using Dcron.Core.Links;
+using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Links.Dialling;
@@ -23,9 +27,9 @@ internal sealed class UplinkActor : UntypedActor
     private const int MaxHangUps = 60;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private readonly LinkPatience patience = LinkHosting.PatienceOf(Context.System);
-    private readonly Dictionary<string, HubEnd> hubs = [];
-    private readonly HubViews views = new();
+    private readonly LinkTimeouts patience = LinkHosting.PatienceOf(Context.System);
+    private readonly Dictionary<string, GatewayEndpoint> hubs = [];
+    private readonly GatewayViews views = new();
     private readonly CancellationTokenSource stop = new();
     private readonly DcronSettings settings;
     private readonly Uplink uplink;
@@ -33,7 +37,7 @@ internal sealed class UplinkActor : UntypedActor
     private readonly WakeTimer everySecond;
     private LinkCall call;
     private ImmutableArray<string> hearsay = [];
-    private (HubEnd? By, long Term, long Session) hello;
+    private (GatewayEndpoint? By, long Term, long Session) hello;
     private (IActorRef? Asker, long Version) trustWanted;
     private int secondsAlone;
     private int hangUps;
@@ -65,7 +69,7 @@ internal sealed class UplinkActor : UntypedActor
             case Wake: Tick(); break;
             case Dial m: OnDialled(hubs[m.Address], m); break;
             case TrustReport m: trustWanted = (Sender, m.Version); hello.By?.Hub.Tell(m); break;
-            case LinkFarewell m: Leave(m); break;
+            case LinkShutdown m: Leave(m); break;
             default: Unhandled(message); break;
         }
     }
@@ -80,7 +84,8 @@ internal sealed class UplinkActor : UntypedActor
             log.Warning("This node has no link, and goes on dialling. {0}. {1}", string.Join("; ", hubs.Values.Select(TroubleOf)), LinkHosting.MovedAdvice);
         everySecond.At(clock.Now().AddSeconds(1));
 
-        static string TroubleOf(HubEnd hub) => $"{hub.Address}: {(hub.Line is null ? hub.Trouble?.TrimEnd('.') ?? "no answer" : "it waits for the scheduler")}";
+        static string TroubleOf(GatewayEndpoint hub) =>
+            $"{hub.Address}: {(hub.Line is null ? hub.Trouble?.TrimEnd('.') ?? "no answer" : "it waits for the scheduler")}";
     }
 
     private void DialMissing()
@@ -102,9 +107,10 @@ internal sealed class UplinkActor : UntypedActor
         return await Dial.ToAsync(address, settings.Trust, clock, cancel);
     }
 
-    private HubEnd HubAt(string address) => hubs.TryGetValue(address, out var hub) ? hub : hubs[address] = new HubEnd(Context.System, address);
+    private GatewayEndpoint HubAt(string address) =>
+        hubs.TryGetValue(address, out var hub) ? hub : hubs[address] = new GatewayEndpoint(Context.System, address);
 
-    private void OnDialled(HubEnd hub, Dial dial)
+    private void OnDialled(GatewayEndpoint hub, Dial dial)
     {
         hub.IsDialled = false;
         if (dial is Dial.Failed failed)
@@ -131,9 +137,9 @@ internal sealed class UplinkActor : UntypedActor
         OnView(hub, view);
     }
 
-    private async Task ListenAsync(HubEnd hub, Line line, IActorRef actor)
+    private async Task ListenAsync(GatewayEndpoint hub, LinkConnection line, IActorRef actor)
     {
-        Credentials? checkedBy = null;
+        NodeCredentials? checkedBy = null;
         try
         {
             while (true)
@@ -153,24 +159,24 @@ internal sealed class UplinkActor : UntypedActor
         }
     }
 
-    private void OnHeard(HubEnd hub, object message, Lane lane)
+    private void OnHeard(GatewayEndpoint hub, object message, Lane lane)
     {
         switch (message)
         {
-            case HubView m: OnView(hub, m); break;
+            case GatewayView m: OnView(hub, m); break;
             case LinkAdmitted m: OnAdmitted(hub, m.Ticket); break;
             case LinkRefused { IsFinal: true } m: End(m.Why); break;
             case LinkRefused m: Close(hub, $"it refuses this node: {m.Why}"); break;
             case ClusterTrust m: if (m.Version > trustWanted.Version) trustWanted.Asker?.Tell(m); break;
             case Hello m: OnHello(hub, m); break;
             case OrderBatch when hub != hello.By: break; // overtaken by a hello that came another way
-            case AskOutput: Context.ActorSelection(uplink.Executor.Path / OutputDesk.Name).Tell(message, hub.On(lane)); break;
+            case AskOutput: Context.ActorSelection(uplink.Executor.Path / LiveOutputActor.Name).Tell(message, hub.On(lane)); break;
             case LeaveCluster m: OnLeave(m, hub.On(lane)); break;
             default: uplink.Executor.Tell(message, hub.On(lane)); break;
         }
     }
 
-    private void OnView(HubEnd hub, HubView view)
+    private void OnView(GatewayEndpoint hub, GatewayView view)
     {
         const string membersOnly = "a scheduler node of the cluster takes no links, such as one of an earlier release";
         if (view.Offer == LinkOffer.Later) Close(hub, "it is in no cluster now");
@@ -184,7 +190,7 @@ internal sealed class UplinkActor : UntypedActor
         }
     }
 
-    private void OnAdmitted(HubEnd hub, long ticket)
+    private void OnAdmitted(GatewayEndpoint hub, long ticket)
     {
         // It was taken out between the two, and what it holds may have run elsewhere.
         if (call.Node.Ticket != 0 && call.Node.Ticket != ticket)
@@ -199,7 +205,7 @@ internal sealed class UplinkActor : UntypedActor
     }
 
     // Each session has one way, so that its orders stay in order.
-    private void OnHello(HubEnd hub, Hello said)
+    private void OnHello(GatewayEndpoint hub, Hello said)
     {
         if ((said.Term, said.Session).CompareTo((hello.Term, hello.Session)) < 0) return;
         (hello, call) = ((hub, said.Term, said.Session), call with { Term = said.Term });
@@ -210,11 +216,11 @@ internal sealed class UplinkActor : UntypedActor
     private void SetPeers()
     {
         // Executors differ in whose history they try first.
-        var histories = hubs.Values.Where(hub => hub.IsAdmitted).OrderBy(hub => Core.Jobs.StableHash.Of($"{hub.Address} {call.Node.Name}"));
+        var histories = hubs.Values.Where(hub => hub.IsAdmitted).OrderBy(hub => StableHash.Of($"{hub.Address} {call.Node.Name}"));
         uplink.Peers.Set([.. views.Hubs.Select(a => HubAt(a).Hub)], [.. views.Coming.Select(a => HubAt(a).Hub)], [.. histories.Select(hub => hub.History)]);
     }
 
-    private void Close(HubEnd hub, string why)
+    private void Close(GatewayEndpoint hub, string why)
     {
         hub.Line?.Dispose();
         (hub.Line, hub.IsAdmitted, hub.Trouble) = (null, false, why);
@@ -229,10 +235,10 @@ internal sealed class UplinkActor : UntypedActor
         uplink.End(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
     }
 
-    private void Leave(LinkFarewell farewell)
+    private void Leave(LinkShutdown farewell)
     {
         isOut = true;
-        var open = hubs.Values.Select(hub => hub.Line).OfType<Line>().ToList();
+        var open = hubs.Values.Select(hub => hub.Line).OfType<LinkConnection>().ToList();
         foreach (var line in open) line.Send(farewell);
         _ = Task.WhenAll(open.Select(line => line.CloseAsync(clock))).PipeTo(Sender, success: () => Done.Instance);
     }
@@ -246,9 +252,9 @@ internal sealed class UplinkActor : UntypedActor
         uplink.End(CoordinatedShutdown.ClusterDowningReason.Instance);
     }
 
-    private sealed record Heard(HubEnd Hub, Line Line, object Message, Lane Lane);
+    private sealed record Heard(GatewayEndpoint Hub, LinkConnection Line, object Message, Lane Lane);
 
-    private sealed record Broken(HubEnd Hub, Line Line, string Why);
+    private sealed record Broken(GatewayEndpoint Hub, LinkConnection Line, string Why);
 }
 
 /// <summary>What a link serves.</summary>

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
@@ -132,6 +134,3 @@ internal sealed class ClosedExecutions
         ],
     };
 }
-
-/// <summary>Part of a partition's snapshot: an execution that ended shortly before.</summary>
-public sealed record EndedExecution(OpenExecution Execution, DateTimeOffset At);

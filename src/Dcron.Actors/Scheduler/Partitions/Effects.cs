@@ -1,7 +1,8 @@
 using Dcron.Core.Executions;
-using Dcron.Core.Inputs;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Core.Updates;
 
@@ -70,7 +71,7 @@ internal static class Effects
                 partition.Outbox.Add(new AttemptRecord(x.Attempt, open.Trigger, open.Revision, x.Result, "", 0, job.Definition.History)
                 {
                     PlannedAt = open.Attempts.FirstOrDefault(a => a.Id == x.Attempt)?.PlannedAt,
-                    Request = RunRequest.Of(open),
+                    Request = RunRequests.Of(open),
                 });
                 break;
             case JobEvent.ExecutionEnded x:
@@ -108,7 +109,8 @@ internal static class Effects
     {
         if (job.Find(e.Execution) is not { } open) return;
         foreach (var attempt in open.Attempts.Where(a => a.Phase == AttemptPhase.Disarmed))
-            partition.Outbox.Add(new AttemptRecord(attempt.Id, open.Trigger, open.Revision, new AttemptResult(Outcome.Cancelled, null, e.Reason, null, e.At), "", 0, job.Definition.History) { PlannedAt = attempt.PlannedAt, Request = RunRequest.Of(open) });
+            partition.Outbox.Add(new AttemptRecord(attempt.Id, open.Trigger, open.Revision, new AttemptResult(Outcome.Cancelled, null, e.Reason, null, e.At),
+                "", 0, job.Definition.History) { PlannedAt = attempt.PlannedAt, Request = RunRequests.Of(open) });
     }
 
     // Its followers will never hear of this end, so that the job which they run after says what became of their due time.
@@ -131,7 +133,7 @@ internal static class Effects
             Work = open.Overrides is { } overrides ? overrides.Apply(definition.WorkToRun) : definition.WorkToRun,
             Overlap = OverlapRules.PolicyAtExecutor(definition, open),
             TurnAt = PendingPlacement.TurnAt(definition, job.Last, partition.Slots.AskedAt(id), planned.StartAt),
-            Request = RunRequest.Of(open),
+            Request = RunRequests.Of(open),
         }));
     }
 

@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
@@ -48,7 +49,7 @@ internal sealed class JobFeed(int index)
     }
 
     /// <param name="jobs">Of the partition: the scheduler tells every partition of the followers of all jobs.</param>
-    public void NoteFollowers(JobTable jobs, ImmutableDictionary<JobId, ImmutableArray<JobId>> before, FollowersKnown known)
+    public void NoteFollowers(JobTable jobs, ImmutableDictionary<JobId, ImmutableArray<JobId>> before, DependentsKnown known)
     {
         if (listeners.Count == 0 || ReferenceEquals(before, known.Followers)) return;
         foreach (var job in (IEnumerable<JobId>?)known.Changed ?? before.Keys.Concat(known.Followers.Keys))
@@ -92,7 +93,7 @@ internal sealed class JobFeed(int index)
         {
             listener.Asked = false;
             var met = listener.Whole && changed.Count == 0 ? listener.Mark : 0;
-            var told = new JobsTold(term, index, listener.Partitions, ++listener.Number, part.Jobs, part.Gone) { Withheld = withheld };
+            var told = new JobsUpdate(term, index, listener.Partitions, ++listener.Number, part.Jobs, part.Gone) { Withheld = withheld };
             told = told with { Left = part.Left, Unrecorded = part.Unrecorded, Whole = listener.Whole, Mark = met };
             listener.Projection.Tell(listener.IsRemote && part.Bytes > MessageSize.MaxBytes ? AnswerLimit.Fit(told, partition.Log) : told, self);
         }

@@ -2,8 +2,7 @@ using System.Collections.Immutable;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
-using Dcron.Core.Schedules;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
@@ -50,7 +49,7 @@ internal static class JobViews
         {
             Reason = open.KillReason ?? "",
             // Whose place it takes is told when it has ended.
-            Request = RunRequest.Of(open) is { } asked ? asked with { InPlaceOf = null } : RunRequest.None,
+            Request = RunRequests.Of(open) is { } asked ? asked with { InPlaceOf = null } : RunRequest.None,
         };
 
     private static ExecutionView Shorten(ExecutionView open) =>

@@ -1,5 +1,6 @@
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -3,15 +3,15 @@ using Akka.Event;
 using Dcron.Actors.Executor;
 using Dcron.Actors.History;
 using Dcron.Actors.Notices;
-using Dcron.Actors.Scheduler.Keepers;
-using Dcron.Actors.Watchdog;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
 using Dcron.Core.Calendars;
-using Dcron.Core.Executions;
+using Dcron.Core.Definitions;
 using Dcron.Core.Health;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
-using Dcron.Core.Limits;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
@@ -67,7 +67,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public bool HasLimits { get; } = settings.Limits.All.Any();
 
     /// <summary>What is known of slots under limits.</summary>
-    public SlotBook Slots { get; } = new(settings.Limits);
+    public SlotState Slots { get; } = new(settings.Limits);
 
     public HeldReplies Held { get; } = new();
 

@@ -5,21 +5,20 @@ using Akka.Event;
 using Akka.Persistence;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.History;
-using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
-using Dcron.Actors.Notices;
-using Dcron.Actors.Scheduler.Keepers;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
-using Dcron.Actors.Updates;
 using Dcron.Actors.Upgrades;
 using Dcron.Actors.Watchdog;
 using Dcron.Actors.Wire;
 using Dcron.Actors.Wire.Journal;
 using Dcron.Core.Executions;
+using Dcron.Core.Health;
 using Dcron.Core.Jobs;
-using Dcron.Core.Limits;
-using Dcron.Core.Nodes;
-using Dcron.Core.Schedules;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Scheduler.Partitions;
@@ -146,7 +145,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         switch (message)
         {
             case Wake: AskRound(); break;
-            case FollowersKnown m: TakeFollowers(m); break;
+            case DependentsKnown m: TakeFollowers(m); break;
             case Belongs: awaitsStoreCheck = false; AskRound(); break;
             case FollowPauses m when awaitsPauses: awaitsPauses = false; inbox.Insert(0, m); AskRound(); break;
             case ProjectionFollows m: partition.Feed.Take(m, clock.Now()); AskRound(); break;
@@ -180,7 +179,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         AskRound();
     }
 
-    private void TakeFollowers(FollowersKnown known)
+    private void TakeFollowers(DependentsKnown known)
     {
         partition.Feed.NoteFollowers(partition.Jobs, partition.Followers, known);
         (partition.Followers, followersKnown) = (known.Followers, true);
@@ -268,7 +267,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         foreach (var send in partition.Outbox.Due(now)) history.Tell(new RecordFromScheduler(send.Batch.Number, send.Batch.Attempts, send.Batch.Skips), Self);
         AskHistory(now);
         if (partition.Settings.Notifies) Notify(updates, now);
-        if (partition.Settings.Alerts is not null && JobNews.Of(round.Events) is { } news) scheduler.Tell(news);
+        if (partition.Settings.Alerts is not null && JobsToEvaluate.Of(round.Events) is { } news) scheduler.Tell(news);
         if (round.Revoked) repeatRevocationsAt ??= now + RepeatRevocationAfter;
         var untold = partition.Feed.Tell(partition, term, now, Self);
         timer.At(Instants.Earliest(partition.Queue.Next, partition.Feed.Next, partition.Held.NextDeadline, partition.UncertainNodes.Next, partition.Outbox.Count > 0 ? now + HistoryOutbox.AnswerWithin : null, repeatRevocationsAt, partition.UndeliveredEnds.RepeatAt, partition.Inquiries.Next, partition.Ends.RepeatAt, partition.Closed.Next));

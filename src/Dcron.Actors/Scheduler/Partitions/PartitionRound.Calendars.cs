@@ -1,7 +1,7 @@
-using Dcron.Actors.Scheduler.Keepers;
-using Dcron.Core.Calendars;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
@@ -14,7 +14,7 @@ internal sealed partial class PartitionRound
     /// <summary>To be persisted after the events: should it be missing, the calendars are told again, and what the events changed is not changed twice.</summary>
     public CalendarEntry? Calendars { get; private set; }
 
-    private void Take(CalendarsTold told)
+    private void Take(CalendarsUpdate told)
     {
         partition.ClosingCalendar = null;
         if (told.Catalogue.Version > partition.Jobs.Calendars.Version) ChangeTo(told);
@@ -33,7 +33,7 @@ internal sealed partial class PartitionRound
         replies.Add(self => ask.Keeper.Tell(new CalendarUsers(partition.Index, ask.Calendar, users.Count, [.. users.Take(FewUsers)]), self));
     }
 
-    private void ChangeTo(CalendarsTold told)
+    private void ChangeTo(CalendarsUpdate told)
     {
         Calendars = CalendarEntry.Between(calendarsBefore, told.Catalogue);
         partition.Jobs.Calendars = told.Catalogue;

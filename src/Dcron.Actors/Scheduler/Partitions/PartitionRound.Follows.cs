@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,6 +1,7 @@
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

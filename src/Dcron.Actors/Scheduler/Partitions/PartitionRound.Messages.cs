@@ -1,6 +1,6 @@
-using Dcron.Actors.Scheduler.Keepers;
-using Dcron.Core.Jobs;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
@@ -24,7 +24,7 @@ internal sealed partial class PartitionRound
             case EndsHeard m: Take(m); break;
             case Inquiry m: Take(m); break;
             case ClusterStarted m: Take(m); break;
-            case CalendarsTold m: Take(m); break;
+            case CalendarsUpdate m: Take(m); break;
             case AskCalendarUsers m: Take(m); break;
             case SlotsGranted m when m.Began != partition.Began: break; // it came while this partition was away
             case SlotsGranted m: Take(m); break;

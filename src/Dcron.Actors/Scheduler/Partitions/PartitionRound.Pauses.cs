@@ -1,6 +1,6 @@
 using Akka.Actor;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

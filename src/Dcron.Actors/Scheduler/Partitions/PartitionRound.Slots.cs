@@ -1,5 +1,6 @@
 using Dcron.Core.Jobs;
-using Dcron.Core.Limits;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -3,9 +3,11 @@ using Akka.Event;
 using Dcron.Actors.Telemetry;
 using Dcron.Core.Access;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Core.Updates;
 

@@ -1,5 +1,5 @@
 using Akka.Event;
-using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

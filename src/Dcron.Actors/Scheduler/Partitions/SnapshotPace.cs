@@ -1,3 +1,5 @@
+using Dcron.Actors.Protocol;
+
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>When a partition saves a snapshot: once its journal would take longer to read than a snapshot takes to write.</summary>

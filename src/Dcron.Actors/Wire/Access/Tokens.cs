@@ -1,5 +1,7 @@
-using Dcron.Actors.Access;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
@@ -37,7 +39,7 @@ internal static class Tokens
         Read(command.By),
         command.Id,
         command.Hash,
-        new TokenWish(command.Name, Known((Role)command.Role), command.Labels.Read(Read), command.HasLasts ? Duration(command.Lasts) : null));
+        new TokenRequest(command.Name, Known((Role)command.Role), command.Labels.Read(Read), command.HasLasts ? Duration(command.Lasts) : null));
 
     public static Proto.BeginSession ToProto(TokenCommand.Begin command) =>
         new() { By = Write(command.By), Id = command.Id, Hash = command.Hash, Use = (int)command.Use };
@@ -74,10 +76,10 @@ internal static class Tokens
 
     public static FollowTokens ToCore(Proto.FollowTokens follow) => new(follow.Version, [.. follow.Used]);
 
-    public static Proto.TokensTold ToProto(TokensTold told) =>
+    public static Proto.TokensTold ToProto(TokensUpdate told) =>
         new() { Version = told.Version, All = told.All is null ? null : ToProto(told.All), SharedKey = ByteString.CopyFrom(told.SharedKey.AsSpan()) };
 
-    public static TokensTold ToCore(Proto.TokensTold told) => new(told.Version, told.All is null ? null : ToCore(told.All), [.. told.SharedKey.Span]);
+    public static TokensUpdate ToCore(Proto.TokensTold told) => new(told.Version, told.All is null ? null : ToCore(told.All), [.. told.SharedKey.Span]);
 
     private static Proto.CallerLabel Write(JobLabel label) => new() { Name = label.Name, Value = label.Value };
 

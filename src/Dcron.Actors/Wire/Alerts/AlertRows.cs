@@ -1,5 +1,5 @@
 using Dcron.Core.Alerts;
-using Dcron.Core.Jobs;
+using Dcron.Core.Definitions;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;

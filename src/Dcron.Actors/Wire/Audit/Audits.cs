@@ -1,4 +1,4 @@
-using Dcron.Actors.Audit;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Audit;
 using static Dcron.Actors.Wire.Values;
 

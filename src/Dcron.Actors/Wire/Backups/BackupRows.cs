@@ -1,9 +1,9 @@
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
-using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
 
@@ -18,7 +18,7 @@ internal static class BackupRows
         WireTable.Row<BackupPage, Proto.BackupPage>("bkp", ToProto, Proto.BackupPage.Parser, ToCore),
         WireTable.Row<TokenCommand.Restore, Proto.BackupPage>(
             "bkt", asked => ToProto(new BackupPage { Tokens = asked.Tokens }), Proto.BackupPage.Parser, page => new(ToCore(page).Tokens)),
-        WireTable.Row<RestoreTroubles, Proto.BackupPage>(
+        WireTable.Row<RestoreIncidents, Proto.BackupPage>(
             "bka", asked => ToProto(new BackupPage { Troubles = asked.Troubles }), Proto.BackupPage.Parser, page => new(ToCore(page).Troubles)),
     ];
 

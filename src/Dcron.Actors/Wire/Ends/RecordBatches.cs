@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
 

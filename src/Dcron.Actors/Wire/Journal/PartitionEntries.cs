@@ -1,6 +1,6 @@
 using System.Buffers.Binary;
 using System.IO.Compression;
-using Dcron.Actors.Scheduler;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;

@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Links;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Links;
 using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
@@ -11,14 +11,14 @@ internal static class LinkRows
 {
     public static ImmutableArray<WireType> All =>
     [
-        WireTable.Row<RollChange, Proto.RollChange>("lkc", ToProto, Proto.RollChange.Parser, ToCore),
-        WireTable.Row<RollTold, Proto.RollTold>(
+        WireTable.Row<RegistryChange, Proto.RollChange>("lkc", ToProto, Proto.RollChange.Parser, ToCore),
+        WireTable.Row<RegistryUpdate, Proto.RollTold>(
             "lkr",
             m => new() { To = m.To.Value, Term = m.Term, Change = ToProto(m.Change) },
             Proto.RollTold.Parser,
             m => new(Process(m.To), m.Term, ToCore(m.Change))),
-        WireTable.Row<LinesTold, Proto.LinesTold>("lkl", ToProto, Proto.LinesTold.Parser, ToCore),
-        WireTable.Row<HubView, Proto.HubView>(
+        WireTable.Row<ConnectionsReport, Proto.LinesTold>("lkl", ToProto, Proto.LinesTold.Parser, ToCore),
+        WireTable.Row<GatewayView, Proto.HubView>(
             "lkv",
             m => new() { Self = m.Self, Term = m.Term, Offer = (int)m.Offer, Hubs = { m.Hubs }, Coming = { m.Coming }, Spread = Millis(m.Spread) },
             Proto.HubView.Parser,
@@ -27,7 +27,7 @@ internal static class LinkRows
         WireTable.Row<LinkAdmitted, Proto.LinkAdmitted>("lka", m => new() { Ticket = m.Ticket }, Proto.LinkAdmitted.Parser, m => new(m.Ticket)),
         WireTable.Row<LinkRefused, Proto.LinkRefused>(
             "lkn", m => new() { Why = m.Why, IsFinal = m.IsFinal }, Proto.LinkRefused.Parser, m => new(m.Why, m.IsFinal)),
-        WireTable.Row<LinkFarewell, Proto.LinkFarewell>(
+        WireTable.Row<LinkShutdown, Proto.LinkFarewell>(
             "lkf", m => new() { StoppedBy = Millis(m.StoppedBy) }, Proto.LinkFarewell.Parser, m => new(Instant(m.StoppedBy))),
         WireTable.Row<AskLinked, Proto.AskLinked>("lkq", ToProto, Proto.AskLinked.Parser, ToCore),
     ];
@@ -54,7 +54,7 @@ internal static class LinkRows
         };
     }
 
-    private static Proto.RollChange ToProto(RollChange change) => new()
+    private static Proto.RollChange ToProto(RegistryChange change) => new()
     {
         Since = change.Since,
         Version = change.Version,
@@ -63,7 +63,7 @@ internal static class LinkRows
         Gone = { change.Gone.Select(process => process.Value) },
     };
 
-    private static RollChange ToCore(Proto.RollChange? change)
+    private static RegistryChange ToCore(Proto.RollChange? change)
     {
         Require(change);
         return new(change.Since, change.Version, change.Added.Read(ToCore), change.Barred.Read(ToCore), change.Gone.Read(Process));
@@ -77,7 +77,7 @@ internal static class LinkRows
 
     private static LinkCall ToCore(Proto.LinkCall call) => new(ToCore(call.Node), call.Term, checked((ushort)call.Port));
 
-    private static Proto.LinesTold ToProto(LinesTold told) => new()
+    private static Proto.LinesTold ToProto(ConnectionsReport told) => new()
     {
         From = told.From.Value,
         Version = told.Version,
@@ -86,7 +86,7 @@ internal static class LinkRows
         Downed = { told.Downed.Write(ToProto) },
     };
 
-    private static LinesTold ToCore(Proto.LinesTold told) =>
+    private static ConnectionsReport ToCore(Proto.LinesTold told) =>
         new(Process(told.From), told.Version, told.Calls.Read(ToCore), told.Absent.Read(ToCore), told.Downed.Read(ToCore));
 
     private static Proto.LinkAbsence ToProto(Absence absence)

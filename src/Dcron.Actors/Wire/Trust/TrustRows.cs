@@ -1,5 +1,5 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Trust;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Trust;
 using static Dcron.Actors.Wire.Values;
 
@@ -10,7 +10,7 @@ internal static class TrustRows
 {
     public static ImmutableArray<WireType> All =>
     [
-        WireTable.Row<TrustBook, Proto.TrustBook>("trb", ToProto, Proto.TrustBook.Parser, ToCore),
+        WireTable.Row<TrustState, Proto.TrustBook>("trb", ToProto, Proto.TrustBook.Parser, ToCore),
         WireTable.Row<ClusterTrust, Proto.ClusterTrust>("trc", ToProto, Proto.ClusterTrust.Parser, ToCore),
         WireTable.Row<TrustReport, Proto.TrustReport>(
             "trr",
@@ -39,13 +39,13 @@ internal static class TrustRows
             "trp", m => new() { Next = ToProto(m.Next), Version = m.Version }, Proto.ProposeAuthority.Parser, m => new(ToCore(m.Next), m.Version)),
     ];
 
-    private static Proto.TrustBook ToProto(TrustBook book) =>
+    private static Proto.TrustBook ToProto(TrustState book) =>
         new() { Cluster = ToProto(book.Cluster), Invitations = { book.Invitations.Write(ToProto) }, Certificates = { book.Certificates.Write(ToProto) } };
 
-    private static TrustBook ToCore(Proto.TrustBook? book)
+    private static TrustState ToCore(Proto.TrustBook? book)
     {
         Require(book);
-        return new TrustBook(
+        return new TrustState(
             ToCore(book.Cluster),
             book.Invitations.Read(i => new Invitation(i.Id, i.Hash, [.. i.Roles], Instant(i.ExpiresAt), UnlessEmpty(i.SpentBy))),
             book.Certificates.Read(c => new SeenCertificate(c.Key, c.Serial, c.Issuer, Instant(c.ExpiresAt), c.Trusts)));

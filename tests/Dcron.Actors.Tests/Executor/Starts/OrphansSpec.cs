@@ -1,7 +1,9 @@
 using System.Diagnostics;
 using Dcron.Actors.Executor.Starts;
-using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Actors.Settings;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Tests.Executor.Starts;
 

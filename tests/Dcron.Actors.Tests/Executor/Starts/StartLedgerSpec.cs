@@ -1,9 +1,11 @@
 using System.Diagnostics;
 using Akka.Event;
 using Dcron.Actors.Executor.Starts;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Executor.Starts;

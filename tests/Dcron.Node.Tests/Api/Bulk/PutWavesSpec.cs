@@ -1,4 +1,4 @@
-using Dcron.Node.Api.Bulk;
+using Dcron.Api.Native.Bulk;
 
 namespace Dcron.Node.Tests.Api.Bulk;
 

@@ -2,7 +2,7 @@ using System.Collections.Concurrent;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.RegularExpressions;
-using Dcron.Node.Api.Description;
+using Dcron.Api.Description;
 using Json.Schema;
 using Microsoft.AspNetCore.Routing;
 

@@ -1,9 +1,12 @@
 using System.Collections.Immutable;
 using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Health;
+using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 

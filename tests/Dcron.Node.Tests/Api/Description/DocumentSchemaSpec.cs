@@ -1,11 +1,11 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using CsCheck;
+using Dcron.Api.Http;
+using Dcron.Api.Native;
 using Dcron.Core.Calendars;
 using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
-using Dcron.Node.Api;
-using Dcron.Node.Api.Http;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Tests.Api.Description;
 

@@ -2,6 +2,7 @@ using System.Net.Http.Json;
 using System.Text.Json.Nodes;
 using Akka.Persistence.Etcd.Tests.Servers;
 using Dcron.Node.Tests.Cli;
+using Dcron.Node.Tests.Hosting.Trust;
 
 namespace Dcron.Node.Tests.EndToEnd.Network;
 
@@ -111,7 +112,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
     }
 
     private async Task<string> DcronAsync(string line) =>
-        Trust.TestMachine.Done(await CliRun.OfAsync(line.Split(' '), endpointVariable: Asked.Http.BaseAddress!.ToString()));
+        TestMachine.Done(await CliRun.OfAsync(line.Split(' '), endpointVariable: Asked.Http.BaseAddress!.ToString()));
 
     private Task UntilUpAsync(string names) => UntilAsync($"{names} are linked", async () => names == string.Join(' ',
         from node in (await Asked.GetAsync("/api/nodes?status=linked")).GetProperty("items").EnumerateArray()

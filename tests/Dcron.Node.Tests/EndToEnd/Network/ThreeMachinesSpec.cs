@@ -9,7 +9,7 @@ namespace Dcron.Node.Tests.EndToEnd.Network;
 public sealed class ThreeMachinesSpec : IAsyncDisposable
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
-    private static readonly TimeSpan LongOff = Authority.Lifetime + TimeSpan.FromDays(10);
+    private static readonly TimeSpan LongOff = CertificateAuthority.Lifetime + TimeSpan.FromDays(10);
 
     private readonly Machines network = new();
     private readonly Dictionary<Machine, TestNode> nodes = [];

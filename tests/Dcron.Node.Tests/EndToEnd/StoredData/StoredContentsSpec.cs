@@ -1,13 +1,14 @@
 using System.Collections;
 using System.Text.Json;
 using Dcron.Actors.Wire;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Alerts;
-using Dcron.Core.Jobs;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 using Dcron.Node.Configuration;
-using Dcron.Node.Stores;
-using Dcron.Node.Stores.Copy;
+using Dcron.Storage.Copy;
+using Dcron.Storage.Factories;
 
 namespace Dcron.Node.Tests.EndToEnd.StoredData;
 
@@ -32,7 +33,7 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
             Assert.NotEqual(0, answers.GetProperty(path).GetProperty("items").GetArrayLength());
         await AssertJournalAsync(config);
 
-        await using var history = HistoryStore.Of(config);
+        await using var history = HistoryStore.Of(config.Storage);
         var packed = JobId.Of(StoredFeatures.Packed);
         var (all, inRows) = (await history.ListAsync(packed, null, 100, Cancel), await history.Rows.ListAsync(packed, null, 100, Cancel));
         Assert.Equal(StoreFormat.V2, await history.Rows.ReadFormatAsync(Cancel));
@@ -43,11 +44,11 @@ public sealed class StoredContentsSpec(SharedPostgres postgres)
     private static async Task AssertJournalAsync(NodeConfig config)
     {
         // The plugins go by the HOCON; the connection string is only for writing to PostgreSQL.
-        await using var journal = new TargetJournal(config with { Journal = null });
+        await using var journal = new TargetJournal(config.Storage with { Journal = null });
         Assert.Contains(await ReplayedAsync("access"), entry => entry.Manifest == "ate");
         Assert.Contains((await ReplayedAsync("alerts")).Select(Read), entry => entry is AlertEntry { Alerts.IsEmpty: false });
 
-        var changes = (await ReplayedAsync("links")).Select(Read).OfType<RollChange>().ToList();
+        var changes = (await ReplayedAsync("links")).Select(Read).OfType<RegistryChange>().ToList();
         Assert.Equal([StoredJobs.OtherNode], changes.SelectMany(change => change.Added).Select(node => node.Name));
         Assert.Empty(changes.SelectMany(change => change.Gone));
 

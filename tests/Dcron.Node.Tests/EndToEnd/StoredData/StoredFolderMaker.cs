@@ -1,9 +1,9 @@
 using System.IO.Compression;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
-using Dcron.Actors.Companions;
-using Dcron.Node.Stores.Managed;
-using Dcron.Node.Trust;
+using Dcron.Node.Certificates;
+using Dcron.Runners.Sidecars;
+using Dcron.Storage.EtcdMembers;
 using static Dcron.Node.Tests.EndToEnd.StoredData.StoredDataMaker;
 
 namespace Dcron.Node.Tests.EndToEnd.StoredData;
@@ -105,7 +105,7 @@ public sealed class StoredFolderMaker : IAsyncDisposable
         await UntilAsync(node, "the node votes", () => Task.FromResult(new KnownMembers(store).Last.Votes));
         await UntilAsync(node, "the store is healthy", async () => $"{await node.GetAsync("/health/ready")}".Contains("\"store\"", StringComparison.Ordinal));
 
-        var etcd = $"{Companion.Find(store.Pid)!.Pid}";
+        var etcd = $"{SidecarProcess.Find(store.Pid)!.Pid}";
         await ProgramRun.OfAsync(["kill", "-STOP", etcd]);
         try
         {

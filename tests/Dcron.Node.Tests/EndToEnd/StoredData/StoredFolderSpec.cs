@@ -1,12 +1,12 @@
 using System.Collections;
 using System.IO.Compression;
 using System.Text.Json;
+using Dcron.Application.Alerts;
 using Dcron.Core.Alerts;
-using Dcron.Node.Alerts;
+using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
-using Dcron.Node.Stores.Managed;
 using Dcron.Node.Tests.Cli;
-using Dcron.Node.Trust;
+using Dcron.Storage.EtcdMembers;
 using Microsoft.Extensions.Logging.Abstractions;
 using static Dcron.Node.Tests.EndToEnd.StoredData.StoredDataMaker;
 
@@ -40,7 +40,7 @@ public sealed class StoredFolderSpec : IAsyncLifetime
         Assert.NotNull(members.Version);
 
         var config = NodeConfig.Load(["single.conf"], [$"dcron.data-dir={managed}"], new Hashtable());
-        var outages = new OutageBook(config, NullLogger<OutageBook>.Instance).Book;
+        var outages = new OutageState(config.Application, NullLogger<OutageState>.Instance).Book;
         Assert.Contains(outages.Alerts.Values, alert => alert.Kind is AlertKind.StoreTrouble or AlertKind.NoScheduler);
         Assert.NotEmpty(outages.Deliveries);
         Assert.Contains(outages.Watches.Values, watch => !watch.Open.IsEmpty);

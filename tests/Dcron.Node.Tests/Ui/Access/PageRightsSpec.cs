@@ -1,7 +1,7 @@
 using System.Reflection;
-using Dcron.Core.Access;
-using Dcron.Node.Access;
-using Dcron.Node.Ui;
+using Dcron.Api.Http;
+using Dcron.Core.Identity;
+using Dcron.Ui;
 using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Node.Tests.Ui.Access;

@@ -1,6 +1,6 @@
-using Dcron.Core.Access;
-using Dcron.Core.Jobs;
-using Dcron.Node.Tests.SignIn;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Node.Tests.Api.SignIn;
 
 namespace Dcron.Node.Tests.Ui.Access;
 

@@ -1,5 +1,5 @@
+using Dcron.Node.Tests.Api.SignIn;
 using Dcron.Node.Tests.Cli;
-using Dcron.Node.Tests.SignIn;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
 

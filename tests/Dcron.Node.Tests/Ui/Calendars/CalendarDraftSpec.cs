@@ -2,7 +2,7 @@ using System.Text.Json;
 using Dcron.Core.Calendars;
 using Dcron.Core.Documents;
 using Dcron.Core.Schedules;
-using Dcron.Node.Ui.Calendars;
+using Dcron.Ui.Calendars;
 
 namespace Dcron.Node.Tests.Ui.Calendars;
 

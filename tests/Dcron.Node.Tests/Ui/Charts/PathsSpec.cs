@@ -1,8 +1,9 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Projection;
-using Dcron.Core.Executions;
-using Dcron.Node.Ui.Charts;
-using Dcron.Node.Ui.Runs;
+using Dcron.Application.Access;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Charts;
+using Dcron.Ui.Runs;
 
 namespace Dcron.Node.Tests.Ui.Charts;
 

@@ -1,11 +1,13 @@
 using Dcron.Actors.Projection;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Jobs.Rules;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
-using Dcron.Node.Ui.Charts;
-using Dcron.Node.Ui.Layout;
+using Dcron.Ui.Charts;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
 
 namespace Dcron.Node.Tests.Ui.Charts;
 
@@ -36,7 +38,7 @@ public sealed class TimeWindowSpec
         var beirut = new Viewer("system", Dark: false, "Asia/Beirut");
         var day = TimeWindow.Of("2026-03-29", null, null, Now, beirut)!;
 
-        Assert.Equal("01:00", Dcron.Node.Ui.Parts.Times.Clock(day.From, beirut));
+        Assert.Equal("01:00", Times.Clock(day.From, beirut));
         Assert.Equal(TimeSpan.FromHours(23), day.Length);
     }
 
@@ -69,7 +71,7 @@ public sealed class TimeWindowSpec
     public void Knows_what_was_due_in_it_and_still_runs()
     {
         var hour = TimeWindow.Of(null, "2026-11-24T14:00Z", null, Now, Berlin)!;
-        var picture = JobPicture.Of(
+        var picture = JobReadModel.Of(
             [Running("before", -1), Running("first", 0), Running("last", 3599), Running("after", 3600)],
             1, complete: true, staleSince: null, Running("deleted", 60).Open);
 

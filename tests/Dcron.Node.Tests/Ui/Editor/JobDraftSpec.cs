@@ -1,7 +1,8 @@
 using System.Text.Json.Nodes;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Jobs;
-using Dcron.Node.Ui.Editor;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Editor;
 
 namespace Dcron.Node.Tests.Ui.Editor;
 

@@ -1,5 +1,5 @@
 using Dcron.Core.Work;
-using Dcron.Node.Ui.Editor;
+using Dcron.Ui.Editor;
 
 namespace Dcron.Node.Tests.Ui.Editor;
 

@@ -1,4 +1,4 @@
-using Dcron.Node.Ui.Editor;
+using Dcron.Ui.Editor;
 
 namespace Dcron.Node.Tests.Ui.Editor;
 

@@ -1,8 +1,9 @@
-using Dcron.Core.Executions;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
-using Dcron.Node.Ui.Jobs;
+using Dcron.Ui.Parts;
 
 namespace Dcron.Node.Tests.Ui.Jobs;
 

@@ -1,6 +1,6 @@
 using Dcron.Actors.Projection;
-using Dcron.Core.Jobs;
-using Dcron.Node.Ui.Jobs;
+using Dcron.Core.Definitions;
+using Dcron.Ui.Parts;
 
 namespace Dcron.Node.Tests.Ui.Jobs;
 

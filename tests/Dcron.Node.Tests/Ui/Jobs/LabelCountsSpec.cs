@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
-using Dcron.Node.Ui.Jobs;
+using Dcron.Ui.Parts;
 
 namespace Dcron.Node.Tests.Ui.Jobs;
 

@@ -1,11 +1,12 @@
-using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Changes;
 using Dcron.Core.Changes;
 using Dcron.Core.Jobs;
-using Dcron.Node.Changes;
+using Dcron.Core.Primitives;
 using Dcron.Node.Tests.Api;
-using Dcron.Node.Ui.Changes;
-using Dcron.Node.Ui.Editor;
-using Dcron.Node.Ui.Jobs;
+using Dcron.Ui.Changes;
+using Dcron.Ui.Editor;
+using Dcron.Ui.Jobs;
 
 namespace Dcron.Node.Tests.Ui.Jobs;
 
@@ -79,13 +80,13 @@ public sealed class ManyJobsSpec
         var load = (await PutAsync("load"))[0] with { Followers = [JobId.Of("stock"), JobId.Of("report")] };
         var report = (await PutAsync("report"))[0] with { Followers = [JobId.Of("mail")] };
 
-        Assert.Equal(["report", "stock"], LeftBehind.By([load]).Select(j => j.Value));
-        Assert.Equal(["mail", "stock"], LeftBehind.By([load, report]).Select(j => j.Value));
+        Assert.Equal(["report", "stock"], OrphanedDependents.By([load]).Select(j => j.Value));
+        Assert.Equal(["mail", "stock"], OrphanedDependents.By([load, report]).Select(j => j.Value));
     }
 
     private async Task<ChangeRun> MakeAsync(Proposal proposal)
     {
-        var run = new ChangeRun(proposal.Steps, step => new StepTaker(client, TimeProvider.System, isUndo: false).TakeAsync(step));
+        var run = new ChangeRun(proposal.Steps, step => new StepExecutor(client, TimeProvider.System, isUndo: false).TakeAsync(step));
         await run.Ended;
         return run;
     }

@@ -1,7 +1,8 @@
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Node.Tests.Api;
-using Dcron.Node.Ui.Editor;
-using Dcron.Node.Ui.Jobs;
+using Dcron.Ui.Editor;
+using Dcron.Ui.Jobs;
 
 namespace Dcron.Node.Tests.Ui.Jobs;
 

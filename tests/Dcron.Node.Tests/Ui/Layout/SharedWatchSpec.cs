@@ -1,4 +1,4 @@
-using Dcron.Node.Ui.Layout;
+using Dcron.Ui.Live;
 using Microsoft.Extensions.Logging.Abstractions;
 using Microsoft.Extensions.Time.Testing;
 

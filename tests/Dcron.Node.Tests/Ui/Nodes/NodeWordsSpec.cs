@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Nodes;
-using Dcron.Node.Ui.Nodes;
+using Dcron.Ui.Nodes;
 
 namespace Dcron.Node.Tests.Ui.Nodes;
 

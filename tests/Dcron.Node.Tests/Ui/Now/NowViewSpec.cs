@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Projection;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
-using Dcron.Node.Ui.Now;
+using Dcron.Ui.Now;
 
 namespace Dcron.Node.Tests.Ui.Now;
 
@@ -49,7 +51,8 @@ public sealed class NowViewSpec
     [Fact]
     public void Shows_what_a_deleted_job_still_runs()
     {
-        var picture = JobPicture.Of([Job("a", [], Attempt("a", AttemptState.Running, 5))], 1, complete: true, staleSince: null, [Attempt("deleted", AttemptState.Running, 60)]);
+        var picture = JobReadModel.Of([Job("a", [], Attempt("a", AttemptState.Running, 5))], 1, complete: true, staleSince: null,
+            [Attempt("deleted", AttemptState.Running, 60)]);
 
         var view = NowView.Of(picture, Noon);
 
@@ -57,7 +60,7 @@ public sealed class NowViewSpec
         Assert.Equal(2, view.ByNode["n1"]);
     }
 
-    private static NowView View(params JobView[] jobs) => NowView.Of(JobPicture.Of(jobs, 1, complete: true, staleSince: null), Noon);
+    private static NowView View(params JobView[] jobs) => NowView.Of(JobReadModel.Of(jobs, 1, complete: true, staleSince: null), Noon);
 
     private static JobView Job(string name, int[] next, params ExecutionView[] open)
     {

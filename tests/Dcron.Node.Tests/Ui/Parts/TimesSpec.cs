@@ -1,5 +1,5 @@
-using Dcron.Node.Ui.Layout;
-using Dcron.Node.Ui.Parts;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
 
 namespace Dcron.Node.Tests.Ui.Parts;
 

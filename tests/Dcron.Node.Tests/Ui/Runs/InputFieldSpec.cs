@@ -1,5 +1,5 @@
-using Dcron.Core.Inputs;
-using Dcron.Node.Ui.Runs;
+using Dcron.Core.Definitions;
+using Dcron.Ui.Runs;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Web;
 using Microsoft.Extensions.DependencyInjection;

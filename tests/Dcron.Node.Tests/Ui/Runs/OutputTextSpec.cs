@@ -1,5 +1,5 @@
 using Dcron.Core.Executions;
-using Dcron.Node.Ui.Runs;
+using Dcron.Ui.Runs;
 
 namespace Dcron.Node.Tests.Ui.Runs;
 

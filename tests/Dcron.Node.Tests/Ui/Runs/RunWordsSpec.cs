@@ -1,6 +1,6 @@
 using Dcron.Core.Executions;
-using Dcron.Core.Jobs;
-using Dcron.Node.Ui.Runs;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Parts;
 
 namespace Dcron.Node.Tests.Ui.Runs;
 

@@ -1,0 +1,150 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.ClusterState;
+using Dcron.Core.Access;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Access;
+
+/// <summary>
+/// Keeps API tokens and sessions, and tells them to every api node; whoever changes one is answered when these have confirmed. The scheduler
+/// starts it with the first message for it, so a cluster without tokens has nothing of it in its journal. When it dies, uses of the last hour are forgotten.
+/// </summary>
+internal sealed class TokenActor : ClusterStateActor
+{
+    public static readonly TimeSpan ConfirmWithin = TimeSpan.FromSeconds(3);
+
+    private const int SnapshotEvery = 200;
+    private static readonly TimeSpan WriteUseAfter = TimeSpan.FromHours(1);
+
+    private readonly IActorRef scheduler;
+    private readonly Func<IReadOnlyList<ApiNode>> apiNodes;
+    private readonly TimeProvider clock;
+    private readonly WakeTimer timer;
+    private readonly ImmutableArray<byte> sharedKey = [.. RandomNumberGenerator.GetBytes(32)];
+    private readonly Dictionary<string, DateTimeOffset> used = [];
+    private readonly List<Waiting> waiting = [];
+    private TokenState book = TokenState.Empty;
+    private long version;
+
+    public TokenActor(long term, IActorRef scheduler, Func<IReadOnlyList<ApiNode>> apiNodes, TimeProvider clock) : base("access", term)
+    {
+        (this.scheduler, this.apiNodes, this.clock) = (scheduler, apiNodes, clock);
+        timer = new WakeTimer(clock, Self);
+    }
+
+    protected override void PostStop()
+    {
+        timer.Dispose();
+        base.PostStop();
+    }
+
+    protected override bool Recover(object entry)
+    {
+        if (entry is not TokenEntry recorded) return false;
+        book = book.Apply(recorded);
+        return true;
+    }
+
+    protected override void Enter()
+    {
+        version = LastSequenceNr;
+        SaveState(book.Whole);
+    }
+
+    protected override bool Take(object message)
+    {
+        switch (message)
+        {
+            case TokenCommand m: Decide(m, Sender); return true;
+            case FollowTokens m: Follow(m); return true;
+            case OnBehalf m: Pass(m); return true;
+            case Wake: AnswerConfirmed(); return true;
+            default: return false;
+        }
+    }
+
+    // The node that sends it may have been cut off when the token was revoked.
+    private void Pass(OnBehalf asked)
+    {
+        if (book.WhyNot(asked.Caller, clock.Now()) is { } why) Sender.Tell(new JobReply.Refused(why));
+        else scheduler.Forward(asked.Command with { Caller = asked.Caller });
+    }
+
+    private void Decide(TokenCommand command, IActorRef asker)
+    {
+        var (answer, entry) = TokenRules.Decide(book, command, clock.Now());
+        answer = answer with { Tokens = [.. answer.Tokens.Select(WithLastUse)] };
+        if (command is TokenCommand.List || answer.Refusal is not null)
+        {
+            asker.Tell(answer);
+        }
+        else if (entry is null)
+        {
+            // It may repeat a revocation that some node has not confirmed.
+            TellAll(asker, answer);
+        }
+        else
+        {
+            Persist(entry, _ =>
+            {
+                Apply(entry);
+                version = LastSequenceNr;
+                foreach (var token in entry.Kept.Where(token => token.Use == TokenUse.Api))
+                    Log.Info("Token {0} ({1}, {2}) is {3}.", token.Holder.Name, token.Id, token.Holder.Standing, token.RevokedAt is null ? "made" : "revoked");
+                TellAll(asker, answer);
+            });
+        }
+    }
+
+    private void Follow(FollowTokens follow)
+    {
+        Sender.Tell(new TokensUpdate(version, follow.Version == version ? null : book.Whole, sharedKey));
+        // A copy that is ahead is from before the journal was restored, and has taken nothing.
+        foreach (var one in waiting.Where(one => one.Version <= follow.Version && follow.Version <= version))
+            one.Missing.RemoveAll(node => node.Address == Sender.Path.Address);
+        AnswerConfirmed();
+
+        var now = clock.Now();
+        var shown = follow.Used.Select(book.Find).OfType<AccessToken>().ToList();
+        foreach (var token in shown) used[token.Id] = now;
+        ImmutableArray<AccessToken> due = [.. shown.Where(token => !(now - token.LastUsedAt < WriteUseAfter)).Select(WithLastUse)];
+        if (!due.IsEmpty) Persist(new TokenEntry(due, []), Apply);
+    }
+
+    private void Apply(TokenEntry entry)
+    {
+        book = book.Apply(entry);
+        foreach (var id in entry.Forgotten) used.Remove(id);
+        if (LastSequenceNr % SnapshotEvery == 0) SaveState(book.Whole);
+    }
+
+    private AccessToken WithLastUse(AccessToken token) => used.TryGetValue(token.Id, out var at) ? token with { LastUsedAt = at } : token;
+
+    // A node that misses this asks by itself within a second.
+    private void TellAll(IActorRef asker, TokenAnswer answer)
+    {
+        var (nodes, told) = (apiNodes(), new TokensUpdate(version, book.Whole, sharedKey));
+        waiting.Add(new Waiting(version, [.. nodes], clock.Now() + ConfirmWithin, asker, answer));
+        foreach (var node in nodes) node.Follower.Tell(told, Self);
+        AnswerConfirmed();
+    }
+
+    private void AnswerConfirmed()
+    {
+        var now = clock.Now();
+        foreach (var over in waiting.FindAll(one => one.Missing.Count == 0 || now.Reaches(one.Until, ConfirmWithin)))
+        {
+            waiting.Remove(over);
+            over.Asker.Tell(over.Answer with { Unreached = [.. over.Missing.Select(node => node.Name).Order(StringComparer.Ordinal)] });
+        }
+        timer.At(waiting.FirstOrDefault()?.Until);
+    }
+
+    private sealed record Waiting(long Version, List<ApiNode> Missing, DateTimeOffset Until, IActorRef Asker, TokenAnswer Answer);
+}

@@ -1,0 +1,186 @@
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.Backups;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.ClusterState;
+using Dcron.Core.Alerts;
+using Dcron.Core.Backups;
+using Dcron.Core.Health;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Alerts;
+
+/// <summary>
+/// Keeps the book of alerts, and has its messages sent; a child of the scheduler where a channel is set up. An alert is in the journal with the
+/// trouble that it begins or ends, and each try before it is made. When it dies, the next one looks at all jobs anew and sends what is owed.
+/// </summary>
+internal sealed class AlertActor : ClusterStateActor
+{
+    private const int SnapshotEvery = 200;
+
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private readonly AlertState book = new("scheduler");
+    private readonly HashSet<string> underWay = [];
+    private readonly List<Action> forLookout = [];
+    private readonly CancellationTokenSource life = new();
+    private readonly AlertMeters meters = new();
+    private readonly DateTimeOffset since;
+    private readonly Alerting alerting;
+    private readonly AlertEvaluator evaluator;
+    private readonly TimeProvider clock;
+    private readonly WakeTimer timer;
+    private bool looking;
+    private StallReport? stalls;
+
+    /// <param name="since">When the term began: a cluster that gets its first channel is not told of its past.</param>
+    public AlertActor(long term, DateTimeOffset since, PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock) : base("alerts", term)
+    {
+        (this.since, this.alerting, this.clock) = (since, alerting, clock);
+        evaluator = new AlertEvaluator(partitions, alerting, clock);
+        timer = new WakeTimer(clock, Self);
+    }
+
+    private AlertPolicy Policy => alerting.Policy;
+
+    protected override void PostStop()
+    {
+        timer.Dispose();
+        life.Cancel();
+        life.Dispose();
+        meters.Dispose();
+        base.PostStop();
+    }
+
+    protected override bool Recover(object entry)
+    {
+        if (entry is not AlertEntry recorded) return false;
+        book.Apply(recorded);
+        return true;
+    }
+
+    protected override void Enter() => Write(new AlertEntry { Floor = book.Floor ?? since }, () => timer.At(clock.Now()));
+
+    protected override bool Take(object message)
+    {
+        switch (message)
+        {
+            case Wake: OnWake(); break;
+            case JobsToEvaluate m: Hear(m); break;
+            case StallsEvaluated m: stalls = m.Report; break;
+            case PartitionUp m: forLookout.Add(() => evaluator.Rescan(m.Index)); break;
+            case Looked m: Raise(m); break;
+            case Tried m: Settle(m); break;
+            case ShowAlerts m: Sender.Tell(AnswerLimit.Fit(AlertsShown.Of(book, Policy, m, clock.Now()))); break;
+            case TestAlert m: Answer(Routing.Test(book, m, Policy, clock.Now()), Sender); break;
+            case RecordAlerts m: Answer(new AlertEntry { Alerts = m.Alerts, Deliveries = m.Deliveries.RemoveAll(d => !d.IsOver) }, Sender); break;
+            case ReadBackup m: Sender.Tell(BackupPages.Troubles(book, m.After)); break;
+            case RestoreIncidents m: Answer(new AlertEntry { Watches = m.Troubles.RemoveAll(w => book.Watches.ContainsKey(w.Key)) }, Sender); break;
+            default: return false;
+        }
+
+        return true;
+    }
+
+    private void OnWake()
+    {
+        timer.At(clock.Now() + Second);
+        if (!looking) Look();
+        Write(Routing.Letters(book, Policy, clock.Now()), RaiseStalls);
+    }
+
+    // Not through the lookout, which waits for partitions that may be the very ones that are stuck.
+    private void RaiseStalls()
+    {
+        var found = stalls is null ? new AlertEntry() : ClusterIncidents.JudgeStalls(book.Watches, stalls, clock.Now());
+        stalls = null;
+        Write(Routing.Route(book, found, Policy, clock.Now()), () =>
+        {
+            AlertMeters.Raised(found.Alerts);
+            Send();
+        });
+    }
+
+    // Whether it is told already is asked only then: the look that is under way may end the trouble.
+    private void Hear(JobsToEvaluate news) => forLookout.Add(() =>
+    {
+        foreach (var (job, setback) in news.Jobs)
+            if (setback is not { IsExecution: true } || book.Watches.GetValueOrDefault(job.Value)?.Find(setback.Kind) is null) evaluator.Note(job, setback);
+    });
+
+    private void Look()
+    {
+        forLookout.ForEach(tell => tell());
+        forLookout.Clear();
+        looking = true;
+        var (watches, floor, cancel) = (book.Watches, book.Floor ?? since, life.Token);
+        _ = Task.Run(() => evaluator.LookAsync(watches, floor, cancel), cancel)
+            .PipeTo(Self, Self, success: found => new Looked(found, null), failure: e => new Looked(new AlertEntry(), e));
+    }
+
+    private void Raise(Looked look)
+    {
+        if (look.Failure is not (null or AskTimeoutException or SchedulerUnavailableException or OperationCanceledException))
+            Log.Error(look.Failure, "Jobs could not be looked at for alerts; it is tried again.");
+        Write(Routing.Route(book, look.Found, Policy, clock.Now()), () =>
+        {
+            AlertMeters.Raised(look.Found.Alerts);
+            looking = false;
+            if (look.Failure is null && evaluator.IsBehind) Look();
+            Send();
+        });
+    }
+
+    private void Send()
+    {
+        var due = Dispatch.Due(book, Policy, underWay, clock.Now());
+        Write(due, () =>
+        {
+            foreach (var delivery in due.Deliveries)
+            {
+                underWay.Add(delivery.Id);
+                var (message, cancel) = (book.MessageOf(delivery), life.Token);
+                _ = Task.Run(() => alerting.Post.SendAsync(message, cancel), cancel).PipeTo(
+                    Self, Self, receipt => new Tried(delivery, receipt), _ => new Tried(delivery, new Receipt(DeliveryState.Sending, "it was interrupted")));
+            }
+        });
+    }
+
+    private void Settle(Tried tried)
+    {
+        if (!underWay.Remove(tried.Delivery.Id)) return;
+        var settled = Dispatch.Settle(tried.Delivery, tried.Receipt, Policy, clock.Now());
+        AlertMeters.Tried(settled);
+        if (settled.State == DeliveryState.Failed) Log.Error("Channel {0} is not told \"{1}\": {2}", settled.Channel, settled.Title, settled.Detail);
+        Write(new AlertEntry { Deliveries = [settled] }, Send);
+    }
+
+    private void Answer(AlertEntry entry, IActorRef asker) => Write(entry, () =>
+    {
+        asker.Tell(AlertsShown.Of(Policy) with { Deliveries = entry.Deliveries });
+        Send();
+    });
+
+    private void Write(AlertEntry entry, Action then)
+    {
+        if (entry.IsEmpty)
+        {
+            then();
+            return;
+        }
+
+        Persist(entry, _ =>
+        {
+            book.Apply(entry);
+            meters.Note(book);
+            if (LastSequenceNr % SnapshotEvery == 0) SaveState(book.Whole);
+            then();
+        });
+    }
+
+    private sealed record Looked(AlertEntry Found, Exception? Failure) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+
+    private sealed record Tried(Delivery Delivery, Receipt Receipt) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+}

@@ -1,0 +1,135 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Alerts;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Alerts;
+
+/// <summary>
+/// Finds what has changed, for the keeper of alerts. It looks at jobs of which there is news, and in turn at those that are in trouble or have
+/// expectations; at no other. It is used by one at a time, and a look that fails loses nothing.
+/// </summary>
+internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock)
+{
+    private const int NewsInLook = 250, TurnsInLook = 2000, ReadsAtOnce = 8;
+
+    private static readonly TimeSpan NodesEvery = TimeSpan.FromSeconds(2);
+
+    // An alert without its output is better than none.
+    private static readonly TimeSpan HistoryWithin = TimeSpan.FromSeconds(8);
+
+    // A partition that has just begun does not know what has started until the executors have told it.
+    private static readonly TimeSpan LedgersWithin = TimeSpan.FromSeconds(10);
+
+    private static readonly TimeSpan FloorBehind = TimeSpan.FromHours(1);
+
+    private readonly ExpectedJobs expected = new(partitions, alerting.Client);
+    private readonly ClusterIncidents cluster = new();
+    private readonly HashSet<int> unscanned = [.. Enumerable.Range(0, partitions.Partitions)];
+    private readonly Dictionary<JobId, ImmutableArray<Setback>> news = [];
+    private readonly Queue<JobId> urgent = [];
+    private readonly Queue<JobId> turns = [];
+    private DateTimeOffset startsKnownAt;
+    private DateTimeOffset nodesAt;
+
+    public bool IsBehind => urgent.Count >= NewsInLook;
+
+    /// <summary>The partition has begun anew, and its last news may never have left it.</summary>
+    public void Rescan(int partition) => unscanned.Add(partition);
+
+    public void Note(JobId job, Setback? setback)
+    {
+        if (news.TryAdd(job, [])) urgent.Enqueue(job);
+        if (setback is not null && news[job].Length < JobState.LastKept) news[job] = news[job].Add(setback);
+    }
+
+    public async Task<AlertEntry> LookAsync(ImmutableDictionary<string, Watch> watches, DateTimeOffset floor, CancellationToken cancel)
+    {
+        await ScanAsync(floor, cancel);
+        if (turns.Count == 0)
+            foreach (var job in watches.Values.Where(w => w.IsOfJob && !w.Open.IsEmpty).Select(w => JobId.Of(w.Key)).Union(expected.Names)) turns.Enqueue(job);
+
+        var now = clock.Now();
+        var found = await JudgeJobsAsync([.. urgent.Take(NewsInLook).Union(turns.Take(TurnsInLook))], watches, floor, now, cancel);
+        if (now.Reaches(nodesAt, NodesEvery))
+        {
+            nodesAt = now + NodesEvery;
+            found.Add(cluster.JudgeNodes(watches, await alerting.Client().ListNodesAsync(cancel), alerting.Policy.NodeGrace, now));
+        }
+
+        var entry = AlertEntry.Of(found);
+        var alerts = entry.Alerts.ToArray();
+        await ReadAsync(Enumerable.Range(0, alerts.Length).Select(Explaining), cancel);
+
+        for (var i = 0; i < NewsInLook && urgent.TryDequeue(out var job); i++) news.Remove(job);
+        for (var i = 0; i < TurnsInLook && turns.Count > 0; i++) turns.Dequeue();
+        var isThrough = urgent.Count == 0 && turns.Count == 0;
+        return entry with { Alerts = [.. alerts], Floor = isThrough && now - floor > 2 * FloorBehind ? now - FloorBehind : null };
+
+        Func<CancellationToken, Task> Explaining(int i) => async patience => alerts[i] = await WithOutputAsync(alerts[i], patience);
+    }
+
+    private async Task ScanAsync(DateTimeOffset floor, CancellationToken cancel)
+    {
+        foreach (var index in unscanned.ToList())
+        {
+            foreach (var job in await partitions.ScanAsync(index, floor, cancel)) Note(job, null);
+            unscanned.Remove(index);
+            startsKnownAt = clock.Now() + LedgersWithin;
+        }
+    }
+
+    private async Task<List<AlertEntry>> JudgeJobsAsync(
+        List<JobId> names, ImmutableDictionary<string, Watch> watches, DateTimeOffset floor, DateTimeOffset now, CancellationToken cancel)
+    {
+        var sights = await partitions.ReadAsync(names, cancel);
+        await ReadAsync(expected.Reads(sights.Values, now), cancel);
+        var gone = names.FindAll(name => !sights.ContainsKey(name));
+        gone.ForEach(expected.Forget);
+        List<AlertEntry> found = [new() { Forgotten = [.. gone.Select(name => name.Value).Where(watches.ContainsKey)] }];
+        foreach (var sight in sights.Values)
+        {
+            var job = await expected.CompleteAsync(sight, now, cancel) with { Setbacks = news.GetValueOrDefault(sight.Name, []) };
+            if (!now.Reaches(startsKnownAt, LedgersWithin) && sight.Runs.Any(run => run.Length is null && run.Delay > TimeSpan.Zero))
+                job = job with { Runs = [] };
+            found.Add(JobIncidents.Judge(job, watches.GetValueOrDefault(job.Name.Value), floor, now));
+        }
+
+        return found;
+    }
+
+    private async Task<Alert> WithOutputAsync(Alert alert, CancellationToken cancel)
+    {
+        if (alert.Kind is not (AlertKind.Failed or AlertKind.Lost or AlertKind.TooLong or AlertKind.TooShort)) return alert;
+        var run = await alerting.Client().FindExecutionAsync(ExecutionId.Parse(alert.Execution), cancel);
+        if (run?.Attempts.MaxBy(a => (a.Result?.Outcome == run.Outcome, a.Id.Number)) is not { } attempt) return alert;
+        var output = attempt.Output ?? "";
+        if (attempt.State == AttemptState.Running)
+        {
+            var written = await alerting.Client().ReadOutputAsync(attempt.Id, 0, cancel).ToListAsync(cancel);
+            output = string.Concat(written.Select(part => part.Text));
+        }
+
+        return alert with { Node = attempt.Id.Node, Output = AlertWords.LastLines(output, alerting.Policy.OutputLines) };
+    }
+
+    private async Task ReadAsync(IEnumerable<Func<CancellationToken, Task>> reads, CancellationToken cancel)
+    {
+        if (reads.ToList() is not { Count: > 0 } all) return;
+        using var patience = new CancellationTokenSource(HistoryWithin, clock);
+        var options = new ParallelOptions { MaxDegreeOfParallelism = ReadsAtOnce, CancellationToken = cancel };
+        await Parallel.ForEachAsync(all, options, async (read, _) =>
+        {
+            try
+            {
+                if (!patience.IsCancellationRequested) await read(patience.Token);
+            }
+            catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
+            {
+                // That the history does not answer is an alert of its own.
+            }
+        });
+    }
+}

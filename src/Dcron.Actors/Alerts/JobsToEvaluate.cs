@@ -1,0 +1,25 @@
+using Akka.Actor;
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Alerts;
+
+/// <summary>A partition to the keeper of alerts, of what is durable: look at these jobs. Successes are no news.</summary>
+internal sealed record JobsToEvaluate(List<(JobId Job, Setback? Setback)> Jobs) : INoSerializationVerificationNeeded
+{
+    /// <summary>Null: there is none.</summary>
+    public static JobsToEvaluate? Of(IReadOnlyList<JobEvent> events)
+    {
+        JobsToEvaluate? news = null;
+        for (var i = 0; i < events.Count; i++)
+        {
+            var setback = Setback.Of(events[i]);
+            if (setback is not null || (events[i] is JobEvent.Put put && put.Definition.Expect != Expectations.None))
+                (news ??= new JobsToEvaluate([])).Jobs.Add((events[i].Job, setback));
+        }
+
+        return news;
+    }
+}

@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Alerts;
+
+/// <summary>Asks the partitions of this node's scheduler how jobs stand. They answer between two rounds, from what is durable.</summary>
+internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, TimeSpan timeout)
+{
+    // Little enough that what is due does not wait for it.
+    private const int ScanAtOnce = 2000;
+
+    private const int MaxDownstream = 20;
+
+    public int Partitions => partitions.Count;
+
+    /// <summary>Those of them that exist, with their open runs.</summary>
+    public async Task<Dictionary<JobId, JobAlertFacts>> ReadAsync(IEnumerable<JobId> jobs, CancellationToken cancel)
+    {
+        var parts = await Task.WhenAll(jobs.Distinct().GroupBy(job => job.PartitionOf(partitions.Count)).Select(part => AskAsync(
+            part.Key,
+            (partition, now) => part.Select(partition.Jobs.Find).Where(job => job is { Deleted: false }).Select(job => Of(job!, partition, now)).ToList(),
+            cancel)));
+        return parts.SelectMany(part => part).ToDictionary(job => job.Name);
+    }
+
+    /// <summary>The jobs of a partition of which something is expected, or for which something has gone wrong since then.</summary>
+    public async Task<List<JobId>> ScanAsync(int index, DateTimeOffset since, CancellationToken cancel)
+    {
+        List<JobId> found = [];
+        for (JobId? after = null; ;)
+        {
+            var jobs = await AskAsync(index, (partition, _) => partition.Jobs.After(after, ScanAtOnce).ToList(), cancel);
+            found.AddRange(
+                from job in jobs
+                where job.Definition.Expect != Expectations.None || job.Last.Any(end => end.At > since && Setback.Of(end) is not null)
+                select job.Name);
+            if (jobs.Count <= ScanAtOnce) return found;
+            after = jobs[^1].Name;
+        }
+    }
+
+    private static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
+    {
+        IsPaused = job.Pause is not null,
+        Downstream = Downstream(job.Name, partition),
+        Runs = job.Definition.Expect == Expectations.None || partition.Quarantine.FaultOf(job.Name) is not null
+            ? []
+            : [.. JobViews.OpenOf(job, partition, now).Where(open => !job.IsOrphan(open.Id)).Select(open => RunTimes.Of(open, job.Definition, now))],
+    };
+
+    private static ImmutableArray<string> Downstream(JobId job, Partition partition)
+    {
+        if (!partition.Followers.ContainsKey(job)) return [];
+        List<JobId> found = [job];
+        for (var i = 0; i < found.Count; i++)
+            found.AddRange([.. partition.Followers.GetValueOrDefault(found[i], []).Except(found).Take(MaxDownstream + 1 - found.Count)]);
+        return [.. found.Skip(1).Select(name => name.Value)];
+    }
+
+    private async Task<T> AskAsync<T>(int index, Func<Partition, DateTimeOffset, T> read, CancellationToken cancel)
+    {
+        Func<IActorRef, object> query = asker => new PartitionQuery((partition, now) => new Answer<T>(read(partition, now)), asker);
+        return (await partitions[index].Ask<Answer<T>>(query, timeout, cancel)).Value;
+    }
+
+    private sealed record Answer<T>(T Value) : INoSerializationVerificationNeeded;
+}

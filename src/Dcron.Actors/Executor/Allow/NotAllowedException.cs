@@ -1,4 +1,0 @@
-namespace Dcron.Actors.Executor.Allow;
-
-/// <summary>The node's settings forbid an attempt; the message names the setting and what it does not allow.</summary>
-internal sealed class NotAllowedException(string message) : Exception(message);

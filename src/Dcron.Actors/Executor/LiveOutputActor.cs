@@ -1,0 +1,92 @@
+using System.Collections.Concurrent;
+using Akka.Actor;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Output;
+
+namespace Dcron.Actors.Executor;
+
+/// <summary>
+/// Tells clients what the attempts on this node write while they run; a child of the executor, with a mailbox of its own. A reader asks for
+/// one part after the other, so a slow one holds up nobody and finds the middle left out. Holds only the buffers that somebody reads, and
+/// those for a moment longer than their attempts last; when it dies, its readers ask again.
+/// </summary>
+internal sealed class LiveOutputActor : UntypedActor
+{
+    public const string Name = "output";
+
+    /// <summary>A reader who waits has an answer by then, be it empty.</summary>
+    public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
+
+    /// <summary>Bytes in one part, which must stay well below the frame size of remoting.</summary>
+    private const int MaxBytes = 64 * 1024;
+
+    // What is written in small pieces is gathered: each answer is a message.
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan ReaderIsGoneAfter = TimeSpan.FromSeconds(30);
+
+    private readonly ConcurrentDictionary<AttemptId, OutputBuffer> running;
+    private readonly TimeProvider clock;
+    private readonly WakeTimer timer;
+    private readonly Dictionary<AttemptId, (OutputBuffer Output, DateTimeOffset AskedAt)> read = [];
+    private readonly List<Reader> waiting = [];
+
+    /// <param name="running">The output of what runs now.</param>
+    public LiveOutputActor(ConcurrentDictionary<AttemptId, OutputBuffer> running, TimeProvider clock)
+    {
+        (this.running, this.clock) = (running, clock);
+        timer = new WakeTimer(clock, Self);
+    }
+
+    protected override void PostStop() => timer.Dispose();
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case AskOutput m: Answer(m); break;
+            case Wake: Look(); break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    private void Answer(AskOutput asked)
+    {
+        var now = clock.GetUtcNow();
+        if ((running.GetValueOrDefault(asked.Attempt) ?? read.GetValueOrDefault(asked.Attempt).Output) is { } output) read[asked.Attempt] = (output, now);
+        var answer = Read(asked);
+        if (asked.Wait && answer is { Here: true, Ended: false, Part: null }) waiting.Add(new Reader(asked, Sender, now + LongestWait));
+        else Sender.Tell(answer);
+        SetTimer(now);
+    }
+
+    private void Look()
+    {
+        var now = clock.GetUtcNow();
+        waiting.RemoveAll(reader =>
+        {
+            var answer = Read(reader.Asked);
+            if (answer is { Here: true, Ended: false, Part: null } && now < reader.Until) return false;
+            reader.Asker.Tell(answer);
+            return true;
+        });
+        foreach (var (attempt, (_, askedAt)) in read)
+            if (now - askedAt >= ReaderIsGoneAfter) read.Remove(attempt);
+        SetTimer(now);
+    }
+
+    private OutputRead Read(AskOutput asked)
+    {
+        if (!read.TryGetValue(asked.Attempt, out var known)) return OutputRead.Nothing;
+        // Asked first: after its end nothing is written any more.
+        var ended = !running.ContainsKey(asked.Attempt);
+        var part = known.Output.Read(asked.Offset, MaxBytes, ended);
+        var written = known.Output.Written;
+        return new OutputRead(Here: true, ended && (part is null || part.Next >= written), written, part);
+    }
+
+    private void SetTimer(DateTimeOffset now) => timer.At(waiting.Count > 0 ? now + LookEvery : read.Count > 0 ? now + ReaderIsGoneAfter : null);
+
+    private sealed record Reader(AskOutput Asked, IActorRef Asker, DateTimeOffset Until);
+}

@@ -1,0 +1,83 @@
+using Akka.Configuration;
+using Akka.Configuration.Hocon;
+using Dcron.Runners.Policy;
+
+namespace Dcron.Actors.Executor;
+
+/// <summary>Reads <see cref="RunnerOptions"/> from HOCON.</summary>
+public static class RunnerSettings
+{
+    private const string Section = "dcron.executor";
+    private const string TrustFolder = "trust", OwnCertificate = "dcron.trust.certificate";
+
+    // Not the whole data folder: under systemd jobs start in it.
+    private static readonly string[] WithKeys = [TrustFolder, "keys", "store", "node.conf"];
+
+    // Closing a second descriptor of a database would also release SQLite's locks on it.
+    private static readonly string[] Databases = ["journal.db", "journal.db-wal", "journal.db-shm", "history.db", "history.db-wal", "history.db-shm"];
+
+    // A certificate's file may hold its key, too.
+    private static readonly string[] KeySettings =
+    [
+        OwnCertificate, "dcron.trust.key", "dcron.http.tls.certificate", "dcron.http.tls.key",
+        "akka.persistence.etcd.tls.certificate-file", "akka.persistence.etcd.tls.key-file",
+    ];
+
+    private static readonly string[] Signals = ["traces", "metrics", "logs"];
+
+    private static readonly string[] ConnectionStrings =
+    [
+        "dcron.postgresql.connection-string", "akka.persistence.journal.sql.connection-string", "akka.persistence.snapshot-store.sql.connection-string",
+        "dcron.history.connection-string",
+    ];
+
+    public static RunnerOptions Read(Config config)
+    {
+        var (own, data) = (config.GetConfig(Section), config.GetString("dcron.data-dir", ""));
+        var limits = own.GetConfig("limits");
+        return new RunnerOptions
+        {
+            Allow = Entries(own, "allow").ToDictionary(list => list.Key, list => own.GetStringList($"allow.{list.Key}").ToArray()),
+            AllowByLabel = [.. Entries(own, "allow-by-label").Select(label => (label.Key.Trim('"'), ListsIn(label.Value)))],
+            ProtectedPaths = [.. ProtectedPaths(config, data)],
+            PrivateOutputFiles = own.GetBoolean("private-output-files"),
+            InheritEnvironment = [.. own.GetStringList("inherit-environment")],
+            CredentialVariables = [.. CredentialVariables(config)],
+            SecretsFolder = Path.Combine(data, own.GetString("secrets-dir")),
+            SecretRules = [.. Entries(own, "secrets").Select(rule => (rule.Key, rule.Value.GetStringList().ToArray()))],
+            SecretsRequireRule = own.GetBoolean("secrets-require-rule"),
+            Limits = new(limits.GetByteSize("memory") ?? 0, limits.GetInt("cpu-percent"), limits.GetTimeSpan("cpu-time"), limits.GetInt("processes")),
+            Cgroup = limits.GetString("cgroup"),
+        };
+    }
+
+    private static IEnumerable<KeyValuePair<string, HoconValue>> Entries(Config config, string path) =>
+        config.GetConfig(path) is { IsEmpty: false } section ? section.AsEnumerable() : [];
+
+    private static IReadOnlyDictionary<string, string[]> ListsIn(HoconValue section) =>
+        section.GetObject()?.Items.ToDictionary(list => list.Key, list => list.Value.GetStringList().ToArray()) ?? [];
+
+    private static IEnumerable<string> ProtectedPaths(Config config, string data)
+    {
+        var hasKeys = config.GetString(OwnCertificate, "").Length > 0 || (data.Length > 0 && Directory.Exists(Path.Combine(data, TrustFolder)));
+        var named = KeySettings.Select(key => config.GetString(key, "")).Where(file => file.Length > 0);
+        return (hasKeys ? WithKeys : []).Concat(Databases).Select(name => Path.Combine(data, name)).Concat(named);
+    }
+
+    private static List<string> CredentialVariables(Config config)
+    {
+        List<string> credentials = [];
+        // With all signals off, these variables are meant for the jobs.
+        if (Signals.Any(signal => config.GetBoolean($"dcron.telemetry.{signal}", true)))
+            credentials.AddRange(["OTEL_EXPORTER_OTLP_*HEADERS", "OTEL_EXPORTER_OTLP_*CLIENT_KEY"]);
+        if (ConnectionStrings.Any(key => IsPostgreSqlWithoutPassword(config.GetString(key, "")))) credentials.AddRange(["PGPASSWORD", "PGPASSFILE"]);
+        return credentials;
+    }
+
+    // Npgsql then takes the password from the environment.
+    private static bool IsPostgreSqlWithoutPassword(string connectionString)
+    {
+        var keys = connectionString.Split(';').Select(part => part.Split('=')[0].Trim().ToUpperInvariant()).ToList();
+        return keys.Exists(key => key is "HOST" or "SERVER") && !keys.Exists(key => key is "PASSWORD" or "PWD" or "PSW");
+    }
+}

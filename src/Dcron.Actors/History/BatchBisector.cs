@@ -1,0 +1,58 @@
+using System.Text;
+using Dcron.Core.Executions;
+
+namespace Dcron.Actors.History;
+
+/// <summary>The store works, but does not take one of the records: repeating it is of no use, and the others must not wait for it.</summary>
+public sealed class RecordRefusedException(string message, Exception inner) : Exception(message, inner);
+
+/// <summary>
+/// Writes what a store takes of a batch. Where it refuses, halves are tried, down to the record that is to blame: that one is written
+/// without its output, or set aside.
+/// </summary>
+internal static class BatchBisector
+{
+    /// <returns>What became of each record that was refused, in words; mostly nothing.</returns>
+    public static async Task<IReadOnlyList<string>> WriteAsync(IExecutionStore store, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips, CancellationToken cancel)
+    {
+        try
+        {
+            await store.WriteAsync(attempts, skips, cancel);
+            return [];
+        }
+        catch (RecordRefusedException e)
+        {
+            if (attempts.Count + skips.Count > 1) return await HalvesAsync(store, attempts, skips, cancel);
+            return [attempts.Count == 1 ? await WithoutOutputAsync(store, attempts[0], e.Message, cancel) : $"The skip of {skips[0].Job} through {skips[0].Through:u} is not in the history. {e.Message}"];
+        }
+    }
+
+    private static async Task<IReadOnlyList<string>> HalvesAsync(IExecutionStore store, IReadOnlyList<AttemptRecord> attempts, IReadOnlyList<SkipRecord> skips, CancellationToken cancel)
+    {
+        var (some, few) = ((attempts.Count + 1) / 2, skips.Count / 2);
+        return
+        [
+            .. await WriteAsync(store, [.. attempts.Take(some)], [.. skips.Take(few)], cancel),
+            .. await WriteAsync(store, [.. attempts.Skip(some)], [.. skips.Skip(few)], cancel),
+        ];
+    }
+
+    private static async Task<string> WithoutOutputAsync(IExecutionStore store, AttemptRecord refused, string why, CancellationToken cancel)
+    {
+        var bare = refused with
+        {
+            Output = "",
+            OutputCut = refused.OutputCut + Encoding.UTF8.GetByteCount(refused.Output),
+            Result = refused.Result with { Reason = "output left out: the history refused it" },
+        };
+        try
+        {
+            await store.WriteAsync([bare], [], cancel);
+            return $"{refused.Id} is in the history without its output. {why}";
+        }
+        catch (RecordRefusedException e)
+        {
+            return $"{refused.Id} is not in the history. {e.Message}";
+        }
+    }
+}

@@ -1,0 +1,35 @@
+using Akka.Actor;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Remoting;
+
+namespace Dcron.Actors.Links.Dialling;
+
+/// <summary>A scheduler node as a linked executor has it, over all its lines there. What is told to it while there is none is lost, as in remoting.</summary>
+internal sealed class GatewayEndpoint(ActorSystem system, string address)
+{
+    private readonly ActorPath root = new RootActorPath(ClusterPeers.AddressAt(new Address("akka.tcp", system.Name), address));
+
+    public string Address => address;
+
+    public LinkConnection? Line { get; set; }
+
+    /// <summary>On this line.</summary>
+    public bool IsAdmitted { get; set; }
+
+    public bool IsDialled { get; set; }
+
+    /// <summary>Why there is no line.</summary>
+    public string? Trouble { get; set; }
+
+    public IActorRef Hub => field ??= Make(Lane.Hub);
+
+    public IActorRef History => field ??= Make(Lane.History);
+
+    private IActorRef Scheduler => field ??= Make(Lane.Scheduler);
+
+    /// <summary>Who speaks on a lane.</summary>
+    public IActorRef On(Lane lane) => lane switch { Lane.Hub => Hub, Lane.Scheduler => Scheduler, Lane.History => History, _ => Make(lane) };
+
+    private ForwardingRef Make(Lane lane) => new(system, root / $"{lane}", (message, _) => Line?.Send(message, lane));
+}

@@ -1,0 +1,142 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Cluster.Tools.PublishSubscribe;
+using Akka.Event;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.ClusterState;
+using Dcron.Core.Links;
+using Dcron.Core.Membership;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Updates;
+
+namespace Dcron.Actors.Links;
+
+/// <summary>
+/// Keeps the roll of linked executors; a child of the scheduler. Asks the hubs each second, lets <see cref="ExecutorRegistration"/> decide, and tells hubs and
+/// scheduler what is durable. One that starts anew counts every silence and every warrant from zero.
+/// </summary>
+internal sealed class ExecutorRegistryActor : ClusterStateActor
+{
+    private const int SnapshotEvery = 50;
+
+    private readonly Cluster cluster = Cluster.Get(Context.System);
+    private readonly Dictionary<Incarnation, IActorRef> hubs = [];
+    private readonly HashSet<Incarnation> toldWhole = [];
+    private readonly long term;
+    private readonly IActorRef scheduler;
+    private readonly Func<MemberList?> list;
+    private readonly TimeProvider clock;
+    private readonly ExecutorRegistration call;
+    private readonly WakeTimer timer;
+    private readonly long began;
+
+    /// <param name="list">The latest list of scheduler nodes; null: the cluster keeps none.</param>
+    public ExecutorRegistryActor(long term, IActorRef scheduler, Func<MemberList?> list, TimeSpan lease, TimeProvider clock)
+        : base("links", term)
+    {
+        (this.term, this.scheduler, this.list, this.clock) = (term, scheduler, list, clock);
+        call = new ExecutorRegistration(new Incarnation(cluster.SelfUniqueAddress.Uid), term, lease, LinkHosting.PatienceOf(Context.System));
+        timer = new WakeTimer(clock, Self);
+        began = clock.GetTimestamp();
+    }
+
+    private IEnumerable<Member> SchedulerNodes => cluster.State.Members.Where(m => m.HasRole(NodeRoles.Scheduler));
+
+    protected override void PostStop()
+    {
+        timer.Dispose();
+        base.PostStop();
+    }
+
+    protected override bool Recover(object entry)
+    {
+        if (entry is not RegistryChange change) return false;
+        call.Apply(change);
+        return true;
+    }
+
+    protected override void Enter()
+    {
+        scheduler.Tell(new RegistryPersisted(call.Roll, []));
+        SaveIfDue();
+        Ask();
+    }
+
+    protected override bool Take(object message)
+    {
+        switch (message)
+        {
+            case Wake: call.Tick(); Ask(); return true;
+            case ConnectionsReport m: Note(m); return true;
+            default: return false;
+        }
+    }
+
+    private void Ask()
+    {
+        toldWhole.Clear();
+        TellHubs(new RegistryChange(call.Roll.Version, call.Roll.Version, [], [], []));
+        timer.At(clock.Now().AddSeconds(1));
+    }
+
+    private void TellHubs(RegistryChange change)
+    {
+        foreach (var member in SchedulerNodes.Where(m => NodeRoles.KnowsLinks(m.Roles)))
+        {
+            var hub = Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.HubName);
+            hub.Tell(new RegistryUpdate(ProcessOf(member), term, change));
+        }
+    }
+
+    private void Note(ConnectionsReport told)
+    {
+        hubs[told.From] = Sender;
+        if (told.Version == 0 && call.Roll.Version > 0 && toldWhole.Add(told.From)) Sender.Tell(new RegistryUpdate(told.From, term, call.Roll.Whole()));
+        // One that gossip has dropped confirms for as long as it finds itself on the list.
+        var withoutHub = SchedulerNodes.Where(m => !NodeRoles.KnowsLinks(m.Roles)).Select(ProcessOf);
+        call.Await(SchedulerNodes.Select(ProcessOf).Concat(list()?.Members.Select(m => m.Process) ?? []).Except(withoutHub));
+        call.Note(told);
+        foreach (var (node, hub) in call.TakeRoutes()) scheduler.Tell(new LinkRouted(node, hub is { } by ? hubs[by] : null));
+        if (call.Decide(clock.GetElapsedTime(began), list()?.Number ?? 0) is not { } step) return;
+        Persist(step.Change, change =>
+        {
+            var before = call.Roll;
+            call.Apply(change);
+            scheduler.Tell(new RegistryPersisted(call.Roll, step.Ends));
+            TellHubs(change);
+            Publish(before, step);
+            SaveIfDue();
+        });
+    }
+
+    private void Publish(ExecutorRegistry before, RegistryStep step)
+    {
+        List<Update> updates = [];
+        var (ends, bars) = (step.Ends.ToDictionary(end => end.Process), step.Change.Barred.ToDictionary(bar => bar.Process, bar => bar.Why));
+        foreach (var process in bars.Keys.Union(ends.Keys))
+        {
+            if (before.Barred.ContainsKey(process) || !before.Nodes.TryGetValue(process, out var node)) continue;
+            if (ends.GetValueOrDefault(process) is { HasLeft: true }) Log.Info("Node {0} ({1}) is gone.", node.Name, node.Address);
+            else Log.Warning("Node {0} is taken out of the cluster: {1}.", node.Name, bars.GetValueOrDefault(process, "it has crashed"));
+            updates.Add(new Update.NodeGone(clock.Now(), node.Name, node.Address));
+        }
+
+        foreach (var node in step.Change.Added.Where(n => !bars.ContainsKey(n.Process)))
+        {
+            Log.Info("Node {0} ({1}) is up, by a link.", node.Name, node.Address);
+            updates.Add(new Update.NodeUp(clock.Now(), node.Name, node.Address));
+        }
+
+        if (updates.Count > 0) DistributedPubSub.Get(Context.System).Mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([.. updates])));
+    }
+
+    private void SaveIfDue()
+    {
+        if (LastSequenceNr % SnapshotEvery == 0 && call.Roll.Version > 0) SaveState(call.Roll.Whole());
+    }
+
+    private static Incarnation ProcessOf(Member member) => new(member.UniqueAddress.Uid);
+}

@@ -1,0 +1,39 @@
+using Akka.Actor;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Remoting;
+using Dcron.Actors.Trust;
+using Dcron.Core.Links;
+
+namespace Dcron.Actors.Links.Hub;
+
+// Certificates. The keeper hears which each executor has; what it decides they hear from here.
+internal sealed partial class GatewayActor
+{
+    private TrustExcerpts? excerpts;
+
+    private TrustExcerpts ExcerptsOf(NodeTrust trust) =>
+        excerpts = excerpts?.Version == trust.Present.Cluster.Version ? excerpts : new TrustExcerpts(trust.Present.Cluster);
+
+    private void OnTrustReport(LinkConnection line, TrustReport report)
+    {
+        if (settings.Trust is not { } trust) return;
+        if (report.Version < trust.Present.Cluster.Version) line.Send(ExcerptsOf(trust).For(report.Node));
+        else neighbours.Scheduler.Tell(report, ActorRefs.NoSender);
+    }
+
+    // Not within the actor: thousands of certificates take a while, and pulses must not wait.
+    private void OnTrustChanged()
+    {
+        var (open, told, hub) = (lines.Keys.ToList(), ExcerptsOf(settings.Trust!), Self);
+        _ = Task.Run(() =>
+        {
+            foreach (var line in open)
+            {
+                line.Send(told.For(line.Peer.Tls!.Peer.Name));
+                if (!line.Peer.Tls.IsTrusted) hub.Tell(new Broken(line, "its certificate is not trusted any more"), ActorRefs.NoSender);
+            }
+        });
+    }
+
+    private sealed record TrustChanged;
+}

@@ -1,0 +1,232 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Event;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Remoting;
+using Dcron.Actors.Settings;
+using Dcron.Core.Executor;
+using Dcron.Core.Links;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Actors.Links.Hub;
+
+/// <summary>
+/// Where linked executors dial in, one on each scheduler node at /user/hub. Has a copy of the roll, confirms the warrants of those on it, carries
+/// their messages, and tells the scheduler whom it hears. It decides nothing: when it dies its lines close, and all is said again.
+/// </summary>
+internal sealed partial class GatewayActor : UntypedActor
+{
+    /// <summary>So many callers of the largest size fit a message.</summary>
+    private const int MaxCalls = 200;
+
+    /// <summary>News waits so long for more: telling it takes a walk through the roll.</summary>
+    private static readonly TimeSpan Gather = TimeSpan.FromMilliseconds(50);
+
+    private static readonly ImmutableArray<string> Roles = [NodeRoles.Executor];
+
+    private readonly Cluster cluster = Cluster.Get(Context.System);
+    private readonly ILoggingAdapter log = Context.GetLogger();
+    private readonly LinkTimeouts patience = LinkHosting.PatienceOf(Context.System);
+    private readonly Dictionary<Incarnation, ExecutorSession> callers = [];
+    private readonly Dictionary<Incarnation, Bar> downed = [];
+    private readonly DcronSettings settings;
+    private readonly GatewayDependencies neighbours;
+    private readonly TimeProvider clock;
+    private readonly IBootClock boot;
+    private readonly Incarnation self;
+    private readonly RefusalLog refusals;
+    private readonly WakeTimer everySecond;
+    private readonly ITimer soon;
+    private readonly EventHandler onTrust;
+    private HashSet<string?> memberNames = [];
+    private IActorRef keeper = ActorRefs.Nobody;
+    private ExecutorRegistry roll = ExecutorRegistry.Empty;
+    private GatewayView view;
+    private long term;
+    private bool isBehind;
+    private bool hasNews;
+
+    public GatewayActor(DcronSettings settings, GatewayDependencies neighbours, TimeProvider clock, IBootClock boot)
+    {
+        (this.settings, this.neighbours, this.clock, this.boot) = (settings, neighbours, clock, boot);
+        var actor = Self;
+        self = new Incarnation(cluster.SelfUniqueAddress.Uid);
+        refusals = new RefusalLog(log, clock);
+        everySecond = new WakeTimer(clock, actor);
+        soon = clock.CreateTimer(_ => actor.Tell(new NewsDue(), ActorRefs.NoSender), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        onTrust = (_, _) => actor.Tell(new TrustChanged(), ActorRefs.NoSender);
+        view = GatewayViewBuilder.Of(cluster, term, roll);
+    }
+
+    protected override void PreStart()
+    {
+        cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+        settings.Trust?.Changed += onTrust;
+        everySecond.At(clock.Now());
+    }
+
+    protected override void PostStop()
+    {
+        cluster.Unsubscribe(Self);
+        settings.Trust?.Changed -= onTrust;
+        everySecond.Dispose();
+        soon.Dispose();
+        foreach (var line in lines.Keys) line.Dispose();
+    }
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            // From lines.
+            case Heard m: OnHeard(m); break;
+            case PeerSocket m: Open(m); break;
+            case Broken m: OnBroken(m); break;
+            case PortShown m: m.Caller.Port = m.Port; break;
+            case PortProbed m: OnProbed(m); break;
+
+            // From the scheduler and from clients.
+            case OrderBatch m: Pass(m.To, m.Term, m); break;
+            case Hello m: Pass(m.To, m.Term, m); break;
+            case RegistryUpdate m: Take(m); break;
+            case AskLinked m: Ask(m); break;
+            case DownNodes m: Down(m); break;
+
+            // From this node.
+            case Pulse m: OnWord(m); break;
+            case Wake: Tick(); break;
+            case NewsDue: TellNews(); break;
+            case ClusterEvent.IMemberEvent: NoteNews(); break;
+            case TrustChanged: OnTrustChanged(); break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    private void Take(RegistryUpdate told)
+    {
+        if (told.To != self || told.Term < term) return;
+        var before = (roll, term);
+        (keeper, term, roll) = (Sender, told.Term, told.Change.Version > roll.Version ? roll.With(told.Change) : roll);
+        isBehind = roll.Version < told.Change.Version;
+        if (before != (roll, term))
+        {
+            Look();
+            foreach (var caller in callers.Values) Judge(caller);
+            foreach (var process in downed.Keys.Where(p => !roll.Nodes.ContainsKey(p)).ToList()) downed.Remove(process);
+            NoteNews();
+        }
+
+        TellKeeper();
+    }
+
+    private void Tick()
+    {
+        foreach (var line in lines.Keys) line.Tick(patience.Broken);
+        foreach (var (process, caller) in callers)
+        {
+            if (caller.Line is not null || roll.Nodes.ContainsKey(process)) continue;
+            callers.Remove(process);
+            clocks.Forget(process);
+        }
+
+        if (unanswered.Count > 0) AskWord();
+        Look();
+        TellDirectory();
+        everySecond.At(clock.Now().AddSeconds(1));
+    }
+
+    // At gossip: executors hear whose word they need.
+    private void Look()
+    {
+        memberNames = [.. cluster.State.Members.Select(m => NodeRoles.NameOf(m.Roles))];
+        var seen = GatewayViewBuilder.Of(cluster, term, roll);
+        if (GatewayViewBuilder.AreAlike(seen, view)) return;
+        view = seen;
+        foreach (var line in lines.Keys.ToList()) Greet(line);
+    }
+
+    private void NoteNews()
+    {
+        if (!hasNews) soon.Change(Gather, Timeout.InfiniteTimeSpan);
+        hasNews = true;
+    }
+
+    private void TellNews()
+    {
+        hasNews = false;
+        Look();
+        TellDirectory();
+        TellKeeper();
+    }
+
+    private void TellKeeper()
+    {
+        var calls = callers.Values.Where(caller => caller is { Line: not null, IsAdmitted: false }).Select(caller => caller.Call).Take(MaxCalls);
+        var absent = roll.Nodes.Keys.Where(process => HeardOf(process) is null).Select(AbsenceOf);
+        keeper.Tell(new ConnectionsReport(self, isBehind ? 0 : roll.Version, [.. calls], [.. absent], [.. downed.Values]));
+    }
+
+    private void TellDirectory() => neighbours.Directory.Tell(new LinkedNodes(term, [.. roll.Admitted.Values.Select(ViewOf)]));
+
+    private NodeView ViewOf(LinkedNode node)
+    {
+        var caller = callers.GetValueOrDefault(node.Process);
+        var (pulse, status) = (caller?.LastPulse, HeardOf(node.Process) is null ? "unreachable" : "up");
+        return new NodeView(node.Name, node.Address, Roles, node.Tags, status, pulse?.Armed, pulse?.Running, pulse?.Queued, caller?.ClockOffset)
+        {
+            IsLinked = true,
+            Version = node.Version,
+            MaxRunning = pulse?.Capacity,
+            InheritsAllVariables = pulse is { InheritsAllVariables: true },
+            Disagreement = node.Warrant == settings.Warrant ? null : $"its dcron.executor.warrant is {DurationText.Format(node.Warrant)}, "
+                + $"but {DurationText.Format(settings.Warrant)} on {settings.NodeName}; set it alike on all of them",
+        };
+    }
+
+    private ExecutorSession? HeardOf(Incarnation process) =>
+        callers.TryGetValue(process, out var caller) && caller.IsAdmitted && caller.Line?.Quiet <= patience.Silent ? caller : null;
+
+    private void Pass(Incarnation to, long ofTerm, object order)
+    {
+        if (ofTerm != term || !callers.TryGetValue(to, out var caller) || !caller.IsAdmitted) return;
+        caller.Scheduler = Sender;
+        try
+        {
+            caller.Line?.Send(order, Lane.Scheduler);
+        }
+        catch (Exception e)
+        {
+            // No reason to lose the lines of all others.
+            refusals.Warn($"{order.GetType().Name} for node {caller.Call.Node.Name} cannot be written: {e.Message}");
+        }
+    }
+
+    private void Ask(AskLinked asked)
+    {
+        var node = roll.Admitted.GetValueOrDefault(asked.Node);
+        if (node is not null && HeardOf(node.Process) is { } caller) caller.Ask(asked.Question, Sender);
+        else if (asked.IsPassedOn) return;
+        else if (node is null && asked.Question is AskOutput) Sender.Tell(OutputRead.Nothing);
+        else foreach (var hub in new ClusterPeers(Context.System).Hubs()) hub.Tell(asked with { IsPassedOn = true }, Sender);
+    }
+
+    // Told again until it is in the journal, also to the next scheduler.
+    private void Down(DownNodes asked)
+    {
+        foreach (var name in asked.Nodes)
+            if (roll.Admitted.TryGetValue(name, out var node)) downed[node.Process] = new Bar(node.Process, asked.Why);
+        NoteNews();
+    }
+
+    private sealed record NewsDue;
+}
+
+/// <summary>The actors of its node that a hub speaks with.</summary>
+/// <param name="Scheduler">The singleton's proxy.</param>
+/// <param name="Membership">Null: the node keeps no list.</param>
+internal sealed record GatewayDependencies(IActorRef Directory, ICanTell History, IActorRef Scheduler, IActorRef? Membership);

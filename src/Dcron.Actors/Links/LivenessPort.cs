@@ -1,0 +1,75 @@
+using System.Buffers.Binary;
+using System.Net;
+using System.Net.Sockets;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Links;
+
+/// <summary>
+/// The port that a linked executor holds while it lives, so that a crash closes it. It reads nothing, and only shows whose it is: behind NAT or a
+/// firewall it may refuse all along, and then that proves nothing.
+/// </summary>
+internal sealed class LivenessPort : IDisposable
+{
+    private static readonly TimeSpan AnswersWithin = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan AcceptAgainAfter = TimeSpan.FromMilliseconds(100);
+
+    private readonly TcpListener listener;
+
+    public LivenessPort(IPEndPoint bound, Incarnation process, TimeProvider clock)
+    {
+        listener = new TcpListener(bound);
+        listener.Start();
+        _ = AnswerAsync(SignOf(process), clock);
+    }
+
+    public int Number => ((IPEndPoint)listener.LocalEndpoint).Port;
+
+    /// <summary>Whether that process answers there. Nothing is sent.</summary>
+    public static async Task<bool> IsOfAsync(Incarnation process, IPEndPoint port, TimeProvider clock)
+    {
+        using var patience = new CancellationTokenSource(AnswersWithin, clock);
+        try
+        {
+            using var client = new TcpClient(port.AddressFamily);
+            await client.ConnectAsync(port, patience.Token);
+            var said = new byte[sizeof(int)];
+            await client.GetStream().ReadExactlyAsync(said, patience.Token);
+            return said.SequenceEqual(SignOf(process));
+        }
+        catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
+
+    public void Dispose() => listener.Dispose();
+
+    // Half of its number: who knows all of it could say that it was its predecessor.
+    private static byte[] SignOf(Incarnation process)
+    {
+        var sign = new byte[sizeof(int)];
+        BinaryPrimitives.WriteInt32LittleEndian(sign, (int)(process.Value >> 32));
+        return sign;
+    }
+
+    private async Task AnswerAsync(byte[] sign, TimeProvider clock)
+    {
+        while (true)
+        {
+            try
+            {
+                using var caller = await listener.AcceptSocketAsync();
+                await caller.SendAsync(sign);
+            }
+            catch (SocketException)
+            {
+                await Task.Delay(AcceptAgainAfter, clock);
+            }
+            catch (InvalidOperationException)
+            {
+                return;
+            }
+        }
+    }
+}

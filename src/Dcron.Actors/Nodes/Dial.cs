@@ -1,0 +1,57 @@
+using System.Globalization;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using Dcron.Actors.Remoting;
+using Dcron.Actors.Trust;
+using Dcron.Core.Links;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Nodes;
+
+/// <summary>What came of dialling an address.</summary>
+internal abstract record Dial(string Address)
+{
+    private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan GreetedWithin = TimeSpan.FromSeconds(10);
+
+    public sealed record Answered(string Address, LinkConnection Line, GatewayView View) : Dial(Address);
+
+    /// <param name="HungUp">Something listens there that takes no link of this node.</param>
+    public sealed record Failed(string Address, string Why, bool HungUp) : Dial(Address);
+
+    /// <param name="address">As host:port.</param>
+    public static async Task<Dial> ToAsync(string address, NodeTrust? trust, TimeProvider clock, CancellationToken stop)
+    {
+        using var patience = new CancellationTokenSource(ConnectWithin, clock);
+        await using var stopping = stop.Register(patience.Cancel);
+        IDisposable? opened = null;
+        try
+        {
+            var colon = address.LastIndexOf(':');
+            var (host, socket) = (address[..colon].Trim('[', ']'), new Socket(SocketType.Stream, ProtocolType.Tcp));
+            opened = socket;
+            await socket.ConnectAsync(host, int.Parse(address.AsSpan(colon + 1), CultureInfo.InvariantCulture), patience.Token);
+            patience.CancelAfter(GreetedWithin);
+            var peer = new PeerSocket(socket, trust);
+            opened = peer;
+            if (peer.Tls is { } tls) await tls.DialAsync(host, patience.Token);
+            var line = new LinkConnection(peer);
+            opened = line;
+            if (peer.Tls?.Peer.Has(NodeRoles.Scheduler) == false) throw new AuthenticationException("its certificate lacks the role scheduler");
+            await peer.Stream.WriteAsync(LinkConnection.Opening.ToArray(), patience.Token);
+            var view = (await line.ReadAsync(cancel: patience.Token)).Message as GatewayView ?? throw new InvalidDataException("it does not greet");
+            return view.Self != address || peer.Tls?.Names(host) != false
+                ? new Answered(address, line, view)
+                : throw new AuthenticationException($"its certificate does not name its host {host}");
+        }
+        catch (Exception e)
+        {
+            opened?.Dispose();
+            var hungUp = opened is LinkConnection && e is not OperationCanceledException;
+            var why = e is OperationCanceledException ? "no answer"
+                : hungUp && e is IOException ? "it hangs up: it is no scheduler node that takes links, or its log says why it refuses this node"
+                : e.Message;
+            return new Failed(address, why, hungUp);
+        }
+    }
+}

@@ -1,0 +1,13 @@
+using Akka.Actor;
+
+namespace Dcron.Actors.Primitives;
+
+/// <summary>Stands in for an actor beyond a link: what it is told goes to a function, on the teller's thread. It never leaves its node.</summary>
+internal sealed class ForwardingRef(ActorSystem system, ActorPath path, Action<object, IActorRef> pass) : MinimalActorRef
+{
+    public override ActorPath Path => path;
+
+    public override IActorRefProvider Provider => ((ExtendedActorSystem)system).Provider;
+
+    protected override void TellInternal(object message, IActorRef sender) => pass(message, sender);
+}

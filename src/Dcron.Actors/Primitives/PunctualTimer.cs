@@ -1,0 +1,62 @@
+namespace Dcron.Actors.Primitives;
+
+/// <summary>A timer with a thread of its own. Those of the runtime go by the kernel's coarse clock, and so are up to 4 ms late on Linux.</summary>
+internal sealed class PunctualTimer : ITimer
+{
+    private readonly object gate = new();
+    private readonly TimeProvider clock;
+    private readonly Action ring;
+    private long due = long.MaxValue;
+    private bool disposed;
+
+    public PunctualTimer(TimeProvider clock, Action ring)
+    {
+        (this.clock, this.ring) = (clock, ring);
+        new Thread(Run) { IsBackground = true, Name = "dcron-starts" }.UnsafeStart();
+    }
+
+    /// <param name="period">It rings once for each change, so this must be infinite.</param>
+    public bool Change(TimeSpan dueTime, TimeSpan period)
+    {
+        ArgumentOutOfRangeException.ThrowIfNotEqual(period, Timeout.InfiniteTimeSpan);
+        lock (gate)
+        {
+            var before = due;
+            due = dueTime == Timeout.InfiniteTimeSpan ? long.MaxValue : clock.GetTimestamp() + (long)(dueTime.TotalSeconds * clock.TimestampFrequency);
+            // For a later time it may sleep on, and looks again when it wakes.
+            if (due < before) Monitor.Pulse(gate);
+            return !disposed;
+        }
+    }
+
+    public void Dispose()
+    {
+        lock (gate)
+        {
+            disposed = true;
+            Monitor.Pulse(gate);
+        }
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    private void Run()
+    {
+        while (Wait()) ring();
+    }
+
+    private bool Wait()
+    {
+        lock (gate)
+        {
+            while (!disposed && clock.GetTimestamp() is var now && now < due)
+                Monitor.Wait(gate, due == long.MaxValue ? Timeout.Infinite : (int)Math.Ceiling(clock.GetElapsedTime(now, due).TotalMilliseconds));
+            due = long.MaxValue;
+            return !disposed;
+        }
+    }
+}

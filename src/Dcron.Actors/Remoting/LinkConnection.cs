@@ -1,0 +1,154 @@
+using System.Buffers.Binary;
+using System.Text;
+using System.Threading.Channels;
+using Dcron.Actors.Wire;
+
+namespace Dcron.Actors.Remoting;
+
+/// <summary>
+/// The connection between a linked executor and one hub. A frame is the length of its body, its lane and its manifest, in four bytes each, and then
+/// the body; one without a manifest only shows life. Any thread may send.
+/// </summary>
+internal sealed class LinkConnection : IDisposable
+{
+    private const int HeadBytes = 12;
+    private const int MaxBodyBytes = 4 << 20;
+    private const int MaxWaitingBytes = 32 << 20;
+
+    /// <summary>Most frames are read by one call, and thousands of lines stay small.</summary>
+    private const int ReadBytes = 512;
+
+    private static readonly byte[] SignOfLife = new byte[HeadBytes];
+    private static readonly TimeSpan FlushWithin = TimeSpan.FromSeconds(2);
+
+    private readonly Channel<byte[]> waiting = Channel.CreateUnbounded<byte[]>(new() { SingleReader = true });
+    private readonly TaskCompletionSource closed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly byte[] head = new byte[HeadBytes];
+    private readonly BufferedStream input;
+    private int waitingBytes;
+    private int quiet;
+    private int idle;
+
+    public LinkConnection(PeerSocket peer)
+    {
+        (Peer, input) = (peer, new BufferedStream(peer.Stream, ReadBytes));
+        _ = Task.Run(WriteAsync);
+    }
+
+    /// <summary>What an executor says first. Where remoting expects a length, this is none that a frame may have.</summary>
+    public static ReadOnlySpan<byte> Opening => "link"u8;
+
+    public PeerSocket Peer { get; }
+
+    /// <summary>Seconds between the executor's pulses.</summary>
+    public int Pace { get; set; } = 1;
+
+    /// <summary>Seconds since anything came, less those in which nothing was to be expected.</summary>
+    public int Quiet => quiet - (Pace - 1);
+
+    public void Send(object message, Lane lane = Lane.Hub)
+    {
+        var row = WireTable.ByType[message.GetType()];
+        var body = row.Write(message);
+        var frame = new byte[HeadBytes + body.Length];
+        BinaryPrimitives.WriteInt32LittleEndian(frame, body.Length);
+        BinaryPrimitives.WriteInt32LittleEndian(frame.AsSpan(4), (int)lane);
+        Encoding.ASCII.GetBytes(row.Manifest, frame.AsSpan(8, 4));
+        body.CopyTo(frame, HeadBytes);
+        Queue(frame);
+    }
+
+    /// <summary>The next message. Those of a later release are left out.</summary>
+    /// <param name="role">The peer's: what that may not send is not read.</param>
+    /// <exception cref="InvalidDataException">It does not keep to the protocol.</exception>
+    public async ValueTask<(object Message, Lane Lane)> ReadAsync(string? role = null, CancellationToken cancel = default)
+    {
+        while (true)
+        {
+            await FillAsync(head, cancel);
+            var length = BinaryPrimitives.ReadUInt32LittleEndian(head);
+            if (length > MaxBodyBytes) throw new InvalidDataException($"it sends a frame of {length} bytes");
+            var body = new byte[length];
+            await FillAsync(body, cancel);
+            if (!WireTable.ByManifest.TryGetValue(Encoding.ASCII.GetString(head.AsSpan(8).TrimEnd((byte)0)), out var row)) continue;
+            if (role is not null && !WireSenders.Roles[row.Type].Contains(role)) throw new InvalidDataException($"no {role} may send {row.Type.Name}");
+            try
+            {
+                return (row.Read(body), (Lane)BinaryPrimitives.ReadInt32LittleEndian(head.AsSpan(4)));
+            }
+            catch (Exception e)
+            {
+                throw new InvalidDataException($"its {row.Type.Name} cannot be read: {e.Message}", e);
+            }
+        }
+    }
+
+    /// <summary>A second has passed.</summary>
+    /// <param name="brokenAfter">So many quiet ones close it.</param>
+    public void Tick(int brokenAfter)
+    {
+        Interlocked.Increment(ref quiet);
+        if (Quiet > brokenAfter) Dispose();
+        else if (Interlocked.Increment(ref idle) > Pace) Queue(SignOfLife);
+    }
+
+    /// <summary>Sends what waits, if the peer takes it soon.</summary>
+    public async Task CloseAsync(TimeProvider clock)
+    {
+        waiting.Writer.TryComplete();
+        await closed.Task.WaitAsync(FlushWithin, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        Dispose();
+    }
+
+    public void Dispose()
+    {
+        waiting.Writer.TryComplete();
+        if (closed.TrySetResult()) Peer.Dispose();
+    }
+
+    // Nothing is left out in the middle: on a new line each side says again what matters.
+    private void Queue(byte[] frame)
+    {
+        idle = 0;
+        if (Interlocked.Add(ref waitingBytes, frame.Length) > MaxWaitingBytes) Dispose();
+        else waiting.Writer.TryWrite(frame);
+    }
+
+    private async ValueTask FillAsync(Memory<byte> rest, CancellationToken cancel)
+    {
+        while (!rest.IsEmpty)
+        {
+            var read = await input.ReadAsync(rest, cancel);
+            if (read == 0) throw new EndOfStreamException("It has hung up.");
+            rest = rest[read..];
+            quiet = 0;
+        }
+    }
+
+    private async Task WriteAsync()
+    {
+        try
+        {
+            await foreach (var frame in waiting.Reader.ReadAllAsync())
+            {
+                await Peer.Stream.WriteAsync(frame);
+                Interlocked.Add(ref waitingBytes, -frame.Length);
+            }
+
+            Peer.EndSending();
+        }
+        catch (Exception)
+        {
+            // The reader finds the end too, after the peer's last words.
+            waiting.Writer.TryComplete();
+        }
+    }
+}
+
+/// <summary>With whom on the scheduler's side a frame is spoken. A number above zero is that of a client's question. A wire contract.</summary>
+internal enum Lane
+{
+    History = -2,
+    Scheduler = -1,
+    Hub = 0,
+}

@@ -1,0 +1,101 @@
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Wire;
+using Dcron.Actors.Wire.Frames;
+using Dcron.Core.Executor;
+using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
+
+namespace Dcron.Actors.Remoting;
+
+/// <summary>A member as gossip has it.</summary>
+/// <param name="Roles">As <see cref="NodeRoles"/> encodes them.</param>
+internal sealed record KnownMember(NodeProcessId Process, IReadOnlyCollection<string> Roles);
+
+/// <summary>Decides what the peer of one connection may be and say, by its certificate. Each answer is why not, or null where it may.</summary>
+/// <param name="process">Who it said that it is when the connection began.</param>
+internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process)
+{
+    private readonly string actors = $"{process.Address}/";
+
+    public NodeProcessId Process => process;
+
+    // Such a node has the keys of the cluster and the store: there is nothing to keep from it.
+    private bool IsScheduler => peer.Has(NodeRoles.Scheduler);
+
+    /// <summary>Whatever member has its address or its incarnation must be what its certificate says.</summary>
+    public string? RefuseAmong(IEnumerable<KnownMember> members)
+    {
+        foreach (var (known, roles) in members)
+        {
+            if (known.Address != process.Address && known.Incarnation != process.Incarnation) continue;
+            if (NodeRoles.NameOf(roles) is var name && name != peer.Name) return $"it takes the place of node {name}, which is still a member";
+            if (RefuseRoles(roles) is { } why) return why;
+        }
+
+        return null;
+    }
+
+    public string? Refuse(Frame.Delivery delivery, IEnumerable<KnownMember> members) => delivery.Content switch
+    {
+        Content.Join join when RefuseRoles(join.Roles) is { } why => why,
+        _ when IsScheduler => null,
+
+        // The answer would reach a third node as the word of this one.
+        _ when delivery.Sender is { } sender && !IsOwn(sender) => "its sender is an actor of another node",
+        Content.Message message => Refuse(message, members),
+        Content.Join join => RefuseUnlessOwn(join.Process == process),
+        Content.OfProcess said => RefuseUnlessOwn(said.Process == process),
+        Content.OfActor said => RefuseUnlessOwn(IsOwn(said.Path)),
+        Content.Routine => null,
+        _ => Lacks([NodeRoles.Scheduler]),
+    };
+
+    private string? RefuseRoles(IReadOnlyCollection<string> roles)
+    {
+        if (peer.SharedPrefix() is not null) return "its certificate is a shared one, which is for linked executors; set dcron.node.connection = link there";
+        var names = roles.Select(role => NodeRoles.NameOf([role])).OfType<string>().ToList();
+        if (names is not [var name] || name != peer.Name) return $"it calls itself '{string.Join("', '", names)}'; set dcron.node.name = {peer.Name} there";
+        return NodeRoles.PartsOf(roles).Except(peer.Roles).FirstOrDefault() is { } role
+            ? $"it plays the role {role}, which its certificate lacks; take that out of its akka.cluster.roles"
+            : null;
+    }
+
+    private string? Refuse(Content.Message message, IEnumerable<KnownMember> members)
+    {
+        var needed = WireSenders.Roles[message.Row.Type];
+        if (!needed.Any(peer.Has)) return Lacks(needed);
+        try
+        {
+            return RefuseUnlessOwn(IsOfItself(message.Row.Read(message.Body.ToArray()), peer.Name, process.Incarnation, other => NameOf(other, members)));
+        }
+        catch (Exception e)
+        {
+            return $"it cannot be read: {e.Message}";
+        }
+    }
+
+    private static string? NameOf(Incarnation other, IEnumerable<KnownMember> members) =>
+        members.Where(known => known.Process.Incarnation == other).Select(known => NodeRoles.NameOf(known.Roles) ?? "").FirstOrDefault();
+
+    /// <summary>Whether a message speaks of that node and its process alone.</summary>
+    /// <param name="nameOf">The node of a process; null: it is not in the cluster.</param>
+    public static bool IsOfItself(object message, string node, Incarnation own, Func<Incarnation, string?> nameOf) => message switch
+    {
+        ReportBatch m => m.From == own && m.Reports.All(report => report.Attempt.Node == node),
+        RecordAttempts m => m.From == own && m.Records.All(record => record.Id.Node == node),
+        LedgerReport m => m.From == own && m.Entries.All(entry => entry.Id.Node == node) && m.Predecessors.All(earlier => (nameOf(earlier) ?? node) == node),
+        PulseRequest m => m.From == own && m.Node == node,
+        TrustReport m => m.Node == node,
+        OrdersTaken m => m.From == own,
+        DrainNotice m => m.From == own,
+        AskMembership m => m.From == own,
+        PortRefused m => m.By == own,
+        _ => true,
+    };
+
+    private bool IsOwn(string actor) => actor.StartsWith(actors, StringComparison.Ordinal);
+
+    private static string? RefuseUnlessOwn(bool isOwn) => isOwn ? null : "it speaks for another node";
+
+    private static string Lacks(string[] roles) => $"its certificate lacks the role {string.Join(" or ", roles)}";
+}

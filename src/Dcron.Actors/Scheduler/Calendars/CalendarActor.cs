@@ -1,0 +1,174 @@
+using Akka.Actor;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.ClusterState;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Actors.Scheduler.Calendars;
+
+/// <summary>
+/// Keeps the calendars of the cluster. Takes one change at a time: records it, tells it to every partition until each has recorded it too,
+/// and then answers. Planning does not need it: should it die, partitions go on with the calendars that they have recorded.
+/// </summary>
+internal sealed class CalendarActor : ClusterStateActor
+{
+    private const int MaxWaiting = 100;
+    private const int SnapshotAfterEntries = 20;
+
+    private readonly IReadOnlyList<IActorRef> partitions;
+    private readonly TimeProvider clock;
+    private readonly WakeTimer repeat;
+    private readonly Queue<(CalendarCommand Command, IActorRef Asker)> waiting = new();
+    private readonly Acknowledgements recorded;
+    private CalendarCatalogue catalogue = CalendarCatalogue.Empty;
+    private IActorRef? asker;
+    private CalendarDeletion? deletion;
+    private int entriesSinceSnapshot;
+
+    public CalendarActor(long term, IReadOnlyList<IActorRef> partitions, TimeProvider clock)
+        : base("calendars", term)
+    {
+        (this.partitions, this.clock) = (partitions, clock);
+        recorded = new Acknowledgements(partitions.Count);
+        repeat = new WakeTimer(clock, Self);
+    }
+
+    protected override void PostStop()
+    {
+        repeat.Dispose();
+        base.PostStop();
+    }
+
+    protected override bool Recover(object entry)
+    {
+        if (entry is not CalendarEntry change) return false;
+        Apply(change);
+        return true;
+    }
+
+    protected override void Enter()
+    {
+        Save();
+        TellAll();
+    }
+
+    protected override bool Take(object message)
+    {
+        switch (message)
+        {
+            case CalendarCommand m: Take(m, Sender); return true;
+            case FindCalendar m: Sender.Tell(new CalendarFound(catalogue.Find(m.Calendar))); return true;
+            case ListCalendars: Sender.Tell(new CalendarsListed([.. catalogue.All.Values.Select(CalendarSummary.Of)])); return true;
+            case PartitionUp m: recorded.AskAgain(m.Index); TellDue(); return true;
+            case CalendarsRecorded m: recorded.Note(m.Partition, m.Version, m.Unreached); SetTimer(); return true;
+            case CalendarUsers m: OnUsers(m); return true;
+            case Wake: TellDue(); return true;
+            default: return false;
+        }
+    }
+
+    private void Take(CalendarCommand command, IActorRef from)
+    {
+        if (asker is null) Begin(command, from);
+        else if (waiting.Count < MaxWaiting) waiting.Enqueue((command, from));
+        else from.Tell(new CalendarReply.Refused($"{waiting.Count} other changes of calendars wait already; try again in a moment"));
+    }
+
+    private void Begin(CalendarCommand command, IActorRef from)
+    {
+        var decision = CalendarRules.Decide(catalogue, command);
+        if (decision.Reply is { } reply)
+        {
+            from.Tell(reply);
+            return;
+        }
+
+        asker = from;
+        if (command is CalendarCommand.Delete delete)
+        {
+            deletion = new CalendarDeletion(delete.Calendar, partitions.Count);
+            TellDue();
+        }
+        else if (decision.Put is { } calendar)
+        {
+            Record(new CalendarEntry(catalogue.Version + 1, [calendar], []), decision.Change);
+        }
+        else
+        {
+            // What changes nothing may be the repetition of a change that not every partition has recorded.
+            AnswerWhenRecorded(decision.Change);
+        }
+    }
+
+    private void Record(CalendarEntry entry, JobChange change) => Persist(entry, e =>
+    {
+        Apply(e);
+        TellAll();
+        AnswerWhenRecorded(change);
+        if (entriesSinceSnapshot >= SnapshotAfterEntries) Save();
+    });
+
+    private void Save()
+    {
+        entriesSinceSnapshot = 0;
+        SaveState(CalendarEntry.Of(catalogue));
+    }
+
+    private void Apply(CalendarEntry entry)
+    {
+        catalogue = entry.ApplyTo(catalogue);
+        entriesSinceSnapshot++;
+    }
+
+    private void AnswerWhenRecorded(JobChange change) => recorded.WhenAll(unreached => Answer(new CalendarReply.Accepted(change, unreached)));
+
+    private void OnUsers(CalendarUsers users)
+    {
+        if (deletion is not { } asked || asked.Calendar != users.Calendar) return;
+        asked.Note(users);
+        if (asked.Next is not null) return;
+        deletion = null;
+        if (asked.Refusal is { } refusal)
+        {
+            // Told again, partitions let jobs name the calendar again.
+            TellAll();
+            Answer(new CalendarReply.Refused(refusal));
+        }
+        else
+        {
+            Record(new CalendarEntry(catalogue.Version + 1, [], [asked.Calendar]), JobChange.Deleted);
+        }
+    }
+
+    private void Answer(CalendarReply reply)
+    {
+        asker.Tell(reply);
+        asker = null;
+        while (asker is null && waiting.TryDequeue(out var next)) Begin(next.Command, next.Asker);
+    }
+
+    private void TellAll()
+    {
+        recorded.Ask(catalogue.Version);
+        TellDue();
+    }
+
+    private void TellDue()
+    {
+        var (now, told) = (clock.Now(), new CalendarsUpdate(catalogue, Self));
+        foreach (var partition in recorded.TakeDue(now))
+        {
+            partitions[partition].Tell(told);
+            // With that its jobs may name every calendar there is, also the one that is about to go.
+            deletion?.AskAgain(partition);
+        }
+
+        foreach (var partition in deletion?.TakeDue(now) ?? []) partitions[partition].Tell(new AskCalendarUsers(deletion!.Calendar, Self));
+        SetTimer();
+    }
+
+    private void SetTimer() => repeat.At(Instants.Earliest(recorded.Next, deletion?.Next));
+}

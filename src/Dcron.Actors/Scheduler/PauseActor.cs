@@ -1,0 +1,127 @@
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.ClusterState;
+using Dcron.Actors.Wire;
+using Dcron.Core.Backups;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Scheduler;
+
+/// <summary>
+/// Keeps the pauses of a label's jobs and of all jobs, and ends those whose time has come. What it has recorded it tells to every partition
+/// until each has recorded it too; whoever asked is answered when they have and nothing that was armed can start any more.
+/// </summary>
+internal sealed class PauseActor : ClusterStateActor
+{
+    /// <summary>All pauses travel in the scheduler's status, and the rest of that message needs room too.</summary>
+    private const int MaxBytes = MessageSize.MaxBytes - MessageSize.BatchBytes;
+
+    private readonly IActorRef scheduler;
+    private readonly IReadOnlyList<IActorRef> partitions;
+    private readonly Func<SetPause?> initialPause;
+    private readonly TimeProvider clock;
+    private readonly WakeTimer timer;
+    private readonly Acknowledgements followed;
+    private PauseRules rules = PauseRules.None;
+
+    /// <param name="initialPause">A pause of all jobs to record before the partitions hear any rules. The scheduler gets the answer.</param>
+    public PauseActor(long term, IActorRef scheduler, IReadOnlyList<IActorRef> partitions, Func<SetPause?> initialPause, TimeProvider clock)
+        : base("pauses", term)
+    {
+        (this.scheduler, this.partitions, this.initialPause, this.clock) = (scheduler, partitions, initialPause, clock);
+        followed = new Acknowledgements(partitions.Count);
+        timer = new WakeTimer(clock, Self);
+    }
+
+    protected override void PostStop()
+    {
+        timer.Dispose();
+        base.PostStop();
+    }
+
+    protected override bool Recover(object entry)
+    {
+        if (entry is not PauseRules recorded) return false;
+        rules = recorded;
+        return true;
+    }
+
+    protected override void Enter()
+    {
+        SaveState(rules);
+        if (initialPause() is not { } asked) TellAll();
+        else if (rules.Find(PauseRule.AllJobs) is { Until: null } existing) Answer(scheduler, JobChange.None, existing);
+        else Set(asked, scheduler);
+    }
+
+    protected override bool Take(object message)
+    {
+        switch (message)
+        {
+            case SetPause m: Set(m, Sender); return true;
+            case LiftPause m: Lift(m); return true;
+            case ReadBackup: Sender.Tell(new BackupPage { Pauses = rules.Rules }); return true;
+            case PausesFollowed m: followed.Note(m.Index, m.Version, m.Unreached); SetTimer(); return true;
+            case PartitionUp m: followed.AskAgain(m.Index); TellDue(); return true;
+            case Wake: LiftOver(); TellDue(); return true;
+            default: return false;
+        }
+    }
+
+    private void Set(SetPause asked, IActorRef asker)
+    {
+        var known = rules.Find(PauseRule.IdOf(asked.Label));
+        var at = asked.At ?? known?.At ?? clock.Now();
+        var rule = new PauseRule(asked.Label, asked.Reason, asked.By, at, asked.Until) { ByAdministrator = asked.ByAdministrator };
+        if (rule == known) Answer(asker, JobChange.None, rule);
+        else if (!Fits(rule)) asker.Tell(new JobReply.Refused($"The pauses of labels would exceed {MaxBytes} bytes together. Lift some of them first."));
+        else Change(rules.With(rule), asker, known is null ? JobChange.Created : JobChange.Updated, rule);
+    }
+
+    // The pause of all jobs is the emergency stop, so it is never refused.
+    private bool Fits(PauseRule rule) => rule.Label is null || MessageSize.OfMessage(rules.With(rule)) <= Math.Max(MaxBytes, MessageSize.OfMessage(rules));
+
+    private void Lift(LiftPause asked)
+    {
+        if (rules.Find(asked.Id) is { } rule) Change(rules.Without(asked.Id), Sender, JobChange.Deleted, rule);
+        else Answer(Sender, JobChange.None, rule: null);
+    }
+
+    private void LiftOver()
+    {
+        var now = clock.Now();
+        if (rules.Rules.FirstOrDefault(r => r.Until <= now) is { } over) Change(rules.Without(over.Id), ActorRefs.Nobody, JobChange.Deleted, over);
+    }
+
+    private void Change(PauseRules next, IActorRef asker, JobChange change, PauseRule rule) => Persist(next, _ =>
+    {
+        rules = next;
+        Log.Info(change == JobChange.Deleted ? "The pause of {0} is over." : "Paused: {0}.", rule.Covers);
+        Answer(asker, change, rule);
+    });
+
+    // Also where nothing changed: the request may repeat one whose revocations are not answered yet.
+    private void Answer(IActorRef asker, JobChange change, PauseRule? rule)
+    {
+        TellAll();
+        followed.WhenAll(unreached => asker.Tell(new PauseAnswer(change, rule, unreached)));
+    }
+
+    private void TellAll()
+    {
+        scheduler.Tell(rules);
+        followed.Ask(rules.Version);
+        TellDue();
+    }
+
+    private void TellDue()
+    {
+        foreach (var partition in followed.TakeDue(clock.Now())) partitions[partition].Tell(new FollowPauses(rules, Self));
+        SetTimer();
+    }
+
+    private void SetTimer() => timer.At(Instants.Earliest(rules.Rules.Min(r => r.Until), followed.Next));
+}

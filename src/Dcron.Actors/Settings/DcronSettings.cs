@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+using Akka.Configuration;
+using Dcron.Actors.Alerts;
+using Dcron.Actors.Telemetry;
+using Dcron.Actors.Trust;
+using Dcron.Actors.Upgrades;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Rules;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Actors.Settings;
+
+/// <summary>The keys under <c>dcron</c> that the actors read; what each means is said in reference.conf.</summary>
+public sealed record DcronSettings
+{
+    public required string NodeName { get; init; }
+    public required TimeSpan DrainTimeout { get; init; }
+    public required int Partitions { get; init; }
+    public required TimeSpan ArmAhead { get; init; }
+    public required TimeSpan NoNodeGrace { get; init; }
+    public required TimeSpan RevocationTimeout { get; init; }
+    public required int SnapshotAfterEvents { get; init; }
+    public required TimeSpan Warrant { get; init; }
+    public required int MaxRunning { get; init; }
+    public required int OutputLimit { get; init; }
+    public required TimeSpan HistoryMaxAge { get; init; }
+    public int HistoryPackAbove { get; init; }
+    public TimeSpan TrashMaxAge { get; init; } = TimeSpan.FromDays(30);
+    public required TimeSpan ClientTimeout { get; init; }
+    public required bool DeathCertificate { get; init; }
+    public required TimeSpan DoubtGrace { get; init; }
+    public TimeSpan StallAfter { get; init; } = TimeSpan.FromSeconds(30);
+    public required OrphanPolicy Orphans { get; init; }
+
+    /// <summary>False: <see cref="MaxRunning"/> is the default.</summary>
+    public bool MaxRunningIsConfigured { get; init; }
+
+    /// <summary>Null: a share of <see cref="MaxRunning"/>.</summary>
+    public int? ReservedSlots { get; init; }
+
+    /// <summary>Takes <see cref="MaxRunning"/>; gives null if the open file limit need not be watched.</summary>
+    public Func<int, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.Measure;
+
+    /// <summary>Where an executor keeps what it has started; null: nowhere, since no data folder is set.</summary>
+    public string? StartsFile { get; init; }
+    public SlotLimits Limits { get; init; } = SlotLimits.None;
+    public RunawayLimits Runaway { get; init; } = RunawayLimits.Off;
+
+    /// <summary>
+    /// This node has an actor <see cref="Dcron.Actors.Nodes.ClusterPeers.MembershipName"/>: a list in the store that it shares says which scheduler nodes
+    /// belong.
+    /// </summary>
+    public bool KeepsList { get; init; }
+
+    /// <summary>This node has an actor <see cref="Dcron.Actors.Nodes.ClusterPeers.HubName"/>, where executors dial in.</summary>
+    public bool TakesLinks { get; init; }
+
+    /// <summary>Its certificate, and whose it believes; null: it is a node of an open cluster.</summary>
+    public NodeTrust? Trust { get; init; }
+
+    /// <summary>Where a store rollback is recorded until a scheduler has taken it over; null: no data folder is set.</summary>
+    public RollbackFile? RollbackFile { get; init; }
+
+    /// <summary>The latest known store rollback. The scheduler sets it for its partitions.</summary>
+    internal StoreRollback? Rollback { get; init; }
+
+    /// <summary>The term begins with a pause of all jobs. The scheduler sets it for its partitions.</summary>
+    internal bool StartsPaused { get; init; }
+
+    /// <summary>Who is told of troubles; null: nobody, and none are looked for.</summary>
+    public Alerting? Alerts { get; init; }
+
+    /// <summary>Whether the store may get what an earlier release cannot read; null: it may.</summary>
+    public FormatGate? Formats { get; init; }
+
+    /// <summary>What people call the cluster.</summary>
+    public string ClusterName { get; init; } = "dcron";
+
+    /// <summary>Where other nodes of the cluster may be, each as host:port. To be read anew whenever they are missed, and only then.</summary>
+    public ImmutableArray<string> Seeds { get => FindSeeds is null ? field : [.. field.Union(FindSeeds())]; init; } = [];
+
+    /// <summary>Gives at once the seeds that were last found, and has them looked for again; null: they are only set.</summary>
+    public Func<ImmutableArray<string>>? FindSeeds { get; init; }
+
+    /// <summary>Null: no execution is traced.</summary>
+    public ExecutionTraces? Traces { get; init; }
+
+    /// <summary>This node has an actor <see cref="Dcron.Actors.Nodes.ClusterPeers.NotifierName"/>, which tells others of executions.</summary>
+    public bool Notifies { get; init; }
+
+    /// <summary>The defaults: this assembly's commented reference.conf.</summary>
+    public static Config Reference { get; } = ConfigurationFactory.FromResource("Dcron.Actors.reference.conf", typeof(DcronSettings).Assembly);
+
+    /// <param name="config">The whole configuration, <see cref="Reference"/> included.</param>
+    public static DcronSettings From(Config config) => new()
+    {
+        NodeName = config.GetString("dcron.node.name"),
+        DrainTimeout = config.GetTimeSpan("dcron.node.drain-timeout"),
+        Partitions = config.GetInt("dcron.scheduler.partitions"),
+        ArmAhead = config.GetTimeSpan("dcron.scheduler.arm-ahead"),
+        NoNodeGrace = config.GetTimeSpan("dcron.scheduler.no-node-grace"),
+        RevocationTimeout = config.GetTimeSpan("dcron.scheduler.revocation-timeout"),
+        SnapshotAfterEvents = config.GetInt("dcron.scheduler.snapshot-after-events"),
+        Warrant = config.GetTimeSpan("dcron.executor.warrant"),
+        MaxRunning = NumberOrAuto(config, "dcron.executor.max-running") ?? ExecutorCapacity.DefaultLimit,
+        MaxRunningIsConfigured = NumberOrAuto(config, "dcron.executor.max-running") is not null,
+        ReservedSlots = NumberOrAuto(config, "dcron.executor.reserved-slots"),
+        OutputLimit = (int)(config.GetByteSize("dcron.executor.output-limit") ?? 262_144),
+        HistoryMaxAge = config.GetTimeSpan("dcron.history.max-age"),
+        HistoryPackAbove = config.GetInt("dcron.history.pack-above"),
+        TrashMaxAge = config.GetTimeSpan("dcron.trash.max-age"),
+        ClientTimeout = config.GetTimeSpan("dcron.client.timeout"),
+        Runaway = new RunawayLimits(config.GetInt("dcron.scheduler.runaway.factor"), config.GetInt("dcron.scheduler.runaway.floor")),
+        Limits = new SlotLimits(config.GetInt("dcron.limits.cluster"), LabelLimits(config)),
+        DeathCertificate = config.GetBoolean("dcron.cluster.death-certificate"),
+        StallAfter = config.GetTimeSpan("dcron.scheduler.stall-after"),
+        DoubtGrace = config.GetTimeSpan("dcron.scheduler.doubt-grace"),
+        TakesLinks = config.GetStringList("akka.cluster.roles", []) is var roles && roles.Contains(NodeRoles.Scheduler) && NodeRoles.KnowsLinks(roles),
+        ClusterName = config.GetString("dcron.cluster.name"),
+        Orphans = Enum.Parse<OrphanPolicy>(config.GetString("dcron.executor.orphans"), ignoreCase: true),
+        RollbackFile = RollbackFile.Of(config.GetString("dcron.data-dir"), config.GetString("dcron.node.name")),
+        StartsFile = config.GetString("dcron.data-dir") is { Length: > 0 } folder ? Path.Combine(folder, $"{config.GetString("dcron.node.name")}.starts") : null,
+    };
+
+    private static int? NumberOrAuto(Config config, string key) => config.GetString(key) == "auto" ? null : config.GetInt(key);
+
+    private static ImmutableArray<(JobLabel, int)> LabelLimits(Config config)
+    {
+        if (config.GetConfig("dcron.limits.labels") is not { IsEmpty: false } section) return [];
+        return [.. from entry in section.AsEnumerable()
+                   let text = entry.Key.Trim('"')
+                   let label = JobLabel.TryParse(text, out var read) ? read : throw new ConfigurationException($"dcron.limits.labels: '{text}' is not name=value, such as \"pool=db\" = 4.")
+                   select (label, entry.Value.GetInt())];
+    }
+}

@@ -1,0 +1,50 @@
+using System.Text.Json;
+
+namespace Dcron.Actors.Settings;
+
+/// <summary>A store rollback that no scheduler has taken over yet.</summary>
+/// <param name="CatchUp">The operator wants the missing window to run by each job's misfire policy.</param>
+/// <param name="Paused">The operator wants all jobs paused before anything runs.</param>
+public sealed record RollbackNotice(DateTimeOffset At, bool CatchUp, bool Paused);
+
+/// <summary>Keeps a <see cref="RollbackNotice"/> in the data folder across the restart that follows a rollback.</summary>
+public sealed record RollbackFile(string Path)
+{
+    /// <summary>Null: no data folder is set.</summary>
+    public static RollbackFile? Of(string? dataDir, string node) =>
+        string.IsNullOrEmpty(dataDir) ? null : new RollbackFile(System.IO.Path.Combine(dataDir, $"{node}.rollback"));
+
+    /// <summary>Null: there is none. An unreadable file counts as the safest notice: no catch-up, and paused.</summary>
+    public RollbackNotice? Read()
+    {
+        if (!File.Exists(Path)) return null;
+        try
+        {
+            if (JsonSerializer.Deserialize<RollbackNotice>(File.ReadAllBytes(Path)) is { At.UtcTicks: > 0 } notice) return notice;
+        }
+        catch (Exception e) when (e is JsonException or IOException or UnauthorizedAccessException)
+        {
+            // Handled like a file without a time.
+        }
+
+        return new RollbackNotice(new DateTimeOffset(File.GetLastWriteTimeUtc(Path)), CatchUp: false, Paused: true);
+    }
+
+    public void Write(RollbackNotice notice)
+    {
+        Directory.CreateDirectory(System.IO.Path.GetDirectoryName(Path)!);
+        using (var file = File.Create(Path + ".new"))
+        {
+            JsonSerializer.Serialize(file, notice);
+            file.Flush(flushToDisk: true);
+        }
+
+        File.Move(Path + ".new", Path, overwrite: true);
+    }
+
+    /// <summary>A newer notice stays.</summary>
+    public void Delete(RollbackNotice applied)
+    {
+        if (Read() == applied) File.Delete(Path);
+    }
+}

@@ -1,0 +1,62 @@
+using System.Net;
+using Dcron.Actors.Access;
+using Dcron.Application.Access;
+using Dcron.Core.Access;
+using Dcron.Core.Identity;
+using Dcron.Core.Trust;
+
+namespace Dcron.Api.Authentication;
+
+/// <summary>Finds out who a request is of.</summary>
+/// <param name="intake">Null: this node takes in no tokens from files.</param>
+public sealed class RequestAuthentication(
+    AccessSettings settings, TokenCopy tokens, ITokenClient keeper, FailedAttempts failed, TimeProvider clock, AdminTokenIntake? intake = null)
+{
+    public static IPAddress AddressOf(HttpContext http) =>
+        http.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : http.Connection.RemoteIpAddress ?? IPAddress.None;
+
+    /// <summary>Lets whoever it is enter the request's <see cref="CallerContext"/>. Null: the request shows nothing.</summary>
+    /// <inheritdoc cref="CheckTokenAsync"/>
+    public async ValueTask<Proof?> IdentifyAsync(HttpContext http)
+    {
+        var proof = settings.Required ? await ProveAsync(http) : Proof.Of(Caller.Anybody);
+        http.RequestServices.GetRequiredService<CallerContext>().Enter(proof?.Caller, AddressOf(http).ToString(), DoorOf(http.Request.Path));
+        return proof;
+    }
+
+    /// <exception cref="SchedulerUnavailableException">This node cannot tell, and no scheduler answers.</exception>
+    public async ValueTask<Proof> CheckTokenAsync(HttpContext http, string text)
+    {
+        if (!Token.TryParse(text, out var shown, out var problem)) return Proof.Refused(problem);
+        if (shown.Kind == Token.Join)
+            return Proof.Refused("This is an invitation, good for 'dcrond join' alone. The API takes a token of 'dcron token create'.");
+        // It may be newer than this node's copy. Whoever guesses does not get to keep the keeper busy.
+        if (!tokens.IsGood || (tokens.Book.Find(shown.Id) is null && !failed.IsBlocked(http)))
+        {
+            if (intake is not null) await intake.TakeInAsync(shown.Id, http.RequestAborted);
+            await keeper.RefreshAsync(http.RequestAborted);
+        }
+
+        if (tokens.Book.Find(shown.Id) is not { } known || !shown.Matches(known.Hash) || shown.Kind != TokenFactory.KindOf(known.Use))
+            return Proof.Refused(TokenState.Unknown);
+        if (known.WhyNot(clock.GetUtcNow()) is { } ended) return Proof.Refused(ended);
+        tokens.NoteUse(known.Id);
+        return Proof.Of(known.Caller);
+    }
+
+    private async ValueTask<Proof?> ProveAsync(HttpContext http)
+    {
+        var shown = RequestCredentials.Of(http.Request);
+        if (!RequestCredentials.IsToken(shown))
+            foreach (var way in http.RequestServices.GetServices<IAuthenticator>())
+                if (await way.AuthenticateAsync(http) is { } proof) return proof;
+        return shown is null ? null : await CheckTokenAsync(http, shown);
+    }
+
+    private static string DoorOf(PathString path)
+    {
+        return Under("/api/ops") ? "ops" : Under("/v1") || Under("/debug") ? "dkron" : Under("/api") || Under("/metrics") ? "api" : "ui";
+
+        bool Under(string prefix) => path.StartsWithSegments(prefix, StringComparison.OrdinalIgnoreCase);
+    }
+}

@@ -1,0 +1,28 @@
+using System.Buffers.Text;
+using System.Text;
+using Dcron.Core.Trust;
+
+namespace Dcron.Api.Authentication;
+
+/// <summary>Where a request has its token. Never in its address, which logs and browsers keep.</summary>
+internal static class RequestCredentials
+{
+    public const string DkronHeader = "X-Dkron-Token";
+
+    /// <summary>Null: in no header. Of two, a token of Dcron goes first: the other may be meant for a proxy.</summary>
+    public static string? Of(HttpRequest request)
+    {
+        string?[] shown = [InAuthorization(request.Headers.Authorization.ToString()), request.Headers[DkronHeader].ToString().Trim()];
+        return Array.Find(shown, IsToken) ?? Array.Find(shown, text => !string.IsNullOrEmpty(text));
+    }
+
+    public static bool IsToken(string? text) => text?.StartsWith(Token.Prefix, StringComparison.Ordinal) == true;
+
+    private static string? InAuthorization(string header)
+    {
+        if (header.Split(' ', 2, StringSplitOptions.TrimEntries) is not [var scheme, var value]) return null;
+        if (scheme.Equals("Bearer", StringComparison.OrdinalIgnoreCase)) return value;
+        if (!scheme.Equals("Basic", StringComparison.OrdinalIgnoreCase) || !Base64.IsValid(value)) return null;
+        return Encoding.UTF8.GetString(Convert.FromBase64String(value)).Split(':', 2) is [_, var password] ? password : null;
+    }
+}

@@ -1,0 +1,55 @@
+using Dcron.Api.Http;
+using Dcron.Application.Access;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Primitives;
+using Microsoft.AspNetCore.RateLimiting;
+
+namespace Dcron.Api.Authentication;
+
+/// <summary>Holds each request to the right of its route, before a byte of its body is read. It stands behind every routing: Dkron's API has its own.</summary>
+internal static class RouteGuard
+{
+    /// <exception cref="AccessDeniedException">Each API answers it in its own way.</exception>
+    public static async Task AdmitAsync(HttpContext http, RequestDelegate next)
+    {
+        // What is no route is answered by 404 or 405, and does nothing.
+        if (http.GetEndpoint() is not RouteEndpoint route || route.Metadata.GetMetadata<IAdmission>() is { Right: null })
+        {
+            await next(http);
+            return;
+        }
+
+        var services = http.RequestServices;
+        var proof = await services.GetRequiredService<RequestAuthentication>().IdentifyAsync(http);
+        if (!services.GetRequiredService<AccessSettings>().Required)
+        {
+            await next(http);
+            return;
+        }
+
+        var access = services.GetRequiredService<CallerContext>();
+        var asked = new Change("request", $"{http.Request.Method} {Excerpt.Within(http.Request.Path.ToUriComponent(), 200)}");
+        if (proof?.Caller is null)
+        {
+            if (services.GetServices<IAuthenticator>().Any(way => way.Challenge(http))) return;
+            throw RefuseStranger(http, access, asked, proof?.Refusal);
+        }
+
+        var right = route.Metadata.GetMetadata<IAdmission>()?.Right ?? throw access.Refuse(asked, "This route names no right, so nobody may use it.");
+        access.Demand(right, asked);
+        // Streams are the routes that are not counted. They are cut, so that nobody takes the end for that of what they read.
+        await using var cut = route.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null ? default : access.Ended.Register(http.Abort);
+        await next(http);
+    }
+
+    private static AccessDeniedException RefuseStranger(HttpContext http, CallerContext access, Change asked, string? refusal)
+    {
+        if (refusal is null) return access.Refuse(asked, CallerContext.NoCaller, ProblemKind.Unauthenticated);
+        var failed = http.RequestServices.GetRequiredService<FailedAttempts>();
+        if (failed.IsBlocked(http))
+            return access.Refuse(asked, $"{FailedAttempts.Most} attempts from this address have failed within a minute. {refusal}",
+                ProblemKind.TooManyAttempts);
+        failed.Note(http);
+        return access.Refuse(asked, refusal, ProblemKind.Unauthenticated);
+    }
+}

@@ -1,0 +1,82 @@
+using Dcron.Api.Authentication;
+using Dcron.Api.Description;
+using Dcron.Api.Http;
+using Dcron.Api.Native;
+using Dcron.Api.Native.Bulk;
+using Dcron.Api.Ops;
+using Dcron.Application.Alerts;
+using Dcron.Application.Audit;
+using Dcron.Application.Changes;
+using Dcron.Application.Events;
+using Dcron.Application.Nodes;
+using Microsoft.AspNetCore.Server.Kestrel.Core;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+
+namespace Dcron.Api;
+
+/// <summary>The native HTTP API: everything under <c>/api</c> and <c>/health</c>. It needs the services of <see cref="DcronAccess"/>.</summary>
+public static class DcronApi
+{
+    public static IServiceCollection AddDcronApi(this IServiceCollection services, ApiSettings? settings = null)
+    {
+        services.TryAddSingleton(TimeProvider.System);
+        services.AddSingleton(settings ?? ApiSettings.Loopback);
+        services.TryAddSingleton(new UpdateRing(Guid.NewGuid().ToString("n")[..8]));
+        services.AddCallerServices();
+        services.AddSingleton<ChangeLog>().AddScoped<ChangeService>();
+        services.AddScoped<AuditReader>();
+        services.AddScoped<AlertService>();
+        services.TryAddSingleton<LogRing>();
+        services.AddScoped(OpsApi.ConsoleOf);
+        services.AddScoped<NodeAdmission>();
+        services.AddRouting();
+        services.AddClientLimit();
+        services.Configure<KestrelServerOptions>(kestrel => kestrel.AddServerHeader = false);
+        // One line a request at Information would cost more than the request.
+        services.AddLogging(logging => logging.AddFilter("Microsoft.AspNetCore", LogLevel.Warning));
+        return services;
+    }
+
+    public static WebApplication MapDcronApi(this WebApplication app)
+    {
+        var guard = new BrowserGuard(app.Services.GetRequiredService<ApiSettings>());
+        var errors = new ApiErrors(app.Services.GetRequiredService<ILogger<ApiErrors>>());
+        app.Use(errors.AnswerAsync);
+        app.Use(guard.AdmitAsync);
+        app.UseRateLimiter();
+        app.Use(RouteGuard.AdmitAsync);
+
+        var all = app.MapGroup("");
+        ((IEndpointConventionBuilder)all).Add(HeadRequests.Allow);
+        var api = all.MapGroup("/api");
+        JobsApi.Map(api);
+        RevisionsApi.Map(api);
+        DeletedJobsApi.Map(api);
+        JobsBulkApi.Map(api);
+        ChangesApi.Map(api);
+        ExecutionsApi.Map(api);
+        HistoryApi.Map(api);
+        NightApi.Map(api);
+        BadgeApi.Map(api);
+        BackfillApi.Map(api);
+        ScheduleApi.Map(api);
+        PreviewApi.Map(api);
+        CalendarsApi.Map(api);
+        NodesApi.Map(api);
+        TrustApi.Map(api);
+        ClusterApi.Map(api);
+        DeparturesApi.Map(api);
+        PausesApi.Map(api);
+        QueueApi.Map(api);
+        AlertsApi.Map(api);
+        AuditApi.Map(api);
+        BackupsApi.Map(api);
+        EventsApi.Map(api);
+        OpsApi.Map(api);
+        TokensApi.Map(api);
+        HealthApi.Map(all);
+        DocumentApi.Map(all);
+        ReferencePage.Map(all);
+        return app;
+    }
+}

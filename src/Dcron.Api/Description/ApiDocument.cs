@@ -1,0 +1,171 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Api.Http;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Documents;
+using Dcron.Core.Identity;
+using Microsoft.AspNetCore.WebUtilities;
+
+namespace Dcron.Api.Description;
+
+/// <summary>The OpenAPI 3.1 document of the native API, made of what stands beside each endpoint's mapping and of the schemas in the folder <c>Schemas</c>.</summary>
+internal static class ApiDocument
+{
+    private const string ProblemType = "application/problem+json";
+
+    private const string AboutTokens = "A token of `dcron token create`. A node that asks nobody who they are needs none.";
+
+    private const string About = """
+        The native API of Dcron, a distributed cron. Nothing is ignored: an unknown field or parameter is refused by its name. Every refusal is a problem
+        (RFC 9457) whose `type` programs may rely on. Members may be added to answers: a client ignores those that it does not know.
+        """;
+
+    /// <param name="prefix">What a proxy puts before every path; empty: nothing.</param>
+    public static byte[] Write(IEnumerable<Endpoint> endpoints, string prefix)
+    {
+        var paths = new JsonObject();
+        foreach (var endpoint in endpoints.OfType<RouteEndpoint>())
+        {
+            if (endpoint.Metadata.GetMetadata<EndpointDescription>() is not { } description) continue;
+            var path = "/" + endpoint.RoutePattern.RawText!.TrimStart('/');
+            // A GET that takes HEAD as well is told once.
+            var method = endpoint.Metadata.GetRequiredMetadata<HttpMethodMetadata>().HttpMethods[0];
+            if (!paths.ContainsKey(path)) paths[path] = new JsonObject();
+            paths[path]![method.ToLowerInvariant()] = Operation(path, method, description, endpoint.Metadata.GetMetadata<IAdmission>()?.Right);
+        }
+
+        var problems = ProblemKind.All.Select(kind => $"| `{kind.Type}` | {kind.Status} | {kind.Meaning} |");
+        var document = new JsonObject
+        {
+            ["openapi"] = "3.1.1",
+            ["info"] = new JsonObject
+            {
+                ["title"] = "Dcron",
+                ["version"] = typeof(ApiDocument).Assembly.GetName().Version!.ToString(fieldCount: 3),
+                ["description"] = $"{Flow(About)}\n\n## Problems\n\n| `type` | Status | When |\n|---|---|---|\n{string.Join("\n", problems)}",
+                ["license"] = new JsonObject { ["name"] = "Apache-2.0", ["identifier"] = "Apache-2.0" },
+            },
+            ["servers"] = new JsonArray(new JsonObject { ["url"] = prefix.Length > 0 ? prefix : "/" }),
+            ["paths"] = paths,
+            ["components"] = new JsonObject
+            {
+                ["schemas"] = ApiSchemas.All.DeepClone(),
+                ["examples"] = ProblemExamples(),
+                ["securitySchemes"] = new JsonObject { ["token"] = new JsonObject { ["type"] = "http", ["scheme"] = "bearer", ["description"] = AboutTokens } },
+            },
+        };
+        return JsonSerializer.SerializeToUtf8Bytes(document, new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder });
+    }
+
+    private static JsonObject Operation(string path, string method, EndpointDescription description, Right? right)
+    {
+        var operation = new JsonObject
+        {
+            ["operationId"] = description.Id,
+            ["summary"] = Words(description.Id),
+            ["description"] = Flow(description.Text) + (right is { } needed ? $"\n\nLeast role: {Rights.Table[needed].Least}." : ""),
+            ["security"] = right is null ? new JsonArray() : new JsonArray(new JsonObject { ["token"] = new JsonArray() }),
+            // The noun that the path begins with.
+            ["tags"] = new JsonArray(Words(path.Split('/', ':')[path.StartsWith("/api/", StringComparison.Ordinal) ? 2 : 1])),
+        };
+        if (Parameter.Of(path).Concat(description.Parameters).Select(Write).ToArray() is { Length: > 0 } parameters) operation["parameters"] = new JsonArray(parameters);
+        if (description.Bodies.Count > 0) operation["requestBody"] = new JsonObject { ["required"] = description.NeedsBody, ["content"] = Bodies(description.Bodies) };
+        operation["responses"] = Responses(path, method, description);
+        return operation;
+    }
+
+    private static JsonNode Write(Parameter parameter)
+    {
+        var written = new JsonObject { ["name"] = parameter.Name, ["in"] = parameter.In, ["description"] = parameter.Text };
+        if (parameter.Required) written["required"] = true;
+        written["schema"] = JsonNode.Parse(parameter.Schema);
+        if (parameter.Example is { } example) written["example"] = written["schema"]!["type"]!.GetValue<string>() == "string" ? example : JsonNode.Parse(example);
+        return written;
+    }
+
+    private static JsonObject Bodies(IEnumerable<Content> bodies)
+    {
+        var content = new JsonObject();
+        foreach (var body in bodies)
+        {
+            // What a client sends is read strictly; what it is sent may grow.
+            var schema = ApiSchemas.Refer(body.Schema);
+            schema["unevaluatedProperties"] = false;
+            var examples = new JsonObject();
+            foreach (var (i, example) in ApiSchemas.ExamplesOf(body.Schema).Index())
+                examples[$"example{i + 1}"] = new JsonObject { ["value"] = body.Many ? new JsonArray(example) : example };
+            content[body.Type] = new JsonObject { ["schema"] = body.Many ? new JsonObject { ["type"] = "array", ["items"] = schema } : schema, ["examples"] = examples };
+        }
+
+        return content;
+    }
+
+    private static JsonObject Responses(string path, string method, EndpointDescription description)
+    {
+        var responses = new JsonObject();
+        foreach (var (status, when, answer) in description.Successes)
+        {
+            var example = ApiSchemas.ExamplesOf(answer.Schema).FirstOrDefault();
+            var content = new JsonObject { ["schema"] = answer.Many ? ApiSchemas.ListOf(answer.Schema) : ApiSchemas.Refer(answer.Schema) };
+            if (example is not null) content["example"] = answer.Many ? new JsonObject { ["items"] = new JsonArray(example), ["next"] = null } : example;
+            // One status may come in several types.
+            if (responses[status.ToString()] is { } before) before["content"]![answer.Type] = content;
+            else responses[status.ToString()] = new JsonObject { ["description"] = when ?? ReasonPhrases.GetReasonPhrase(status), ["content"] = new JsonObject { [answer.Type] = content } };
+        }
+
+        foreach (var (status, when) in description.Silences) responses[status.ToString()] = new JsonObject { ["description"] = when };
+
+        foreach (var problems in ProblemsOf(path, method, description).GroupBy(kind => kind.Status).OrderBy(group => group.Key))
+        {
+            responses[problems.Key.ToString()] = new JsonObject
+            {
+                ["description"] = string.Join("\n", problems.Select(kind => $"- `{kind.Name}`: {kind.Meaning}")),
+                ["content"] = new JsonObject
+                {
+                    [ProblemType] = new JsonObject
+                    {
+                        ["schema"] = ApiSchemas.Refer("Problem"),
+                        ["examples"] = new JsonObject(problems.Select(kind => KeyValuePair.Create(kind.Name, (JsonNode?)new JsonObject { ["$ref"] = "#/components/examples/" + kind.Name }))),
+                    },
+                },
+            };
+        }
+
+        return responses;
+    }
+
+    private static IEnumerable<ProblemKind> ProblemsOf(string path, string method, EndpointDescription description)
+    {
+        yield return ProblemKind.ForeignHost;
+        yield return ProblemKind.CrossOrigin;
+        yield return ProblemKind.Internal;
+        if (!path.StartsWith("/api/", StringComparison.Ordinal)) yield break;
+        yield return ProblemKind.Unauthenticated;
+        yield return ProblemKind.Forbidden;
+        yield return ProblemKind.TooManyAttempts;
+        yield return ProblemKind.BadRequest;
+        yield return ProblemKind.InvalidQuery;
+        yield return ProblemKind.TooManyRequests;
+        yield return ProblemKind.SchedulerUnavailable;
+        if (path.Contains('{')) yield return ProblemKind.InvalidName;
+        foreach (var problem in description.Problems) yield return problem;
+        if (HttpMethods.IsGet(method)) yield break;
+        yield return ProblemKind.InvalidJson;
+        yield return ProblemKind.InvalidDocument;
+        yield return ProblemKind.BodyTooLarge;
+        yield return ProblemKind.UnsupportedMediaType;
+    }
+
+    private static JsonObject ProblemExamples() => new(ProblemKind.All.Select(kind => KeyValuePair.Create(kind.Name, (JsonNode?)new JsonObject
+    {
+        ["summary"] = kind.Title,
+        ["value"] = new JsonObject { ["type"] = kind.Type, ["title"] = kind.Title, ["status"] = kind.Status, ["detail"] = kind.Meaning },
+    })));
+
+    /// <summary>A line ends where the page of the reader wants it to; an empty one parts paragraphs.</summary>
+    private static string Flow(string text) =>
+        string.Join("\n\n", text.ReplaceLineEndings("\n").Split("\n\n").Select(paragraph => paragraph.Replace('\n', ' ')));
+
+    /// <summary><c>runJob</c> as <c>Run job</c>.</summary>
+    private static string Words(string id) => char.ToUpperInvariant(id[0]) + string.Concat(id.Skip(1).Select(c => char.IsUpper(c) ? $" {char.ToLowerInvariant(c)}" : $"{c}"));
+}

@@ -1,0 +1,50 @@
+using System.Text.Json.Nodes;
+
+namespace Dcron.Api.Description;
+
+/// <summary>The schemas that the API's document refers to by name: the members of the JSON files in the folder <c>Schemas</c>, one file a noun.</summary>
+internal static class ApiSchemas
+{
+    private const string Folder = "Dcron.Api.Description.Schemas.";
+
+    public static readonly JsonObject All = Read();
+
+    public static JsonObject Refer(string schema) => new() { ["$ref"] = "#/components/schemas/" + schema };
+
+    public static JsonObject ListOf(string schema) => new()
+    {
+        ["type"] = "object",
+        ["properties"] = new JsonObject { ["items"] = new JsonObject { ["type"] = "array", ["items"] = Refer(schema) }, ["next"] = Refer("Next") },
+        ["required"] = new JsonArray("items", "next"),
+    };
+
+    /// <exception cref="InvalidOperationException">There is no such schema.</exception>
+    public static IEnumerable<JsonNode> ExamplesOf(string schema)
+    {
+        if (All[schema] is not { } found) throw new InvalidOperationException($"No file of {Folder} has a schema '{schema}'.");
+        return found["examples"] is JsonArray examples ? examples.Select(example => example!.DeepClone()) : [];
+    }
+
+    // A schema can only add to what another requires, so that of a document without work is made of the other's parts.
+    private static JsonObject PreviewRequest(JsonObject document)
+    {
+        document["description"] = "A job document of which `name` and `work` may be left out.";
+        document.Remove("required");
+        document["examples"] = new JsonArray(new JsonObject { ["schedule"] = "0 3 * * *", ["timezone"] = "Europe/Berlin", ["jitter"] = "5m" });
+        return document;
+    }
+
+    private static JsonObject Read()
+    {
+        var all = new JsonObject();
+        var assembly = typeof(ApiSchemas).Assembly;
+        foreach (var name in assembly.GetManifestResourceNames().Where(name => name.StartsWith(Folder, StringComparison.Ordinal)).Order(StringComparer.Ordinal))
+        {
+            using var file = assembly.GetManifestResourceStream(name)!;
+            foreach (var (schema, node) in JsonNode.Parse(file)!.AsObject()) all.Add(schema, node!.DeepClone());
+        }
+
+        all.Add("PreviewRequest", PreviewRequest(all["JobDocument"]!.DeepClone().AsObject()));
+        return all;
+    }
+}

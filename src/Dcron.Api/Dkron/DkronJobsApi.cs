@@ -1,0 +1,113 @@
+using Dcron.Actors.Protocol;
+using Dcron.Api.Http;
+using Dcron.Application.Dkron;
+using Dcron.Application.Migration;
+using Dcron.Core.Identity;
+
+namespace Dcron.Api.Dkron;
+
+/// <summary>Dkron's requests about jobs.</summary>
+internal static class DkronJobsApi
+{
+    /// <summary>
+    /// Dkron answers when the run has ended, and clients go on to read what became of it. A short run has ended by then here too; a long one
+    /// keeps nobody waiting, who would lose patience and start it twice.
+    /// </summary>
+    private static readonly TimeSpan RunPatience = TimeSpan.FromMilliseconds(500);
+
+    private static readonly string[] PostOrPatch = [HttpMethods.Post, HttpMethods.Patch];
+
+    public static void Map(IEndpointRouteBuilder v1)
+    {
+        v1.MapGet("/jobs", ListAsync).Needs(Right.See);
+        v1.MapMethods("/jobs", PostOrPatch, SaveAsync).Needs(Right.Edit);
+        v1.MapGet("/jobs/{job}", ShowAsync).Needs(Right.See);
+        // Dkron looks at the name in the body alone.
+        v1.MapPut("/jobs/{job}", SaveAsync).Needs(Right.Edit);
+        v1.MapDelete("/jobs/{job}", DeleteAsync).Needs(Right.Edit);
+        v1.MapPost("/jobs/{job}", RunAsync).Needs(Right.Operate);
+        v1.MapPost("/jobs/{job}/run", RunAsync).Needs(Right.Operate);
+        v1.MapPost("/jobs/{job}/toggle", ToggleAsync).Needs(Right.Operate);
+        v1.MapPost("/restore", RestoreAsync).Needs(Right.Edit);
+    }
+
+    private static async Task<IResult> ListAsync(HttpContext http, DkronJobs jobs)
+    {
+        var (query, views) = (http.Request.Query, await jobs.ListViewsAsync(http.RequestAborted));
+        var (page, total) = DkronListQuery.IsByNameAlone(query)
+            ? (DkronListQuery.Slice(views, query).ConvertAll(jobs.Show), views.Count)
+            : DkronListQuery.Apply(views.Select(jobs.Show), query);
+        return DkronReply.List(page, DkronJobWriter.Write, total);
+    }
+
+    private static async Task<IResult> ShowAsync(HttpContext http, string job, DkronJobs jobs) => Answer(await jobs.FindAsync(job, http.RequestAborted));
+
+    private static async Task<IResult> SaveAsync(HttpContext http, DkronJobs jobs, DkronSubmissions submissions)
+    {
+        if (submissions.Paused) return DkronReply.Text(StatusCodes.Status503ServiceUnavailable, "New job submissions are currently paused");
+        DkronJob sent;
+        try
+        {
+            using var body = await GoJson.ReadAsync(http.Request.Body, GoJson.MaxBytes, http.RequestAborted);
+            sent = DkronJobReader.Read(body.RootElement);
+        }
+        catch (GoJsonException e)
+        {
+            return DkronReply.Text(StatusCodes.Status400BadRequest, $"Unable to parse payload: {e.Message}.");
+        }
+
+        var query = http.Request.Query;
+        if (query.ContainsKey("dryrun"))
+        {
+            var (would, differences) = await jobs.SaveAsync(sent, dryRun: true, http.RequestAborted);
+            return DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.WriteSaved(json, would, sent), notes: differences);
+        }
+
+        var (job, notes) = await jobs.SaveAsync(sent, dryRun: false, http.RequestAborted);
+        // The value is not looked at: "runoncreate=false" runs too.
+        if (query.ContainsKey("runoncreate")) notes = [.. notes, .. await RunNewAsync(jobs, job.Name, http.RequestAborted)];
+        return DkronReply.Json(
+            StatusCodes.Status201Created, json => DkronJobWriter.WriteSaved(json, job, sent), location: http.Request.PathBase + "/v1/jobs/" + Uri.EscapeDataString(job.Name), notes: notes);
+    }
+
+    private static async Task<IResult> DeleteAsync(HttpContext http, string job, DkronJobs jobs) => Answer(await jobs.DeleteAsync(job, http.RequestAborted));
+
+    private static async Task<IResult> RunAsync(HttpContext http, string job, DkronJobs jobs) =>
+        Answer(await jobs.RunAsync(job, RunPatience, http.RequestAborted), http.Request.PathBase + http.Request.Path);
+
+    private static async Task<IResult> ToggleAsync(HttpContext http, string job, DkronJobs jobs) =>
+        Answer(await jobs.ToggleAsync(job, http.RequestAborted), http.Request.PathBase + http.Request.Path);
+
+    private static async Task<IResult> RestoreAsync(HttpContext http, DkronJobs jobs)
+    {
+        if (await DkronRestore.FileAsync(http.Request) is not { } file) return DkronReply.Empty(StatusCodes.Status404NotFound);
+        try
+        {
+            var results = await DkronRestore.RunAsync(file, jobs, http.RequestAborted);
+            // A text that holds JSON: that is how Dkron answers it.
+            return DkronReply.Json(StatusCodes.Status200OK, json => json.WriteStringValue(results));
+        }
+        catch (Exception e) when (e is GoJsonException or DkronRefusal)
+        {
+            return DkronReply.Empty(StatusCodes.Status400BadRequest, e.Message);
+        }
+    }
+
+    private static DkronReply Answer(DkronJob? job, PathString? location = null) => job is null
+        ? DkronReply.Empty(StatusCodes.Status404NotFound)
+        : DkronReply.Json(StatusCodes.Status200OK, json => DkronJobWriter.Write(json, job), total: null, location?.ToUriComponent());
+
+    // The job is saved: whatever keeps it from running is not a failure of the request.
+    private static async Task<string[]> RunNewAsync(DkronJobs jobs, string name, CancellationToken cancel)
+    {
+        try
+        {
+            await jobs.RunAsync(name, patience: TimeSpan.Zero, cancel);
+            return [];
+        }
+        catch (Exception e) when (e is DkronRefusal or SchedulerUnavailableException)
+        {
+            return [e.Message];
+        }
+    }
+}

@@ -1,0 +1,33 @@
+using Dcron.Api.Http;
+using Dcron.Application.Access;
+using Dcron.Core.Identity;
+
+namespace Dcron.Api.Dkron;
+
+/// <summary>Whether this node takes new and changed jobs by Dkron's API. As in Dkron it is this node's alone, and forgotten when it restarts.</summary>
+internal sealed class DkronSubmissions
+{
+    private volatile bool paused;
+
+    public bool Paused => paused;
+
+    public static void Map(IEndpointRouteBuilder v1)
+    {
+        v1.MapGet("/pause", (DkronSubmissions submissions) => Answer(submissions.Paused)).Needs(Right.See);
+        v1.MapPost("/pause", (DkronSubmissions submissions, CallerContext access) => submissions.SetAsync(access, pause: true)).Needs(Right.EditAll);
+        v1.MapPost("/unpause", (DkronSubmissions submissions, CallerContext access) => submissions.SetAsync(access, pause: false)).Needs(Right.EditAll);
+    }
+
+    private async Task<IResult> SetAsync(CallerContext access, bool pause)
+    {
+        var change = new Change(pause ? "submissions.pause" : "submissions.unpause", "dkron/submissions");
+        return await access.ChangeAsync(Right.EditAll, change, () => Task.FromResult(Answer(paused = pause)), CancellationToken.None);
+    }
+
+    private static DkronReply Answer(bool paused) => DkronReply.Json(StatusCodes.Status200OK, json =>
+    {
+        json.WriteStartObject();
+        json.WriteBoolean("paused"u8, paused);
+        json.WriteEndObject();
+    });
+}

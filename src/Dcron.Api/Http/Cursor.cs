@@ -1,0 +1,72 @@
+using System.Buffers.Binary;
+using System.Buffers.Text;
+using System.Diagnostics.CodeAnalysis;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Unicode;
+using Dcron.Actors.Access;
+using Dcron.Application.Access;
+using Dcron.Core.Primitives;
+using Microsoft.AspNetCore.DataProtection;
+
+namespace Dcron.Api.Http;
+
+/// <summary>
+/// A place in a list as clients see it: opaque, and bound to its list by a checksum, so that a mangled cursor or one of another list is
+/// refused here and never reaches a store.
+/// </summary>
+public static class Cursor
+{
+    private const int LongestText = 2048;
+
+    // Hides the length of a job's name.
+    private const int PaddedLength = 192;
+
+    public static string Write(string list, string place)
+    {
+        var bytes = new byte[sizeof(uint) + Encoding.UTF8.GetByteCount(place)];
+        BinaryPrimitives.WriteUInt32BigEndian(bytes, Checksum(list, place));
+        Encoding.UTF8.GetBytes(place, bytes.AsSpan(sizeof(uint)));
+        return Base64Url.EncodeToString(bytes);
+    }
+
+    public static bool TryRead(string list, string text, [NotNullWhen(true)] out string? place)
+    {
+        place = null;
+        if (text.Length > LongestText || !Base64Url.IsValid(text)) return false;
+        var bytes = Base64Url.DecodeFromChars(text);
+        if (bytes.Length < sizeof(uint) || !Utf8.IsValid(bytes.AsSpan(sizeof(uint)))) return false;
+        var read = Encoding.UTF8.GetString(bytes.AsSpan(sizeof(uint)));
+        if (BinaryPrimitives.ReadUInt32BigEndian(bytes) != Checksum(list, read)) return false;
+        place = read;
+        return true;
+    }
+
+    /// <summary>
+    /// For a list that is filtered after it is read: its place may name an entry that the caller must not see, so it is encrypted for callers
+    /// limited to labels. Every api node can read it until the active scheduler changes.
+    /// </summary>
+    public static string WriteFiltered(HttpContext http, string list, string place) =>
+        http.RequestServices.GetRequiredService<CallerContext>().Caller is { IsLimited: true }
+            ? Base64Url.EncodeToString(Protector(http, list).Protect(Encoding.UTF8.GetBytes(place.PadRight(PaddedLength, '\0'))))
+            : Write(list, place);
+
+    /// <summary>Null: it is not an encrypted cursor of this list.</summary>
+    public static string? Decrypt(HttpContext http, string list, string text)
+    {
+        if (text.Length > LongestText || !Base64Url.IsValid(text)) return null;
+        try
+        {
+            return Encoding.UTF8.GetString(Protector(http, list).Unprotect(Base64Url.DecodeFromChars(text))).TrimEnd('\0');
+        }
+        catch (CryptographicException)
+        {
+            return null;
+        }
+    }
+
+    private static IDataProtector Protector(HttpContext http, string list) =>
+        new ClusterProtector(() => http.RequestServices.GetRequiredService<TokenCopy>().SharedKey, "cursor").CreateProtector(list);
+
+    private static uint Checksum(string list, string place) => (uint)StableHash.Of(list + "\n" + place);
+}

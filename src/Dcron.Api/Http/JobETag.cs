@@ -1,0 +1,38 @@
+using System.Globalization;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Jobs;
+using Microsoft.Net.Http.Headers;
+
+namespace Dcron.Api.Http;
+
+/// <summary>
+/// The entity tag of a job: its revision and when it was created. It names the definition, which is what clients change, and not how far the
+/// job has been carried out.
+/// </summary>
+internal static class JobETag
+{
+    private const char Between = '-';
+
+    public static EntityTagHeaderValue Of(JobVersion version) =>
+        new(string.Create(CultureInfo.InvariantCulture, $"\"{version.Revision}{Between}{version.CreatedAt.ToUnixTimeMilliseconds():x}\""));
+
+    public static void Show(HttpContext http, JobView job) => http.Response.Headers.ETag = Of(JobVersion.Of(job)).ToString();
+
+    public static ApiProblem Changed(JobReply.Changed changed) => new(ProblemKind.PreconditionFailed, changed.Present == JobVersion.Absent
+        ? $"There is no job '{changed.Job}' (any more). Nothing was changed."
+        : $"Job '{changed.Job}' is at revision {changed.Present.Revision} now, with ETag {Of(changed.Present)}. Nothing was changed: read it again, and then decide.");
+
+    /// <summary>Whether the tag is one that a job may have.</summary>
+    public static bool TryRead(EntityTagHeaderValue tag, out JobVersion version)
+    {
+        version = default;
+        if (tag.IsWeak || tag.Tag.Length < 2) return false;
+        var parts = tag.Tag.ToString()[1..^1].Split(Between);
+        if (parts.Length != 2
+            || !long.TryParse(parts[0], NumberStyles.None, CultureInfo.InvariantCulture, out var revision)
+            || !long.TryParse(parts[1], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out var created)
+            || created < 0 || created > DateTimeOffset.MaxValue.ToUnixTimeMilliseconds()) return false;
+        version = new JobVersion(revision, DateTimeOffset.FromUnixTimeMilliseconds(created));
+        return version.Revision > 0;
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text.Json;
+using Dcron.Core.Calendars;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Http;
+
+/// <summary>One parameter of a request, as the API's document tells of it.</summary>
+/// <param name="In"><c>query</c>, <c>path</c> or <c>header</c>.</param>
+/// <param name="Schema">Its JSON schema, as text.</param>
+/// <param name="Example">A value that is accepted; null: none is at all times.</param>
+public sealed record Parameter(string Name, string In, string Text, string Schema, string? Example)
+{
+    public const int DefaultLimit = 100;
+    public const int MaxLimit = 1000;
+
+    public static readonly Parameter Limit = Number("limit", "At most so many items.", DefaultLimit, 1, MaxLimit);
+    public static readonly Parameter Cursor = OfText("cursor", "The `next` of an earlier answer to the same list: goes on where that ended.", example: null);
+
+    // By the part of the path that comes before.
+    private static readonly Dictionary<string, Parameter> InPaths = new()
+    {
+        ["jobs"] = new("name", "path", $"The job's name: {JobId.Rule}.", """{"type": "string"}""", "backup"),
+        ["calendars"] = new("name", "path", $"The calendar's name: {CalendarId.Rule}.", """{"type": "string"}""", "holidays"),
+        ["changes"] = new("id", "path", "The `id` of a change, or `latest` for the caller's own latest.", """{"type": "string"}""", "latest"),
+        ["executions"] = new("id", "path", "The `id` of an execution, as lists give it.", """{"type": "string"}""", "backup.20261124T070000Z"),
+        ["nodes"] = new("name", "path", "The node's name.", """{"type": "string"}""", "a"),
+        ["tokens"] = new("id", "path", "The `id` of a token, or the name of an API token.", """{"type": "string"}""", "dashboard"),
+        ["pauses"] = new("id", "path", "The `id` of a pause, as the list of pauses gives it.", """{"type": "string"}""", "all"),
+    };
+
+    public bool Required { get; init; }
+
+    public static Parameter OfText(string name, string text, string? example) => new(name, "query", text, """{"type": "string"}""", example);
+
+    public static Parameter Word(string name, string text, IReadOnlyList<string> words) => new(name, "query", text, $$"""{"type": "string", "enum": {{JsonSerializer.Serialize(words)}} }""", words[0]);
+
+    /// <summary>May be given more than once.</summary>
+    public static Parameter Words(string name, string text, IReadOnlyList<string> words) =>
+        new(name, "query", text, $$"""{"type": "array", "items": {"enum": {{JsonSerializer.Serialize(words)}} } }""", $"[\"{words[0]}\"]");
+
+    /// <param name="otherwise">Null: left out, it says nothing.</param>
+    public static Parameter Number(string name, string text, int? otherwise, int least, int? most)
+    {
+        var schema = $"\"type\": \"integer\", \"minimum\": {least}" + (most is null ? "" : $", \"maximum\": {most}") + (otherwise is null ? "" : $", \"default\": {otherwise}");
+        return new Parameter(name, "query", text, $"{{{schema}}}", (otherwise ?? least).ToString());
+    }
+
+    public static Parameter Time(string name, string text, string example) => new(name, "query", text, """{"type": "string", "format": "date-time"}""", example);
+
+    public static Parameter Flag(string name, string text, string example = "true") => new(name, "query", text, """{"type": "boolean", "default": false}""", example);
+
+    public static Parameter Header(string name, string text, string? example) => new(name, "header", text, """{"type": "string"}""", example);
+
+    /// <summary>The parameters in a path.</summary>
+    /// <exception cref="InvalidOperationException">One of them is not described.</exception>
+    public static IEnumerable<Parameter> Of(string path)
+    {
+        var before = "";
+        foreach (var part in path.Split('/'))
+        {
+            if (part.StartsWith('{'))
+            {
+                if (!InPaths.TryGetValue(before, out var known))
+                    throw new InvalidOperationException($"{path}: say in {nameof(Parameter)}.{nameof(InPaths)} what stands after '{before}/'.");
+                yield return known with { Required = true };
+            }
+
+            before = part;
+        }
+    }
+}

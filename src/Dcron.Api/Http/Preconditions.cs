@@ -1,0 +1,60 @@
+using Dcron.Actors.Client;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Microsoft.Extensions.Primitives;
+using Microsoft.Net.Http.Headers;
+
+namespace Dcron.Api.Http;
+
+/// <summary>
+/// What a request expects of a job before it is carried out, judged as RFC 9110 says: <c>If-Match</c> and, where that holds, <c>If-None-Match</c>.
+/// </summary>
+/// <param name="Match">Null: it does not say; <see cref="EntityTagHeaderValue.Any"/> alone: there is such a job.</param>
+internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<EntityTagHeaderValue>? NoneMatch)
+{
+    public static readonly Parameter IfMatch = Parameter.Header("If-Match", "One or more `ETag`s of earlier answers about this job: the change is made only if the job is still one of these; `*`: only if there is such a job.", example: null);
+    public static readonly Parameter IfNoneMatch = Parameter.Header("If-None-Match", "`*`: only if there is no such job; `ETag`s: only if it is none of these.", example: null);
+    public static readonly Parameter Unless = Parameter.Header("If-None-Match", "The `ETag` of an earlier answer: the answer is 304 without a body while the job is defined as it was then.", example: null);
+
+    private const int MaxLooks = 3;
+
+    public static ApiProblem? Refuse(HttpRequest request, out Preconditions read)
+    {
+        read = new Preconditions(null, null);
+        if (TagsOf(request.Headers.IfMatch, "If-Match", out var match) is { } badMatch) return badMatch;
+        if (TagsOf(request.Headers.IfNoneMatch, "If-None-Match", out var noneMatch) is { } badNone) return badNone;
+        read = new Preconditions(match, noneMatch);
+        return null;
+    }
+
+    /// <param name="present">The job's <c>ETag</c>; null: there is no such job.</param>
+    public bool Hold(EntityTagHeaderValue? present) =>
+        (Match is null || (present is not null && Match.Any(tag => tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(present, useStrongComparison: true))))
+        && (NoneMatch is null || present is null || !NoneMatch.Any(tag => tag.Equals(EntityTagHeaderValue.Any) || tag.Compare(present, useStrongComparison: false)));
+
+    /// <summary>Sends a change of the job. The scheduler makes it only if the job is still what the conditions were judged by.</summary>
+    /// <param name="command">Makes it of what the job is expected to be; null: whatever it is.</param>
+    public async Task<JobReply> SendAsync(IDcronClient client, JobId job, Func<JobVersion?, JobCommand> command, CancellationToken cancel)
+    {
+        if (Match is null && NoneMatch is null) return await client.SendAsync(command(null), cancel);
+        // These the scheduler can judge by itself, also where an answer was lost and the request is repeated.
+        if (NoneMatch is null && Match is [var one] && JobETag.TryRead(one, out var version)) return await client.SendAsync(command(version), cancel);
+        if (Match is null && NoneMatch is [var any] && any.Equals(EntityTagHeaderValue.Any)) return await client.SendAsync(command(JobVersion.Absent), cancel);
+        for (var looks = 1; ; looks++)
+        {
+            var present = await client.FindJobAsync(job, cancel) is { } view ? JobVersion.Of(view) : JobVersion.Absent;
+            if (!Hold(present == JobVersion.Absent ? null : JobETag.Of(present))) return new JobReply.Changed(job, present);
+            var reply = await client.SendAsync(command(present), cancel);
+            if (reply is not JobReply.Changed || looks == MaxLooks) return reply;
+        }
+    }
+
+    private static ApiProblem? TagsOf(StringValues values, string header, out IList<EntityTagHeaderValue>? tags)
+    {
+        tags = null;
+        if (values.Count == 0 || EntityTagHeaderValue.TryParseStrictList(values, out tags)) return null;
+        var message = $"it must be '*' or ETags in their quotes, separated by commas, not '{Excerpt.Of(values.ToString())}'";
+        return new ApiProblem(ProblemKind.BadRequest, $"The header {header} is not acceptable: {message}.", [new Problem(header, message)]);
+    }
+}

@@ -1,0 +1,81 @@
+using Dcron.Actors.Client;
+using Dcron.Api.Description;
+using Dcron.Api.Http;
+using Dcron.Application.Alerts;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Alerts;
+using Dcron.Core.Identity;
+
+namespace Dcron.Api.Native;
+
+/// <summary>What was told to whom, what is still in trouble, and whether a channel works.</summary>
+internal static class AlertsApi
+{
+    private const string List = "alerts";
+
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapGet("/alerts", ListAsync).Needs(Right.See)
+            .Describe("listAlerts", "The latest alerts with their deliveries, the newest first. A page holds at most 100.")
+            .Takes(Parameter.OfText("job", "Only those of this job.", "backup"), Parameter.Limit, Parameter.Cursor)
+            .AnswersList("Alert");
+        api.MapGet("/alerts/status", StatusAsync).Needs(Right.See)
+            .Describe("showAlertStatus", "The channels, and the troubles of jobs and nodes that are not over.")
+            .Answers(200, "AlertStatus");
+        api.MapGet("/alerts/deliveries", DeliveriesAsync).Needs(Right.SeeAll)
+            .Describe("listDeliveries", "The latest messages and letters, and how far each has come.")
+            .AnswersList("Delivery");
+        api.MapPost("/alerts/test", TestAsync).Needs(Right.Administer)
+            .Describe("testAlerts", "Sends a test alert, or a letter, now. Answers when each has arrived or failed, or after 40 s.")
+            .Takes(
+                Parameter.OfText("channel", "The name of a channel or a letter; all channels when left out.", "webhook"),
+                Parameter.OfText("job", "Only to those who would hear of this job, its owner included.", "backup"))
+            .AnswersList("Delivery")
+            .Refuses(ProblemKind.JobNotFound, ProblemKind.ClusterRefused);
+    }
+
+    private static async Task<IResult> ListAsync(HttpContext http, AlertService service)
+    {
+        var query = new QueryReader(http.Request, "job", "limit", "cursor");
+        var (job, place, limit) = (query.Job("job"), query.Place(List), query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit));
+        if (query.Refusal is { } refusal) return refusal;
+        var shown = await service.ShowAsync(job, place, limit, http.RequestAborted);
+        return new JsonList<Alert>(shown.Alerts, shown.More ? Cursor.Write(List, shown.Alerts[^1].Id) : null, (json, alert) =>
+            AlertJson.Write(json, alert, () => AlertJson.WriteAll(json, "deliveries", shown.DeliveriesOf(alert), one => AlertJson.Write(json, one))));
+    }
+
+    private static async Task<IResult> StatusAsync(HttpContext http, AlertService service)
+    {
+        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
+        var shown = await service.ShowAsync(null, null, 0, http.RequestAborted);
+        return new JsonAnswer(StatusCodes.Status200OK, json =>
+        {
+            json.WriteStartObject();
+            AlertJson.WriteAll(json, "channels", shown.Channels, channel =>
+            {
+                json.WriteStartObject();
+                json.WriteString("name", channel.Name);
+                json.WriteString("type", channel.Type);
+                json.WriteString("gets", channel.Gets);
+                json.WriteEndObject();
+            });
+            AlertJson.WriteAll(json, "open", shown.Open, alert => AlertJson.Write(json, alert));
+            json.WriteNumber("openCount", shown.OpenCount);
+            json.WriteEndObject();
+        });
+    }
+
+    private static async Task<IResult> DeliveriesAsync(HttpContext http, AlertService service) => QueryReader.RefuseAny(http.Request)
+        ?? (IResult)new JsonList<Delivery>((await service.ShowAsync(null, null, 0, http.RequestAborted)).Deliveries, null, AlertJson.Write);
+
+    private static async Task<IResult> TestAsync(HttpContext http, AlertService service, IDcronClient client)
+    {
+        var query = new QueryReader(http.Request, "channel", "job");
+        var (channel, name) = (query.Text("channel") ?? "", query.Job("job"));
+        if (query.Refusal is { } refusal) return refusal;
+        var job = name is null ? null : await client.FindJobAsync(name.Value, http.RequestAborted);
+        if (name is { } missing && job is null) return ApiProblem.NotFound(missing);
+        var (tests, why) = await service.TestAsync(channel, job?.Definition, http.RequestAborted);
+        return why is null ? new JsonList<Delivery>(tests, null, AlertJson.Write) : new ApiProblem(ProblemKind.ClusterRefused, why);
+    }
+}

@@ -1,0 +1,114 @@
+using System.Text;
+using Dcron.Actors.Client;
+using Dcron.Api.Description;
+using Dcron.Api.Http;
+using Dcron.Api.Native.Bulk;
+using Dcron.Application.Audit;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Audit;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Native;
+
+/// <summary>Who did what: in pages, of one job, and whole.</summary>
+internal static class AuditApi
+{
+    private const string List = "audit", CsvType = "text/csv";
+
+    private static readonly string[] Formats = ["jsonl", "csv"];
+
+    private static readonly Parameter[] Filters =
+    [
+        Parameter.OfText("who", "A caller's name, or the id of a token.", "deploy"),
+        Parameter.OfText("action", "Such as `job.put`; `job` is all that begin with `job.`.", "job"),
+        Parameter.OfText("thing", "Such as `job/backup` or `node/host2`.", "job/backup"),
+        Parameter.Word("outcome", "How it ended.", Enum.GetNames<AuditOutcome>()),
+        Parameter.Time("from", "Then or later.", "2026-11-23T00:00:00Z"),
+        Parameter.Time("to", "Before then.", "2026-11-25T00:00:00Z"),
+    ];
+
+    private static readonly ApiProblem Off = new(ProblemKind.ClusterRefused, "This node keeps no audit. Start it with dcron.audit.mode = on.");
+
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapGet("/audit", ListAsync).Needs(Right.Administer)
+            .Describe("listAudit", "Who did or tried what, the newest first. A page may hold fewer than `limit`: the list is over only when `next` is null.")
+            .Takes([.. Filters, Parameter.Limit, Parameter.Cursor])
+            .AnswersList("AuditEntry")
+            .Refuses(ProblemKind.ClusterRefused);
+        api.MapGet("/audit:export", ExportAsync).Needs(Right.Administer)
+            .Describe("exportAudit", "All entries that match, one a line, the newest first. Should the store fail midway, the connection is cut.")
+            .Takes([.. Filters, Parameter.Word("format", "`jsonl` when left out.", Formats)])
+            .Answers(200, "AuditEntry", type: JobsBulkApi.LinesType)
+            .Answers(200, "AuditCsv", type: CsvType)
+            .Refuses(ProblemKind.ClusterRefused);
+        api.MapGet("/jobs/{name}/audit", ListOfJobAsync).Needs(Right.See)
+            .Describe("listJobAudit", "Who did what to this job, the newest first. Only administrators get addresses, ids of tokens and what was denied.")
+            .Takes(Parameter.Limit, Parameter.Cursor)
+            .AnswersList("AuditEntry")
+            .Refuses(ProblemKind.JobNotFound, ProblemKind.ClusterRefused);
+    }
+
+    private static async Task<IResult> ListAsync(HttpContext http, AuditReader audit)
+    {
+        var (query, wanted) = Read(http, "limit", "cursor");
+        var (place, limit) = (query.Place(List), query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit));
+        return Refusal(query, audit) ?? (IResult)Answer(http, await audit.ListAsync(wanted, place, limit, http.RequestAborted));
+    }
+
+    private static async Task<IResult> ListOfJobAsync(HttpContext http, string name, AuditReader audit, IDcronClient client)
+    {
+        var query = new QueryReader(http.Request, "limit", "cursor");
+        var (place, limit) = (query.Place(List), query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit));
+        if ((PathNames.Refuse(name, out JobId job) ?? Refusal(query, audit)) is { } refusal) return refusal;
+        if (await client.FindJobAsync(job, http.RequestAborted) is null) return ApiProblem.NotFound(job);
+        return Answer(http, await audit.ListOfJobAsync(job, place, limit, http.RequestAborted));
+    }
+
+    private static async Task<IResult> ExportAsync(HttpContext http, AuditReader audit)
+    {
+        var (query, wanted) = Read(http, "format");
+        var format = query.Word("format", Formats) ?? Formats[0];
+        if (Refusal(query, audit) is { } refusal) return refusal;
+
+        // Before the first byte, so that a store which is down is a problem and no empty file.
+        var (cancel, csv) = (http.RequestAborted, format == "csv");
+        var page = await audit.ListAsync(wanted, null, Parameter.MaxLimit, cancel);
+        return Results.Stream(WriteAsync, csv ? CsvType + "; charset=utf-8" : JobsBulkApi.LinesType, "audit." + format);
+
+        async Task WriteAsync(Stream body)
+        {
+            for (var head = csv ? AuditCsv.Head : ""; ; head = "")
+            {
+                var lines = page.Items.Select(entry => csv ? AuditCsv.Line(entry) : AuditJson.ToText(entry) + "\n");
+                await body.WriteAsync(Encoding.UTF8.GetBytes(head + string.Concat(lines)), cancel);
+                if (page.Next is null) return;
+                page = await audit.ListAsync(wanted, page.Next, Parameter.MaxLimit, cancel);
+            }
+        }
+    }
+
+    private static (QueryReader Query, AuditQuery Wanted) Read(HttpContext http, params string[] more)
+    {
+        var query = new QueryReader(http.Request, [.. Filters.Select(filter => filter.Name), .. more]);
+        var wanted = new AuditQuery
+        {
+            Who = Given("who"),
+            Action = Given("action"),
+            Thing = Given("thing"),
+            Outcome = query.Word("outcome", Enum.GetNames<AuditOutcome>()) is { } outcome ? Enum.Parse<AuditOutcome>(outcome) : null,
+            From = query.Time("from"),
+            To = query.Time("to"),
+        };
+        if (wanted.From > wanted.To) query.Wrong("from", "must not be after 'to'");
+        return (query, wanted);
+
+        string? Given(string name) => query.Text(name) is { Length: > 0 } text ? text : null;
+    }
+
+    private static ApiProblem? Refusal(QueryReader query, AuditReader audit) => query.Refusal ?? (audit.IsOn ? null : Off);
+
+    private static JsonList<AuditEntry> Answer(HttpContext http, Page<AuditEntry> page) =>
+        new(page.Items, page.Next is null ? null : Cursor.WriteFiltered(http, List, page.Next), AuditJson.Write);
+}

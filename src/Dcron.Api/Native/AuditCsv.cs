@@ -1,0 +1,24 @@
+using Dcron.Core.Audit;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Native;
+
+/// <summary>Entries as lines of RFC 4180, for spreadsheets.</summary>
+internal static class AuditCsv
+{
+    public const string Head = "id,at,who,kind,token,address,door,node,action,thing,outcome,detail,count,revisionBefore,revisionAfter,before,after\r\n";
+
+    public static string Line(AuditEntry e)
+    {
+        string?[] cells =
+        [
+            e.Id, Instants.ExactText(e.At), e.Who.Name, e.Who.Kind, e.Who.TokenId, e.Who.From, e.Who.Door, e.Node, e.Action, e.Thing,
+            $"{e.Outcome}", e.Detail, $"{e.Count}", $"{e.RevisionBefore}", $"{e.RevisionAfter}", e.Before, e.After,
+        ];
+        return string.Join(',', cells.Select(cell => Cell(cell ?? ""))) + "\r\n";
+    }
+
+    // A spreadsheet would run what begins like a formula, and callers choose these texts.
+    private static string Cell(string text) =>
+        $"\"{(text.TrimStart() is ['=' or '+' or '-' or '@', ..] ? "'" : "")}{text.Replace("\"", "\"\"", StringComparison.Ordinal)}\"";
+}

@@ -1,0 +1,295 @@
+using System.Runtime.InteropServices;
+using System.Text.Json;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Api.Http;
+using Dcron.Application.Access;
+using Dcron.Application.Dkron;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Access;
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Api.Native.Bulk;
+
+/// <summary>
+/// One request that applies many documents. They are put as they arrive, many at a time; each has a result of its own, and one that is refused
+/// keeps no other from being put. While there is no scheduler it waits a while for the next one.
+/// </summary>
+/// <param name="paused">Every job of the request is to be paused.</param>
+/// <param name="owner">The label that every job of the request gets, and without which an existing job is not touched; null: none.</param>
+internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider clock, JobLabel? owner, bool dryRun, bool paused = false)
+{
+    public const string OwnerLabel = "owner";
+
+    private const int AtATime = 64;
+    private const int MaxLooks = 3;
+
+    /// <summary>In all that is refused. They are kept for the answer, and whoever has more of them sends something else than jobs.</summary>
+    private const int MaxProblems = 10_000;
+
+    private static readonly TimeSpan WithoutScheduler = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan TryAgainAfter = TimeSpan.FromSeconds(1);
+
+    // In the order of the request; each is filled when its answer has come.
+    private readonly List<Slot> slots = [];
+    private readonly Dictionary<JobId, int> itemOf = [];
+    private IReadOnlyList<AppliedJob> deleted = [];
+    private IReadOnlyList<JobView> gone = [];
+    private int problemsKept;
+
+    public IEnumerable<AppliedJob> Results => slots.Select(s => s.Result!).Concat(deleted);
+
+    /// <summary>Puts all of them. The refusal, if the body could not be read to its end: what came before stands.</summary>
+    public async Task<ApiProblem?> TakeAsync(IAsyncEnumerable<JsonElement> documents, CancellationToken cancel)
+    {
+        var waves = new PutWaves();
+        try
+        {
+            await using var reader = documents.GetAsyncEnumerator(cancel);
+            while (await NextAsync(reader, waves))
+            {
+                var document = reader.Current;
+                if (JsonText.MemberOf(document, ExportedJobs.Calendar) is { } calendar)
+                {
+                    // Jobs behind it may name it.
+                    waves.Send();
+                    await TakeCalendarAsync(calendar, cancel);
+                    continue;
+                }
+
+                if (Take(document, cancel) is { } put) await waves.AddAsync(put, JsonMarshal.GetRawUtf8Value(document).Length);
+                if (Volatile.Read(ref problemsKept) >= MaxProblems) throw new UnreadableException(TooManyProblems());
+            }
+        }
+        catch (UnreadableException unreadable)
+        {
+            await waves.FinishAsync();
+            return unreadable.Problem with { Detail = $"{unreadable.Problem.Detail} {Fate()}" };
+        }
+
+        await waves.FinishAsync();
+        return slots.Count == 0 ? new ApiProblem(ProblemKind.InvalidJson, "The body has no job document; nothing was changed.") : null;
+    }
+
+    /// <summary>Deletes the owner's jobs that were not in the request; none where something in it was refused, which may have been one of them.</summary>
+    public async Task PruneAsync(CancellationToken cancel)
+    {
+        if (slots.Exists(s => s.Result!.Problems.Count > 0)) return;
+        var old = new List<JobView>();
+        for (JobId? after = null; ;)
+        {
+            var from = after;
+            var page = await PatientAsync(() => client.ListJobsAsync(from, Parameter.MaxLimit, cancel), cancel);
+            old.AddRange(page.Items.Where(j => owner!.Value.IsOn(j.Definition) && !itemOf.ContainsKey(j.Definition.Name)));
+            if (page.Next is null || page.Items.IsEmpty) break;
+            after = page.Items[^1].Definition.Name;
+        }
+
+        var told = new List<AppliedJob>(old.Count);
+        foreach (var some in old.Chunk(AtATime)) told.AddRange(await Task.WhenAll(some.Select(job => DeleteAsync(job, cancel))));
+        (deleted, gone) = (told, old);
+    }
+
+    /// <summary>Adds to the results what keeps the jobs from doing as they say, once all are there: one may come before those that it runs after.</summary>
+    public async Task WarnAsync(JobWarner warner, CancellationToken cancel)
+    {
+        var left = gone.Select(j => j.Definition.Name).ToHashSet();
+        var warn = await warner.ReadAsync(cancel, job => left.Contains(job) ? false : IsPut(job) ? true : null);
+        foreach (var slot in slots)
+            if (slot is { Result: { Problems.Count: 0 } put, Asks: var (target, schedule, ofWork) })
+                slot.Result = put with { Warnings = [.. warn(target, schedule), .. ofWork] };
+        deleted = [.. deleted.Zip(gone, (result, job) => LostParents.WarnOfDeletion(job.Definition.Name, [.. job.Followers.Where(f => !left.Contains(f))]) is { } warning
+            ? result with { Warnings = [warning] }
+            : result)];
+    }
+
+    private bool IsPut(JobId job) => itemOf.TryGetValue(job, out var item) && slots[item - 1].Result!.Problems.Count == 0;
+
+    public void WriteSummary(Utf8JsonWriter json)
+    {
+        json.WriteBoolean("dryRun"u8, dryRun);
+        json.WriteStartObject("summary"u8);
+        foreach (var word in AppliedJob.Words) json.WriteNumber(word, Results.Count(r => r.Result == word));
+        json.WriteEndObject();
+    }
+
+    private ApiProblem TooManyProblems()
+    {
+        var first = slots.Select(s => s.Result).First(r => r?.Problems.Count > 0)!;
+        return new ApiProblem(ProblemKind.InvalidDocument, $"There are {MaxProblems} problems or more in the documents so far, and the rest was not read. The first is in item {first.Item}: {first.Problems[0]}.", first.Problems);
+    }
+
+    private string Fate()
+    {
+        if (dryRun) return "";
+        var refused = slots.Count(s => s.Result!.Problems.Count > 0);
+        return $"Of the documents before that {slots.Count - refused} were applied and {refused} refused; apply the whole again when it is mended, which changes nothing twice.";
+    }
+
+    // What has come does not wait for a slow sender.
+    private static ValueTask<bool> NextAsync(IAsyncEnumerator<JsonElement> reader, PutWaves waves)
+    {
+        var next = reader.MoveNextAsync();
+        if (!next.IsCompleted) waves.Send();
+        return next;
+    }
+
+    // What puts it; null: it is refused.
+    private Func<Task>? Take(JsonElement document, CancellationToken cancel)
+    {
+        var (item, slot) = (slots.Count + 1, new Slot());
+        slots.Add(slot);
+        slot.Result = Read(document, item, out var definition, out var pause);
+        if (definition is not null) slot.Asks = (definition.Demand, definition.Schedule, SecretReferences.Warnings(definition.Work));
+        return slot.Result is null ? FillAsync : null;
+
+        async Task FillAsync()
+        {
+            try
+            {
+                slot.Result = await PutAsync(item, definition!, pause ?? (paused ? new Pause(default, "imported as paused") : null), cancel);
+            }
+            catch (AccessDeniedException denied) when (!denied.SignedOut)
+            {
+                slot.Result = Refuse(item, definition!.Name.Value, new Problem("", denied.Message.TrimEnd('.')));
+            }
+        }
+    }
+
+    private async Task TakeCalendarAsync(JsonElement document, CancellationToken cancel)
+    {
+        var (item, slot) = (slots.Count + 1, new Slot());
+        slots.Add(slot);
+        slot.Result = CalendarDocument.TryRead(document, null, out var calendar, out var problems)
+            ? await PutAsync(item, calendar, cancel)
+            : Refuse(item, "", [.. problems]);
+    }
+
+    private async Task<AppliedJob> PutAsync(int item, CalendarDefinition calendar, CancellationToken cancel)
+    {
+        // An export has the calendars, whoever makes it, and can be applied again as long as it changes none.
+        if (dryRun || !caller.May(Right.EditAll))
+        {
+            var present = await PatientAsync(() => client.FindCalendarAsync(calendar.Name, cancel), cancel);
+            if (!caller.May(Right.EditAll) && !calendar.Equals(present))
+                return Refuse(item, "", new Problem(ExportedJobs.Calendar, caller.WhyNot(Right.EditAll).TrimEnd('.')));
+            return AppliedJob.Taken(item, calendar.Name, present is null ? JobChange.Created : present.Equals(calendar) ? JobChange.None : JobChange.Updated, []);
+        }
+
+        return await PatientAsync(() => client.SendAsync(new CalendarCommand.Put(calendar), cancel), cancel) switch
+        {
+            CalendarReply.Accepted accepted => AppliedJob.Taken(item, calendar.Name, accepted.Change, accepted.Unreached),
+            CalendarReply.Refused refused => Refuse(item, "", new Problem(ExportedJobs.Calendar, refused.Reason)),
+            var other => throw new InvalidOperationException($"{other.GetType().Name} does not answer this command."),
+        };
+    }
+
+    private AppliedJob? Read(JsonElement document, int item, out JobDefinition? definition, out Pause? pause)
+    {
+        (definition, pause) = (null, null);
+        if (document.ValueKind != JsonValueKind.Object) return Refuse(item, "", new Problem("", $"is {JsonText.KindOf(document)}, and not a job document, which is an object"));
+        var shown = JsonText.MemberOf(document, "name") is { ValueKind: JsonValueKind.String } name ? Excerpt.Of(SafeText(name)) : "";
+        if (!JobDocument.TryReadExported(document, out definition, out pause, out var problems)) return Refuse(item, shown, [.. problems]);
+        if (!itemOf.TryAdd(definition.Name, item)) return Refuse(item, shown, new Problem("name", $"is also that of item {itemOf[definition.Name]}"));
+        if (owner is not { } label) return null;
+        if (definition.Labels.TryGetValue(label.Name, out var other) && other != label.Value)
+            return Refuse(item, shown, new Problem($"labels.{label.Name}", $"is '{Excerpt.Of(other)}', but the request is of owner '{label.Value}'"));
+        definition = definition with { Labels = definition.Labels.SetItem(label.Name, label.Value) };
+        return null;
+    }
+
+    // With an owner the job is looked at first, and may be another by the time it is put: also by this very request, when an answer was lost.
+    private async Task<AppliedJob> PutAsync(int item, JobDefinition definition, Pause? pause, CancellationToken cancel, int looks = 1)
+    {
+        JobVersion? expected = null;
+        if (owner is { } label || dryRun)
+        {
+            var present = await PatientAsync(() => client.FindJobAsync(definition.Name, cancel), cancel);
+            if (owner is { } mine && present is not null && !mine.IsOn(present.Definition))
+            {
+                var whose = present.Definition.Labels.TryGetValue(mine.Name, out var theirs) ? $"owner '{theirs}'" : "no owner";
+                return Refuse(item, definition.Name.Value, new Problem("name", $"is that of a job of {whose}; give it the label {mine.Name}={mine.Value} first, or take another name"));
+            }
+
+            if (dryRun)
+            {
+                if ((LabelLimits.WhyNot(caller, definition) ?? Masking.WhyNot(caller, definition, present?.Definition)) is { } why)
+                    return Refuse(item, definition.Name.Value, new Problem("", why.TrimEnd('.')));
+                var same = present?.Definition.Equals(definition) == true && (pause is null || present.Pause is not null);
+                var change = present is null ? JobChange.Created : same ? JobChange.None : JobChange.Updated;
+                return AppliedJob.Taken(item, definition.Name, change);
+            }
+
+            expected = present is null ? JobVersion.Absent : JobVersion.Of(present);
+        }
+
+        var reply = await PatientAsync(() => client.SendAsync(new JobCommand.Put(definition) { Expected = expected, Paused = pause }, cancel), cancel);
+        if (reply is JobReply.Changed && looks < MaxLooks) return await PutAsync(item, definition, pause, cancel, looks + 1);
+        return reply is JobReply.Accepted accepted
+            ? AppliedJob.Taken(item, definition.Name, accepted.Change, accepted.Unreached)
+            : Refuse(item, definition.Name.Value, new Problem("", JobsApi.Refusal(reply).Detail.TrimEnd('.')));
+    }
+
+    private async Task<AppliedJob> DeleteAsync(JobView job, CancellationToken cancel)
+    {
+        var name = job.Definition.Name;
+        var reply = dryRun
+            ? new JobReply.Accepted(JobChange.Deleted, job.Revision, [])
+            : await PatientAsync(() => client.SendAsync(new JobCommand.Delete(name) { Expected = JobVersion.Of(job) }, cancel), cancel);
+        return reply switch
+        {
+            JobReply.Accepted accepted => AppliedJob.Taken(null, name, JobChange.Deleted, accepted.Unreached),
+            JobReply.NotFound => AppliedJob.Taken(null, name, JobChange.Deleted),
+            _ => Refuse(null, name.Value, new Problem("", JobsApi.Refusal(reply).Detail.TrimEnd('.'))),
+        };
+    }
+
+    private async Task<T> PatientAsync<T>(Func<Task<T>> ask, CancellationToken cancel)
+    {
+        for (var since = clock.GetTimestamp(); ;)
+        {
+            try
+            {
+                return await ask();
+            }
+            catch (SchedulerUnavailableException) when (clock.GetElapsedTime(since) < WithoutScheduler)
+            {
+                await Task.Delay(TryAgainAfter, clock, cancel);
+            }
+        }
+    }
+
+    private AppliedJob Refuse(int? item, string job, params IReadOnlyList<Problem> problems)
+    {
+        Interlocked.Add(ref problemsKept, problems.Count);
+        return AppliedJob.Refused(item, job, problems);
+    }
+
+    private sealed class Slot
+    {
+        public AppliedJob? Result { get; set; }
+
+        /// <summary>Of nodes and other jobs; all that is kept of the document.</summary>
+        public (Target Target, Schedule Schedule, IReadOnlyList<string> WarningsOfWork)? Asks { get; set; }
+    }
+
+    private static string SafeText(JsonElement text)
+    {
+        try
+        {
+            return text.GetString()!;
+        }
+        catch (InvalidOperationException)
+        {
+            return "";
+        }
+    }
+}

@@ -1,0 +1,24 @@
+using Dcron.Actors.Client;
+using Dcron.Api.Description;
+using Dcron.Api.Http;
+using Dcron.Api.Views;
+using Dcron.Core.Identity;
+
+namespace Dcron.Api.Native;
+
+/// <summary>The cluster: who schedules, since when, who did before, and who is a member.</summary>
+internal static class ClusterApi
+{
+    public static void Map(IEndpointRouteBuilder api) =>
+        api.MapGet("/cluster", ShowAsync).Needs(Right.See)
+            .Describe("showCluster", "Who schedules, since when, and who is a member.")
+            .Answers(200, "Cluster");
+
+    private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client)
+    {
+        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
+        var cluster = await client.ShowClusterAsync(http.RequestAborted);
+        var seen = await client.CompareMembersAsync(http.RequestAborted);
+        return new JsonAnswer(StatusCodes.Status200OK, json => ViewJsonNodes.Write(json, cluster, seen));
+    }
+}

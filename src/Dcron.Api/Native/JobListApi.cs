@@ -1,0 +1,82 @@
+using System.Globalization;
+using Dcron.Actors.Projection;
+using Dcron.Api.Http;
+using Dcron.Api.Views;
+using Dcron.Application.Access;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Native;
+
+/// <summary>The list of jobs by filter and order, read from this node's picture of them.</summary>
+internal static class JobListApi
+{
+    private const string List = "jobs";
+
+    private static readonly string[] Sorts = [.. Enum.GetNames<JobSort>().Select(s => s.ToLowerInvariant()).SelectMany(s => new[] { s, "-" + s })];
+
+    public static readonly Parameter[] Parameters =
+    [
+        Parameter.OfText(
+            "q", "Only with all of these words, in any case, in the name, the description, the labels or the command (of HTTP work the URL).", "backup"),
+        Parameter.OfText("label", "Only with this label, as `name=value`.", "team=payroll"),
+        Parameter.Word("state", "Only in this state.", JobView.States),
+        Parameter.Word("outcome", "Only where the latest execution ended so.", Enum.GetNames<Outcome>()),
+        Parameter.OfText("node", "Only where something of the job is armed or runs there.", "a"),
+        Parameter.Word(
+            "sort",
+            "`next`: by due time; `last`: by the end of the latest execution; `state`: what needs a look first; a `-` turns it round. " +
+            "Jobs without such a time come last either way.",
+            Sorts),
+        Parameter.Limit,
+        Parameter.Cursor,
+    ];
+
+    public static async Task<IResult> ListAsync(HttpContext http, IJobProjection projection, JobWarner warner, TimeProvider clock)
+    {
+        var query = new QueryReader(http.Request, "limit", "cursor", "q", "label", "state", "outcome", "node", "sort");
+        var limit = query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
+        var wanted = Read(query);
+        // A place in one order says nothing in another.
+        var list = wanted is { Sort: JobSort.Name, Descending: false } ? List : $"{List} {wanted.Sort} {wanted.Descending}";
+        var after = query.Place(list) is { } place ? ReadPlace(place) : null;
+        if (query.Refusal is { } refusal) return refusal;
+
+        var found = (await JobReads.AllAsync(http, projection, clock)).Select(wanted, after, limit);
+        var next = found.Next is { } rest ? Cursor.Write(list, string.Create(CultureInfo.InvariantCulture, $"{rest.Key} {rest.Job}")) : null;
+        var warnings = await warner.ReadAsync(http.RequestAborted);
+        return new JsonList<JobView>(
+            [.. found.Items],
+            next,
+            (json, job) => ViewJsonJobs.Write(
+                json, job, change: null, unreached: [],
+                warnings(job.Definition.Demand, job.Definition.Schedule).AddRange(SecretReferences.Warnings(job.Definition.Work))),
+            json => json.WriteNumber("total"u8, found.Total));
+    }
+
+    private static JobQuery Read(QueryReader query)
+    {
+        var sort = query.Word("sort", Sorts) ?? Sorts[0];
+        return new JobQuery(
+            query.Text("q"),
+            LabelOf(query),
+            query.Word("state", JobView.States),
+            query.Word("outcome", Enum.GetNames<Outcome>()),
+            query.Text("node"),
+            Enum.Parse<JobSort>(sort.TrimStart('-'), ignoreCase: true),
+            sort[0] == '-');
+    }
+
+    private static JobLabel? LabelOf(QueryReader query)
+    {
+        if (query.Text("label") is not { } text) return null;
+        if (JobLabel.TryParse(text, out var label)) return label;
+        query.Wrong("label", $"must be name=value, not '{Excerpt.Of(text)}'", "team=payroll");
+        return null;
+    }
+
+    // Its checksum says that it was written here.
+    private static JobPlace? ReadPlace(string place) =>
+        place.Split(' ') is [var key, var job] ? new JobPlace(long.Parse(key, CultureInfo.InvariantCulture), JobId.Of(job)) : null;
+}

@@ -1,0 +1,168 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Api.Description;
+using Dcron.Api.Http;
+using Dcron.Api.Views;
+using Dcron.Application.Access;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Documents;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Api.Native;
+
+/// <summary>Jobs: define, look at, delete, run, pause, resume.</summary>
+internal static class JobsApi
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapGet("/jobs", JobListApi.ListAsync).Needs(Right.See)
+            .Describe("listJobs", """
+                The jobs that fit every parameter, or all of them. Answered from what this node knows of them, also while a scheduler
+                takes over: `X-Dcron-Stale-Seconds` then says since when nobody has told it of changes. A page goes on behind the last
+                job of the one before, though jobs have come and gone meanwhile.
+                """)
+            .Takes(JobListApi.Parameters)
+            .Answers(200, "JobList");
+        api.MapPut("/jobs/{name}", PutAsync).Needs(Right.Edit)
+            .Describe("putJob", """
+                Creates the job, or replaces its definition as a whole. The answer comes when that is durable, and no due time after
+                it is served by the old definition. An identical definition changes nothing: the revision stays, and nothing that is
+                armed is disturbed. A pause outlives a change.
+                """)
+            .Takes(Preconditions.IfMatch, Preconditions.IfNoneMatch)
+            .Body("JobDocument")
+            .Answers(200, "Job")
+            .Answers(201, "Job", "The job is new.")
+            .Refuses(ProblemKind.PreconditionFailed, ProblemKind.Refused, ProblemKind.JobNotFound);
+        api.MapGet("/jobs/{name}", ShowAsync).Needs(Right.See)
+            .Describe("showJob", """
+                The job's document, and beside it what the scheduler knows. `ETag` names the definition. Where no scheduler answers
+                within a second it is the job as this node knows it, and `X-Dcron-Stale-Seconds` says how old that is.
+                """)
+            .Takes(Preconditions.Unless)
+            .Answers(200, "Job")
+            .AnswersNothing(304, "It is defined as `If-None-Match` says.")
+            .Refuses(ProblemKind.JobNotFound);
+        api.MapDelete("/jobs/{name}", DeleteAsync).Needs(Right.Edit)
+            .Describe("deleteJob", "Deletes the job. What runs goes on, and its history stays until it is trimmed. `jobs:deleted`, the trash, has the job.")
+            .Takes(Preconditions.IfMatch)
+            .Answers(200, "JobDeleted")
+            .Refuses(ProblemKind.JobNotFound, ProblemKind.PreconditionFailed);
+        api.MapPost("/jobs/{name}/run", RunsApi.RunAsync).Needs(Right.Operate)
+            .Describe("runJob", """
+                Runs the job now, whatever its schedule. `Location` is that of the execution. Without `Idempotency-Key` each request
+                is a run of its own: when one is answered by 503, or not at all, look at the job's executions before it is repeated.
+                """)
+            .Takes(RunsApi.Key)
+            .MayHaveBody("RunRequest")
+            .Answers(202, "RunStarted")
+            .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
+        api.MapPost("/jobs/{name}/pause", PauseAsync).Needs(Right.Operate)
+            .Describe("pauseJob", """
+                Pauses the job: its due times are skipped, with that reason in the accounting. Pausing a paused job replaces `reason`,
+                `by` and `until`; it stays paused from when it was.
+                """)
+            .MayHaveBody("PauseRequest")
+            .Answers(200, "Job")
+            .Refuses(ProblemKind.JobNotFound);
+        api.MapPost("/jobs/{name}/resume", ResumeAsync).Needs(Right.Operate)
+            .Describe("resumeJob", """
+                Ends the job's pause. Due times count again; those that passed meanwhile are settled by the job's misfire policy.
+                Refused while a pause of a label, or of all jobs, holds it: the answer names the one to lift.
+                """)
+            .Answers(200, "Job")
+            .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
+    }
+
+    private static async Task<IResult> PutAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
+    {
+        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (Preconditions.Refuse(http.Request, out var conditions) is { } badTag) return badTag;
+        using var body = await JsonBody.ReadAsync(http.Request);
+        if (body.Refusal is { } badBody) return badBody;
+        if (!JobDocument.TryRead(body.Root, job, out var definition, out var problems)) return ApiProblem.InvalidDocument(problems);
+
+        var reply = await conditions.SendAsync(client, job, expected => new JobCommand.Put(definition) { Expected = expected }, http.RequestAborted);
+        return await AnswerAsync(http, client, warner, job, reply);
+    }
+
+    private static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client, IJobProjection projection, JobWarner warner, TimeProvider clock)
+    {
+        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (Preconditions.Refuse(http.Request, out var conditions) is { } badTag) return badTag;
+        conditions = conditions with { Match = null };
+        var (view, exact) = await JobReads.OneAsync(http, job, client, projection, clock);
+        if (view is null) return ApiProblem.NotFound(job);
+        JobETag.Show(http, view);
+        if (!conditions.Hold(JobETag.Of(JobVersion.Of(view)))) return TypedResults.StatusCode(StatusCodes.Status304NotModified);
+        var warnings = exact ? await warner.WarnAsync(view.Definition, http.RequestAborted) : [];
+        return new JsonAnswer(StatusCodes.Status200OK, json => ViewJsonJobs.Write(json, view, change: null, unreached: [], warnings));
+    }
+
+    private static async Task<IResult> DeleteAsync(HttpContext http, string name, IDcronClient client)
+    {
+        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (Preconditions.Refuse(http.Request, out var conditions) is { } badTag) return badTag;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+
+        // Once it is gone, nobody can be asked who ran after it.
+        var followers = (await client.FindJobAsync(job, http.RequestAborted))?.Followers ?? [];
+        var reply = await conditions.SendAsync(client, job, expected => new JobCommand.Delete(job) { Expected = expected }, http.RequestAborted);
+        if (reply is not JobReply.Accepted accepted) return Refusal(reply);
+        return new JsonAnswer(StatusCodes.Status200OK, json =>
+        {
+            json.WriteStartObject();
+            json.WriteString("deleted"u8, job.Value);
+            ViewJsonJobs.WriteNames(json, "unreached"u8, accepted.Unreached);
+            if (LostParents.WarnOfDeletion(job, followers) is { } warning) ViewJsonJobs.WriteWarnings(json, [warning]);
+            json.WriteEndObject();
+        });
+    }
+
+    private static async Task<IResult> PauseAsync(HttpContext http, string name, IDcronClient client, JobWarner warner, TimeProvider clock)
+    {
+        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        var body = await PauseBody.ReadAsync(http.Request, clock);
+        if (body.Refusal is { } badBody) return badBody;
+
+        var reply = await client.SendAsync(new JobCommand.Pause(job, body.Reason) { By = body.By, Until = body.Until }, http.RequestAborted);
+        return await AnswerAsync(http, client, warner, job, reply);
+    }
+
+    private static async Task<IResult> ResumeAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
+    {
+        if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+
+        var reply = await client.SendAsync(new JobCommand.Resume(job), http.RequestAborted);
+        return await AnswerAsync(http, client, warner, job, reply);
+    }
+
+    /// <summary>The job as it is after a command.</summary>
+    internal static async Task<IResult> AnswerAsync(HttpContext http, IDcronClient client, JobWarner warner, JobId job, JobReply reply)
+    {
+        if (reply is not JobReply.Accepted accepted) return Refusal(reply);
+        var view = await client.FindJobAsync(job, http.RequestAborted);
+        if (view is null) return new ApiProblem(ProblemKind.JobNotFound, $"The change was made, but job '{job}' has been deleted since.");
+
+        JobETag.Show(http, view);
+        var warnings = await warner.WarnAsync(view.Definition, http.RequestAborted);
+        var created = accepted.Change == JobChange.Created;
+        if (created) http.Response.Headers.Location = http.Request.PathBase + "/api/jobs/" + Uri.EscapeDataString(job.Value);
+        return new JsonAnswer(
+            created ? StatusCodes.Status201Created : StatusCodes.Status200OK,
+            json => ViewJsonJobs.Write(json, view, accepted.Change, accepted.Unreached, warnings));
+    }
+
+    /// <exception cref="InvalidOperationException">The reply belongs to another command.</exception>
+    internal static ApiProblem Refusal(JobReply reply) => reply switch
+    {
+        JobReply.NotFound missing => ApiProblem.NotFound(missing.Job),
+        JobReply.Changed changed => JobETag.Changed(changed),
+        JobReply.Refused refused => new ApiProblem(ProblemKind.Refused, refused.Reason),
+        _ => throw new InvalidOperationException($"{reply.GetType().Name} does not answer this command."),
+    };
+}

@@ -1,0 +1,113 @@
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Api.Description;
+using Dcron.Api.Http;
+using Dcron.Api.Views;
+using Dcron.Application.Audit;
+using Dcron.Application.Night;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Core.Night;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Api.Native;
+
+/// <summary>The report of a window, and its repair.</summary>
+internal static class NightApi
+{
+    public static readonly Parameter Label = Parameter.OfText("label", "Only jobs that have this label, as `name=value`.", "team=billing");
+
+    private const string Example = "backup.20261124T070000Z";
+
+    private static readonly string[] Formats = ["json", "text", "html"];
+    private static readonly JsonSerializerOptions Strict = new(JsonSerializerDefaults.Web) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
+
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapGet("/night", ShowAsync).Needs(Right.See)
+            .Describe("showNight", "What became of all due times of a window, with what went wrong grouped by its root cause.")
+            .Takes(
+                Parameter.OfText("when", $"Such as {NightWindow.Examples}. Left out it is last night, 18:00 to 09:00.", "since friday"),
+                Parameter.OfText("timezone", "The IANA zone in which `when` is meant; UTC if left out.", "Europe/Berlin"),
+                Label,
+                Parameter.OfText("owner", "Only jobs whose owner has this name or e-mail address.", "ada@example.org"),
+                Parameter.Word("format", "`text` and `html` are the two forms of the letter.", Formats))
+            .Answers(200, "Night")
+            .Answers(200, "NightLetter", type: "text/plain")
+            .Answers(200, "NightLetter", type: "text/html");
+        api.MapPost("/night:rerun", RerunAsync).Needs(Right.Operate)
+            .Describe("rerunDueTimes", "Runs due times again that failed or never ran, and then what was skipped after them. Each is judged by itself.")
+            .Body("RerunRequest")
+            .AnswersList("Rerun");
+    }
+
+    public static JobLabel? ReadLabel(QueryReader query)
+    {
+        if (query.Text("label") is not { } text) return null;
+        if (JobLabel.TryParse(text, out var label)) return label;
+        query.Wrong("label", $"must be name=value, not '{Excerpt.Of(text)}'", Label.Example);
+        return null;
+    }
+
+    private static async Task<IResult> ShowAsync(
+        HttpContext http, IDcronClient client, IJobProjection jobs, AuditReader audit, ApiSettings settings, TimeProvider clock)
+    {
+        var query = new QueryReader(http.Request, "when", "timezone", "label", "owner", "format");
+        var (label, format, name) = (ReadLabel(query), query.Word("format", Formats), query.Text("timezone") ?? "UTC");
+        var zone = name.Length < 100 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '/' or '_' or '-' or '+') ? TimeZones.Find(name) : null;
+        if (zone is null) query.Wrong("timezone", $"must be an IANA time zone, not '{Excerpt.Of(name)}'", "Europe/Berlin");
+        if (!NightWindow.TryParse(query.Text("when") ?? "", clock.GetUtcNow(), zone ?? TimeZoneInfo.Utc, out var window, out var problem))
+            query.Wrong("when", problem);
+        if (query.Refusal is { } refusal) return refusal;
+
+        var question = new NightQuestion(window!) { Label = label, Owner = query.Text("owner") is { Length: > 0 } owner ? owner : null };
+        var cancel = http.RequestAborted;
+        var report = await new NightReader(client, audit.ListOfJobAsync, clock).ReadAsync(question, await jobs.FreshAsync(cancel), cancel);
+        return format switch
+        {
+            "text" => Results.Text(NightText.Of(report, settings.PublicUrl), "text/plain; charset=utf-8"),
+            "html" => Results.Text(NightHtml.Of(report, settings.PublicUrl), "text/html; charset=utf-8"),
+            _ => new JsonAnswer(StatusCodes.Status200OK, json => NightJson.Write(json, report)),
+        };
+    }
+
+    private static async Task<IResult> RerunAsync(HttpContext http, IDcronClient client, TimeProvider clock)
+    {
+        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
+        using var body = await JsonBody.ReadAsync(http.Request);
+        if (body.Refusal is { } badBody) return badBody;
+
+        var problems = new List<Problem>();
+        var (dueTimes, by) = Read(body.Root, problems);
+        if (problems.Count > 0) return ApiProblem.InvalidDocument(problems);
+        return new JsonList<Rerun>([.. await new NightRepair(client, clock).RunAsync(dueTimes, by, http.RequestAborted)], next: null, NightJson.Write);
+    }
+
+    private static (List<ExecutionId> DueTimes, string By) Read(JsonElement body, List<Problem> problems)
+    {
+        try
+        {
+            var (asked, found) = (body.Deserialize<RerunRequest>(Strict), new List<ExecutionId>());
+            if (asked?.DueTimes?.Length is not (> 0 and <= NightGroup.MaxReruns))
+                problems.Add(new Problem("dueTimes", $"must list 1 to {NightGroup.MaxReruns} due times", $"[\"{Example}\"]"));
+            foreach (var (i, text) in (asked?.DueTimes ?? []).Take(NightGroup.MaxReruns).Index())
+            {
+                if (ExecutionId.TryParse(text, out var id)) found.Add(id);
+                else problems.Add(new Problem($"dueTimes[{i}]", "must be a job's name and a due time", Example));
+            }
+
+            return (found, PauseBody.Line(asked?.By, "by", OperatorNote.LongestBy, "ada@example.org", problems));
+        }
+        catch (Exception e) when (e is JsonException or InvalidOperationException)
+        {
+            var field = Excerpt.Of((e as JsonException)?.Path?.TrimStart('$', '.') ?? "");
+            problems.Add(new Problem(field, "does not fit: the body has 'dueTimes', a list of texts, and may have 'by'", $"{{\"dueTimes\": [\"{Example}\"]}}"));
+            return ([], "");
+        }
+    }
+
+    private sealed record RerunRequest(string?[]? DueTimes, string? By);
+}

@@ -1,0 +1,65 @@
+using System.Globalization;
+using Dcron.Actors.Client;
+using Dcron.Api.Http;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Native;
+
+/// <summary>What an attempt writes, while it runs and afterwards.</summary>
+internal static class OutputApi
+{
+    private static readonly TimeSpan LookAgainAfter = TimeSpan.FromSeconds(1);
+
+    public static async Task<IResult> ReadAsync(HttpContext http, string id, IDcronClient client, TimeProvider clock, IHostApplicationLifetime lifetime)
+    {
+        if (PathNames.Refuse(id, out ExecutionId execution) is { } badId) return badId;
+        var query = new QueryReader(http.Request, "follow", "node", "attempt", "offset");
+        // Whoever wants no body waits for no end of it.
+        var follow = query.Flag("follow") && !HttpMethods.IsHead(http.Request.Method);
+        var node = query.Text("node");
+        var number = query.Text("attempt") is null ? (int?)null : query.Number("attempt", 1, 1, int.MaxValue);
+        var offset = OffsetOf(http.Request, query);
+        if (query.Refusal is { } refusal) return refusal;
+
+        var ended = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
+        http.Response.RegisterForDispose(ended);
+        var found = await client.FindExecutionAsync(execution, http.RequestAborted);
+        // Who has just asked for a run wants to see it, and it may have to wait for a node first.
+        while (follow && found is { Outcome: null } && found.Attempts.All(a => a.Id.Node.Length == 0))
+        {
+            await Task.Delay(LookAgainAfter, clock, ended.Token);
+            found = await client.FindExecutionAsync(execution, http.RequestAborted);
+        }
+
+        if (found is not { } view) return ApiProblem.NotFound(execution);
+        if (Choose(view, node, number) is not { Id: var attempt }) return NoAttempt(view, node, number);
+        var parts = follow ? client.FollowOutputAsync(attempt, offset, ended.Token) : client.ReadOutputAsync(attempt, offset, ended.Token);
+        return new OutputStream(attempt, parts, clock, ended.Token);
+    }
+
+    // Of several, the one that started last: a retry rather than what it repeats.
+    private static AttemptView? Choose(ExecutionView execution, string? node, int? number) => execution.Attempts
+        .Where(a => a.Id.Node.Length > 0 && (node is null || a.Id.Node == node) && (number is null || a.Id.Number == number))
+        .OrderBy(a => a.StartedAt ?? a.StartAt ?? DateTimeOffset.MaxValue).ThenBy(a => a.Id.Number)
+        .LastOrDefault();
+
+    private static long OffsetOf(HttpRequest request, QueryReader query)
+    {
+        // A browser that lost its connection says so where it was, and repeats the rest of the request as it was.
+        if (request.Headers["Last-Event-ID"].ToString() is { Length: > 0 } last && long.TryParse(last, NumberStyles.None, CultureInfo.InvariantCulture, out var seen)) return seen;
+        if (query.Text("offset") is not { } text) return 0;
+        if (long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)) return offset;
+        query.Wrong("offset", $"must be a whole number of bytes, not '{Excerpt.Of(text)}'", "4096");
+        return 0;
+    }
+
+    private static ApiProblem NoAttempt(ExecutionView execution, string? node, int? number)
+    {
+        var attempts = execution.Attempts.Where(a => a.Id.Node.Length > 0).Select(a => $"{a.Id.Number} on {a.Id.Node}").ToList();
+        var wanted = (number is null ? "attempt" : $"attempt {number}") + (node is null ? "" : $" on node '{Excerpt.Of(node)}'");
+        var there = attempts.Count > 0 ? $"there is {string.Join(", ", attempts)}" : execution.Outcome is null ? "there is none yet" : "there was none";
+        return new ApiProblem(ProblemKind.AttemptNotFound, $"Execution '{execution.Id}' has no {wanted}: {there}.");
+    }
+}

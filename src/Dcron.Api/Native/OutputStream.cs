@@ -1,0 +1,94 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Dcron.Core.Documents;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Native;
+
+/// <summary>
+/// The output of one attempt as plain text or, where the client accepts them, as server-sent events. An event's id is where the next
+/// one begins, so that a client that lost its connection goes on from there.
+/// </summary>
+internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPart> parts, TimeProvider clock, CancellationToken ended) : IResult
+{
+    private const string Events = "text/event-stream";
+
+    private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(15);
+
+    public async Task ExecuteAsync(HttpContext httpContext)
+    {
+        var response = httpContext.Response;
+        var events = httpContext.Request.Headers.Accept.ToString().Contains(Events, StringComparison.OrdinalIgnoreCase);
+        await using var reader = parts.GetAsyncEnumerator(ended);
+        var next = reader.MoveNextAsync().AsTask();
+        try
+        {
+            Begin(response, events);
+            await response.Body.FlushAsync(ended);
+            while (await HasNextAsync(response, next, events))
+            {
+                await WriteAsync(response, events ? Event(reader.Current) : Plain(reader.Current));
+                next = reader.MoveNextAsync().AsTask();
+            }
+
+            if (events) await WriteAsync(response, "event: end\ndata: {}\n\n");
+        }
+        catch (OperationCanceledException) when (ended.IsCancellationRequested)
+        {
+            // The reader has left, or the node stops.
+        }
+        finally
+        {
+            // It cannot be disposed of while it looks for the next part.
+            await ((Task)next).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private void Begin(HttpResponse response, bool events)
+    {
+        response.ContentType = events ? Events : "text/plain; charset=utf-8";
+        response.Headers["X-Accel-Buffering"] = "no"; // nginx would hold it back
+        response.Headers["X-Dcron-Attempt"] = string.Create(CultureInfo.InvariantCulture, $"{Uri.EscapeDataString(attempt.Node)}/{attempt.Number}");
+    }
+
+    private async Task<bool> HasNextAsync(HttpResponse response, Task<bool> next, bool events)
+    {
+        while (true)
+        {
+            try
+            {
+                return await next.WaitAsync(Heartbeat, clock, ended);
+            }
+            // The next part may come just as the time is over.
+            catch (TimeoutException) when (!next.IsFaulted)
+            {
+                if (events) await WriteAsync(response, ": still here\n\n");
+            }
+        }
+    }
+
+    private static string Plain(OutputPart part) => part.Skipped > 0 ? RecordedOutput.CutLine(part.Skipped) + part.Text : part.Text;
+
+    private static string Event(OutputPart part)
+    {
+        var buffer = new MemoryStream();
+        using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))
+        {
+            json.WriteStartObject();
+            json.WriteNumber("offset"u8, part.Offset);
+            json.WriteNumber("skipped"u8, part.Skipped);
+            json.WriteString("text"u8, part.Text);
+            json.WriteEndObject();
+        }
+
+        return string.Create(CultureInfo.InvariantCulture, $"event: output\nid: {part.Next}\ndata: {Encoding.UTF8.GetString(buffer.ToArray())}\n\n");
+    }
+
+    private async Task WriteAsync(HttpResponse response, string text)
+    {
+        await response.WriteAsync(text, ended);
+        await response.Body.FlushAsync(ended);
+    }
+}

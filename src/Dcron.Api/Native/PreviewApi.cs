@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using Dcron.Actors.Client;
+using Dcron.Api.Description;
+using Dcron.Api.Http;
+using Dcron.Api.Views;
+using Dcron.Application.Access;
+using Dcron.Application.Dkron;
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Identity;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Native;
+
+/// <summary>What a job would do that is not there yet: when it is due under the calendars there are, and which nodes could run it now.</summary>
+internal static class PreviewApi
+{
+    public static void Map(IEndpointRouteBuilder api) => api.MapPost("/preview", PreviewAsync).Needs(Right.See)
+        .Describe("previewJob", """
+            What a job would do, before it is saved. When it is due under the calendars and blackouts there are, and which nodes could run
+            it now. `name` and `work` may be left out.
+            """)
+        .Takes(ScheduleApi.Count, ScheduleApi.From)
+        .Body("PreviewRequest")
+        .Answers(200, "JobPreview");
+
+    private static async Task<IResult> PreviewAsync(HttpContext http, IDcronClient client, JobWarner warner, TimeProvider clock)
+    {
+        var query = new QueryReader(http.Request, "count", "from");
+        var count = query.Number("count", ScheduleApi.DefaultCount, 1, ScheduleApi.MaxCount);
+        var from = query.Time("from") ?? clock.GetUtcNow();
+        if (query.Refusal is { } refusal) return refusal;
+        using var body = await JsonBody.ReadAsync(http.Request);
+        if (body.Refusal is { } badBody) return badBody;
+        if (!TryRead(body.Root, out var job, out var problems)) return ApiProblem.InvalidDocument(problems);
+
+        var calendars = await CalendarsOfAsync(client, job, http.RequestAborted);
+        if (job.Calendars.Except(calendars.All.Keys).ToList() is { Count: > 0 } missing)
+            return ApiProblem.InvalidDocument([.. missing.Select(c => new Problem("calendars", $"names '{c}', which is no calendar"))]);
+        var bound = job.Bind(calendars);
+        var due = ScheduleApi.Take(bound.NextDue, from, count, http.RequestAborted);
+        var candidates = CandidatesOf(job.Demand, await client.ListNodesAsync(http.RequestAborted), clock.GetUtcNow());
+        var warnings = await warner.WarnAsync(job, http.RequestAborted);
+        return new JsonList<DateTimeOffset>(due, next: null, (json, time) => ScheduleApi.Write(json, bound, time), json =>
+        {
+            json.WriteString("schedule"u8, job.Schedule.Text);
+            json.WriteString("timezone"u8, job.Schedule.TimeZone ?? "UTC");
+            json.WriteTime("from"u8, from);
+            ViewJsonExecutions.Write(json, candidates);
+            ViewJsonJobs.WriteWarnings(json, warnings);
+        });
+    }
+
+    /// <summary>Reads a job document that may lack its name, for which only 'H' and jitter ask, and its work, on which neither due times nor nodes depend.</summary>
+    internal static bool TryRead(JsonElement root, [NotNullWhen(true)] out JobDefinition? job, out IReadOnlyList<Problem> problems)
+    {
+        using var document = JsonText.MemberOf(root, "work") is null ? WithWork(root) : null;
+        var name = JsonText.MemberOf(root, "name") is null ? ScheduleApi.NoName : (JobId?)null;
+        return JobDocument.TryRead(document?.RootElement ?? root, name, out job, out problems);
+    }
+
+    // Member by member as they stand, but for a work that is null.
+    private static JsonDocument WithWork(JsonElement root) => JsonDocument.Parse(
+        "{\"work\":{\"kind\":\"noop\"}"
+        + string.Concat(root.EnumerateObject().Select(member => member.ToString()).Where(member => !member.StartsWith("\"work\"", StringComparison.Ordinal)).Select(member => "," + member))
+        + "}");
+
+    private static async Task<CalendarCatalogue> CalendarsOfAsync(IDcronClient client, JobDefinition job, CancellationToken cancel)
+    {
+        var known = new List<CalendarDefinition>();
+        foreach (var calendar in (await client.ListCalendarsAsync(cancel)).Where(c => c.Blackout || job.Calendars.Contains(c.Name)))
+            if (await client.FindCalendarAsync(calendar.Name, cancel) is { } definition) known.Add(definition);
+        return CalendarCatalogue.Of(0, known);
+    }
+
+    private static Candidates CandidatesOf(Target target, ImmutableArray<NodeView> nodes, DateTimeOffset now)
+    {
+        var executors = nodes.Where(n => n.Roles.Contains(NodeRoles.Executor)).ToDictionary(n => n.Name, n => new RosterChange(now, n.Name, StandingOf(n), n.Tags), StringComparer.Ordinal);
+        return Candidates.Of(target, executors, nodes.Select(n => n.Name), _ => null);
+    }
+
+    private static NodeStanding StandingOf(NodeView node) => node switch
+    {
+        { Drain: not null } => NodeStanding.Draining,
+        { Status: "up" } => NodeStanding.Able,
+        { Status: "leaving" or "exiting" } => NodeStanding.Draining,
+        { Status: "joining" or "weaklyup" } => NodeStanding.Unheard,
+        _ => NodeStanding.Unreachable,
+    };
+}

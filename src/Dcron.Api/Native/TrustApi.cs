@@ -1,0 +1,124 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Dcron.Api.Description;
+using Dcron.Api.Http;
+using Dcron.Api.Views;
+using Dcron.Application.Nodes;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Identity;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Trust;
+
+namespace Dcron.Api.Native;
+
+/// <summary>Invitations, the nodes' certificates, their revocation, and a new authority.</summary>
+internal static class TrustApi
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapPost("/invitations", InviteAsync)
+            .Needs(Right.Administer)
+            .Describe("inviteNode", "Makes a token that lets one machine join the cluster. It is shown this once.")
+            .MayHaveBody("InvitationRequest")
+            .Answers(201, "Invitation")
+            .Refuses(ProblemKind.ClusterRefused);
+        api.MapGet("/certificates", ListAsync)
+            .Needs(Right.See)
+            .Describe("listCertificates", "Lists the nodes that have a certificate, also those that are off or revoked. An open cluster has none.")
+            .Answers(200, "Certificates");
+        api.MapPost("/nodes/{name}/revoke", RevokeAsync)
+            .Needs(Right.Administer)
+            .Describe("revokeNode", """
+                Puts a node out of the cluster for good: no node takes its certificate any more, and what it runs is `Lost`. Answers
+                when the nodes that are up have confirmed it. For a node with role scheduler a new authority is rolled in. Refused for
+                the node that is asked, and for the last one with the roles scheduler and api.
+                """)
+            .Answers(200, "Revocation")
+            .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
+        api.MapPost("/authority/rotate", RotateAsync)
+            .Needs(Right.Administer)
+            .Describe("rotateAuthority", "Begins to roll in a new authority, without a stop. It is done when `rotation` of `/api/certificates` is null.")
+            .Answers(202, "Certificates")
+            .Refuses(ProblemKind.ClusterRefused);
+    }
+
+    private static async Task<IResult> InviteAsync(HttpContext http, NodeAdmission admission)
+    {
+        var body = await TextMembers.ReadAsync(http.Request, "roles", "for");
+        if (body.Refusal is { } refusal) return refusal;
+        var problems = new List<Problem>();
+        ImmutableArray<string> roles = [.. body["roles"]?.Split(',', StringSplitOptions.TrimEntries) ?? []];
+        if (!roles.All(NodeRoles.All.Contains)) problems.Add(new Problem("roles", "must be some of scheduler, executor and api, with commas", "executor,api"));
+        if (!DurationText.TryParse(body["for"] ?? "1h", out var lasts) || lasts < TimeSpan.FromSeconds(1) || lasts > TrustRules.LongestInvitation)
+            problems.Add(new Problem("for", "must be a duration from 1s to 30d", "1h"));
+        return problems.Count > 0 ? ApiProblem.InvalidDocument(problems) : await AnswerAsync(http, 201, c => admission.InviteAsync(roles, lasts, c), Write);
+    }
+
+    private static Task<IResult> ListAsync(HttpContext http, NodeAdmission admission) => AnswerAsync(http, 200, admission.ListAsync, Write);
+
+    private static async Task<IResult> RevokeAsync(string name, HttpContext http, NodeAdmission admission) =>
+        (await TextMembers.ReadAsync(http.Request)).Refusal ?? await AnswerAsync(http, 200, cancel => admission.RevokeAsync(name, cancel), Write);
+
+    private static async Task<IResult> RotateAsync(HttpContext http, NodeAdmission admission) =>
+        (await TextMembers.ReadAsync(http.Request)).Refusal ?? await AnswerAsync(http, 202, admission.RotateAsync, Write);
+
+    private static async Task<IResult> AnswerAsync<T>(HttpContext http, int status, Func<CancellationToken, Task<T>> ask, Action<Utf8JsonWriter, T> write)
+    {
+        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
+        try
+        {
+            var answer = await ask(http.RequestAborted);
+            return new JsonAnswer(status, json => write(json, answer));
+        }
+        catch (AdmissionRefusedException e)
+        {
+            return new ApiProblem(e.Kind, e.Message);
+        }
+    }
+
+    private static void Write(Utf8JsonWriter json, NodeInvitation invitation)
+    {
+        json.WriteStartObject();
+        json.WriteString("command"u8, invitation.Command);
+        json.WriteString("address"u8, invitation.Address);
+        json.WriteString("token"u8, invitation.Token);
+        ViewJsonJobs.WriteNames(json, "roles"u8, invitation.Roles);
+        json.WriteTime("expiresAt"u8, invitation.ExpiresAt);
+        ViewJsonJobs.WriteNames(json, "notes"u8, invitation.Notes);
+        json.WriteEndObject();
+    }
+
+    private static void Write(Utf8JsonWriter json, NodeRevocation revocation)
+    {
+        json.WriteStartObject();
+        json.WriteString("name"u8, revocation.Name);
+        ViewJsonJobs.WriteNames(json, "unconfirmed"u8, revocation.Unconfirmed);
+        ViewJsonJobs.WriteNames(json, "notes"u8, revocation.Notes);
+        json.WriteEndObject();
+    }
+
+    private static void Write(Utf8JsonWriter json, CertificateList list)
+    {
+        json.WriteStartObject();
+        json.WriteString("authority"u8, list.Authority);
+        json.WriteString("rotation"u8, list.Rotation);
+        json.WriteStartArray("items"u8);
+        foreach (var node in list.Nodes)
+        {
+            json.WriteStartObject();
+            json.WriteString("name"u8, node.Name);
+            json.WriteString("state"u8, node.State);
+            ViewJsonJobs.WriteNames(json, "roles"u8, node.Roles);
+            json.WriteString("address"u8, node.Address);
+            json.WriteString("serial"u8, node.Serial);
+            json.WriteString("issuer"u8, node.Issuer);
+            json.WriteTime("expiresAt"u8, node.ExpiresAt);
+            json.WriteTime("revokedAt"u8, node.RevokedAt);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        json.WriteEndObject();
+    }
+}

@@ -1,0 +1,27 @@
+using Akka.Actor;
+
+namespace Dcron.Api.Ops;
+
+/// <summary>The actors of the node that is asked.</summary>
+internal static class ActorPalette
+{
+    // A busy executor has thousands that are all alike.
+    private const int MaxAlike = 20;
+
+    /// <param name="system">Null: this process has none.</param>
+    public static OpsPalette Of(ActorSystem? system) => new("actor", "the actors of this node",
+        [OpsCommand.Of("hierarchy", "all actors under /user, with what waits in their mailboxes", (_, _) => Task.FromResult(Show(system)))]);
+
+    private static IEnumerable<string> Show(ActorSystem? system) =>
+        system is ExtendedActorSystem { Guardian: ActorRefWithCell root } ? Show(root, 0) : throw new OpsRefusedException("This process has no actor system.");
+
+    private static IEnumerable<string> Show(ActorRefWithCell actor, int depth)
+    {
+        var waiting = actor.Underlying.NumberOfMessages;
+        yield return $"{new string(' ', depth * 2)}{(depth == 0 ? "/" : "")}{actor.Path.Name} [{actor.Underlying.Props?.Type.Name}]{(waiting > 0 ? $", {waiting} messages wait" : "")}";
+        var children = actor.Children.OfType<ActorRefWithCell>().OrderBy(child => child.Path.Name, StringComparer.Ordinal).ToList();
+        foreach (var child in children.Take(MaxAlike))
+            foreach (var line in Show(child, depth + 1)) yield return line;
+        if (children.Count > MaxAlike) yield return $"{new string(' ', (depth + 1) * 2)}... and {children.Count - MaxAlike} more";
+    }
+}

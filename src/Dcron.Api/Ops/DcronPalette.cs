@@ -1,0 +1,81 @@
+using System.Runtime.CompilerServices;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Api.Http;
+using Dcron.Api.Native;
+using Dcron.Core.History;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Ops;
+
+/// <summary>The jobs, and who schedules them.</summary>
+public static class DcronPalette
+{
+    private static readonly OpsArgument Job = new("job", "-j", "the job's name");
+
+    public static OpsPalette Of(IDcronClient client, IJobProjection jobs) => new("dcron", "the jobs of the cluster",
+    [
+        new OpsCommand("jobs", "all jobs, with state and next due time", [], (_, cancel) => ListAsync(client, cancel)).Needs(Right.See),
+        OpsCommand.Of("run", "runs a job now", (values, cancel) => RunAsync(client, values, cancel), Job).Needs(Right.Operate),
+        OpsCommand.Of(
+            "pause",
+            "nothing more of a job starts until it is resumed",
+            (values, cancel) => OrderAsync(client, new JobCommand.Pause(JobOf(values), values.Find("reason") ?? "") { By = "ops" }, "paused", cancel),
+            Job,
+            new OpsArgument("reason", "-r", "why", Required: false)).Needs(Right.Operate),
+        OpsCommand.Of("resume", "ends the pause of a job", (values, cancel) => OrderAsync(client, new JobCommand.Resume(JobOf(values)), "resumed", cancel), Job)
+            .Needs(Right.Operate),
+        OpsCommand.Of(
+            "why",
+            "what became of a job's last due times, and what keeps it from running",
+            (values, cancel) => WhyAsync(client, JobOf(values), cancel),
+            Job).Needs(Right.See),
+        OpsCommand.Of("leader", "the node that schedules", async (_, cancel) => [(await client.ShowClusterAsync(cancel)).SchedulerNode]).Needs(Right.See),
+        .. MemberCommands.OfWork(client, jobs),
+    ]);
+
+    private static JobId JobOf(OpsValues values) =>
+        JobId.TryOf(values["job"], out var job)
+            ? job
+            : throw new OpsRefusedException($"'{values["job"]}' is not a job name, which is {JobId.WhyNot(values["job"])}.");
+
+    private static async IAsyncEnumerable<string> ListAsync(IDcronClient client, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        for (JobId? after = null; ;)
+        {
+            var page = await client.ListJobsAsync(after, Parameter.MaxLimit, cancel);
+            foreach (var line in OpsTable.Lines(["JOB", "SCHEDULE", "STATE", "NEXT DUE"], page.Items.Select(Row)).Skip(after is null ? 0 : 1)) yield return line;
+            if (page.Next is null || page.Items.IsEmpty) yield break;
+            after = page.Items[^1].Definition.Name;
+        }
+    }
+
+    private static string[] Row(JobView job) =>
+        [job.Definition.Name.Value, job.Definition.Schedule.Text, job.State, job.Next.IsEmpty ? "" : TimeOf(job.Next[0])];
+
+    private static async Task<IEnumerable<string>> RunAsync(IDcronClient client, OpsValues values, CancellationToken cancel)
+    {
+        var reply = await client.SendAsync(new JobCommand.Run(JobOf(values), RunsApi.NewSuffix()) { By = "ops" }, cancel);
+        return reply is JobReply.RunAccepted accepted ? [accepted.Execution.ToString()] : throw Refused(reply);
+    }
+
+    private static async Task<IEnumerable<string>> OrderAsync(IDcronClient client, JobCommand command, string done, CancellationToken cancel)
+    {
+        if (await client.SendAsync(command, cancel) is var reply && reply is not JobReply.Accepted accepted) throw Refused(reply);
+        string[] said = [$"{done} {command.Job}"];
+        return accepted.Unreached.Count == 0 ? said : [.. said, $"not confirmed by {string.Join(", ", accepted.Unreached)}: what was armed there may still start"];
+    }
+
+    private static async Task<IEnumerable<string>> WhyAsync(IDcronClient client, JobId job, CancellationToken cancel)
+    {
+        var answer = await client.WhyAsync(job, new WhyQuestion(null, null, null), cancel) ?? throw new OpsRefusedException($"There is no job '{job}'.");
+        var rows = answer.Entries.Select(e => (string[])[TimeOf(e.Due), e.Outcome, e.Node ?? "", e.Reason]);
+        return answer.Now.Select(reason => "now: " + reason).Concat(answer.Entries.IsEmpty ? ["nothing was due yet"] : OpsTable.Lines(["DUE", "OUTCOME", "NODE", "WHY"], rows));
+    }
+
+    private static OpsRefusedException Refused(JobReply reply) => new(JobsApi.Refusal(reply).Detail);
+
+    private static string TimeOf(DateTimeOffset time) => Instants.Text(time);
+}

@@ -1,0 +1,30 @@
+using System.Globalization;
+using Dcron.Application.Events;
+using Dcron.Core.Primitives;
+using Serilog.Core;
+using Serilog.Events;
+using Serilog.Formatting.Display;
+
+namespace Dcron.Api.Ops;
+
+/// <summary>The last lines of this node's log, for whoever cannot reach its standard output. Passwords in them are masked.</summary>
+public sealed class LogRing() : NumberedRing<LogLine>(Capacity), ILogEventSink
+{
+    public const int Capacity = 1000;
+
+    // An exception can be as long as a book.
+    private const int LongestLine = 4000;
+
+    private readonly MessageTemplateTextFormatter sentence = new("{Level:u3} {Message:lj}{NewLine}{Exception}", CultureInfo.InvariantCulture);
+
+    public void Emit(LogEvent logEvent)
+    {
+        using var text = new StringWriter(CultureInfo.InvariantCulture);
+        text.Write($"{Instants.TextInMilliseconds(logEvent.Timestamp)} ");
+        sentence.Format(logEvent, text);
+        var line = Redaction.HideInText(text.ToString().TrimEnd());
+        Add([line.Length > LongestLine ? line[..LongestLine] + "..." : line], (number, one) => new LogLine(number, one));
+    }
+}
+
+public sealed record LogLine(long Number, string Text) : INumbered;

@@ -1,0 +1,87 @@
+using System.Collections.Immutable;
+using Dcron.Application.Dkron;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Ops;
+
+/// <summary>Finds the command that a line means, and runs it.</summary>
+internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
+{
+    private const string Help = "help";
+
+    public ImmutableArray<OpsPalette> Palettes { get; } = palettes;
+
+    /// <summary>A line such as <c>dcron pause nightly -r 'the disk is full'</c>, ready to run.</summary>
+    /// <exception cref="OpsRefusedException">There is no such command, or its arguments are wrong.</exception>
+    public (OpsCommand Command, OpsValues Values) Read(string line)
+    {
+        var words = WordsOf(line);
+        if (words is [] or [Help, ..]) return (HelpOn(words.ElementAtOrDefault(1)), new OpsValues(ImmutableDictionary<string, string>.Empty));
+        var palette = PaletteOf(words[0]);
+        if (words.Length == 1) throw new OpsRefusedException($"'{palette.Name}' needs one of its commands: {string.Join(", ", palette.Commands.Select(c => c.Name))}.");
+        var command = palette.Commands.FirstOrDefault(c => c.Name == words[1])
+            ?? throw new OpsRefusedException($"'{palette.Name}' has no command '{words[1]}'{Near(words[1], palette.Commands.Select(c => c.Name))}.");
+        return (command, ValuesOf(palette, command, words.AsSpan()[2..]));
+    }
+
+    private static ImmutableArray<string> WordsOf(string line)
+    {
+        try
+        {
+            var words = ShellWords.Split(line, out var cutAt);
+            return cutAt is null ? words : throw new OpsRefusedException($"'{cutAt}' means nothing here; put it in quotes where it is part of a text.");
+        }
+        catch (FormatException e)
+        {
+            throw new OpsRefusedException($"The line cannot be read: {e.Message}.");
+        }
+    }
+
+    private OpsPalette PaletteOf(string name) =>
+        Palettes.FirstOrDefault(p => p.Name == name) ?? throw new OpsRefusedException($"There are no commands '{name}'{Near(name, Palettes.Select(p => p.Name))}.");
+
+    private static string Near(string word, IEnumerable<string> known)
+    {
+        var all = known.ToList();
+        return NearestWord.Of(word, all) is { } near ? $"; did you mean '{near}'?" : $"; there are {string.Join(", ", all)}";
+    }
+
+    private static OpsValues ValuesOf(OpsPalette palette, OpsCommand command, ReadOnlySpan<string> words)
+    {
+        var values = new Dictionary<string, string>();
+        for (var i = 0; i < words.Length; i++)
+        {
+            var word = words[i];
+            var named = command.Arguments.FirstOrDefault(a => a.Switch.Equals(word, StringComparison.OrdinalIgnoreCase) || "--" + a.Name == word);
+            if (named is not null && ++i == words.Length) throw Wrong($"{word} needs a value");
+            if (named is null && word.StartsWith('-')) throw Wrong($"{word} is not known");
+            var argument = named ?? command.Arguments.FirstOrDefault(a => !values.ContainsKey(a.Name)) ?? throw Wrong($"'{word}' is too much");
+            if (!values.TryAdd(argument.Name, words[i])) throw Wrong($"{word} is given twice");
+        }
+
+        foreach (var argument in command.Arguments)
+            if (argument.Required && !values.ContainsKey(argument.Name)) throw Wrong($"{argument.Name} is missing");
+        return new OpsValues(values);
+
+        OpsRefusedException Wrong(string what) => new($"{what}: {Usage(palette, command)}");
+    }
+
+    private static string Usage(OpsPalette palette, OpsCommand command) =>
+        string.Join(' ', command.Arguments.Select(a => a.Required ? $"{a.Switch} {a.Name.ToUpperInvariant()}" : $"[{a.Switch} {a.Name.ToUpperInvariant()}]").Prepend($"{palette.Name} {command.Name}"));
+
+    private OpsCommand HelpOn(string? name)
+    {
+        IEnumerable<OpsPalette> wanted = name is null ? Palettes : [PaletteOf(name)];
+        var lines = new List<string>();
+        foreach (var palette in wanted)
+        {
+            lines.Add($"{palette.Name}: {palette.Description}");
+            var usages = palette.Commands.Select(command => (Usage: Usage(palette, command), Command: command)).ToList();
+            var width = usages.Max(u => u.Usage.Length) + 2;
+            lines.AddRange(usages.Select(u => "  " + u.Usage.PadRight(width) + u.Command.Description));
+        }
+
+        return OpsCommand.Of(Help, "", (_, _) => Task.FromResult<IEnumerable<string>>(lines)).Needs(Right.See);
+    }
+}

@@ -1,0 +1,12 @@
+namespace Dcron.Api.Ops;
+
+/// <summary>Rows as lines, each column as wide as it must be.</summary>
+internal static class OpsTable
+{
+    public static IEnumerable<string> Lines(string[] headings, IEnumerable<string[]> rows)
+    {
+        List<string[]> all = [headings, .. rows];
+        var widths = headings.Select((_, column) => all.Max(row => row[column].Length)).ToArray();
+        return all.Select(row => string.Join("  ", row.Select((cell, column) => (cell.Length == 0 ? "-" : cell).PadRight(widths[column]))).TrimEnd());
+    }
+}

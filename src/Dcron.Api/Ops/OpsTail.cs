@@ -1,0 +1,28 @@
+using System.Runtime.CompilerServices;
+using Dcron.Application.Events;
+
+namespace Dcron.Api.Ops;
+
+/// <summary>What comes into a ring, line by line, for as long as somebody listens.</summary>
+internal static class OpsTail
+{
+    private const int AtATime = 500;
+
+    /// <param name="say">Null: not for this listener.</param>
+    public static async IAsyncEnumerable<string> FollowAsync<T>(NumberedRing<T> ring, long after, Func<T, string?> say, [EnumeratorCancellation] CancellationToken cancel)
+        where T : INumbered
+    {
+        for (var place = after; ;)
+        {
+            var found = ring.After(place, AtATime, out var missed, out var changed);
+            if (missed) yield return "(some were missed here)";
+            foreach (var one in found)
+            {
+                place = one.Number;
+                if (say(one) is { } line) yield return line;
+            }
+
+            if (found.Count < AtATime) await changed.WaitAsync(cancel);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using System.Net.Security;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Api.Authentication;
+using Dcron.Core.Identity;
+using Dcron.Core.Trust;
+
+namespace Dcron.Api.SignIn;
+
+/// <summary>Knows a person by a client certificate of the authority that is named for people.</summary>
+internal sealed class CertificateAuthenticator(ClientCertificateSettings settings, OwnSite site, TimeProvider clock) : IAuthenticator
+{
+    private static readonly Dictionary<string, string> Attributes = new() { ["2.5.4.3"] = "CN", ["2.5.4.10"] = "O", ["2.5.4.11"] = "OU" };
+
+    /// <summary>The handshake takes any certificate, or none: it is judged with each request, where a refusal can say why.</summary>
+    public static void AskFor(SslServerAuthenticationOptions handshake)
+    {
+        handshake.ClientCertificateRequired = true;
+        handshake.CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+#pragma warning disable MA0039 // See the summary.
+        handshake.RemoteCertificateValidationCallback = (_, _, _, _) => true;
+#pragma warning restore MA0039
+    }
+
+    public ValueTask<Proof?> AuthenticateAsync(HttpContext http) =>
+        new(http.Connection.ClientCertificate is { } shown && !site.IsForeign(http.Request) ? Judge(shown) : null);
+
+    private Proof Judge(X509Certificate2 certificate)
+    {
+        var name = Chains.NameOf(certificate);
+        if (Problem(certificate) is { } problem) return Proof.Refused($"The client '{name}' is not let in: {problem}. Show another certificate, or a token.");
+        var groups = certificate.SubjectName.EnumerateRelativeDistinguishedNames()
+            .Where(part => !part.HasMultipleElements && Attributes.ContainsKey(part.GetSingleElementType().Value!))
+            .Select(part => $"{Attributes[part.GetSingleElementType().Value!]}={part.GetSingleElementValue()}")
+            .ToList();
+        return settings.Roles.Of(groups) is [var grant, ..]
+            ? Proof.Of(grant.To(CallerKind.Certificate, name, certificate.Subject) with { ExpiresAt = Chains.EndOf(certificate) })
+            : Proof.Refused(settings.Roles.WhyNone(name, "the certificate's subject", groups));
+    }
+
+    private string? Problem(X509Certificate2 certificate)
+    {
+        if (Chains.Problem(certificate, settings.Authorities.Where(Chains.IsRoot), settings.Authorities, clock.GetUtcNow()) is { } problem) return problem;
+        if (settings.Revoked.Contains(ClientCertificateSettings.Serial(certificate.SerialNumber))) return "its certificate is revoked";
+        var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
+        // A node's is good for both uses, also where one authority of a company signs for nodes and people.
+        return uses?[Chains.ClientUse.Value!] is null || uses[Chains.ServerUse.Value!] is not null
+            ? "a person's certificate must have the extended key usage clientAuth, and not serverAuth as that of a node has"
+            : null;
+    }
+}

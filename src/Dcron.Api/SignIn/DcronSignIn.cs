@@ -1,0 +1,31 @@
+using System.Net.Security;
+using Dcron.Api.Authentication;
+using Microsoft.AspNetCore.Authentication.OpenIdConnect;
+using Microsoft.Extensions.Options;
+
+namespace Dcron.Api.SignIn;
+
+/// <summary>The ways to say who one is besides an API token in a header: a browser's session, OpenID Connect, a JWT, a client certificate.</summary>
+public static class DcronSignIn
+{
+    /// <param name="cluster">What tells this cluster from another one on the same host.</param>
+    public static IServiceCollection AddDcronSignIn(this IServiceCollection services, SignInSettings settings, string cluster)
+    {
+        services.AddSingleton(settings).AddSingleton<OwnSite>();
+        services.AddSingleton(s => ActivatorUtilities.CreateInstance<SessionCookie>(s, cluster));
+        if (settings.Issuer is { } issuer) services.AddSingleton(s => ActivatorUtilities.CreateInstance<OidcProvider>(s, issuer));
+        if (settings.People is { } people)
+        {
+            services.AddSingleton(people).AddSingleton<OidcFlow>().AddWebEncoders().AddTransient<OpenIdConnectHandler, OidcHandler>();
+            services.AddSingleton<IConfigureOptions<OpenIdConnectOptions>>(s => s.GetRequiredService<OidcFlow>());
+            services.AddSingleton<IPostConfigureOptions<OpenIdConnectOptions>, OpenIdConnectPostConfigureOptions>();
+        }
+
+        // What is shown on purpose goes before what a browser shows by itself.
+        if (settings.Machines is { } machines) services.AddSingleton(machines).AddSingleton<IAuthenticator, JwtAuthenticator>();
+        services.AddSingleton<IAuthenticator>(s => s.GetRequiredService<SessionCookie>());
+        if (settings.Certificates is not { } certificates) return services;
+        services.Configure<SslServerAuthenticationOptions>(CertificateAuthenticator.AskFor);
+        return services.AddSingleton(certificates).AddSingleton<IAuthenticator, CertificateAuthenticator>();
+    }
+}

@@ -1,0 +1,32 @@
+using System.Text.Json;
+
+namespace Dcron.Api.SignIn;
+
+/// <summary>Explains why the role claim is absent, where the provider's tokens show the cause.</summary>
+/// <param name="AccessToken">Not validated, and meant for another audience: it is read for the explanation only, never for a role.</param>
+internal sealed record MissingClaim(string? AccessToken = null, bool UserInfoFailed = false)
+{
+    /// <returns>A clause with cause and remedy; null: the cause is unknown.</returns>
+    public string? Explain(ClaimSet claims, string claim)
+    {
+        if (claims.All("_claim_names." + claim).Count > 0)
+            return $"the provider sent a link in place of the claim '{claim}', as Entra ID does beyond 200 groups; "
+                + "have it send only the groups assigned to the application, or use app roles";
+        if (IsInAccessToken(claim))
+            return $"the claim '{claim}' is only in the access token; have the provider add it to the ID token (in Keycloak, 'Add to ID token' in its mapper)";
+        return UserInfoFailed ? $"the ID token lacks the claim '{claim}', and the user info endpoint failed; have the provider add it to the ID token" : null;
+    }
+
+    private bool IsInAccessToken(string claim)
+    {
+        try
+        {
+            return AccessToken?.Split('.') is [_, var payload, _] && ClaimSet.OfPayload(payload).All(claim).Count > 0;
+        }
+        catch (Exception e) when (e is FormatException or JsonException)
+        {
+            // An opaque token that happens to have two dots.
+            return false;
+        }
+    }
+}

@@ -1,0 +1,78 @@
+using Microsoft.IdentityModel.Protocols;
+using Microsoft.IdentityModel.Protocols.OpenIdConnect;
+using Microsoft.IdentityModel.Tokens;
+
+namespace Dcron.Api.SignIn;
+
+/// <summary>
+/// Caches the provider's endpoints and signing keys. The library's own cache refreshes either in the background, which rejects the first token
+/// of a new key, or blocks every request while the provider is down. Here only the requests that need the refresh wait for it.
+/// </summary>
+public sealed class OidcDiscovery(Uri issuer, IDocumentRetriever documents, TimeProvider clock, ILogger log)
+    : BaseConfigurationManager, IConfigurationManager<OpenIdConnectConfiguration>
+{
+    public static readonly TimeSpan MaxAge = TimeSpan.FromHours(1);
+
+    /// <summary>Anyone can send a token with an unknown key, so refreshes are rate-limited.</summary>
+    public static readonly TimeSpan MinRefreshGap = TimeSpan.FromSeconds(5);
+
+    private readonly Lock gate = new();
+    private volatile Cached? cached;
+    private Task<Exception?> fetch = Task.FromResult<Exception?>(null);
+    private long? lastRefresh;
+    private bool failing;
+
+    /// <exception cref="InvalidOperationException">The provider has never been reached.</exception>
+    public async Task<OpenIdConnectConfiguration> GetConfigurationAsync(CancellationToken cancel)
+    {
+        if (cached is { } known)
+        {
+            if (clock.GetElapsedTime(known.At) >= MaxAge) RequestRefresh();
+            return known.Configuration;
+        }
+
+        var failure = await StartFetch().WaitAsync(cancel);
+        return cached?.Configuration ?? throw new InvalidOperationException($"Cannot fetch the configuration of {issuer}.", failure);
+    }
+
+    public override async Task<BaseConfiguration> GetBaseConfigurationAsync(CancellationToken cancel) => await GetConfigurationAsync(cancel);
+
+    public override void RequestRefresh() => _ = RefreshAsync();
+
+    /// <summary>Never fails: the cached configuration stays in use when the provider cannot be reached.</summary>
+    public Task RefreshAsync()
+    {
+        lock (gate)
+        {
+            if (lastRefresh is { } last && clock.GetElapsedTime(last) < MinRefreshGap) return fetch;
+            lastRefresh = clock.GetTimestamp();
+            return StartFetch();
+        }
+    }
+
+    private Task<Exception?> StartFetch()
+    {
+        lock (gate) return fetch.IsCompleted ? fetch = Task.Run(FetchAsync, CancellationToken.None) : fetch;
+    }
+
+    private async Task<Exception?> FetchAsync()
+    {
+        try
+        {
+            var address = issuer.AbsoluteUri.TrimEnd('/') + "/.well-known/openid-configuration";
+            cached = new Cached(await OpenIdConnectConfigurationRetriever.GetAsync(address, documents, CancellationToken.None), clock.GetTimestamp());
+            failing = false;
+            return null;
+        }
+        catch (Exception e)
+        {
+            // Network, TLS and parsing errors have no common type. Without a cache the caller reports the failure.
+            if (cached is not null && !failing)
+                log.LogWarning("Cannot refresh the signing keys of {Issuer}; the cached keys stay in use: {Reason}", issuer, e.GetBaseException().Message);
+            failing = true;
+            return e;
+        }
+    }
+
+    private sealed record Cached(OpenIdConnectConfiguration Configuration, long At);
+}

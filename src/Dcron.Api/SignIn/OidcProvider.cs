@@ -1,0 +1,44 @@
+using Microsoft.IdentityModel.Protocols;
+
+namespace Dcron.Api.SignIn;
+
+/// <summary>The provider's addresses and keys. They are fetched when they are first needed, so a node starts while its provider is down.</summary>
+public sealed class OidcProvider : IDisposable
+{
+    private readonly Uri issuer;
+    private readonly ILogger log;
+
+    public OidcProvider(Uri issuer, TimeProvider clock, ILogger<OidcProvider> log)
+    {
+        (this.issuer, this.log) = (issuer, log);
+        var handler = new SocketsHttpHandler { UseProxy = !issuer.IsLoopback, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
+        Http = new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(20), MaxResponseContentBufferSize = 1 << 20 };
+        Http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
+        var documents = new HttpDocumentRetriever(Http) { RequireHttps = issuer.Scheme == Uri.UriSchemeHttps };
+        // A key that the provider has withdrawn is not to count any longer.
+        Discovery = new OidcDiscovery(issuer, documents, clock, log) { UseLastKnownGoodConfiguration = false };
+    }
+
+    public HttpClient Http { get; }
+
+    public OidcDiscovery Discovery { get; }
+
+    /// <summary>Why it cannot be used now; null: it can.</summary>
+    public async Task<string?> ProblemAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var own = (await Discovery.GetConfigurationAsync(cancel)).Issuer;
+            return own?.TrimEnd('/') == issuer.OriginalString.TrimEnd('/')
+                ? null
+                : $"The provider at {issuer} calls itself '{own}'. An administrator has to put that into dcron.auth.oidc.issuer.";
+        }
+        catch (InvalidOperationException e)
+        {
+            log.LogWarning("The provider {Issuer} (dcron.auth.oidc.issuer) cannot be used: {Reason}", issuer, e.GetBaseException().Message);
+            return $"This node cannot reach the provider {issuer}; its log tells why. Try again later, or use an API token.";
+        }
+    }
+
+    public void Dispose() => Http.Dispose();
+}

@@ -1,0 +1,40 @@
+using System.Collections.Concurrent;
+using System.Text.Json;
+using Dcron.Actors.Access;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Core.Identity;
+
+namespace Dcron.Application.Access;
+
+/// <summary>The cluster as all callers see it who have the same labels, and may see values or not. It asks nobody who they are, and changes nothing.</summary>
+/// <param name="Client">That of a viewer.</param>
+public sealed record CallerView(IDcronClient Client, IJobProjection Jobs, Timeline Timeline, JobWarner Warner);
+
+/// <summary>Keeps one <see cref="CallerView"/> for all who see the same, so that what is filtered or gathered for one serves all.</summary>
+public sealed class CallerViews(
+    [FromKeyedServices(Unguarded.Key)] IDcronClient client, [FromKeyedServices(Unguarded.Key)] IJobProjection jobs, TokenCopy tokens, TimeProvider clock)
+{
+    // Anybody can make tokens with ever new labels.
+    private const int MaxKept = 256;
+
+    private readonly ConcurrentDictionary<(string Labels, bool Values), CallerView> known = new();
+
+    public CallerView Of(Caller caller)
+    {
+        var labels = caller.IsLimited ? JsonSerializer.Serialize(caller.Labels.OrderBy(label => label.Name, StringComparer.Ordinal)) : "";
+        var key = (labels, caller.May(Right.SeeValues));
+        if (known.TryGetValue(key, out var sight)) return sight;
+        if (known.Count >= MaxKept) known.Clear();
+        return known.GetOrAdd(key, Make(caller));
+    }
+
+    private CallerView Make(Caller caller)
+    {
+        var seen = caller.May(Right.SeeValues) && !caller.IsLimited ? jobs : new JobReadModelFilter(jobs, caller.Sees, caller.Sees);
+        var access = new CallerContext(AccessSettings.Open, tokens, clock);
+        access.Enter(Caller.Anybody with { Role = Role.Viewer, Labels = caller.Labels }, from: "", door: "");
+        var reader = new GuardedClient(client, seen, access);
+        return new CallerView(reader, seen, new Timeline(reader, seen, clock), new JobWarner(reader, seen, clock));
+    }
+}

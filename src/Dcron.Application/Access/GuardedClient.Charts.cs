@@ -1,0 +1,61 @@
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Access;
+
+// Counts of runs. The history counts by job name, so a limited caller's chart is assembled job by job.
+public sealed partial class GuardedClient
+{
+    private const int MaxJobsCharted = 200;
+    private const int ChartsAtOnce = 4;
+    private const int MaxEarlyRunsCharted = 500;
+
+    public async Task<HistoryChart> ChartAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel)
+    {
+        if (!Reader.IsLimited) return await whole.ChartAsync(from, to, step, job, cancel);
+        if (job is { } name && await FindJobAsync(name, cancel) is { } one) return await ChartOwnRunsAsync(from, to, step, one, cancel);
+        var sum = new ChartBuilder(from, to, step).Build();
+        var own = job is null ? (await jobs.FreshAsync(cancel)).Jobs : [];
+        if (own.Count > MaxJobsCharted)
+            throw access.Refuse(new Change("request", "chart"), $"Within labels the runs of {MaxJobsCharted} jobs at most are counted together. Name a job.");
+        foreach (var some in own.Chunk(ChartsAtOnce))
+            foreach (var chart in await Task.WhenAll(some.Select(view => ChartOwnRunsAsync(from, to, step, view, cancel))))
+                sum = sum with { Steps = [.. sum.Steps.Zip(chart.Steps, Add)] };
+        return sum;
+    }
+
+    // Early runs, due up to the second of the job's creation, are a predecessor's or the job's own backfills. Only the run itself says which.
+    private async Task<HistoryChart> ChartOwnRunsAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobView job, CancellationToken cancel)
+    {
+        var (name, created) = (job.Definition.Name, DateTimeOffset.FromUnixTimeSeconds(job.CreatedAt.ToUnixTimeSeconds()));
+        var chart = await whole.ChartAsync(from, to, step, name, cancel);
+        if (!chart.Steps.Any(one => one.From <= created && one.Total > 0)) return chart;
+
+        var last = chart.Steps.Count(one => one.From <= created) - 1;
+        var end = chart.Steps[last].From + step;
+        var split = created < end ? created.AddSeconds(1) : end;
+        var query = new ExecutionQuery { Job = name, From = from, To = split.AddSeconds(-1) };
+        var early = await whole.FindExecutionsAsync(query, cursor: null, MaxEarlyRunsCharted, cancel);
+        var own = early.Items.Where(run => Reader.Sees(run, job) is not null).ToList();
+        if (early.Next is null && own.Count == early.Items.Length) return chart;
+
+        var recount = new ChartBuilder(from, end, step);
+        foreach (var run in own)
+            if (run.Outcome is { } outcome) recount.Add((int)((run.Id.Due - from).Ticks / step.Ticks), outcome, lateness: null, count: 1);
+        var steps = recount.Build().Steps;
+        if (split < end)
+        {
+            var rest = (await whole.ChartAsync(split, end, end - split, name, cancel)).Steps[0];
+            steps = steps.SetItem(last, Add(rest with { From = steps[last].From }, steps[last]));
+        }
+
+        return chart with { Steps = [.. steps, .. chart.Steps.Skip(last + 1)] };
+    }
+
+    // Medians do not add up, so a sum says nothing of lateness.
+    private static ChartStep Add(ChartStep sum, ChartStep more) => sum with
+    {
+        Outcomes = sum.Outcomes.SetItems(more.Outcomes.Select(one => KeyValuePair.Create(one.Key, one.Value + sum.Outcomes.GetValueOrDefault(one.Key)))),
+    };
+}

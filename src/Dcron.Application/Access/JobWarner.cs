@@ -1,0 +1,57 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Application.Access;
+
+/// <summary>Finds what <see cref="JobWarnings"/> say of jobs, by the nodes and jobs that this node knows. One for all faces of a node.</summary>
+public sealed class JobWarner(IDcronClient client, IJobProjection jobs, TimeProvider clock)
+{
+    // Lists are read far more often than nodes come and go.
+    private static readonly TimeSpan KeepNodes = TimeSpan.FromSeconds(2);
+
+    // While another scheduler takes over nobody may answer, and lists are there all the same.
+    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(500);
+
+    private volatile Known nodes = new([], DateTimeOffset.MinValue);
+
+    /// <summary>Of one job, which may have been saved a moment ago: a parent that this node has not heard of yet is asked for.</summary>
+    public async Task<ImmutableArray<string>> WarnAsync(JobDefinition job, CancellationToken cancel)
+    {
+        var parents = job.Schedule is AfterSchedule after ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel))) : [];
+        return JobWarnings.Of(job.Demand, job.Schedule, await NodesAsync(cancel), name => parents.Any(parent => parent?.Definition.Name == name))
+            .AddRange(SecretReferences.Warnings(job.Work));
+    }
+
+    /// <summary>Of many jobs, by the latest picture; to be asked once for all of them.</summary>
+    /// <param name="exists">What the caller knows better of which jobs there are; null, or for one job null: nothing.</param>
+    public async Task<Func<Target, Schedule, ImmutableArray<string>>> ReadAsync(CancellationToken cancel, Func<JobId, bool?>? exists = null)
+    {
+        var (known, picture) = (await NodesAsync(cancel), jobs.Current);
+        return (target, schedule) => JobWarnings.Of(target, schedule, known, parent => exists?.Invoke(parent) ?? picture.Find(parent) is not null);
+    }
+
+    private async Task<ImmutableArray<NodeView>> NodesAsync(CancellationToken cancel)
+    {
+        var (before, now) = (nodes, clock.GetUtcNow());
+        if (now - before.At < KeepNodes && now >= before.At) return before.All;
+        try
+        {
+            nodes = new Known(await client.ListNodesAsync(cancel).WaitAsync(Patience, clock, cancel), now);
+        }
+        catch (Exception e) when (e is SchedulerUnavailableException or TimeoutException)
+        {
+            nodes = before with { At = now };
+        }
+
+        return nodes.All;
+    }
+
+    private sealed record Known(ImmutableArray<NodeView> All, DateTimeOffset At);
+}

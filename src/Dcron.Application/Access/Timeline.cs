@@ -1,0 +1,82 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Access;
+
+/// <summary>What was and what is to come, step by step: the past from the history, the rest from the schedules of all jobs as this node knows them.</summary>
+public sealed class Timeline(IDcronClient client, IJobProjection jobs, TimeProvider clock)
+{
+    // Each calendar is asked for by itself; few change, and a chart may be a little late.
+    private static readonly TimeSpan KeepCalendars = TimeSpan.FromSeconds(30);
+
+    private volatile Known calendars = new(CalendarCatalogue.Empty, DateTimeOffset.MinValue);
+
+    /// <param name="job">Null: all jobs.</param>
+    /// <exception cref="ArgumentException">There would be no step, or more than <see cref="HistoryChart.MaxSteps"/>.</exception>
+    public async Task<TimelineView> ReadAsync(DateTimeOffset from, DateTimeOffset to, TimeSpan step, JobId? job, CancellationToken cancel)
+    {
+        var past = await client.ChartAsync(from, to, step, job, cancel);
+        var now = clock.GetUtcNow();
+        var plan = past.Steps[^1].From + step > now ? await PlanAsync(past, job, now, cancel) : new DuePlan([.. new int[past.Steps.Length]], 0);
+        return new TimelineView(step, [.. past.Steps.Zip(plan.Counts, (s, due) => new TimelineStep(s, due))], plan.JobsLeftOut);
+    }
+
+    /// <summary>Which jobs are due after now, from one instant and before another: each once, the earliest first.</summary>
+    public async Task<ImmutableArray<JobDue>> DueAsync(DateTimeOffset from, DateTimeOffset to, JobId? job, int most, CancellationToken cancel)
+    {
+        var now = clock.GetUtcNow();
+        if (to <= now) return [];
+        var planned = Planned(job, await CalendarsAsync(now, cancel));
+        return await Task.Run(() => DuePlan.JobsDue(planned, from, to, now, most, cancel), cancel);
+    }
+
+    private async Task<DuePlan> PlanAsync(HistoryChart past, JobId? job, DateTimeOffset now, CancellationToken cancel)
+    {
+        var planned = Planned(job, await CalendarsAsync(now, cancel));
+        return await Task.Run(() => DuePlan.Of(planned, past.Steps[0].From, past.Step, past.Steps.Length, now, cancel: cancel), cancel);
+    }
+
+    private IEnumerable<(JobDefinition Job, Pause? Pause)> Planned(JobId? job, CalendarCatalogue known) =>
+        Views(job).Where(v => v.Fault is null).Select(v => (v.Definition.Bind(known), v.Pause));
+
+    private IEnumerable<JobView> Views(JobId? job) => job is not { } name ? jobs.Current.Jobs : jobs.Current.Find(name) is { } one ? [one] : [];
+
+    // Without a scheduler those of before have to do.
+    private async Task<CalendarCatalogue> CalendarsAsync(DateTimeOffset now, CancellationToken cancel)
+    {
+        var before = calendars;
+        if (now - before.At < KeepCalendars) return before.All;
+        try
+        {
+            var found = new List<CalendarDefinition>();
+            foreach (var summary in await client.ListCalendarsAsync(cancel))
+                if (await client.FindCalendarAsync(summary.Name, cancel) is { } calendar) found.Add(calendar);
+            calendars = new Known(CalendarCatalogue.Of(0, found), now);
+        }
+        catch (SchedulerUnavailableException)
+        {
+            calendars = before with { At = now };
+        }
+
+        return calendars.All;
+    }
+
+    private sealed record Known(CalendarCatalogue All, DateTimeOffset At);
+}
+
+/// <param name="JobsLeftOut">So many jobs are not among what is planned: there was too much to count.</param>
+public sealed record TimelineView(TimeSpan Step, ImmutableArray<TimelineStep> Steps, int JobsLeftOut);
+
+/// <param name="Past">The executions that are recorded.</param>
+/// <param name="Planned">How many due times are still to come in it.</param>
+public sealed record TimelineStep(ChartStep Past, int Planned)
+{
+    public DateTimeOffset From => Past.From;
+}

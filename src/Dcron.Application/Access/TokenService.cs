@@ -1,0 +1,45 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Access;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Access;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
+using Dcron.Core.Trust;
+
+namespace Dcron.Application.Access;
+
+/// <summary>What a caller does with tokens: the same for API and pages. Each call may end in a <see cref="TokenRefusedException"/>.</summary>
+public sealed class TokenService(CallerContext access, ITokenClient keeper, TokenFactory mint)
+{
+    /// <param name="lasts">Null: it has no end.</param>
+    public async Task<IssuedToken> CreateAsync(string name, Role role, ImmutableArray<JobLabel> labels, TimeSpan? lasts, CancellationToken cancel)
+    {
+        var wish = new TokenRequest(name, role, labels, lasts);
+        if (wish.Problems().ToList() is { Count: > 0 } problems)
+            throw new TokenRefusedException(ProblemKind.InvalidDocument, Problem.Summary(problems)) { Fields = problems };
+        var secret = mint.New(TokenUse.Api);
+        var change = new Change("token.create", $"token/{name}", wish);
+        var answer = await ChangeAsync(change, by => new TokenCommand.Create(by, secret.Id, secret.Hash, wish), cancel);
+        return new IssuedToken(secret.Text, answer.Tokens[0]);
+    }
+
+    /// <summary>The caller's own, or for an administrator all; also sessions, and what has ended lately.</summary>
+    public async Task<ImmutableArray<AccessToken>> ListAsync(CancellationToken cancel)
+    {
+        var caller = access.Demand(Right.OwnTokens);
+        // So that the keeper knows what was used here a moment ago.
+        await keeper.RefreshAsync(cancel);
+        return TokenRefusedException.Unless(await keeper.SendAsync(new TokenCommand.List(caller), cancel)).Tokens;
+    }
+
+    public Task<TokenAnswer> RevokeAsync(string idOrName, CancellationToken cancel)
+    {
+        // Whoever has found a token may well give all of it; its secret is to go into no message and no record.
+        var named = Token.TryParse(idOrName, out var whole, out _) ? whole.Id : Excerpt.Of(idOrName);
+        return ChangeAsync(new Change("token.revoke", $"token/{named}"), by => new TokenCommand.Revoke(by, named), cancel);
+    }
+
+    private async Task<TokenAnswer> ChangeAsync(Change change, Func<Caller, TokenCommand> command, CancellationToken cancel) =>
+        TokenRefusedException.Unless(await access.ChangeAsync(Right.OwnTokens, change, () => keeper.SendAsync(command(access.Caller!), cancel), cancel));
+}

@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Projection;
+using Dcron.Core.Access;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Access;
+
+/// <summary>Things as a caller sees them. Null: not at all.</summary>
+public static class Visibility
+{
+    public static JobView? Sees(this Caller caller, JobView? job)
+    {
+        if (job is null || !caller.Covers(job.Definition)) return null;
+        var own = caller.IsLimited && job.Open.Any(open => !IsOf(job, open)) ? job with { Open = job.Open.RemoveAll(open => !IsOf(job, open)) } : job;
+        return caller.May(Right.SeeValues) ? own : Masking.Of(own);
+    }
+
+    /// <summary>Whether an open execution belongs to a job in a caller's picture, which may not list it yet.</summary>
+    public static bool Includes(this JobReadModel seen, ExecutionId id) => seen.Find(id.Job) is { } job && job.Includes(id);
+
+    /// <summary>The same for one job as the caller sees it. False also for its own ended runs that were due before it was created.</summary>
+    public static bool Includes(this JobView job, ExecutionId id) => id.Due > job.CreatedAt || job.Open.Any(open => open.Id == id);
+
+    /// <param name="job">Its job as the caller sees it; not looked at where the caller is not limited.</param>
+    public static ExecutionView? Sees(this Caller caller, ExecutionView? run, JobView? job)
+    {
+        if (run is null || (caller.IsLimited && (job is null || !IsOf(job, run)))) return null;
+        return caller.May(Right.SeeValues) ? run : Masking.Of(run);
+    }
+
+    public static ImmutableArray<EarlierDefinition> Sees(this Caller caller, ImmutableArray<EarlierDefinition> earlier) =>
+        [.. earlier.Where(one => caller.Covers(one)).Select(one => caller.May(Right.SeeValues) ? one : Masking.Of(one)).OfType<EarlierDefinition>()];
+
+    public static DeletedJob? Sees(this Caller caller, DeletedJob? job) =>
+        job?.Entries().FirstOrDefault(one => caller.Covers(one.Definitions[0])) is { } own && caller.Sees(own.Definitions) is { IsEmpty: false } seen
+            ? own with { Definitions = seen }
+            : null;
+
+    public static JobRemains? Sees(this Caller caller, JobRemains remains, bool seesJob) =>
+        caller.IsLimited && !seesJob ? null : remains with { Left = [.. remains.Left.Select(run => caller.Sees(run, job: null)).OfType<ExecutionView>()] };
+
+    public static ImmutableArray<AccountingEntry> Sees(this Caller caller, ImmutableArray<AccountingEntry> entries, JobView job) =>
+        caller.IsLimited ? [.. entries.Where(entry => IsSince(job, entry.Due))] : entries;
+
+    // The history goes by names, and a job of this name before it may have been another's.
+    private static bool IsOf(JobView job, ExecutionView run) => run.BelongsToJobCreatedAt(job.CreatedAt);
+
+    // Due times are whole seconds.
+    private static bool IsSince(JobView job, DateTimeOffset due) => due.ToUnixTimeSeconds() >= job.CreatedAt.ToUnixTimeSeconds();
+}

@@ -1,0 +1,64 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Alerts;
+using Dcron.Application.Access;
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Alerts;
+
+/// <summary>What a caller sees of alerts and does with them: the same for API and pages.</summary>
+public sealed class AlertService(CallerContext access, IAlertClient keeper, TimeProvider clock)
+{
+    private static readonly TimeSpan TestedWithin = TimeSpan.FromSeconds(40);
+    private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
+
+    /// <summary>Whoever is limited to labels sees their jobs' alerts and whether those arrived, and no name of another's job.</summary>
+    public async Task<AlertsShown> ShowAsync(JobId? job, string? before, int limit, CancellationToken cancel)
+    {
+        var caller = access.Demand(Right.See);
+        var shown = await keeper.AskAsync(new ShowAlerts(caller.Labels, job?.Value ?? "", before ?? "", limit), cancel);
+        return !caller.IsLimited ? shown : shown with
+        {
+            Channels = [.. shown.Channels.Select(channel => channel with { Gets = "" })],
+            Open = [.. shown.Open.Select(WithoutOthers)],
+            Alerts = [.. shown.Alerts.Select(WithoutOthers)],
+            Deliveries = [.. shown.Deliveries.Where(delivery => !delivery.Alerts.IsEmpty).Select(delivery => delivery with { Title = "" })],
+        };
+    }
+
+    /// <summary>Has the scheduler send it, as it would a real one, and waits for how that ends.</summary>
+    /// <returns>The deliveries; where there are none, why.</returns>
+    public async Task<(ImmutableArray<Delivery> Deliveries, string? Refusal)> TestAsync(string channel, JobDefinition? job, CancellationToken cancel)
+    {
+        var test = new TestAlert(channel, job?.Name.Value ?? "", job?.Labels ?? ImmutableSortedDictionary<string, string>.Empty, job?.Owner ?? Owner.None);
+        var change = new Change("alert.test", channel.Length == 0 ? "cluster" : $"channel/{Excerpt.Of(channel)}");
+        var made = await access.ChangeAsync(Right.Administer, change, () => keeper.AskAsync(test, cancel), cancel);
+        var (tests, since) = (made.Deliveries, clock.GetTimestamp());
+        while (tests.Any(delivery => !delivery.IsOver) && clock.GetElapsedTime(since) < TestedWithin)
+        {
+            await Task.Delay(LookAgain, clock, cancel);
+            var all = (await ShowAsync(null, null, 0, cancel)).Deliveries;
+            tests = [.. tests.Select(known => all.FirstOrDefault(delivery => delivery.Id == known.Id, known))];
+        }
+
+        return (tests, tests.IsEmpty ? WhyNone(test, [.. made.Channels.Select(one => one.Name)]) : null);
+    }
+
+    // A skip that is no misfire comes of a chain, and its cause names jobs before this one.
+    private static Alert WithoutOthers(Alert alert) => alert with
+    {
+        Downstream = [],
+        Cause = alert.Kind == AlertKind.Skipped && !alert.Cause.StartsWith("misfire:", StringComparison.Ordinal) ? "its chain broke before it" : alert.Cause,
+    };
+
+    private static string WhyNone(TestAlert test, List<string> channels) => test switch
+    {
+        _ when channels.Count == 0 => "No channel is set up. Start the scheduler nodes with one, such as dcron.alerts.webhook.url.",
+        { Channel.Length: > 0 } when !channels.Contains(test.Channel) =>
+            $"There is no channel '{Excerpt.Of(test.Channel)}'. There are: {string.Join(", ", channels)}.",
+        { Job.Length: > 0 } => $"Nobody would be told of job '{test.Job}': it fits no filter, or has no owner.email for a channel that mails owners.",
+        _ => "Nothing was sent. A channel that mails owners needs a job, as in 'dcron alert test --job NAME'; a letter has to be named.",
+    };
+}

@@ -1,0 +1,70 @@
+using Dcron.Actors.Alerts;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Night;
+using Dcron.Core.Alerts;
+using Dcron.Core.Night;
+
+namespace Dcron.Application.Alerts.Channels;
+
+/// <summary>Gives a message the form of its channel, and sends it.</summary>
+public sealed partial class AlertSender(AlertSettings settings, HttpSender http, TimeProvider clock, ILogger<AlertSender> log) : IAlertSender
+{
+    public required string Cluster { get; init; }
+
+    /// <summary>Where browsers reach the cluster; null: that is not known.</summary>
+    public required Uri? Site { get; init; }
+
+    public required Func<NightQuestion, CancellationToken, Task<NightDigest>> WriteLetter { get; init; }
+
+    public async Task<Receipt> SendAsync(AlertMessage message, CancellationToken cancel)
+    {
+        var delivery = message.Delivery;
+        if (settings.Policy.Find(delivery.Channel) is not { } channel || (channel.Letter is null) == message.Alerts.IsEmpty)
+            return new Receipt(DeliveryState.Failed, "the node that sends has no such channel any more");
+        try
+        {
+            return await (channel.Letter is null ? TellAsync(channel, new Notification(message, Cluster, Site), cancel)
+                : LetterAsync(channel, delivery, cancel));
+        }
+        catch (SchedulerUnavailableException e)
+        {
+            return new Receipt(DeliveryState.Sending, $"it could not be written. {e.Message}");
+        }
+        catch (Exception e) when (!cancel.IsCancellationRequested)
+        {
+            // Tried again it would fail again, and hold up all that is behind it.
+            Fault(log, e, channel.Name);
+            return new Receipt(DeliveryState.Failed, $"a fault in Dcron ({e.GetType().Name}); the log of the node that sent it tells more");
+        }
+    }
+
+    private Task<Receipt> TellAsync(AlertChannel channel, Notification notification, CancellationToken cancel)
+    {
+        var delivery = notification.Message.Delivery;
+        if (!settings.Targets.TryGetValue(channel.Name, out var target))
+            return MailAsync(channel, delivery, (notification.Subject, notification.Text, MailForm.Html(notification)), cancel);
+        var body = channel.Type switch
+        {
+            "slack" => JsonForms.Slack(notification),
+            "teams" => JsonForms.Teams(notification),
+            "http" => TemplateForm.Of(notification, target),
+            _ => JsonForms.Webhook(notification),
+        };
+        return http.SendAsync(target, body, delivery.Id, cancel);
+    }
+
+    private async Task<Receipt> LetterAsync(AlertChannel channel, Delivery delivery, CancellationToken cancel)
+    {
+        var wish = settings.Letters[channel.Name];
+        if (!NightWindow.TryParse(wish.Window, delivery.CreatedAt, wish.Zone, out var window, out var why)) return new Receipt(DeliveryState.Failed, why);
+        var letter = await WriteLetter(new NightQuestion(window) { Label = wish.Label, Owner = wish.Owner }, cancel);
+        return await MailAsync(channel, delivery, ($"[{Cluster}] {letter.Subject}", letter.Text, letter.Html), cancel);
+    }
+
+    private Task<Receipt> MailAsync(AlertChannel channel, Delivery delivery, (string, string, string) said, CancellationToken cancel) =>
+        new MailSender(settings.Smtp!, clock)
+            .SendAsync(delivery.Id, delivery.To.Length > 0 ? [delivery.To] : channel.To.Remove(AlertChannel.OwnerWord), said, cancel);
+
+    [LoggerMessage(LogLevel.Error, "A message for channel {Channel} could not be made or sent")]
+    private static partial void Fault(ILogger log, Exception fault, string channel);
+}

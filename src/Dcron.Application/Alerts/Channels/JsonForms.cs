@@ -1,0 +1,60 @@
+using System.Buffers;
+using System.Text.Json;
+using Dcron.Core.Alerts;
+using Dcron.Core.Documents;
+
+namespace Dcron.Application.Alerts.Channels;
+
+/// <summary>The bodies that a webhook, Slack and Teams get.</summary>
+internal static class JsonForms
+{
+    private static readonly JsonSerializerOptions Legible = new() { Encoder = JobDocument.WriterOptions.Encoder };
+
+    public static byte[] Webhook(Notification notification)
+    {
+        var buffer = new ArrayBufferWriter<byte>();
+        using var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions);
+        var (delivery, alerts) = notification.Message;
+        json.WriteStartObject();
+        json.WriteString("id", delivery.Id);
+        json.WriteString("cluster", notification.Cluster);
+        json.WriteString("kind", notification.First.Kind.Word());
+        json.WriteString("title", notification.Title);
+        AlertJson.WriteAll(json, "alerts", alerts, alert => AlertJson.Write(json, alert, () => json.WriteString("link", notification.Link(alert.Page))));
+        json.WriteNumber("omitted", delivery.Omitted);
+        json.WriteEndObject();
+        json.Flush();
+        return buffer.WrittenSpan.ToArray();
+    }
+
+    public static byte[] Slack(Notification notification)
+    {
+        var sections = notification.Sections.Select(section =>
+            (section.Link is null ? $"*{Plain(section.Headline)}*" : $"*<{section.Link}|{Plain(section.Headline)}>*") + $" ({Plain(notification.Cluster)})"
+            + string.Concat(section.Facts.Select(fact => $"\n{fact.Name}: {Plain(fact.Value)}"))
+            + (section.Output.Length > 0 ? $"\n```\n{Plain(section.Output)}\n```" : ""));
+        return JsonSerializer.SerializeToUtf8Bytes(new { text = string.Join("\n\n", sections), unfurl_links = false }, Legible);
+
+        // An output mentions nobody, and does not end its own block.
+        static string Plain(string text) => text.Replace("&", "&amp;").Replace("<", "&lt;").Replace(">", "&gt;").Replace('`', '\'');
+    }
+
+    /// <summary>An Adaptive Card. Its text is in runs, which are not read as Markdown.</summary>
+    public static byte[] Teams(Notification notification)
+    {
+        List<object> body = [];
+        foreach (var section in notification.Sections)
+        {
+            body.Add(Line($"{section.Headline} ({notification.Cluster})", "Large", "Bolder", section.IsBad ? "Attention" : "Good"));
+            body.AddRange(section.Facts.Select(fact => Line($"{fact.Name}: {fact.Value}")));
+            if (section.Output.Length > 0) body.Add(Line(section.Output, "Small", fontType: "Monospace"));
+            if (section.Link is { } url) body.Add(new { type = "ActionSet", actions = new[] { new { type = "Action.OpenUrl", title = "Open", url } } });
+        }
+
+        var card = new { contentType = "application/vnd.microsoft.card.adaptive", content = new { type = "AdaptiveCard", version = "1.4", body } };
+        return JsonSerializer.SerializeToUtf8Bytes(new { type = "message", summary = notification.Subject, attachments = new[] { card } }, Legible);
+
+        static object Line(string text, string spacing = "None", string weight = "Default", string color = "Default", string fontType = "Default") =>
+            new { type = "RichTextBlock", spacing, inlines = new[] { new { type = "TextRun", text, weight, color, fontType } } };
+    }
+}

@@ -1,0 +1,37 @@
+using System.Collections.Immutable;
+using System.Text;
+using Dcron.Core.Alerts;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Alerts.Channels;
+
+/// <summary>The body of a channel of type <c>http</c>.</summary>
+public static class TemplateForm
+{
+    private static readonly Dictionary<string, Func<Notification, string>> Values = new()
+    {
+        ["Id"] = b => b.Message.Delivery.Id,
+        ["Cluster"] = b => b.Cluster,
+        ["Title"] = b => b.Title,
+        ["Text"] = b => b.Text,
+        ["Count"] = b => $"{b.Message.Alerts.Length + b.Message.Delivery.Omitted}",
+        ["Kind"] = b => b.First.Kind.Word(),
+        ["Action"] = b => b.First.Kind == AlertKind.Recovered ? "resolve" : "trigger",
+        ["Subject"] = b => b.First.Subject,
+        ["Cause"] = b => b.First.Cause,
+        ["Node"] = b => b.First.Node,
+        ["Output"] = b => b.First.Output,
+        ["At"] = b => Instants.Text(b.First.At),
+        ["Link"] = b => b.Link(b.First.Page) ?? "",
+    };
+
+    public static readonly ImmutableArray<string> Variables = [.. Values.Keys];
+
+    /// <summary>Values are made fit for the type of the content unasked: else the first quote in an output would break the message that tells of it.</summary>
+    public static byte[] Of(Notification notification, HttpTarget target)
+    {
+        var type = HttpSender.ContentType(target).ToLowerInvariant();
+        var escape = type.Contains("json") ? "js" : type.Contains("urlencoded") ? "urlquery" : type.Contains("xml") || type.Contains("html") ? "html" : "";
+        return Encoding.UTF8.GetBytes(target.Body!.Fill(name => Values[name](notification), escape));
+    }
+}

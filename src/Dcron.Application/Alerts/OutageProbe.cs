@@ -1,0 +1,70 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Application.Options;
+using Dcron.Core.Health;
+using Dcron.Core.History;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Alerts;
+
+/// <summary>What is wrong with the cluster as one node sees it; each null: nothing that it knows.</summary>
+/// <param name="Warning">Of a store that still serves.</param>
+public sealed record Outage(string? Scheduler, string? Store, string? Warning);
+
+/// <summary>Finds out whether scheduler and store are there.</summary>
+public sealed class OutageProbe(
+    ActorSystem system, ApplicationOptions options, [FromKeyedServices(Unguarded.Key)] IDcronClient client, StoreHealth? etcd = null)
+{
+    // A cluster in which nothing is due writes nothing, and would not notice that its store is gone.
+    private static readonly ExecutionQuery Nothing = new() { Job = JobId.Of("dcron-store-probe") };
+
+    /// <summary>Of the nodes that reach each other one tells: the oldest with role scheduler, else with role api.</summary>
+    public bool IsSpokesman
+    {
+        get
+        {
+            var cluster = Cluster.Get(system);
+            var state = cluster.State;
+            var first = state.Members.Except(state.Unreachable)
+                .Where(m => m.Status == MemberStatus.Up && (m.HasRole(NodeRoles.Scheduler) || m.HasRole(NodeRoles.Api)))
+                .OrderByDescending(m => m.HasRole(NodeRoles.Scheduler)).ThenBy(m => m, Member.AgeOrdering).FirstOrDefault();
+            return first is null || first.UniqueAddress == cluster.SelfUniqueAddress;
+        }
+    }
+
+    public async Task<Outage> LookAsync(CancellationToken cancel)
+    {
+        var reading = options.IsScheduler ? ReadAsync(cancel) : Task.FromResult<string?>(null);
+        var warning = etcd?.Latest is { IsHealthy: false } health ? health.Description : null;
+        try
+        {
+            var cluster = await client.ShowClusterAsync(cancel);
+            var journal = cluster.PartitionsDown == 0 ? null : $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal";
+            return new Outage(null, await reading ?? journal, warning);
+        }
+        catch (SchedulerUnavailableException)
+        {
+            return new Outage($"node {options.NodeName} gets no answer from a scheduler; what is armed starts, nothing new is planned", await reading, warning);
+        }
+    }
+
+    private async Task<string?> ReadAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var histories = await client.CheckHistoryAsync(cancel);
+            if (histories.FirstOrDefault(history => history.Failing is not null)?.Failing is { } why) return Redaction.HideInText(why);
+            await client.FindExecutionsAsync(Nothing, null, 1, cancel);
+            return null;
+        }
+        catch (SchedulerUnavailableException e)
+        {
+            // Without a cause nobody was there to ask, which says nothing of the store.
+            return e.InnerException is null ? null : Redaction.HideInText(e.Message);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+using System.Text.Json;
+using Dcron.Application.Options;
+using Dcron.Core.Alerts;
+
+namespace Dcron.Application.Alerts;
+
+/// <summary>What a node tells by itself, in a file of its own: started again it repeats nothing, and still tells that the outage is over.</summary>
+public sealed partial class OutageState
+{
+    private static readonly JsonSerializerOptions Form = new() { IgnoreReadOnlyProperties = true, RespectRequiredConstructorParameters = true };
+
+    private readonly ApplicationOptions options;
+    private readonly ILogger log;
+
+    public OutageState(ApplicationOptions options, ILogger<OutageState> log)
+    {
+        (this.options, this.log, Book) = (options, log, new AlertState(options.NodeName));
+        Guarded(() => Book.Apply((File.Exists(FilePath) ? JsonSerializer.Deserialize<AlertEntry>(File.ReadAllBytes(FilePath), Form) : null) ?? new()));
+        HasNews = Book.Alerts.Count > 0;
+    }
+
+    public AlertState Book { get; private set; }
+
+    /// <summary>It has something that the scheduler's book has not.</summary>
+    public bool HasNews { get; private set; }
+
+    private string FilePath => Path.Combine(options.DataDir, "outage.json");
+
+    public void Write(AlertEntry entry)
+    {
+        if (entry.IsEmpty) return;
+        Book.Apply(entry);
+        HasNews = true;
+        Save();
+    }
+
+    public void NoteRecorded()
+    {
+        HasNews = false;
+        if (Book.Deliveries.Values.Any(delivery => !delivery.IsOver) || Book.Watches.Values.Any(watch => !watch.Open.IsEmpty)) return;
+        Book = new AlertState(options.NodeName);
+        Guarded(() => File.Delete(FilePath));
+    }
+
+    private void Save() => Guarded(() =>
+    {
+        Directory.CreateDirectory(options.DataDir);
+        File.WriteAllBytes(FilePath + ".new", JsonSerializer.SerializeToUtf8Bytes(Book.Whole, Form));
+        File.Move(FilePath + ".new", FilePath, overwrite: true);
+    });
+
+    // A full disk may be the very trouble that is to be told.
+    private void Guarded(Action use)
+    {
+        try
+        {
+            use();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        {
+            Unusable(log, FilePath, e.Message);
+        }
+    }
+
+    [LoggerMessage(LogLevel.Warning, "{File} cannot be used: {Why} Outages are told all the same, but across a restart perhaps twice, or without their end")]
+    private static partial void Unusable(ILogger log, string file, string why);
+}

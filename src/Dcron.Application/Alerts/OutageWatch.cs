@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Alerts;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
+using Dcron.Core.Alerts;
+
+namespace Dcron.Application.Alerts;
+
+/// <summary>Tells what the scheduler cannot: that it is away, or its store. It needs neither, and has its messages recorded when both are back.</summary>
+public sealed partial class OutageWatch(
+    AlertSettings settings, DcronSettings node, OutageState own, IAlertSender post, IServiceProvider services, TimeProvider clock, ILogger<OutageWatch> log)
+    : BackgroundService
+{
+    // A node that has just started may have to join, and the scheduler to recover.
+    private static readonly TimeSpan FirstGrace = TimeSpan.FromMinutes(1);
+
+    private readonly ClusterIncidents troubles = new();
+    private bool wasWell;
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        // Asked for only now that the actors are up.
+        var (probe, keeper) = (services.GetRequiredService<OutageProbe>(), services.GetRequiredService<IAlertClient>());
+        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(Math.Min(5, settings.OutageGrace.TotalSeconds / 4)), clock);
+        while (await timer.WaitForNextTickAsync(stoppingToken))
+        {
+            try
+            {
+                var isIdle = wasWell && !probe.IsSpokesman && own.Book.Alerts.Count == 0;
+                var outage = isIdle ? new Outage(null, null, null) : await probe.LookAsync(stoppingToken);
+                Judge(outage, probe.IsSpokesman);
+                await SendAsync(stoppingToken);
+                if (!own.HasNews || outage is not { Scheduler: null, Store: null }) continue;
+                await keeper.AskAsync(new RecordAlerts([.. own.Book.Alerts.Values], [.. own.Book.Deliveries.Values]), stoppingToken);
+                own.NoteRecorded();
+            }
+            catch (Exception e) when (!stoppingToken.IsCancellationRequested)
+            {
+                // Whatever goes wrong here must not end the node.
+                if (e is not SchedulerUnavailableException) Fault(log, e);
+            }
+        }
+    }
+
+    private void Judge(Outage outage, bool isSpokesman)
+    {
+        wasWell |= outage is { Scheduler: null, Store: null };
+        var grace = wasWell || settings.OutageGrace > FirstGrace ? settings.OutageGrace : FirstGrace;
+        var store = outage.Store ?? outage.Warning;
+        Note(AlertKind.NoScheduler, outage.Scheduler);
+        // That the journal takes writes again, only a scheduler can say.
+        if (outage.Scheduler is null || !IsTold(AlertKind.StoreTrouble)) Note(AlertKind.StoreTrouble, store);
+
+        void Note(AlertKind kind, string? wrong)
+        {
+            var now = clock.GetUtcNow();
+            var found = troubles.Judge(own.Book, kind, node.ClusterName, isSpokesman || IsTold(kind) ? wrong : null, grace, now);
+            own.Write(Routing.Route(own.Book, found, settings.Policy, now));
+            AlertMeters.Raised(found.Alerts);
+        }
+    }
+
+    private bool IsTold(AlertKind kind) => own.Book.Watches.Values.Any(watch => watch.Find(kind) is not null);
+
+    private async Task SendAsync(CancellationToken cancel)
+    {
+        var due = Dispatch.Due(own.Book, settings.Policy, ImmutableHashSet<string>.Empty, clock.GetUtcNow());
+        own.Write(due);
+        await foreach (var tried in Task.WhenEach([.. due.Deliveries.Select(TryAsync)]))
+        {
+            var settled = await tried;
+            own.Write(new AlertEntry { Deliveries = [settled] });
+            AlertMeters.Tried(settled);
+            if (settled.State != DeliveryState.Delivered) NotTold(log, settled.Channel, settled.Title, settled.Detail);
+        }
+
+        async Task<Delivery> TryAsync(Delivery delivery) =>
+            Dispatch.Settle(delivery, await post.SendAsync(own.Book.MessageOf(delivery), cancel), settings.Policy, clock.GetUtcNow());
+    }
+
+    [LoggerMessage(LogLevel.Error, "Scheduler and store could not be looked at for alerts; it is tried again")]
+    private static partial void Fault(ILogger log, Exception fault);
+
+    [LoggerMessage(LogLevel.Warning, "Channel {Channel} has not been told {Title}: {Why}")]
+    private static partial void NotTold(ILogger log, string channel, string title, string why);
+}

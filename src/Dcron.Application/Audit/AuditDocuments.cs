@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using System.Text.Json.Nodes;
+using Dcron.Application.Access;
+using Dcron.Core.Audit;
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
+
+namespace Dcron.Application.Audit;
+
+/// <summary>Gives an entry its thing as it is and as it is to be, as a viewer would see them.</summary>
+internal static class AuditDocuments
+{
+    public static AuditEntry With(AuditEntry entry, JobView? job, JobCommand? command)
+    {
+        var (before, after) = (job?.Definition, (command as JobCommand.Put)?.Definition);
+        entry = entry with { RevisionBefore = job?.Revision, Labels = (before ?? after)?.Labels ?? entry.Labels };
+        if (command is JobCommand.Put or JobCommand.Delete) entry = entry with { Before = Masked(before), After = Masked(after) };
+        if (before is null || after is null) return entry;
+
+        // Masked, a changed password looks like no change.
+        var changed = string.Join(", ", Changed("", JsonNode.Parse(JobDocument.ToJson(before)), JsonNode.Parse(JobDocument.ToJson(after))));
+        return entry.Ended(entry.Outcome, changed.Length > 0 ? $"changes {changed}" : "") with
+        {
+            Labels = before.Labels.Intersect(after.Labels).ToImmutableSortedDictionary(),
+        };
+    }
+
+    public static AuditEntry With(AuditEntry entry, CalendarDefinition? before, CalendarCommand command)
+    {
+        var after = command switch
+        {
+            CalendarCommand.Put put => put.Definition,
+            CalendarCommand.Import import => (before ?? new CalendarDefinition { Name = import.Calendar }) with { Dates = import.Dates },
+            _ => null,
+        };
+        return entry with { Before = before is null ? null : CalendarDocument.ToJson(before), After = after is null ? null : CalendarDocument.ToJson(after) };
+    }
+
+    private static string? Masked(JobDefinition? job) => job is null ? null : JobDocument.ToJson(Masking.Of(job));
+
+    private static IEnumerable<string> Changed(string path, JsonNode? before, JsonNode? after) => (before, after) switch
+    {
+        (JsonObject was, JsonObject now) =>
+            was.Concat(now).Select(member => member.Key).Distinct().SelectMany(name => Changed($"{path}.{name}", was[name], now[name])),
+        _ => JsonNode.DeepEquals(before, after) ? [] : [path[1..]],
+    };
+}

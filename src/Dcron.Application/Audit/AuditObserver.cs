@@ -1,0 +1,48 @@
+using Dcron.Actors.Audit;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Audit;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Application.Audit;
+
+/// <summary>Records every change and every refusal of a caller, with the thing as it was just before.</summary>
+public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key)] IDcronClient client) : IAccessObserver
+{
+    public const string JobPrefix = "job/";
+
+    public async Task<T> ChangeAsync<T>(CallerContext access, Change change, Func<Task<T>> act, CancellationToken cancel)
+    {
+        var asked = await WithThingAsync(Entry(access, change.Action, change.Thing, AuditWords.Asked(change.Command)), change, cancel);
+        Task<T>? begun = null;
+        try
+        {
+            return await audit.RecordAsync(asked, () => begun = act(), (entry, answer) => AuditWords.Ended(entry, answer, access.Caller), cancel);
+        }
+        catch (SchedulerUnavailableException) when (begun is null && CannotWait(change.Action))
+        {
+            audit.Note(asked.Ended(AuditOutcome.Unknown, "passed on although the audit was out of reach"));
+            return await act();
+        }
+    }
+
+    public void Refused(CallerContext access, string action, string thing, string reason) =>
+        audit.Note(Entry(access, action, thing).Ended(AuditOutcome.Denied, reason));
+
+    private static AuditEntry Entry(CallerContext access, string action, string thing, string detail = "") =>
+        new AuditEntry(access.Caller.ForAudit(access.From, access.Door), action, thing) { Detail = detail }.WithTokenCreator(access.TokenCreator);
+
+    // These repair a cluster without a scheduler, lock out an intruder, or save the data of a store that is full.
+    private static bool CannotWait(string action) => action is "node.down" or "node.leave" or "node.revoke" or "token.revoke" or "backup.create";
+
+    private async Task<AuditEntry> WithThingAsync(AuditEntry entry, Change change, CancellationToken cancel) => change switch
+    {
+        { Command: CalendarCommand command } => AuditDocuments.With(entry, await client.FindCalendarAsync(command.Calendar, cancel), command),
+        _ when change.Thing.StartsWith(JobPrefix, StringComparison.Ordinal) =>
+            AuditDocuments.With(entry, await client.FindJobAsync(JobId.Of(change.Thing[JobPrefix.Length..]), cancel), change.Command as JobCommand),
+        _ => entry,
+    };
+}

@@ -1,0 +1,67 @@
+using Dcron.Actors.Protocol;
+using Dcron.Core.Access;
+using Dcron.Core.Audit;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Application.Audit;
+
+/// <summary>What the audit says of commands and of their answers.</summary>
+internal static class AuditWords
+{
+    public static string Asked(object? command) => command switch
+    {
+        string why => why,
+        JobCommand.Put { Paused: not null } => "paused",
+        JobCommand.Pause pause => Parts(pause.Reason, Until(pause.Until)),
+        SetPause pause => Parts(pause.Reason, Until(pause.Until)),
+        JobCommand.Run run => Parts(
+            run.Force ? "forced" : "", run.InPlaceOf is { } other ? $"in place of {other}" : "",
+            Named("variables", run.Overrides.Environment.Keys), Named("arguments", run.Overrides.Arguments)),
+        JobCommand.Kill kill => $"{kill.Execution}: {kill.Reason}",
+        JobCommand.Backfill backfill => $"{backfill.Due.Length} due times from {Instants.Text(backfill.From)} to {Instants.Text(backfill.To)}",
+        DrainNode drain => drain.Reason,
+        _ => "",
+    };
+
+    public static AuditEntry Ended(AuditEntry entry, object? answer, Caller? caller) => answer switch
+    {
+        JobReply.Accepted accepted => Revised(Changed(entry, accepted.Change), accepted),
+        JobReply.RunAccepted run => entry.Ended(AuditOutcome.Done, run.Execution.ToString()),
+        JobReply.Changed => entry.Ended(AuditOutcome.Failed, "the job is not what the request expected"),
+        JobReply.Refused refused => entry.Ended(AuditOutcome.Failed, refused.Reason),
+        JobReply.NotFound or CalendarReply.NotFound or PauseAnswer { Rule: null } => entry.Ended(AuditOutcome.Failed, "not found, or not the caller's"),
+        CalendarReply.Accepted accepted => Changed(entry, accepted.Change),
+        CalendarReply.Refused refused => entry.Ended(AuditOutcome.Failed, refused.Reason),
+        PauseAnswer pause => Changed(entry, pause.Change),
+        DrainAnswer drain => Changed(entry, drain.Change),
+        IRefusal problem => entry.Ended(AuditOutcome.Failed, problem.Detail),
+        TrustAnswer { Refusal: { } why } => entry.Ended(AuditOutcome.Failed, why),
+        TokenAnswer { Refusal: { } why, Fault: var fault } => entry.Ended(fault == TokenFault.Denied ? AuditOutcome.Denied : AuditOutcome.Failed, why),
+        TokenAnswer { Tokens: var tokens } => entry.Ended(AuditOutcome.Done, Parts([.. tokens.Select(Token)])),
+        // The node did not answer.
+        false when entry.Action.StartsWith("node.", StringComparison.Ordinal) => entry,
+        // What was recorded of a job that is gone is deleted all the same, unless the caller is limited to labels.
+        false when caller is { IsLimited: true } => entry.Ended(AuditOutcome.Failed, "not found, or not the caller's"),
+        _ => entry.Done(),
+    };
+
+    private static AuditEntry Changed(AuditEntry entry, JobChange change) => change == JobChange.None ? entry.Ended(AuditOutcome.Unchanged, "") : entry.Done();
+
+    private static AuditEntry Revised(AuditEntry entry, JobReply.Accepted accepted)
+    {
+        if (entry.After is null) return entry;
+        var overtaken = accepted.Change == JobChange.Updated && accepted.Revision > entry.RevisionBefore.GetValueOrDefault() + 1;
+        return entry.Ended(entry.Outcome, overtaken ? "another change came between before and after" : "") with { RevisionAfter = accepted.Revision };
+    }
+
+    private static string Token(AccessToken token) => $"{token.Holder.Name} ({token.Id}): {token.Holder.Standing} {Until(token.ExpiresAt)}".TrimEnd();
+
+    private static string Until(DateTimeOffset? end) => end is { } at ? $"until {Instants.Text(at)}" : "";
+
+    private static string Named(string what, IEnumerable<string> all) => string.Join(' ', all) is { Length: > 0 } text ? $"{what} {text}" : "";
+
+    private static string Parts(params string[] parts) => string.Join("; ", parts.Where(part => part.Length > 0));
+}

@@ -1,0 +1,113 @@
+using System.Collections.Immutable;
+using System.Text;
+using Dcron.Core.Calendars;
+using Dcron.Core.Primitives;
+using Ical.Net;
+using Ical.Net.CalendarComponents;
+using Ical.Net.DataTypes;
+using Ical.Net.Evaluation;
+
+namespace Dcron.Application.Calendars;
+
+/// <summary>What an iCalendar file says of the days of a time: those of its events that last whole days.</summary>
+/// <param name="Timed">Events with a time of day, which are left out.</param>
+/// <param name="Cancelled">Events that are cancelled, which are left out.</param>
+public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, int Cancelled)
+{
+    /// <summary>A rule that is not met for so many of its steps (of days, mostly) never will be.</summary>
+    private const int MaxUnmatched = 1000;
+
+    /// <summary>In days examined. The timeout cannot be checked before the first occurrence of a series has been found.</summary>
+    private const int MaxSeriesCost = 500_000;
+
+    private const int MaxOccurrences = 20_000;
+    private static readonly TimeSpan LongestReading = TimeSpan.FromSeconds(5);
+
+    /// <summary>Reads the days from <paramref name="from"/> and before <paramref name="to"/>; recurring events are expanded within that time.</summary>
+    /// <returns>Null where the file cannot be read, with the reason.</returns>
+    public static IcalDates? Read(string text, DateOnly from, DateOnly to, TimeProvider clock, out Problem? problem)
+    {
+        if (!text.Contains("BEGIN:", StringComparison.OrdinalIgnoreCase))
+        {
+            problem = new Problem("", "is no iCalendar file: it has no BEGIN:VCALENDAR");
+            return null;
+        }
+
+        try
+        {
+            var whole = new StringBuilder("BEGIN:VCALENDAR\nVERSION:2.0\nPRODID:dcron\n");
+            var events = IcalFile.Read(text);
+            var timed = events.Count(each => !each.WriteWholeDays(whole));
+            var rules = events.Where(each => each.Rule is not null).ToLookup(each => each.Uid, each => each.Rule!, StringComparer.Ordinal);
+            if (rules.FirstOrDefault(series => series.Sum(rule => rule.Cost(from.AddYears(-1), to)) > MaxSeriesCost) is { } costly)
+                throw new IcalException(costly.First().Line, "the events with this UID recur too often to expand; start them later, or give each its own UID");
+            var read = Expand(CalendarCollection.Load(whole.Append("END:VCALENDAR\n").ToString()), rules, from, to, clock, out problem);
+            return read is null ? null : read with { Timed = timed };
+        }
+        catch (IcalException e)
+        {
+            problem = new Problem("", e.Message);
+            return null;
+        }
+        // The library names no kinds of exceptions for text that is wrong, and throws what its parts do.
+        catch (Exception e) when (e is not (OutOfMemoryException or OperationCanceledException))
+        {
+            problem = new Problem("", $"cannot be read as iCalendar: {Excerpt.Within(e.Message.ReplaceLineEndings(" ").TrimEnd('.'), 200)}");
+            return null;
+        }
+    }
+
+    private static IcalDates? Expand(
+        CalendarCollection calendars, ILookup<string, IcalRule> rules, DateOnly from, DateOnly to, TimeProvider clock, out Problem? problem)
+    {
+        var began = clock.GetTimestamp();
+        var days = ImmutableSortedSet.CreateBuilder<DateOnly>();
+        var (cancelled, occurrences) = (0, 0);
+        problem = null;
+        // Events of one id belong together: some of them change single occurrences of another.
+        foreach (var series in calendars.SelectMany(calendar => calendar.Events).GroupBy(e => e.Uid))
+        {
+            var alone = new Calendar();
+            foreach (var one in series) alone.Events.Add(one);
+            cancelled += alone.Events.Count(IsCancelled);
+            try
+            {
+                var options = new EvaluationOptions { MaxUnmatchedIncrementsLimit = MaxUnmatched };
+                foreach (var occurrence in alone.GetOccurrences<CalendarEvent>(new CalDateTime(from.AddYears(-1)), options))
+                {
+                    if (occurrence.Period.StartTime.Date >= to) break;
+                    if (occurrence.Source is CalendarEvent source && !IsCancelled(source)) AddDays(days, occurrence.Period, from, to);
+                    occurrences++;
+                    if ((problem = Exceeded()) is not null) return null;
+                }
+            }
+            catch (EvaluationException) when (rules[series.Key ?? ""].FirstOrDefault() is { } rule)
+            {
+                throw new IcalException(rule.Line, "the RRULE names a day that never comes, such as 30 February; correct it or remove the event");
+            }
+
+            if ((problem = Exceeded()) is not null) return null;
+        }
+
+        return new IcalDates(days.ToImmutable(), 0, cancelled);
+
+        Problem? Exceeded() =>
+            occurrences > MaxOccurrences ? TooMuch($"recurs more than {MaxOccurrences} times")
+            : days.Count > CalendarDefinition.MaxDates ? TooMuch($"holds more than {CalendarDefinition.MaxDates} days, the most that fit into one calendar")
+            : clock.GetElapsedTime(began) > LongestReading ? TooMuch($"takes longer than {LongestReading.TotalSeconds:0} s to expand")
+            : null;
+    }
+
+    private static void AddDays(ImmutableSortedSet<DateOnly>.Builder days, Period period, DateOnly from, DateOnly to)
+    {
+        var first = period.StartTime.Date;
+        var end = period.EffectiveEndTime?.Date ?? first.AddDays(1);
+        // An event without an end lasts its day.
+        if (end <= first) end = first.AddDays(1);
+        for (var day = first < from ? from : first; day < end && day < to; day = day.AddDays(1)) days.Add(day);
+    }
+
+    private static bool IsCancelled(CalendarEvent e) => string.Equals(e.Status, "CANCELLED", StringComparison.OrdinalIgnoreCase);
+
+    private static Problem TooMuch(string what) => new("", $"{what}; import fewer years, or a smaller file");
+}

@@ -1,0 +1,129 @@
+using System.Globalization;
+using System.Text;
+using System.Text.RegularExpressions;
+using Dcron.Core.Primitives;
+using NodaTime;
+using NodaTime.TimeZones;
+
+namespace Dcron.Application.Calendars;
+
+/// <summary>
+/// One event of an iCalendar file. Calendars write whole days in several ways: as dates (Google, Apple), from midnight to midnight in a
+/// zone (Outlook), or as such times in UTC. Here all of them become dates.
+/// </summary>
+/// <param name="line">Where it begins.</param>
+/// <param name="calendarZone">Whose midnight is meant by times in UTC; null: the file names none.</param>
+internal sealed partial class IcalEvent(int line, string? calendarZone)
+{
+    private readonly List<IcalLine> lines = [];
+    private DateTimeZone? zone;
+
+    /// <summary>Events with the same id form a series, which is expanded as a whole. In hexadecimal, so the library cannot read two ids as one.</summary>
+    public string Uid => Convert.ToHexString(Encoding.UTF8.GetBytes(Find("UID")?.Value is { Length: > 0 } uid ? uid : $"line-{line}"));
+
+    /// <summary>Null: the event does not recur, or has not been written by <see cref="WriteWholeDays"/>.</summary>
+    public IcalRule? Rule { get; private set; }
+
+    public bool Has(string name) => lines.Any(each => each.Name == name);
+
+    public void Add(IcalLine added) => lines.Add(added);
+
+    /// <summary>Writes the event with dates alone; false where it does not last whole days.</summary>
+    /// <exception cref="IcalException">Something of it cannot be read.</exception>
+    public bool WriteWholeDays(StringBuilder text)
+    {
+        var start = Find("DTSTART") ?? throw new IcalException(line, "the event has no DTSTART, so when it is cannot be told");
+        zone = ZoneOf(start.Zone) ?? ZoneOf(calendarZone);
+        var days = DaysOf(start);
+        if (days is null && zone is not null)
+        {
+            // Midnight in UTC is meant where it is not one in the calendar's zone.
+            zone = null;
+            days = start.Value.EndsWith('Z') ? DaysOf(start) : null;
+        }
+
+        if (days is not var (first, end))
+        {
+            if (Find("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE")
+                throw new IcalException(start.Number, $"the event is said to last all day, but begins at {start.Value}; export the calendar with its time zone");
+            return false;
+        }
+
+        text.Append(CultureInfo.InvariantCulture, $"BEGIN:VEVENT\nUID:{Uid}\nDTSTART;VALUE=DATE:{first:yyyyMMdd}\n");
+        if (end > first) text.Append(CultureInfo.InvariantCulture, $"DTEND;VALUE=DATE:{end:yyyyMMdd}\n");
+        if (Find("RRULE") is { } rule)
+        {
+            var withDates = Until().Replace(rule.Value.ToUpperInvariant(), match => "UNTIL=" + DateIn(rule, match.Groups["until"].Value));
+            Rule = new IcalRule(rule.Number, withDates, DateOnly.FromDateTime(first));
+        }
+
+        foreach (var each in lines)
+        {
+            var written = each.Name switch
+            {
+                "RDATE" or "EXDATE" or "RECURRENCE-ID" => $"{each.Name};VALUE=DATE:{string.Join(',', each.Value.Split(',').Select(value => DateIn(each, value)))}\n",
+                "RRULE" => $"RRULE:{Rule}\n",
+                "STATUS" => $"STATUS:{each.Value}\n",
+                _ => "",
+            };
+            text.Append(written);
+        }
+
+        text.Append("END:VEVENT\n");
+        return true;
+    }
+
+    private IcalLine? Find(string name) => lines.Find(each => each.Name == name);
+
+    private (DateTime First, DateTime End)? DaysOf(IcalLine start)
+    {
+        var first = TimeOf(start, start.Value);
+        var end = Find("DTEND") is { } ends ? TimeOf(ends, ends.Value) : Find("DURATION") is { } lasts ? After(first, lasts) : first;
+        var lastsDays = IsDate(start.Value) || end > first || Find("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE";
+        return first.TimeOfDay == default && end.TimeOfDay == default && lastsDays ? (first, end) : null;
+    }
+
+    private static DateTime After(DateTime first, IcalLine duration)
+    {
+        var shape = Duration().Match(duration.Value);
+        if (!shape.Success) throw new IcalException(duration.Number, $"'{Excerpt.Of(duration.Value)}' is no duration, such as P1D");
+        long Number(string unit) => shape.Groups[unit].Success ? long.Parse(shape.Groups[unit].Value, CultureInfo.InvariantCulture) : 0;
+        return first.AddDays((Number("w") * 7) + Number("d")).AddSeconds((Number("h") * 3600) + (Number("m") * 60) + Number("s"));
+    }
+
+    // A period is told by its start.
+    private string DateIn(IcalLine of, string value)
+    {
+        var text = value.Split('/')[0].Trim();
+        var time = TimeOf(of, text);
+        // Late in the evening in UTC it is the next day already east of it.
+        if (text.EndsWith('Z') && zone is null && time.TimeOfDay != default && Find("DTSTART")?.Zone is { } unknown)
+            throw new IcalException(of.Number, $"the day of '{text}' cannot be told, since nobody knows the time zone '{Excerpt.Of(unknown)}'");
+        return time.ToString("yyyyMMdd", CultureInfo.InvariantCulture);
+    }
+
+    private DateTime TimeOf(IcalLine of, string value)
+    {
+        var format = IsDate(value) ? "yyyyMMdd" : "yyyyMMdd'T'HHmmss";
+        if (!DateTime.TryParseExact(value.TrimEnd('Z', 'z'), format, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time))
+            throw new IcalException(of.Number, $"'{Excerpt.Of(value)}' after {of.Name} is no day that there is, such as 20261225 or 20261225T000000");
+        if (!value.EndsWith('Z') || zone is null) return time;
+        return Instant.FromDateTimeUtc(DateTime.SpecifyKind(time, DateTimeKind.Utc)).InZone(zone).ToDateTimeUnspecified();
+    }
+
+    private static bool IsDate(string value) => value.Length == 8;
+
+    // Outlook has the names that Windows gives to zones, Mozilla a path before the usual ones.
+    private static DateTimeZone? ZoneOf(string? name)
+    {
+        if (name is null) return null;
+        var known = TzdbDateTimeZoneSource.Default.WindowsMapping.PrimaryMapping.TryGetValue(name, out var ofWindows) ? ofWindows : name;
+        return DateTimeZoneProviders.Tzdb.GetZoneOrNull(known) ?? DateTimeZoneProviders.Tzdb.GetZoneOrNull(string.Join('/', known.Split('/').TakeLast(2)));
+    }
+
+    [GeneratedRegex(@"UNTIL=(?<until>[^;]*)", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    private static partial Regex Until();
+
+    [GeneratedRegex(@"^\+?P((?<w>\d{1,4})W)?((?<d>\d{1,4})D)?(T((?<h>\d{1,5})H)?((?<m>\d{1,6})M)?((?<s>\d{1,8})S)?)?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    private static partial Regex Duration();
+}

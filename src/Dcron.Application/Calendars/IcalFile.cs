@@ -1,0 +1,68 @@
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Calendars;
+
+/// <summary>
+/// The events of an iCalendar file. It has bounds, since the time of the library that expands them has none: that takes the square of how
+/// many rules one event has.
+/// </summary>
+internal static class IcalFile
+{
+    public const int MaxEvents = 2000;
+
+    private const int DeepestNesting = 4;
+    private const int MaxDateLines = 5000;
+
+    private static readonly string[] Frequencies = ["DAILY", "WEEKLY", "MONTHLY", "YEARLY"];
+
+    /// <exception cref="IcalException">With the first line that keeps the file from being read.</exception>
+    public static List<IcalEvent> Read(string text)
+    {
+        var (events, open) = (new List<IcalEvent>(), new Stack<IcalLine>());
+        var (components, dateLines) = (0, 0);
+        string? zone = null;
+        foreach (var line in IcalLine.ReadAll(text))
+        {
+            switch (line.Name)
+            {
+                case "BEGIN":
+                    open.Push(line);
+                    if (open.Count > DeepestNesting) throw new IcalException(line.Number, $"components are nested more than {DeepestNesting} deep");
+                    if (++components > MaxEvents + 100) throw new IcalException(line.Number, $"there are more than {MaxEvents} events; split the file");
+                    if (IsIn(open, "VEVENT")) events.Add(new IcalEvent(line.Number, zone));
+                    break;
+                case "END":
+                    if (!IsIn(open, line.Value)) throw new IcalException(line.Number, $"END:{Excerpt.Of(line.Value)} ends nothing that has begun");
+                    open.Pop();
+                    break;
+                case "X-WR-TIMEZONE":
+                    zone = line.Value;
+                    break;
+                default:
+                    if (!IsIn(open, "VEVENT")) break;
+                    if (line.Name is "RDATE" or "EXDATE") dateLines++;
+                    if (dateLines > MaxDateLines) throw new IcalException(line.Number, $"there are more than {MaxDateLines} lines of RDATE and EXDATE");
+                    CheckRule(line, events[^1]);
+                    events[^1].Add(line);
+                    break;
+            }
+        }
+
+        if (open.TryPeek(out var left)) throw new IcalException(left.Number, $"BEGIN:{Excerpt.Of(left.Value)} has no END; is the file complete?");
+        return events;
+    }
+
+    private static bool IsIn(Stack<IcalLine> open, string component) =>
+        open.TryPeek(out var top) && top.Value.Equals(component, StringComparison.OrdinalIgnoreCase);
+
+    private static void CheckRule(IcalLine line, IcalEvent of)
+    {
+        if (line.Name == "EXRULE") throw new IcalException(line.Number, "EXRULE is not read; list the exceptions with EXDATE");
+        if (line.Name != "RRULE") return;
+        if (of.Has("RRULE")) throw new IcalException(line.Number, "the event has a second RRULE; give each an event of its own");
+        var value = line.Value.ToUpperInvariant();
+        var frequency = value.Split(';').Select(part => part.Trim()).FirstOrDefault(part => part.StartsWith("FREQ=", StringComparison.Ordinal))?["FREQ=".Length..];
+        if (frequency is null || !Frequencies.Contains(frequency))
+            throw new IcalException(line.Number, $"'{Excerpt.Of(frequency ?? value)}' is no frequency of days; known are {string.Join(", ", Frequencies)}");
+    }
+}

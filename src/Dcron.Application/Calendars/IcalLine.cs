@@ -1,0 +1,67 @@
+using System.Text.RegularExpressions;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Calendars;
+
+/// <summary>One property of an iCalendar file, without the blanks around its value.</summary>
+/// <param name="Number">Of its first line, from 1.</param>
+/// <param name="Name">In capitals.</param>
+/// <param name="Zone">Of its times; null: they have none.</param>
+internal sealed partial record IcalLine(int Number, string Name, string? Zone, string Value)
+{
+    // Enough for what is looked at here; descriptions may be longer.
+    private const int Longest = 4096;
+
+    /// <exception cref="IcalException">A line has no value.</exception>
+    public static IEnumerable<IcalLine> ReadAll(string text) => Unfold(text).Select(each => Read(each.Line, each.Number));
+
+    private static IcalLine Read(string line, int number)
+    {
+        var colon = ColonOf(line);
+        if (colon < 0) throw new IcalException(number, $"'{Excerpt.Of(line)}' cannot be read as iCalendar, whose lines are NAME:value");
+        var head = line[..colon];
+        var name = head.Split(';')[0].Trim().ToUpperInvariant();
+        var zone = ZoneParameter().Match(head);
+        return new IcalLine(number, name, zone.Success ? zone.Groups["zone"].Value.Trim() : null, line[(colon + 1)..].Trim());
+    }
+
+    // A parameter in quotes may have one, such as TZID="(UTC+01:00) Berlin".
+    private static int ColonOf(string line)
+    {
+        var quoted = false;
+        for (var i = 0; i < line.Length; i++)
+        {
+            if (line[i] == '"') quoted = !quoted;
+            else if (line[i] == ':' && !quoted) return i;
+        }
+
+        return -1;
+    }
+
+    // A line that begins with white space goes on with the one before.
+    private static IEnumerable<(string Line, int Number)> Unfold(string text)
+    {
+        string? line = null;
+        var (start, number) = (1, 0);
+        foreach (var part in text.ReplaceLineEndings("\n").Split('\n'))
+        {
+            number++;
+            if (part is [' ' or '\t', ..])
+            {
+                if (line is { Length: < Longest }) line += part[1..];
+                continue;
+            }
+
+            if (!string.IsNullOrWhiteSpace(line)) yield return (line, start);
+            (line, start) = (part, number);
+        }
+
+        if (!string.IsNullOrWhiteSpace(line)) yield return (line, start);
+    }
+
+    [GeneratedRegex(""";[ ]*TZID=("(?<zone>[^"]*)"|(?<zone>[^;]*))""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase, 1000)]
+    private static partial Regex ZoneParameter();
+}
+
+/// <summary>An iCalendar file that cannot be read, with the line that keeps it from being.</summary>
+internal sealed class IcalException(int line, string message) : Exception($"line {line}: {message}");

@@ -1,0 +1,41 @@
+using System.Globalization;
+
+namespace Dcron.Application.Calendars;
+
+/// <summary>The RRULE of a whole-day event, and what it costs to expand. The library cannot be interrupted, so the cost is checked beforehand.</summary>
+/// <param name="value">In capitals.</param>
+/// <param name="start">The first day of the event.</param>
+internal sealed class IcalRule(int line, string value, DateOnly start)
+{
+    // RFC 5545 ignores times of day in a rule for dates. They would multiply the work, as would repeated values.
+    private readonly List<(string Name, string Value)> parts =
+    [
+        .. from part in value.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
+           let pair = part.Split('=', 2, StringSplitOptions.TrimEntries)
+           where pair[0] is not ("BYHOUR" or "BYMINUTE" or "BYSECOND")
+           select (pair[0], string.Join(',', pair[^1].Split(',', StringSplitOptions.TrimEntries).Select(Canonical).Distinct(StringComparer.Ordinal))),
+    ];
+
+    public int Line => line;
+
+    /// <summary>About how many days are examined to find the occurrences between the two dates.</summary>
+    public long Cost(DateOnly from, DateOnly to)
+    {
+        var period = Find("FREQ") switch { "YEARLY" => 365, "MONTHLY" => 30, "WEEKLY" => 7, _ => 1 };
+        var steps = Math.Max(0, to.DayNumber - start.DayNumber) / period;
+        var hasCount = int.TryParse(Find("COUNT"), NumberStyles.None, CultureInfo.InvariantCulture, out var count);
+        if (!parts.Exists(part => part.Name.StartsWith("BY", StringComparison.Ordinal))) return hasCount ? Math.Min(steps, count) : steps;
+
+        // With a count, every occurrence since the start has to be found. Without one, earlier periods are skipped.
+        return steps + Math.Max(0, to.DayNumber - (hasCount || start > from ? start : from).DayNumber);
+    }
+
+    public override string ToString() => string.Join(';', parts.Select(part => $"{part.Name}={part.Value}"));
+
+    private string? Find(string name) => parts.FindLast(part => part.Name == name).Value;
+
+    private static string Canonical(string item) =>
+        item.Length != "yyyyMMdd".Length && int.TryParse(item, CultureInfo.InvariantCulture, out var number)
+            ? number.ToString(CultureInfo.InvariantCulture)
+            : item;
+}

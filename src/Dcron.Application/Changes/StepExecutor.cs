@@ -1,0 +1,169 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Changes;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Rules;
+
+namespace Dcron.Application.Changes;
+
+/// <summary>What became of a step.</summary>
+/// <param name="Taken">With what was there before and is there now; null: nothing was changed, so there is nothing to undo.</param>
+/// <param name="Refusal">Null: the thing is as it was wished.</param>
+internal sealed record StepResult(ChangeStep? Taken, string? Refusal = null)
+{
+    public static readonly StepResult Needless = new(Taken: null);
+
+    /// <summary>Nodes that may still start what was handed out before.</summary>
+    public IReadOnlyList<string> Unreached { get; init; } = [];
+
+    public bool Unanswered { get; init; }
+}
+
+/// <summary>
+/// Takes one step: reads what is there, and sends the command. A definition is replaced only while it is the one that was looked at. Whoever
+/// pauses, drains or puts a calendar unseen has their way; an undo of that has it only while nobody else has had theirs.
+/// </summary>
+internal sealed class StepExecutor(IDcronClient client, TimeProvider clock, bool isUndo)
+{
+    private static readonly StepResult Changed = new(null, "somebody has changed it meanwhile; look at it again");
+    private static readonly StepResult Gone = new(null, "it has been deleted");
+    private static readonly StepResult NameTaken = new(null, "there is another job of this name by now");
+
+    // A command that is on its way is waited for, or its step would be missing from the undo.
+    private static readonly CancellationToken Never = CancellationToken.None;
+
+    private ChangeStep? sent;
+
+    public async Task<StepResult> TakeAsync(ChangeStep step)
+    {
+        try
+        {
+            return await (step switch
+            {
+                ChangeStep.Job job => TakeAsync(job),
+                ChangeStep.JobPause pause => TakeAsync(pause),
+                ChangeStep.LabelPause pause => TakeAsync(pause),
+                ChangeStep.NodeDrain drain => TakeAsync(drain),
+                ChangeStep.Calendar calendar => TakeAsync(calendar),
+                _ => throw new ArgumentOutOfRangeException(nameof(step), step.GetType().Name, "This step has no command."),
+            });
+        }
+        catch (AccessDeniedException e)
+        {
+            return new StepResult(sent, e.Message);
+        }
+        catch (SchedulerUnavailableException e)
+        {
+            return new StepResult(sent, $"no answer, so it may have been done or not: {e.Message}") { Unanswered = true };
+        }
+    }
+
+    private async Task<StepResult> TakeAsync(ChangeStep.Job step)
+    {
+        if (await client.FindJobAsync(step.Name, Never) is not { } present) return step.Before is null ? await RestoreAsync(step) : Gone;
+        if (present.Definition.Equals(step.After)) return StepResult.Needless;
+        if (!present.Definition.Equals(step.Before)) return step.Before is null ? NameTaken : Changed;
+        return step.After is null
+            ? await SendAsync(step with { Paused = Own(present) }, new JobCommand.Delete(step.Name) { Expected = JobVersion.Of(present) })
+            : await SendAsync(step, new JobCommand.Put(step.After) { Expected = JobVersion.Of(present) });
+    }
+
+    private async Task<StepResult> RestoreAsync(ChangeStep.Job step)
+    {
+        var deleted = await client.FindDeletedAsync(step.Name, Never);
+        // Another job of this name may have been deleted since.
+        if (deleted is not null && !deleted.Definitions[0].Document.SequenceEqual(EarlierDefinition.Of(0, default, step.After!).Document)) return Changed;
+        var pause = deleted is null ? step.Paused : deleted.Pause;
+        return await SendAsync(step, new JobCommand.Put(step.After!) { Expected = JobVersion.Absent, Paused = pause, Restores = deleted });
+    }
+
+    private async Task<StepResult> TakeAsync(ChangeStep.JobPause step)
+    {
+        if (await client.FindJobAsync(step.Name, Never) is not { } job) return Gone;
+        if (Settled(ref step, Own(job)) is { } settled) return settled;
+        if (step.After is not { } pause) return await SendAsync(step, new JobCommand.Resume(step.Name));
+        var result = await SendAsync(step, new JobCommand.Pause(step.Name, pause.Reason) { By = pause.By, Until = pause.Until, OnlyExtends = !isUndo });
+        // By its instant this pause is told from a later one in the same words.
+        return result.Taken is not null && Own(await client.FindJobAsync(step.Name, Never)) is { } made && step.LeadsTo(made)
+            ? result with { Taken = step with { After = made } }
+            : result;
+    }
+
+    private async Task<StepResult> TakeAsync(ChangeStep.LabelPause step)
+    {
+        var rules = await client.ListPausesAsync(Never);
+        if (Settled(ref step, HoldOf(new PauseRules(0, rules).Find(step.Id))) is { } settled) return settled;
+        sent = step;
+        var answer = await (step.After is { } pause
+            ? client.PauseJobsAsync(new SetPause(step.Label, pause.Reason, pause.By, pause.Until), Never)
+            : client.LiftPauseAsync(step.Id, Never));
+        return Done(step.After is null ? step : step with { After = HoldOf(answer.Rule) }, answer.Unreached);
+    }
+
+    private async Task<StepResult> TakeAsync(ChangeStep.NodeDrain step)
+    {
+        var name = step.Node;
+        if ((await client.ListNodesAsync(Never)).FirstOrDefault(one => one.Name == name) is not { } node)
+            return new StepResult(null, "it is not in the cluster now");
+        // The list of nodes hears of a drain a moment after it is made, so that it shows none proves nothing.
+        if ((node.Drain is not null || step.After is not null) && Settled(ref step, HoldOf(node.Drain)) is { } settled) return settled;
+        sent = step;
+        return step.After is { } drain
+            ? Done(step with { After = HoldOf((await client.DrainNodeAsync(new DrainNode(name, drain.Reason, drain.By), Never)).Drain) }, [])
+            : Done(step with { Before = HoldOf((await client.UndrainNodeAsync(name, Never)).Drain) }, []);
+    }
+
+    private async Task<StepResult> TakeAsync(ChangeStep.Calendar step)
+    {
+        var present = await client.FindCalendarAsync(step.Name, Never);
+        if (Equals(present, step.After)) return StepResult.Needless;
+        if ((isUndo || step.IsConditional) && !Equals(present, step.Before)) return Changed;
+        sent = step with { Before = present };
+        CalendarCommand command = step.After is null ? new CalendarCommand.Delete(step.Name) : new CalendarCommand.Put(step.After);
+        return await client.SendAsync(command, Never) switch
+        {
+            CalendarReply.Accepted accepted => Done(sent, accepted.Unreached),
+            CalendarReply.Refused refused => new StepResult(null, refused.Reason),
+            _ => Gone,
+        };
+    }
+
+    // Null: the command is to be sent, and the step now starts from what is there.
+    private StepResult? Settled<T>(ref T step, Pause? present)
+        where T : ChangeStep.Hold
+    {
+        var now = clock.GetUtcNow();
+        // Either pause may have ended by itself meanwhile.
+        if (isUndo) step = step with { Before = step.Before?.Until <= now ? null : step.Before, After = step.After?.Until <= now ? null : step.After };
+        if (!isUndo && step.After?.Until <= now) return new StepResult(null, "the end of the pause has passed meanwhile; choose another");
+        if (isUndo && step.LeadsTo(present)) return StepResult.Needless;
+        if (isUndo && !step.StartsFrom(present)) return Changed;
+        step = step with { Before = present };
+        return null;
+    }
+
+    private async Task<StepResult> SendAsync(ChangeStep step, JobCommand command)
+    {
+        sent = step;
+        return await client.SendAsync(command, Never) switch
+        {
+            JobReply.Accepted accepted => Done(step, accepted.Unreached),
+            JobReply.Refused refused => new StepResult(null, refused.Reason),
+            JobReply.Changed changed when changed.Present != JobVersion.Absent => Changed,
+            _ => Gone,
+        };
+    }
+
+    // Not by what the answer says was changed: a command that had to be sent again finds its work done.
+    private static StepResult Done(ChangeStep step, IReadOnlyList<string> unreached) =>
+        new(step is ChangeStep.Hold hold && hold.Before == hold.After ? null : step) { Unreached = unreached };
+
+    private static Pause? Own(JobView? job) => job?.Pause is { Rule: null } own ? own : null;
+
+    private static Pause? HoldOf(PauseRule? rule) => rule is null ? null : new Pause(rule.At, rule.Reason) { By = rule.By, Until = rule.Until };
+
+    private static Pause? HoldOf(Drain? drain) => drain is null ? null : new Pause(drain.At, drain.Reason) { By = drain.By };
+}

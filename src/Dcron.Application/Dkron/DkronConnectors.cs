@@ -1,0 +1,182 @@
+using System.Collections.Immutable;
+using System.Web;
+using Dcron.Core.Connectors;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+
+namespace Dcron.Application.Dkron;
+
+/// <summary>The configurations of Dkron's executors grpc, nats, rabbitmq and kafka, both ways.</summary>
+internal static class DkronConnectors
+{
+    private const string Base64Key = "message.base64Body", Scram = "scram-sha-";
+
+    // Dkron's key for each field of Dcron's. Values are taken as they are, unless the kind's own method says otherwise.
+    private static readonly Dictionary<string, Dictionary<string, string>> Keys = new()
+    {
+        [ConnectorKind.Grpc] = new() { ["url"] = "url", ["body"] = "body", ["expectedStatus"] = "expectCode" },
+        [ConnectorKind.Nats] = new() { ["url"] = "url", ["subject"] = "subject", ["body"] = "message", ["user"] = "userName", ["password"] = "password" },
+        [ConnectorKind.RabbitMq] = new()
+        {
+            ["url"] = "url", ["exchange"] = "exchange", ["routingKey"] = "queue.name",
+            ["body"] = "message.body", ["contentType"] = "message.content_type", ["messageId"] = "message.messageId",
+        },
+        [ConnectorKind.Kafka] = new()
+        {
+            ["url"] = "brokerAddress", ["topic"] = "topic", ["key"] = "key", ["body"] = "message", ["user"] = "saslUsername", ["password"] = "saslPassword",
+        },
+    };
+
+    private static readonly (string Field, string Key)[] QueueFlags =
+        [("durable", "queue.durable"), ("autoDelete", "queue.auto_delete"), ("exclusive", "queue.exclusive")];
+
+    /// <exception cref="FormatException">Dkron would accept it and fail at each run; the message says why.</exception>
+    public static DkronWork Read(DkronJob job)
+    {
+        var keys = Keys[job.Executor];
+        var work = keys.Aggregate(new ConnectorWork { Connector = job.Executor }, (before, one) => before.With(one.Key, job.Config(one.Value)));
+        List<string> notes = [$"executor '{job.Executor}' is not present in dcrond itself: the job runs on nodes that have dcron-connectors"];
+        if (work.Text("url") is { } url)
+        {
+            work = job.Executor switch
+            {
+                ConnectorKind.Grpc => Grpc(work, url, job, notes),
+                ConnectorKind.Nats => Nats(work, url),
+                ConnectorKind.RabbitMq => RabbitMq(work, url, job, notes),
+                _ => Kafka(work, url, job),
+            };
+        }
+
+        var problems = ConnectorRules.Check(work).Select(problem => $"{keys.GetValueOrDefault(problem.Field, problem.Field)} {problem.Message}").ToList();
+        if (problems.Count > 0) throw new FormatException(string.Join("; ", problems.Take(5)));
+        return new DkronWork(work, job.Executor == ConnectorKind.Grpc ? DkronHttp.Timeout(job) : null, [.. notes]);
+    }
+
+    public static ImmutableSortedDictionary<string, string> Show(ConnectorWork work, JobDefinition job)
+    {
+        var config = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        foreach (var (field, key) in Keys[work.Connector])
+            if (work.Fields.GetValueOrDefault(field) is { Length: > 0 } value) config[key] = value;
+
+        var url = work.Text("url") ?? "";
+        switch (work.Connector)
+        {
+            case ConnectorKind.Grpc:
+                config["url"] = url.Replace("http://", "", StringComparison.Ordinal);
+                if (work.Headers().Any()) config["headers"] = DkronHttp.ShowHeaders(work.Headers().ToImmutableSortedDictionary(h => h.Name, h => h.Value));
+                DkronHttp.ShowTimeout(config, job);
+                break;
+            case ConnectorKind.Nats:
+                config["url"] = WithCredentials(url, work.Text("token"), null);
+                break;
+            case ConnectorKind.RabbitMq:
+                config["url"] = WithCredentials(url, work.Text("user"), work.Text("password"));
+                if (work.Flag("persistent")) config["message.delivery_mode"] = "2";
+                if (work.Flag("base64") && config.Remove("message.body")) config[Base64Key] = work.Text("body")!;
+                if (!work.Flag("declareQueue")) break;
+                config["queue.create"] = "true";
+                foreach (var (_, key) in QueueFlags.Where(flag => work.Flag(flag.Field))) config[key] = "true";
+                break;
+            default:
+                config["brokerAddress"] = string.Join(',', url.Split(',').Select(server => server.Split("://")[^1]));
+                if (url.StartsWith("kafkas:", StringComparison.OrdinalIgnoreCase)) config["tlsEnable"] = "true";
+                if (work.Flag("tls.skipVerify")) config["tlsInsecureSkipVerify"] = "true";
+                if (work.Text("user") is not null) config["saslMechanism"] = work.Text("mechanism")!.Replace(Scram, "sha", StringComparison.Ordinal);
+                break;
+        }
+
+        return config.ToImmutable();
+    }
+
+    private static ConnectorWork Grpc(ConnectorWork work, string url, DkronJob job, List<string> notes)
+    {
+        if (!byte.TryParse(work.Text("expectedStatus"), out var code) || code > 16) throw new FormatException("expectCode must be a number from 0 to 16");
+        var lines = DkronHttp.Lines(job.Config("headers")) ?? throw new FormatException("headers must be a JSON array of texts such as [\"region: eu\"]");
+        var headers = lines.Where(line => line.Length > 0).Select(line => line.Split(':', 2, StringSplitOptions.TrimEntries)).ToList();
+        // Else the reason, which viewers see, would quote a line whose colon was forgotten.
+        if (headers.Exists(parts => parts[0].Contains(' '))) throw new FormatException("headers must each be a name, a colon and a value");
+        if (headers.RemoveAll(parts => ConnectorRules.IsSetByGrpc(parts[0])) > 0) notes.Add("headers: those that gRPC sets itself are left out");
+        foreach (var same in headers.GroupBy(parts => parts[0], parts => parts.ElementAtOrDefault(1), StringComparer.OrdinalIgnoreCase))
+            work = work.With(ConnectorWork.Header + same.Key, string.Join(',', same));
+
+        // The method may follow its service after a dot, too.
+        if (url.Split('/') is [var server, var symbol] && symbol.LastIndexOf('.') is > 0 and var dot) url = $"{server}/{symbol[..dot]}/{symbol[(dot + 1)..]}";
+        return work.With("url", WithScheme("http", url)).With("expectedStatus", code.ToString());
+    }
+
+    private static ConnectorWork Nats(ConnectorWork work, string urls)
+    {
+        var servers = Listed(urls).Select(url => Apart(WithScheme("nats", url))).ToList();
+        work = work.With("url", string.Join(',', servers.Select(server => server.Url)));
+        // What the address says goes first, and a name alone is a token there.
+        return servers.Find(server => server.User is not null) switch
+        {
+            (_, { } token, null) => work.With("token", token).With("user", null).With("password", null),
+            (_, { } user, { } password) => work.With("user", user).With("password", password),
+            _ => work.Text("user") is null ? work.With("password", null) : work,
+        };
+    }
+
+    private static ConnectorWork RabbitMq(ConnectorWork work, string url, DkronJob job, List<string> notes)
+    {
+        var (server, user, password) = Apart(url);
+        if (server.Split('?', 2) is [var before, var query])
+        {
+            server = before;
+            notes.Add("url: of its query only cacertfile has an effect");
+            if (server.StartsWith("amqps:", StringComparison.Ordinal)) work = work.With("tls.caFile", HttpUtility.ParseQueryString(query)["cacertfile"]);
+        }
+
+        if (!byte.TryParse(job.Config("message.delivery_mode") ?? "0", out var mode)) throw new FormatException("message.delivery_mode must be 0, 1 or 2");
+        if (job.Config(Base64Key) is { } bytes)
+        {
+            if (work.Text("body") is not null) throw new FormatException($"{Base64Key} is given beside message.body; keep one of them");
+            if (!ConnectorWork.IsBase64(bytes)) throw new FormatException($"{Base64Key} is not base64");
+            work = work.With("body", bytes).With("base64", true);
+        }
+
+        // Dkron makes the queue for any other value, the empty one too.
+        if (job.ExecutorConfig!.GetValueOrDefault("queue.create") is not (null or "false"))
+            work = QueueFlags.Aggregate(work.With("declareQueue", true), (made, flag) => made.With(flag.Field, DkronJob.IsTrue(job.Config(flag.Key))));
+        if (work.Flag("declareQueue") && !work.Flag("durable") && !work.Flag("exclusive"))
+            notes.Add("queue.create: the queue would be transient, which RabbitMQ 4.3 refuses by default; set queue.durable to true");
+        // RabbitMQ's tools call the exchange without a name so.
+        if (work.Text("exchange") == "amq.default") work = work.With("exchange", null);
+        return work.With("url", server).With("user", user).With("password", password).With("persistent", mode == 2);
+    }
+
+    private static ConnectorWork Kafka(ConnectorWork work, string brokers, DkronJob job)
+    {
+        var tls = job.Config("tlsEnable") == "true";
+        if (tls && job.Config("tlsInsecureSkipVerify") == "true") work = work.With("tls.skipVerify", true);
+        // So that a message lands in the partition where Dkron puts it, also one without a key.
+        work = work.With("partitioner", "fnv1a").With("key", work.Text("key") ?? "")
+            .With("url", string.Join(',', Listed(brokers).Select(broker => WithScheme(tls ? "kafkas" : "kafka", broker))));
+        if (work.Text("user") is null || work.Text("password") is null) return work.With("user", null).With("password", null);
+        return job.Config("saslMechanism") is ("sha256" or "sha512" or "plain") and var mechanism
+            ? work.With("mechanism", mechanism.Replace("sha", Scram, StringComparison.Ordinal))
+            : throw new FormatException("saslMechanism must be sha256, sha512 or plain");
+    }
+
+    private static string[] Listed(string servers) => servers.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    // To Go a port alone is one of this machine.
+    private static string WithScheme(string scheme, string address) =>
+        address.Contains("://", StringComparison.Ordinal) ? address : $"{scheme}://{(address.StartsWith(':') ? "localhost" : "")}{address}";
+
+    // Viewers see the address, so name and password are kept apart from it.
+    private static (string Url, string? User, string? Password) Apart(string url)
+    {
+        if (url.Split("://", 2) is not [var scheme, var rest] || rest.LastIndexOf('@') is not (>= 0 and var at)) return (url, null, null);
+        var parts = rest[..at].Split(':', 2).Select(part => part.Length > 0 ? Uri.UnescapeDataString(part) : null).ToList();
+        return ($"{scheme}://{rest[(at + 1)..]}", parts[0], parts.ElementAtOrDefault(1));
+    }
+
+    private static string WithCredentials(string urls, string? user, string? password)
+    {
+        return user is null ? urls : urls.Replace("://", $"://{Escaped(user)}{(password is null ? "" : ":" + Escaped(password))}@", StringComparison.Ordinal);
+
+        // A mask is to look like one.
+        static string Escaped(string text) => Uri.EscapeDataString(text).Replace("%2A", "*", StringComparison.Ordinal);
+    }
+}

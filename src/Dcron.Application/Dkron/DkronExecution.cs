@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Application.Dkron;
+
+/// <summary>An execution of Dkron's, which is an attempt of Dcron's.</summary>
+/// <param name="Finished">Null while it runs.</param>
+/// <param name="Output">Null: not read.</param>
+public sealed record DkronExecution(ExecutionId Of, string Node, int Attempt, DateTimeOffset Started, DateTimeOffset? Finished, bool Success, string? Output)
+{
+    private const long TicksPerMillisecond = TimeSpan.TicksPerMillisecond;
+
+    private bool IsCut { get; init; }
+
+    /// <summary>Dkron's: the start in nanoseconds since 1970, and the node.</summary>
+    public string Id => string.Create(CultureInfo.InvariantCulture, $"{Nanoseconds(Started)}-{Node}");
+
+    /// <summary>Shared by all attempts on all nodes of one firing. Runs that were asked for in the same second differ below it.</summary>
+    private long Group => Nanoseconds(Of.Due) + (string.IsNullOrEmpty(Of.Suffix) ? 0 : (long)(StableHash.Of(Of.Suffix) % 1_000_000_000));
+
+    /// <summary>Null: Dkron would have no execution of it, since it has not started, or was told not to.</summary>
+    public static DkronExecution? From(AttemptView attempt)
+    {
+        var running = attempt is { State: AttemptState.Running, StartedAt: not null };
+        var ended = attempt.Result is { Outcome: Outcome.Succeeded or Outcome.Failed or Outcome.TimedOut or Outcome.Lost }
+            || attempt is { Result: not null, StartedAt: not null };
+        if (!running && !ended) return null;
+
+        var success = attempt.Result?.Outcome == Outcome.Succeeded;
+        var output = attempt.Output is { } text ? HttpOutput.WithoutStatus(text, attempt.Result?.ExitCode) : null;
+        if (output is not null && !success && attempt.Reason.Length > 0) output = WithReason(output, attempt.Reason);
+        var started = Distinct(attempt.Id, attempt.Since);
+        // Not before the start, whose digits below the millisecond are no measurement.
+        var finished = running ? null : attempt.Result?.FinishedAt < started ? started : attempt.Result?.FinishedAt;
+        return new DkronExecution(attempt.Id.Execution, attempt.Id.Node, attempt.Id.Number, started, finished, success, output);
+    }
+
+    /// <summary>This, with no more than the last bytes of its output.</summary>
+    /// <param name="limit">So many; null: all.</param>
+    public DkronExecution CutTo(int? limit)
+    {
+        if (limit is not { } most || Output is null || Encoding.UTF8.GetByteCount(Output) <= most) return this;
+        var bytes = Encoding.UTF8.GetBytes(Output);
+        var start = bytes.Length - Math.Max(most, 0);
+        // Not in the middle of a character.
+        while (start < bytes.Length && (bytes[start] & 0xC0) == 0x80) start++;
+        return this with { Output = Encoding.UTF8.GetString(bytes.AsSpan(start)), IsCut = true };
+    }
+
+    /// <param name="zone">Of the shown times; null: UTC. The zero time is never shifted.</param>
+    /// <param name="inList">Only lists say whether the output is cut.</param>
+    public void Write(Utf8JsonWriter json, TimeZoneInfo? zone, bool inList)
+    {
+        json.WriteStartObject();
+        json.WriteString("id"u8, Id);
+        json.WriteString("job_name"u8, Of.Job.Value);
+        json.WriteString("started_at"u8, GoTime.Format(Started, zone));
+        json.WriteString("finished_at"u8, Finished is { } finished ? GoTime.Format(finished, zone) : GoTime.Zero);
+        json.WriteBoolean("success"u8, Success);
+        if (!string.IsNullOrEmpty(Output)) json.WriteString("output"u8, Output);
+        json.WriteString("node_name"u8, Node);
+        json.WriteNumber("group"u8, Group);
+        json.WriteNumber("attempt"u8, Attempt);
+        if (inList) json.WriteBoolean("output_truncated"u8, Output is null ? Finished is not null : IsCut);
+        json.WriteEndObject();
+    }
+
+    // Starts are kept in milliseconds; what two attempts on one node could share is told apart below that.
+    private static DateTimeOffset Distinct(AttemptId attempt, DateTimeOffset start)
+    {
+        var salt = StableHash.Of(attempt.ToString()) % TicksPerMillisecond;
+        return new DateTimeOffset(start.UtcTicks - start.UtcTicks % TicksPerMillisecond + (long)salt, TimeSpan.Zero);
+    }
+
+    private static long Nanoseconds(DateTimeOffset time) => (time.UtcTicks - DateTimeOffset.UnixEpoch.Ticks) * 100;
+
+    private static string WithReason(string output, string reason) => output.Length == 0 || output.EndsWith('\n') ? output + reason : output + "\n" + reason;
+}

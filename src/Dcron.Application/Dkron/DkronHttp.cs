@@ -1,0 +1,184 @@
+using System.Collections.Frozen;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Application.Dkron;
+
+/// <summary>The configuration of Dkron's http executor, both ways.</summary>
+internal static partial class DkronHttp
+{
+    private const int DefaultTimeout = 30;
+    private const int MaxTimeout = 30 * 24 * 3600;
+
+    private const string UnreadHeaders = "headers is not a JSON array of texts such as [\"Accept: text/plain\"]: the request is sent without headers";
+
+    /// <summary>What Dcron takes for success where no code is named; Dkron has to name them.</summary>
+    private const string Successes = "200,201,202,203,204,205,206";
+
+    // Copied from a browser or from curl; an own one would only be wrong.
+    private static readonly FrozenSet<string> OfTheNode = FrozenSet.Create(StringComparer.OrdinalIgnoreCase, "Connection", "Content-Length", "Transfer-Encoding");
+
+    /// <exception cref="FormatException">Dkron would accept it and fail at each run; the message says why.</exception>
+    public static DkronWork Read(DkronJob job)
+    {
+        var url = Url(job, out var authorization);
+        var notes = new List<string>();
+        var lines = Lines(job.Config("headers"));
+        if (lines is null) notes.Add(UnreadHeaders);
+        var headers = Headers(lines ?? [], notes);
+        if (authorization is not null && !headers.ContainsKey("Authorization")) headers = headers.Add("Authorization", authorization);
+        var codes = Codes(job.Config("expectCode"));
+        var work = new HttpWork
+        {
+            Method = (job.Config("method") ?? throw new FormatException("it has no method")).ToUpperInvariant(),
+            Url = url,
+            Headers = headers,
+            Body = job.Config("body"),
+            ExpectedStatus = codes,
+            AnyStatus = codes.IsEmpty,
+            ExpectedBody = Pattern(job.Config("expectBody")),
+            Verbose = job.Config("debug") is not null,
+            Remark = lines is null ? UnreadHeaders : null,
+            Tls = url.StartsWith("https:", StringComparison.OrdinalIgnoreCase) ? Tls(job) : HttpTls.Default,
+        };
+        return new DkronWork(work, Timeout(job), [.. notes]);
+    }
+
+    public static ImmutableSortedDictionary<string, string> Show(HttpWork http, JobDefinition job)
+    {
+        var config = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        config["method"] = http.Method;
+        config["url"] = http.Url;
+        if (!http.Headers.IsEmpty) config["headers"] = ShowHeaders(http.Headers);
+        if (http.Body is { } body) config["body"] = body;
+        if (!http.AnyStatus) config["expectCode"] = http.ExpectedStatus.IsEmpty ? Successes : string.Join(',', http.ExpectedStatus);
+        if (http.ExpectedBody is { } pattern) config["expectBody"] = pattern;
+        if (http.Verbose) config["debug"] = "true";
+        if (http.Tls.SkipVerify) config["tlsNoVerifyPeer"] = "true";
+        if (http.Tls.CaFile is { } ca) config["tlsRootCAsFile"] = ca;
+        if (http.Tls.CertificateFile is { } certificate) config["tlsCertificateFile"] = certificate;
+        if (http.Tls.KeyFile is { } key) config["tlsCertificateKeyFile"] = key;
+        ShowTimeout(config, job);
+        return config.ToImmutable();
+    }
+
+    public static void ShowTimeout(IDictionary<string, string> config, JobDefinition job)
+    {
+        var seconds = job.Timeout is { } timeout ? (long)Math.Ceiling(timeout.TotalSeconds) : MaxTimeout;
+        if (seconds != DefaultTimeout) config["timeout"] = seconds.ToString(CultureInfo.InvariantCulture);
+    }
+
+    private static string Url(DkronJob job, out string? authorization)
+    {
+        authorization = null;
+        var text = job.Config("url") ?? throw new FormatException("it has no url");
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https") || text.Any(char.IsWhiteSpace))
+            throw new FormatException($"'{Redaction.HideInText(text)}' is not an absolute http or https address");
+        if (url.UserInfo.Length == 0) return text;
+
+        // Dcron keeps names and passwords in headers only.
+        authorization = "Basic " + Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(url.UserInfo)));
+        return text.Replace(url.UserInfo + "@", "", StringComparison.Ordinal);
+    }
+
+    private static ImmutableSortedDictionary<string, string> Headers(string[] lines, List<string> notes)
+    {
+        var headers = new SortedDictionary<string, string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var line in lines)
+        {
+            var colon = line.IndexOf(':', StringComparison.Ordinal);
+            // A colon after a space belongs to the value, as in "Authorization Basic user:password".
+            if (colon <= 0 || line[..colon].Trim().AsSpan().ContainsAny(' ', '=')) throw new FormatException($"the header '{NameOnly(line)}' has no colon");
+            var (name, value) = (line[..colon].Trim(), line[(colon + 1)..].Trim());
+            if (!value.All(char.IsAscii)) throw new FormatException($"the header {name} has letters that are not ASCII");
+            if (OfTheNode.Contains(name))
+            {
+                notes.Add($"headers: {name} is set by the node itself");
+                continue;
+            }
+
+            headers[name] = headers.TryGetValue(name, out var before) ? $"{before}, {value}" : value;
+        }
+
+        return headers.ToImmutableSortedDictionary(StringComparer.Ordinal);
+    }
+
+    /// <summary>The reason of a stored job without the header value or the URL's password that release 0.2.0 quoted in it.</summary>
+    public static string WithoutCredentials(string reason)
+    {
+        const string start = "executor http: the header '", end = "' has no colon";
+        if (reason.EndsWith("' is not an absolute http or https address", StringComparison.Ordinal)) return Redaction.HideInText(reason);
+        return reason.Length >= start.Length + end.Length
+            && reason.StartsWith(start, StringComparison.Ordinal) && reason.EndsWith(end, StringComparison.Ordinal)
+            ? start + NameOnly(reason[start.Length..^end.Length]) + end
+            : reason;
+    }
+
+    // Viewers and the audit log see the reason, so it quotes only what looks like a header's name.
+    private static string NameOnly(string line) => line.Split([' ', '='], 2) is [{ Length: > 0 } name, .. var rest]
+        && name.All(c => char.IsAsciiLetter(c) || c == '-')
+            ? (rest is [] ? name : $"{name} {SecretNames.Mask}")
+            : SecretNames.Mask;
+
+    // Null: they cannot be read. Dkron sends such a request without headers.
+    public static string[]? Lines(string? json)
+    {
+        if (json is null) return [];
+        try
+        {
+            return [.. (JsonSerializer.Deserialize<string?[]>(json) ?? []).Select(line => line ?? "")];
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public static string ShowHeaders(ImmutableSortedDictionary<string, string> headers) =>
+        JsonSerializer.Serialize(headers.Select(h => $"{h.Key}: {h.Value}"), new JsonSerializerOptions { Encoder = JobDocument.WriterOptions.Encoder });
+
+    // Dkron looks for the status in the text, whatever stands between the codes.
+    private static ImmutableArray<int> Codes(string? text)
+    {
+        if (text is null) return [];
+        ImmutableArray<int> codes = [.. StatusCode().Matches(text).Select(code => int.Parse(code.ValueSpan, NumberStyles.None, CultureInfo.InvariantCulture)).Distinct()];
+        return codes.IsEmpty ? throw new FormatException($"expectCode '{text}' names no status code") : codes;
+    }
+
+    private static string? Pattern(string? pattern)
+    {
+        if (pattern is null) return null;
+        try
+        {
+            HttpWork.BodyPattern(pattern);
+            return pattern;
+        }
+        catch (Exception e) when (e is ArgumentException or NotSupportedException)
+        {
+            throw new FormatException($"expectBody is no regular expression that Dcron can match: {e.Message}", e);
+        }
+    }
+
+    private static HttpTls Tls(DkronJob job)
+    {
+        var skip = DkronJob.IsTrue(job.Config("tlsNoVerifyPeer"));
+        return new HttpTls(skip, skip ? null : job.Config("tlsRootCAsFile"), job.Config("tlsCertificateFile"), job.Config("tlsCertificateKeyFile"));
+    }
+
+    public static TimeSpan Timeout(DkronJob job)
+    {
+        // What Dkron cannot read is its default to Dkron.
+        var given = int.TryParse(job.Config("timeout"), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var seconds) && seconds > 0;
+        return TimeSpan.FromSeconds(given ? Math.Min(seconds, MaxTimeout) : DefaultTimeout);
+    }
+
+    [GeneratedRegex(@"(?<!\d)[1-5]\d\d(?!\d)", RegexOptions.CultureInvariant, 1000)]
+    private static partial Regex StatusCode();
+}

@@ -1,0 +1,58 @@
+using System.Collections.Immutable;
+using Dcron.Core.Work;
+using Processors = System.Collections.Immutable.ImmutableSortedDictionary<string, System.Collections.Immutable.ImmutableSortedDictionary<string, string>>;
+
+namespace Dcron.Application.Dkron;
+
+/// <summary>Dkron's processors of output, in Dcron's terms and back.</summary>
+internal static class DkronProcessors
+{
+    private const string DefaultFolder = "/var/log/dkron";
+
+    private static readonly (string Name, OutputPlace To)[] Known = [("log", OutputPlace.Log), ("files", OutputPlace.File), ("syslog", OutputPlace.Syslog)];
+
+    public static ImmutableArray<OutputCopy> Read(Processors? processors) =>
+        [.. (processors ?? Processors.Empty).Where(p => WhyNot(p.Key, p.Value) is null).Select(p => Read(p.Key, p.Value))];
+
+    /// <summary>Those that are kept but do not run, and why.</summary>
+    public static IEnumerable<string> WithoutEffect(Processors? processors) =>
+        (processors ?? Processors.Empty).Select(p => WhyNot(p.Key, p.Value) is { } why ? $"processor {p.Key} is kept but does not run: {why}" : null).OfType<string>();
+
+    /// <summary>Processors that mean these copies. Dkron knows one of a kind.</summary>
+    public static Processors? Show(ImmutableArray<OutputCopy> copies) => copies.IsEmpty
+        ? null
+        : copies.DistinctBy(copy => copy.To).ToImmutableSortedDictionary(copy => Known.First(k => k.To == copy.To).Name, Show, StringComparer.Ordinal);
+
+    /// <summary>What a client wrote, with what is known of it as it is by now.</summary>
+    public static Processors? Over(Processors? written, ImmutableArray<OutputCopy> copies)
+    {
+        // Those that the first release stored copy an answer whole.
+        if (written is null || Read(written).SequenceEqual(copies.Select(copy => copy with { BodyOnly = true }))) return written ?? Show(copies);
+        return written.Where(p => WhyNot(p.Key, p.Value) is not null).ToImmutableSortedDictionary(StringComparer.Ordinal).SetItems(Show(copies) ?? Processors.Empty);
+    }
+
+    public static bool Same(Processors? a, Processors? b) =>
+        (a?.Count ?? 0) == (b?.Count ?? 0) && (a is null || b is null || a.All(p => b.TryGetValue(p.Key, out var other) && DkronJob.Same(p.Value, other)));
+
+    private static string? WhyNot(string name, ImmutableSortedDictionary<string, string> config)
+    {
+        if (!Known.Any(known => known.Name == name)) return $"Dcron has {string.Join(", ", Known.Select(known => known.Name))}";
+        return name == "files" && Folder(config) is var folder && !OutputCopy.IsAbsolute(folder) ? $"its log_dir '{folder}' is no absolute path" : null;
+    }
+
+    private static OutputCopy Read(string name, ImmutableSortedDictionary<string, string> config)
+    {
+        var to = Known.First(known => known.Name == name).To;
+        return new OutputCopy(to, to == OutputPlace.File ? Folder(config) : null, DkronJob.IsTrue(config.GetValueOrDefault("forward"))) { BodyOnly = true };
+    }
+
+    private static ImmutableSortedDictionary<string, string> Show(OutputCopy copy)
+    {
+        var config = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        config["forward"] = copy.InHistory ? "true" : "false";
+        if (copy.Folder is { } folder) config["log_dir"] = folder;
+        return config.ToImmutable();
+    }
+
+    private static string Folder(ImmutableSortedDictionary<string, string> config) => config.GetValueOrDefault("log_dir") is { Length: > 0 } folder ? folder : DefaultFolder;
+}

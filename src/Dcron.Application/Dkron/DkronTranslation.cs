@@ -1,0 +1,128 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Application.Dkron;
+
+/// <summary>
+/// A job that a Dkron client sent, as a definition. Parts that it sent back as they were shown are left as they are, so that a client
+/// which knows only Dkron's fields resets none of Dcron's.
+/// </summary>
+/// <param name="Notes">What is kept without effect.</param>
+public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<string> Notes)
+{
+    public const string NoParent = "specified parent job not found";
+
+    private const int MaxRetries = 99;
+
+    /// <param name="stored">The job as it is; null: it is new.</param>
+    /// <param name="knownTag">Whether some node has a tag of that name.</param>
+    /// <exception cref="DkronRefusal">It is not acceptable; the text is Dkron's where Dkron would refuse it too.</exception>
+    public static DkronTranslation Of(DkronJob sent, JobView? stored, Func<string, bool> knownTag, DateTimeOffset now)
+    {
+        var name = Name(sent);
+        var shown = stored is null ? null : DkronView.Of(stored, now);
+        var schedule = SameSchedule(sent, shown) ? stored!.Definition.Schedule : DkronSchedule.Read(sent.Schedule, sent.TimeZone, name, sent.ParentJob);
+        if (sent.Concurrency is not (DkronJob.Allow or DkronJob.Forbid or "")) throw Invalid("invalid concurrency policy value, use \"allow\" or \"forbid\"");
+
+        // What could not run when it was sent may do so by now.
+        var sameWork = shown is not null && stored!.Definition.Work is not ForeignWork && shown.Executor == sent.Executor && DkronJob.Same(shown.ExecutorConfig, sent.ExecutorConfig);
+        var work = sameWork ? new DkronWork(stored!.Definition.Work, stored.Definition.Timeout, []) : DkronWork.Read(sent);
+        var definition = (stored?.Definition ?? new JobDefinition { Name = name, Schedule = schedule, Work = work.Work }) with
+        {
+            Schedule = schedule,
+            Work = work.Work,
+            Timeout = work.Timeout,
+            Target = shown is not null && DkronJob.Same(shown.Tags, sent.Tags) ? stored!.Definition.Target : DkronTags.Read(sent.Tags, knownTag),
+            Retry = shown?.Retries == sent.Retries ? stored!.Definition.Retry : Retry(sent.Retries),
+            Overlap = Overlap(sent, stored),
+            Labels = sent.Metadata ?? ImmutableSortedDictionary<string, string>.Empty,
+            Owner = new Owner(sent.Owner, sent.OwnerEmail),
+            Ephemeral = sent.Ephemeral,
+            CopyOutput = shown is not null && DkronProcessors.Same(shown.Processors, sent.Processors) ? stored!.Definition.CopyOutput : DkronProcessors.Read(sent.Processors),
+            StartsAt = sent.StartsAt,
+            ExpiresAt = sent.ExpiresAt,
+        };
+        definition = Carried(sent, stored, shown, definition).In(definition);
+        Check(definition);
+        return new DkronTranslation(definition, [.. work.Notes, .. WithoutEffect(sent, stored)]);
+    }
+
+    private static JobId Name(DkronJob sent)
+    {
+        if (sent.Name.Length == 0) throw Invalid("name cannot be empty");
+        foreach (var rune in sent.Name.EnumerateRunes())
+            if (!JobId.TryOf(rune.ToString(), out _)) throw Invalid($"name contains illegal character '{rune}'");
+        if (!JobId.TryOf(sent.Name, out var name)) throw Invalid($"name is longer than {JobId.MaxLength} characters");
+        if (sent.ParentJob.Length > 0 && !JobId.TryOf(sent.ParentJob, out _)) throw new DkronRefusal(NoParent, 404);
+        return sent.ParentJob == sent.Name ? throw Invalid("the job can not have itself as parent") : name;
+    }
+
+    private static bool SameSchedule(DkronJob sent, DkronJob? shown) =>
+        shown is not null && shown.Schedule == sent.Schedule && shown.TimeZone == sent.TimeZone && shown.ParentJob == sent.ParentJob;
+
+    // Dkron knows no queue and no replacing: a job that has one keeps it, whatever else its client changes.
+    private static OverlapPolicy Overlap(DkronJob sent, JobView? stored) =>
+        sent.Concurrency != DkronJob.Forbid ? OverlapPolicy.Allow
+        : stored is { Definition.Overlap: not OverlapPolicy.Allow } ? stored.Definition.Overlap
+        : OverlapPolicy.Skip;
+
+    private static RetryPolicy Retry(long retries) => retries switch
+    {
+        0 => RetryPolicy.None,
+        // Dkron tries again almost at once.
+        <= MaxRetries => new RetryPolicy((int)retries + 1, TimeSpan.FromMilliseconds(500), 2, TimeSpan.FromMinutes(1)),
+        _ => throw Invalid($"retries is more than {MaxRetries}"),
+    };
+
+    private static DkronExtraFields Carried(DkronJob sent, JobView? stored, DkronJob? shown, JobDefinition definition)
+    {
+        var tally = stored?.Counters ?? Counters.None;
+        var before = stored is null ? DkronExtraFields.Nothing : DkronExtraFields.Of(stored.Definition);
+        return DkronExtraFields.Between(
+            sent with
+            {
+                // What is stored wins over what is sent, as in Dkron; the counters only ever grow.
+                Status = stored is null ? sent.Status : before.Job.Status,
+                DependentJobs = shown?.DependentJobs is { IsEmpty: false } ? before.Job.DependentJobs : sent.DependentJobs,
+                SuccessCount = Math.Max(sent.SuccessCount, shown?.SuccessCount ?? 0) - tally.Succeeded,
+                ErrorCount = Math.Max(sent.ErrorCount, shown?.ErrorCount ?? 0) - tally.Failed,
+                LastSuccess = Newer(sent.LastSuccess, shown?.LastSuccess, tally.LastSuccess),
+                LastError = Newer(sent.LastError, shown?.LastError, tally.LastFailure),
+            },
+            DkronView.Plain(definition));
+    }
+
+    private static DateTimeOffset? Newer(DateTimeOffset? sent, DateTimeOffset? shown, DateTimeOffset? counted)
+    {
+        var latest = shown is null || sent > shown ? sent : shown;
+        return counted is null || latest > counted ? latest : null;
+    }
+
+    // Whatever comes in by this door must be able to go out and in by the native one.
+    private static void Check(JobDefinition definition)
+    {
+        using var json = JsonDocument.Parse(JobDocument.ToJson(definition));
+        if (!JobDocument.TryRead(json.RootElement, null, out _, out var problems))
+            throw Invalid(string.Join("; ", problems.Take(5).Select(p => $"{p.Field} {p.Message}")));
+    }
+
+    // Each note is a header, and clients and proxies take only so many.
+    private const int MaxChildren = 5;
+
+    private static IEnumerable<string> WithoutEffect(DkronJob sent, JobView? stored)
+    {
+        var children = (sent.DependentJobs ?? []).Where(child => stored?.Followers.Any(f => f.Value == child) != true).ToList();
+        foreach (var child in children.Take(MaxChildren))
+            yield return $"dependent_jobs: {child} runs after this job once it names it as its parent_job; until then it is only kept in the list";
+        if (children.Count > MaxChildren) yield return $"dependent_jobs: and so do {children.Count - MaxChildren} more";
+        foreach (var idle in DkronProcessors.WithoutEffect(sent.Processors)) yield return idle;
+        foreach (var field in sent.Unknown.Take(10)) yield return $"the field {field} is none of Dkron v4's and was not taken";
+    }
+
+    private static DkronRefusal Invalid(string message) => new($"Job validation failed: {message}.");
+}

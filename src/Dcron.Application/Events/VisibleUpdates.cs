@@ -1,0 +1,86 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Updates;
+
+namespace Dcron.Application.Events;
+
+/// <summary>Picks the updates for one watcher who is limited to labels: those about their jobs, and those about none.</summary>
+public sealed class VisibleUpdates(IDcronClient client, IJobProjection jobs, TimeProvider clock)
+{
+    private const int LookupsAtOnce = 32;
+
+    // An update comes sooner than the picture that has its change.
+    private static readonly TimeSpan PictureWithin = TimeSpan.FromSeconds(5);
+
+    private readonly Dictionary<JobId, (VisibleJob? Seen, long At)> changed = [];
+
+    public async Task<IReadOnlyList<NumberedUpdate>> PickAsync(IReadOnlyList<NumberedUpdate> updates, CancellationToken cancel)
+    {
+        foreach (var (job, (_, at)) in changed)
+            if (clock.GetElapsedTime(at) > PictureWithin) changed.Remove(job);
+        var names = updates.Select(one => one.Update).OfType<Update.JobChanged>().Select(change => change.Job).Distinct().ToList();
+        foreach (var (job, seen) in names.Zip(await Task.WhenAll(names.Select(job => AskAsync(job, cancel))))) changed[job] = (seen, clock.GetTimestamp());
+
+        var picture = jobs.Current;
+        var visible = updates.Where(one => UpdateJson.JobOf(one.Update) is not { } job || Find(job) is not null).ToList();
+        var doubtful = visible.Select(one => RunOf(one.Update)).OfType<ExecutionId>().Distinct().Where(run => !Find(run.Job)!.Includes(run)).ToList();
+        var hidden = new HashSet<ExecutionId>();
+        foreach (var some in doubtful.Chunk(LookupsAtOnce))
+            foreach (var (run, seen) in some.Zip(await Task.WhenAll(some.Select(id => IsVisibleAsync(id, cancel)))))
+                if (!seen) hidden.Add(run);
+        return [.. visible.Where(one => !IsOfPredecessor(one.Update))];
+
+        VisibleJob? Find(JobId job) => changed.TryGetValue(job, out var lately) ? lately.Seen : VisibleJob.Of(picture.Find(job));
+
+        bool IsOfPredecessor(Update update) => update is Update.DueTimesSkipped skipped
+            ? Find(skipped.Job)!.Present is not { } present || skipped.At < present.CreatedAt
+            : RunOf(update) is { } id && hidden.Contains(id);
+    }
+
+    private static ExecutionId? RunOf(Update update) => update switch
+    {
+        Update.AttemptStarted started => started.Attempt.Execution,
+        Update.AttemptFinished finished => finished.Attempt.Execution,
+        _ => null,
+    };
+
+    // A run that was due before its job was created is a backfill or a predecessor's. The guarded client finds only the former.
+    private async Task<bool> IsVisibleAsync(ExecutionId run, CancellationToken cancel)
+    {
+        try
+        {
+            return await client.FindExecutionAsync(run, cancel) is not null;
+        }
+        catch (SchedulerUnavailableException)
+        {
+            return false;
+        }
+    }
+
+    private async Task<VisibleJob?> AskAsync(JobId job, CancellationToken cancel)
+    {
+        try
+        {
+            if (await client.FindJobAsync(job, cancel) is { } present) return VisibleJob.Of(present);
+            var deleted = await client.FindDeletedAsync(job, cancel);
+            return clock.GetUtcNow() - deleted?.At < PictureWithin ? new VisibleJob(null, deleted) : null;
+        }
+        catch (SchedulerUnavailableException)
+        {
+            return VisibleJob.Of(jobs.Current.Find(job));
+        }
+    }
+
+    /// <summary>The watcher's job of a name: either present, or deleted a moment ago.</summary>
+    private sealed record VisibleJob(JobView? Present, DeletedJob? Deleted)
+    {
+        public static VisibleJob? Of(JobView? job) => job is null ? null : new VisibleJob(job, null);
+
+        // A job may be deleted as soon as its run ends, before that update is sent.
+        public bool Includes(ExecutionId run) => Present?.Includes(run) ?? Deleted?.Record?.Last.Any(last => last.Execution == run) == true;
+    }
+}

@@ -1,0 +1,215 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Application.Dkron;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Application.Migration;
+
+/// <summary>What Dkron's API does with jobs, in commands of Dcron's. Dkron's one step is several here where it enables or disables as well.</summary>
+public sealed class DkronJobs(IDcronClient client, IJobProjection projection, TimeProvider clock)
+{
+    private const string DisabledReason = "disabled through the Dkron API";
+
+    private static readonly TimeSpan LookAgainAfter = TimeSpan.FromMilliseconds(20);
+
+    public async Task<DkronJob?> FindAsync(string name, CancellationToken cancel) => await FindViewAsync(name, cancel) is { } view ? Show(view) : null;
+
+    public async Task<IReadOnlyList<JobView>> ListViewsAsync(CancellationToken cancel) => (await projection.FreshAsync(cancel)).Jobs;
+
+    /// <summary>Of deleted jobs as well.</summary>
+    public async Task<IEnumerable<ExecutionView>> ListOpenAsync(CancellationToken cancel) => (await projection.FreshAsync(cancel)).Open;
+
+    /// <summary>Creates or replaces.</summary>
+    /// <param name="dryRun">Only says what would become of it; its parent need not exist yet.</param>
+    /// <exception cref="DkronRefusal">It is not acceptable, or its parent does not exist.</exception>
+    public async Task<(DkronJob Job, ImmutableArray<string> Notes)> SaveAsync(DkronJob sent, bool dryRun, CancellationToken cancel)
+    {
+        var translation = await TranslateAsync(sent, cancel);
+        if (dryRun) return (DkronView.Plain(translation.Definition), [.. translation.Notes, .. DkronDifferences.Of(sent, translation.Definition)]);
+        if (sent.ParentJob.Length > 0 && await FindViewAsync(sent.ParentJob, cancel) is null) throw new DkronRefusal(DkronTranslation.NoParent, 404);
+
+        var name = translation.Definition.Name;
+        var stored = await client.FindJobAsync(name, cancel);
+        var unreached = await PutAsync(translation.Definition, stored, sent.Disabled, cancel);
+        if (stored is not null && DkronSchedule.ParentOf(stored.Definition.Schedule) != sent.ParentJob) await LeaveParentAsync(stored, cancel);
+        var view = await client.FindJobAsync(name, cancel) ?? throw new DkronRefusal($"job '{name}' was saved, and has been deleted since", 500);
+        return (Show(view), [.. translation.Notes, .. unreached.Select(node => $"node {node} did not answer: it may still start the old work")]);
+    }
+
+    /// <summary>Null: there is no such job, or it has children.</summary>
+    public async Task<DkronJob?> DeleteAsync(string name, CancellationToken cancel)
+    {
+        if (await FindViewAsync(name, cancel) is not { } view) return null;
+        if (!view.Followers.IsEmpty) return null;
+        if (await client.SendAsync(new JobCommand.Delete(view.Definition.Name), cancel) is not JobReply.Accepted) return null;
+        // With the job its executions go: they are not to be found again under the next one of its name.
+        await ForgetExecutionsAsync(view.Definition.Name, cancel);
+        await LeaveParentAsync(view, cancel);
+        return Show(view);
+    }
+
+    private async Task ForgetExecutionsAsync(JobId job, CancellationToken cancel)
+    {
+        try
+        {
+            await client.DeleteHistoryAsync(job, cancel);
+        }
+        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
+        {
+            // The job is gone all the same.
+        }
+    }
+
+    /// <summary>Deletes the history of a job and counts anew; its status stays. Null: there is no such job.</summary>
+    public async Task<DkronJob?> DeleteExecutionsAsync(string name, CancellationToken cancel)
+    {
+        if (await FindViewAsync(name, cancel) is not { } view || !await client.DeleteHistoryAsync(view.Definition.Name, cancel)) return null;
+        await ChangeAsync(view.Definition.Name, job => DkronExtraFields.Of(job).Uncounted().In(job), cancel);
+        return await FindAsync(name, cancel);
+    }
+
+    /// <summary>Null: there is no such job.</summary>
+    public async Task<DkronJob?> ToggleAsync(string name, CancellationToken cancel)
+    {
+        if (await FindViewAsync(name, cancel) is not { } view) return null;
+        if (view.Pause is { Rule: null }) await EnableAsync(view.Definition.Name, cancel);
+        else await SendAsync(new JobCommand.Pause(view.Definition.Name, DisabledReason), cancel);
+        return await FindAsync(name, cancel);
+    }
+
+    private async Task EnableAsync(JobId name, CancellationToken cancel)
+    {
+        // An operator may resume, though that takes two edits here, of the job with its real values.
+        var editor = client is GuardedClient guarded ? new DkronJobs(guarded.As(Role.Editor), projection, clock) : this;
+        MisfirePolicy? own = null;
+        await editor.ChangeAsync(name, job => job with { Misfire = Skipping(own = job.Misfire) }, cancel);
+        try
+        {
+            await SendAsync(new JobCommand.Resume(name), cancel);
+        }
+        finally
+        {
+            // Also where the client has left or the resume is refused: nobody has asked for another policy.
+            await editor.ChangeAsync(name, job => own is not null && job.Misfire == Skipping(own) ? job with { Misfire = own } : job, CancellationToken.None);
+        }
+    }
+
+    // A Dkron job that is enabled makes up for nothing, whatever its policy for outages is: so it has this one while it is resumed.
+    private static MisfirePolicy Skipping(MisfirePolicy policy) => policy with { Policy = CatchUp.Skip };
+
+    /// <summary>Starts it. Null: there is no such job.</summary>
+    /// <param name="patience">For how long to wait for its end.</param>
+    /// <exception cref="DkronRefusal">It cannot run now.</exception>
+    public async Task<DkronJob?> RunAsync(string name, TimeSpan patience, CancellationToken cancel)
+    {
+        if (await FindViewAsync(name, cancel) is not { } view) return null;
+        // Dkron asks for no overlap policy when somebody runs a job.
+        var suffix = "m" + RandomNumberGenerator.GetHexString(8, lowercase: true);
+        var reply = await client.SendAsync(new JobCommand.Run(view.Definition.Name, suffix) { By = "Dkron API", Force = view.Definition.Overlap != OverlapPolicy.Allow }, cancel);
+        if (reply is JobReply.Refused refused) throw new DkronRefusal($"{name} does not run: {refused.Reason}", 404);
+        if (reply is not JobReply.RunAccepted run) return null;
+        await UntilEndedAsync(run.Execution, patience, cancel);
+        return Show(view);
+    }
+
+    private async Task UntilEndedAsync(ExecutionId run, TimeSpan patience, CancellationToken cancel)
+    {
+        using var late = new CancellationTokenSource(patience, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancel, late.Token);
+        try
+        {
+            // Each look may take seconds: of what has just ended the history is about to hear.
+            while (!late.IsCancellationRequested && (await client.FindExecutionAsync(run, either.Token))?.Outcome is null)
+                await Task.Delay(LookAgainAfter, clock, either.Token);
+        }
+        catch (Exception e) when (e is SchedulerUnavailableException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
+        {
+            // It runs all the same.
+        }
+    }
+
+    public DkronJob Show(JobView view) => DkronView.Of(view, clock.GetUtcNow());
+
+    public async Task<JobView?> FindViewAsync(string name, CancellationToken cancel) => JobId.TryOf(name, out var job) ? await client.FindJobAsync(job, cancel) : null;
+
+    public async Task<DkronTranslation> TranslateAsync(DkronJob sent, CancellationToken cancel)
+    {
+        var stored = await FindViewAsync(sent.Name, cancel);
+        var nodes = await client.ListNodesAsync(cancel);
+        return DkronTranslation.Of(sent, stored, tag => nodes.Any(n => n.Tags.ContainsKey(tag)), clock.GetUtcNow());
+    }
+
+    // A list that a client wrote for the parent would go on naming it.
+    private async Task LeaveParentAsync(JobView child, CancellationToken cancel)
+    {
+        if (!JobId.TryOf(DkronSchedule.ParentOf(child.Definition.Schedule), out var parent)) return;
+        var name = child.Definition.Name.Value;
+        await ChangeAsync(parent, job =>
+            DkronExtraFields.Of(job) is var carried && carried.Job.DependentJobs?.Contains(name) == true ? carried.Without(name).In(job) : job, cancel);
+    }
+
+    /// <summary>Changes a job, if it is still there. What somebody else changes meanwhile stands: then this is done to what the job is by now.</summary>
+    private async Task ChangeAsync(JobId name, Func<JobDefinition, JobDefinition> change, CancellationToken cancel)
+    {
+        while (await client.FindJobAsync(name, cancel) is { } view && change(view.Definition) is var changed && !changed.Equals(view.Definition))
+        {
+            var put = new JobCommand.Put(changed) { Expected = JobVersion.Of(view) };
+            var reply = await client.SendAsync(put, cancel);
+            if (reply is JobReply.Changed) continue;
+            Unreached(put, reply);
+            return;
+        }
+    }
+
+    /// <returns>Nodes that may still start the old work.</returns>
+    private async Task<IReadOnlyList<string>> PutAsync(JobDefinition job, JobView? stored, bool disabled, CancellationToken cancel)
+    {
+        if (disabled && stored is null)
+        {
+            // So that it has no due time before the pause is there.
+            await SendAsync(new JobCommand.Put(job with { Schedule = ScheduleParser.Parse(ManualSchedule.Word, job.Schedule.TimeZone, job.Name) }), cancel);
+            await SendAsync(new JobCommand.Pause(job.Name, DisabledReason), cancel);
+        }
+        else if (disabled && stored!.Pause is null or { Rule: not null })
+        {
+            await SendAsync(new JobCommand.Pause(job.Name, DisabledReason), cancel);
+        }
+        else if (!disabled && stored?.Pause is { Rule: null })
+        {
+            await SendAsync(new JobCommand.Put(job with { Misfire = Skipping(job.Misfire) }), cancel);
+            try
+            {
+                await SendAsync(new JobCommand.Resume(job.Name), cancel);
+            }
+            catch (Exception e) when (e is AccessDeniedException or DkronRefusal)
+            {
+                // The request is refused as a whole, and the temporary misfire policy must not stay.
+                await SendAsync(new JobCommand.Put(stored.Definition), CancellationToken.None);
+                throw;
+            }
+        }
+
+        return await SendAsync(new JobCommand.Put(job), cancel);
+    }
+
+    private async Task<IReadOnlyList<string>> SendAsync(JobCommand command, CancellationToken cancel) => Unreached(command, await client.SendAsync(command, cancel));
+
+    /// <exception cref="DkronRefusal">The command was not obeyed.</exception>
+    private static IReadOnlyList<string> Unreached(JobCommand command, JobReply answer) => answer switch
+    {
+        JobReply.Accepted accepted => accepted.Unreached,
+        // A circle of parents.
+        JobReply.Refused refused when command is JobCommand.Put => throw new DkronRefusal($"Job validation failed: {refused.Reason}."),
+        JobReply.Refused refused => throw new DkronRefusal(refused.Reason, 500),
+        _ => throw new DkronRefusal($"job '{command.Job}' was deleted meanwhile", 500),
+    };
+}

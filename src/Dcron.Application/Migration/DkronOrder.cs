@@ -1,0 +1,32 @@
+using Dcron.Application.Dkron;
+
+namespace Dcron.Application.Migration;
+
+public static class DkronOrder
+{
+    // A ring of parents comes last as it stands; its first job has no parent yet and fails.
+    public static IEnumerable<DkronJob> ParentsFirst(List<DkronJob> jobs)
+    {
+        var left = new LinkedList<DkronJob>(jobs);
+        var waiting = jobs.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
+        for (var moved = true; moved;)
+        {
+            moved = false;
+            for (var node = left.First; node is not null;)
+            {
+                var next = node.Next;
+                if (!waiting.Contains(node.Value.ParentJob))
+                {
+                    yield return node.Value;
+                    waiting.Remove(node.Value.Name);
+                    left.Remove(node);
+                    moved = true;
+                }
+
+                node = next;
+            }
+        }
+
+        foreach (var job in left) yield return job;
+    }
+}

@@ -1,0 +1,100 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Audit;
+using Dcron.Core.Documents;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Night;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Night;
+
+/// <summary>What the audit has of a job, the latest first.</summary>
+public delegate Task<Page<AuditEntry>> AuditOfJob(JobId job, string? cursor, int limit, CancellationToken cancel);
+
+/// <summary>Finds the last good run before a failed one, and what was done to the job between them.</summary>
+/// <param name="audit">Null: nobody knows who edited.</param>
+internal sealed class LastGoodRun(IDcronClient client, AuditOfJob? audit, bool masks)
+{
+    private const int MaxPages = 5;
+    private const int MaxEdits = 12;
+    private const int MaxValue = 400;
+
+    private static readonly JsonSerializerOptions Readable = new() { Encoder = JobDocument.WriterOptions.Encoder };
+
+    public async Task<RunComparison> CompareAsync(JobView job, ExecutionView failed, CancellationToken cancel)
+    {
+        var good = await FindAsync(failed.Id, cancel);
+        if (masks) (job, failed, good) = (Masking.Of(job), Masking.Of(failed), good is null ? null : Masking.Of(good));
+        var comparison = RunComparison.Of(failed, good);
+        if (good is null || good.Revision == failed.Revision) return comparison;
+
+        var earlier = await client.ListEarlierAsync(failed.Id.Job, cancel) ?? [];
+        if (masks) earlier = [.. earlier.Select(one => Masking.Of(one)).OfType<EarlierDefinition>()];
+        var edits = await EditsAsync(failed.Id.Job, good.Revision, failed.Revision, cancel);
+        var (before, after) = (DocumentOf(good.Revision, job, earlier), DocumentOf(failed.Revision, job, earlier));
+        return comparison with
+        {
+            Edits = before is null || after is null ? [] : [.. DocumentChanges.Between(before, after).Take(MaxEdits).Select(Tell)],
+            Authors = [.. edits.Where(edit => edit.Who.Kind != "anonymous").Select(edit => edit.Who.Name).Distinct()],
+            EditedAt = edits.FirstOrDefault()?.At ?? earlier.FirstOrDefault(one => one.Revision < failed.Revision && one.Revision >= good.Revision)?.Until,
+        };
+    }
+
+    private async Task<ExecutionView?> FindAsync(ExecutionId failed, CancellationToken cancel)
+    {
+        var query = new ExecutionQuery { Job = failed.Job, Outcomes = [Outcome.Succeeded], To = failed.Due };
+        string? cursor = null;
+        for (var pages = 0; pages < MaxPages; pages++)
+        {
+            var page = await client.FindExecutionsAsync(query, cursor, 1, cancel);
+            if (page.Items is [var good, ..]) return await client.FindExecutionAsync(good.Id, cancel);
+            if ((cursor = page.Next) is null) break;
+        }
+
+        return null;
+    }
+
+    private async Task<List<AuditEntry>> EditsAsync(JobId job, long after, long through, CancellationToken cancel)
+    {
+        try
+        {
+            var entries = audit is null ? [] : (await audit(job, null, 100, cancel)).Items;
+            return [.. entries.Where(one => one.RevisionAfter > after && one.RevisionAfter <= through && one.RevisionBefore != one.RevisionAfter)
+                .Where(one => one is { Outcome: AuditOutcome.Done, After: not null }).DistinctBy(one => one.RevisionAfter)];
+        }
+        catch (SchedulerUnavailableException)
+        {
+            // The report is worth more without an author than none.
+            return [];
+        }
+    }
+
+    // A revision that is missing between those that are kept differs from the next in words alone. One before them all may have been dropped.
+    private static JsonObject? DocumentOf(long revision, JobView job, ImmutableArray<EarlierDefinition> earlier)
+    {
+        if (earlier.Length >= EarlierDefinition.MaxKept && earlier[^1].Revision > revision) return null;
+        var kept = earlier.LastOrDefault(one => one.Revision >= revision);
+        return (kept is null ? JsonNode.Parse(JobDocument.ToJson(job.Definition)) : JsonNode.Parse(kept.Document.AsSpan())) as JsonObject;
+    }
+
+    // Of a script, the lines from the first to the last that differ.
+    private static Difference Tell(DocumentChange change)
+    {
+        var (before, after) = (Lines(change.Before), Lines(change.After));
+        var head = before.AsSpan().CommonPrefixLength(after);
+        var tail = before.Skip(head).Reverse().Zip(after.Skip(head).Reverse(), (one, other) => one == other).TakeWhile(same => same).Count();
+        var (was, isNow) = (string.Join('\n', before[head..^tail]), string.Join('\n', after[head..^tail]));
+        var from = Math.Max(0, was.AsSpan().CommonPrefixLength(isNow) - (MaxValue / 2));
+        return new Difference(change.Field, Cut(was), Cut(isNow));
+
+        string Cut(string text) => (from > 0 ? "…" : "") + (text.Length - from > MaxValue ? text[from..(from + MaxValue)] + "…" : text[from..]);
+    }
+
+    private static string[] Lines(JsonNode? value) => (value is JsonValue ? value.ToString() : value?.ToJsonString(Readable))?.Split('\n') ?? [];
+}

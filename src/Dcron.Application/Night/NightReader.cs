@@ -1,0 +1,102 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Core.Connectors;
+using Dcron.Core.Jobs;
+using Dcron.Core.Night;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Application.Night;
+
+/// <summary>Makes the report of a window, of the jobs that its client sees. Nothing is kept for it while nobody asks.</summary>
+public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProvider clock)
+{
+    private const int OutputsOfOneJob = 20;
+    private const int MaxOutputs = 1000;
+    private const int StepsEachWay = 12;
+
+    /// <summary>For counting. The default is for somebody who waits.</summary>
+    public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(20);
+
+    /// <summary>Where the client hides nothing: hides the values that a viewer may not see, and output and edits of jobs not asked for.</summary>
+    public bool Masks { get; init; }
+
+    public async Task<NightReport> ReadAsync(NightQuestion question, JobReadModel jobs, CancellationToken cancel)
+    {
+        var chains = new JobChains(jobs.Find);
+        var asked = jobs.Jobs.Where(job => question.Covers(job.Definition)).ToList();
+        // The cause may be another team's job.
+        var before = chains.Before(asked.Select(job => job.Definition.Name)).Select(job => jobs.Find(job)!);
+        var tally = await new NightCensus(client, question, clock, clock.GetUtcNow() + Patience).TakeAsync(asked.Concat(before), jobs.Count, cancel);
+
+        var diagnoses = await DiagnoseAsync(tally.Notable.FindAll(IsShown), jobs, cancel);
+        var groups = RootCauses.Of(tally.Notable, chains, due => diagnoses.GetValueOrDefault(due.Place))
+            .FindAll(group => group.Roots.Concat(group.Downstream).Any(due => question.Covers(jobs.Find(due.Job)!.Definition)));
+        var shown = new List<NightGroup>();
+        foreach (var some in groups.Take(NightReport.MaxGroups).Chunk(NightCensus.AtOnce))
+            shown.AddRange(await Task.WhenAll(some.Select(group => ExplainAsync(group, chains.Around(group.Root.Job, StepsEachWay), jobs, cancel))));
+        shown = shown.ConvertAll(group => IsShown(group.Root) ? group : group with { Comparison = null });
+
+        var quarantined = asked.Where(job => job.Fault is not null).Select(job => job.Definition.Name).ToList();
+        var notes = Notes(tally, quarantined, groups.Count - shown.Count).ToList();
+        if (asked.Count == 0 && question.Scope.Length > 0) notes.Add("No job has this label or owner.");
+        return new NightReport(question, tally.Counts, tally.Steps, [.. shown], [.. notes], tally.Unread.Count == 0 && quarantined.Count == 0)
+        {
+            Causes = groups.Count(group => group.NeedsLook),
+        };
+
+        bool IsShown(DueFate due) => !Masks || question.Covers(jobs.Find(due.Job)!.Definition);
+    }
+
+    /// <summary>Null: the job was not due then, or its chain has not reached it.</summary>
+    public static async Task<DueFate?> FateAsync(IDcronClient client, JobView job, DateTimeOffset due, DateTimeOffset now, CancellationToken cancel) =>
+        DueFate.Of(job, await client.AccountAsync(job.Definition.Name, due.AddSeconds(-1), due, cancel) ?? [], now).FirstOrDefault(one => one.Due == due);
+
+    private static IEnumerable<string> Notes(NightTally tally, List<JobId> quarantined, int unlisted)
+    {
+        if (tally.Unread.Count > 0)
+            yield return $"Not counted, since there is too much to read: {NightWords.Names([.. tally.Unread])}. Ask for a shorter time, a label or an owner.";
+        if (quarantined.Count > 0) yield return $"Quarantined, and so neither run nor counted: {NightWords.Names(quarantined)}.";
+        if (tally.Trimmed.Count > 0) yield return $"The history of {NightWords.Names([.. tally.Trimmed])} does not reach back so far.";
+        if (unlisted > 0) yield return $"Further causes, counted and not listed: {unlisted:N0}. Ask for a shorter time, a label or an owner.";
+    }
+
+    // The latest failures of every job are read first. One that is not read goes with the next of its job that ended for the same recorded reason.
+    private async Task<Dictionary<ExecutionId, Diagnosis?>> DiagnoseAsync(List<DueFate> notable, JobReadModel jobs, CancellationToken cancel)
+    {
+        var series = notable.Where(due => due.Entry is { Outcome: nameof(Outcome.Failed), Execution: not null })
+            .OrderByDescending(due => due.Due).GroupBy(due => (due.Job, due.Entry.Reason)).ToList();
+        var read = series.SelectMany(one => one.Take(OutputsOfOneJob).Index()).OrderBy(one => one.Index).Take(MaxOutputs).Select(one => one.Item);
+        var found = new Dictionary<ExecutionId, Diagnosis?>();
+        foreach (var some in read.Chunk(NightCensus.AtOnce))
+            foreach (var (due, run) in some.Zip(await Task.WhenAll(some.Select(due => client.FindExecutionAsync(due.Entry.Execution!.Value, cancel)))))
+                if (run is not null && RunComparison.Deciding(run, due.Entry.Node) is { } attempt)
+                    found[due.Place] = Diagnosis.Of(attempt, jobs.Find(due.Job)!.Definition.Work is HttpWork or ConnectorWork);
+        foreach (var (later, due) in series.SelectMany(one => one.Zip(one.Skip(1)))) found.TryAdd(due.Place, found.GetValueOrDefault(later.Place));
+        return found;
+    }
+
+    private async Task<NightGroup> ExplainAsync(NightGroup group, List<(JobId Job, int Depth)> steps, JobReadModel jobs, CancellationToken cancel)
+    {
+        var (root, job) = (group.Root, jobs.Find(group.Root.Job)!);
+        if (root.Fate == Fate.LeftOut) return group;
+        var chain = ImmutableArray.CreateBuilder<ChainStep>();
+        var known = group.Downstream.Where(due => due.Due == root.Due).Append(root).ToDictionary(due => due.Job);
+        foreach (var (name, depth) in steps.Count > 1 ? steps : [])
+            chain.Add(new(name, depth, known.GetValueOrDefault(name) ?? await FateAsync(client, jobs.Find(name)!, root.Due, clock.GetUtcNow(), cancel)));
+
+        var failed = root is { Fate: Fate.Failed, Entry.Execution: { } id } ? await client.FindExecutionAsync(id, cancel) : null;
+        var latest = group.Roots.Max(one => one.Due);
+        var works = root.IsBad && job.Last is [{ Outcome: Outcome.Succeeded } last, ..] && last.Execution.Due > latest;
+        return group with
+        {
+            Chain = chain.ToImmutable(),
+            Comparison = failed is null ? null : await new LastGoodRun(client, audit, Masks).CompareAsync(job, failed, cancel),
+            Since = works ? $"A later run of `{root.Job}` has succeeded."
+                : failed?.Revision < job.Revision ? $"`{root.Job}` has been edited since: a new run uses revision {job.Revision}."
+                : group is { Root.Fate: Fate.Ran, NeedsLook: true } ? "A step that does not follow by itself can be run again from its own page."
+                : "",
+        };
+    }
+}

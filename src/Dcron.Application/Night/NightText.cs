@@ -1,0 +1,47 @@
+using Dcron.Core.Night;
+
+namespace Dcron.Application.Night;
+
+/// <summary>The report as plain text, for a terminal and for mail.</summary>
+public static class NightText
+{
+    public static string Subject(NightReport report) => $"{Heading(report.Question)}: {report.Counts}";
+
+    public static string Heading(NightQuestion question) =>
+        OutputLines.Plain(question.Window.Title + (question.Scope.Length > 0 ? $" ({question.Scope})" : "")).ReplaceLineEndings(" ");
+
+    public static string Of(NightReport report, Uri? site)
+    {
+        var window = report.Question.Window;
+        List<string> lines = [Subject(report), $"{window.Span}. {report.Verdict}.", .. report.Notes];
+        foreach (var group in report.Groups)
+            lines.AddRange(["", group.Sentence(), .. Details(group, window).Where(line => line.Length > 0).Select(line => "  " + line)]);
+        if (report.Groups.FirstOrDefault(group => !group.Reruns.IsEmpty) is { } first)
+            lines.AddRange(["", $"To run the rest: dcron night {window.Exact} --run-from {first.Reruns[0].Job}"]);
+        if (site is not null) lines.AddRange(["", NightDigest.Link(site, report.Question)]);
+        return OutputLines.Plain(string.Join('\n', lines)) + "\n";
+    }
+
+    private static IEnumerable<string> Details(NightGroup group, NightWindow window)
+    {
+        yield return group.Circumstances(window);
+        yield return string.Join(" -> ", group.Chain.GroupBy(step => step.Depth, step => $"{step.Job} ({step.State})").Select(same => string.Join(", ", same)));
+        yield return group.Since;
+        if (group.Comparison is not { } comparison) yield break;
+
+        yield return comparison.Title + (comparison.LastGood is { } good ? $" ({window.Tell(good.Due)}):" : ".");
+        foreach (var (what, before, after) in comparison.Differences)
+            yield return $"  {what,-10}{before} -> {after}  {(what == RunComparison.Revision ? comparison.Edited(window) : "")}".TrimEnd();
+        foreach (var (field, before, after) in comparison.Edits)
+        {
+            yield return $"    {field}";
+            foreach (var line in before.Split('\n', StringSplitOptions.RemoveEmptyEntries)) yield return $"    - {line}";
+            foreach (var line in after.Split('\n', StringSplitOptions.RemoveEmptyEntries)) yield return $"    + {line}";
+        }
+
+        if (!comparison.Same.IsEmpty) yield return $"  The same: {string.Join(", ", comparison.Same)}";
+        if (!comparison.AddsTo(group.Cause)) yield break;
+        yield return comparison.LinesTitle + ":";
+        foreach (var line in comparison.Lines) yield return $"  | {line}";
+    }
+}

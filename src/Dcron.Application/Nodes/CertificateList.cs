@@ -1,0 +1,33 @@
+using System.Collections.Immutable;
+using Dcron.Core.Trust;
+
+namespace Dcron.Application.Nodes;
+
+/// <summary>The nodes of a cluster and their certificates, as API and UI show them.</summary>
+/// <param name="Authority">Its fingerprint; null: the cluster has none of its own.</param>
+/// <param name="Rotation">How far a new authority is, as sentences; null: none is being rolled in.</param>
+public sealed record CertificateList(string? Authority, string? Rotation, ImmutableArray<CertificateView> Nodes)
+{
+    public static CertificateList Of(TrustState book, DateTimeOffset now) => new(
+        book.Cluster.HasAuthority() ? Fingerprints.Of(Pem.Certificates(book.Cluster.Authority)[0]) : null,
+        RotationOf(book),
+        [.. book.Cluster.Nodes.OrderBy(node => node.Name, StringComparer.Ordinal).Select(node => ViewOf(node, book.CertificateOf(node), now))]);
+
+    private static CertificateView ViewOf(TrustedNode node, SeenCertificate? seen, DateTimeOffset now) => new(
+        node.Name, node.Roles, node.Remoting, seen?.Serial, seen?.Issuer, seen?.ExpiresAt, node.RevokedAt,
+        node.RevokedAt is not null ? "revoked" : seen is null ? "unused" : seen.ExpiresAt < now ? "expired" : "valid");
+
+    private static string? RotationOf(TrustState book) => book.Cluster switch
+    {
+        { Next: { } next } => $"A new authority waits for {string.Join(", ", book.Awaited())} to {(next.Signs ? "get a certificate of it" : "trust it")}. "
+            + "Start nodes that are off; revoke those that are gone for good.",
+        { WantsAuthority: true } => "A new authority is being made.",
+        _ => null,
+    };
+}
+
+/// <param name="Serial">Null, as issuer and end are: the node has joined and never started.</param>
+/// <param name="State"><c>valid</c>, <c>unused</c>, <c>expired</c> or <c>revoked</c>.</param>
+public sealed record CertificateView(
+    string Name, ImmutableArray<string> Roles, string Address, string? Serial, string? Issuer, DateTimeOffset? ExpiresAt, DateTimeOffset? RevokedAt,
+    string State);

@@ -1,0 +1,127 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Trust;
+using Dcron.Application.Access;
+using Dcron.Application.Options;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Identity;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Trust;
+
+namespace Dcron.Application.Nodes;
+
+/// <summary>Invitations, revocations and certificates for one caller. What cannot be done is an <see cref="AdmissionRefusedException"/>.</summary>
+/// <param name="keeper">Null: the cluster is open.</param>
+public sealed class NodeAdmission(
+    CallerContext access, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock,
+    ITrustClient? keeper = null, ApplicationOptions? options = null)
+{
+    private static readonly TimeSpan ConfirmWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(100);
+
+    public bool IsOn => keeper is not null;
+
+    private ITrustClient Keeper => keeper ?? throw new AdmissionRefusedException(
+        "This cluster is open: its nodes have no certificates. Stop this node and run 'dcrond init' with its --config; its jobs stay.");
+
+    public async Task<CertificateList> ListAsync(CancellationToken cancel)
+    {
+        access.Demand(Right.See);
+        return IsOn ? CertificateList.Of((await Keeper.AskAsync(new TrustCommand.Show(), cancel)).Book, clock.GetUtcNow()) : new(null, null, []);
+    }
+
+    /// <param name="roles">Empty: all that the store allows.</param>
+    public async Task<NodeInvitation> InviteAsync(ImmutableArray<string> roles, TimeSpan lasts, CancellationToken cancel)
+    {
+        if (!roles.All(NodeRoles.All.Contains) || lasts <= TimeSpan.Zero || lasts > TrustRules.LongestInvitation)
+            throw new AdmissionRefusedException("An invitation is for some of scheduler, executor and api, and 30 days at most.", ProblemKind.InvalidDocument);
+        var token = Token.New(Token.Join, fingerprint: null);
+        var invite = new TrustCommand.Invite(token.Id, token.Hash, [.. roles.Distinct()], lasts);
+        var book = (await ChangeAsync("node.invite", $"invitation/{token.Id}", invite, cancel)).Book;
+        var up = await UpAsync(cancel);
+        var signer = book.Cluster.Signers().OrderByDescending(node => (node.Name == Keeper.Node, up.Contains(node.Name))).FirstOrDefault()
+            ?? throw new AdmissionRefusedException("No node has both the roles scheduler and api, and only such a node answers joins. Start one with both.");
+        var made = book.Invitations.First(invitation => invitation.Id == token.Id);
+        var text = (token with { Fingerprint = CertificateList.Of(book, clock.GetUtcNow()).Authority }).Text;
+        ImmutableArray<string> notes = roles.IsEmpty && !made.Roles.Contains(NodeRoles.Scheduler)
+            ? ["It is not for the role scheduler: the store is SQLite, which no second node can read. 'dcron store copy' moves it."]
+            : [];
+        return new NodeInvitation(signer.Https, text, made.Roles, made.ExpiresAt, notes);
+    }
+
+    /// <summary>Answers when all nodes that are up have confirmed it, or names those that have not.</summary>
+    public async Task<NodeRevocation> RevokeAsync(string name, CancellationToken cancel)
+    {
+        access.Demand(Right.Administer);
+        if (name == Keeper.Node) throw new AdmissionRefusedException($"{name} is the node that is being asked. Ask another one to revoke it.");
+        var known = (await Keeper.AskAsync(new TrustCommand.Show(), cancel)).Book.Cluster;
+        var node = known.Nodes.LastOrDefault(n => n.Name == name) ?? throw new AdmissionRefusedException(
+            $"No node named '{Excerpt.Of(name)}' has a certificate; 'dcron node certificates' lists those that have.", ProblemKind.NodeNotFound);
+        if (options is not null && await options.ObjectToRevocationAsync(name, cancel) is { } objection) throw new AdmissionRefusedException(objection);
+        var answer = await ChangeAsync("node.revoke", $"node/{name}", new TrustCommand.Revoke(name), cancel);
+        var unconfirmed = await PutOutAsync(name, answer.Behind, cancel);
+        List<string> notes = [];
+        if (!unconfirmed.IsEmpty) notes.Add($"Not confirmed by {string.Join(", ", unconfirmed)}: a node hears of it as soon as it reaches the scheduler.");
+        if (node.Roles.Contains(NodeRoles.Scheduler))
+        {
+            if (known.HasAuthority()) notes.Add($"{name} knows the authority's key, so a new one is rolled in: 'dcron node certificates' shows how far.");
+            notes.Add($"{name} can still open the store. If it is in other hands, change the store's password; "
+                + "for an etcd that the nodes run, see 'dcrond store new-authority --help'.");
+        }
+
+        return new NodeRevocation(name, unconfirmed, [.. notes]);
+    }
+
+    /// <summary>Begins to roll in a new authority, unless that is under way.</summary>
+    public async Task<CertificateList> RotateAsync(CancellationToken cancel) =>
+        CertificateList.Of((await ChangeAsync("authority.rotate", "authority", new TrustCommand.Rotate(), cancel)).Book, clock.GetUtcNow());
+
+    private async Task<ImmutableArray<string>> PutOutAsync(string name, ImmutableArray<string> behind, CancellationToken cancel)
+    {
+        var began = clock.GetTimestamp();
+        try
+        {
+            await client.DownAsync([name], "it was revoked", cancel);
+            var up = await UpAsync(cancel);
+            while (behind.Any(up.Contains) && clock.GetElapsedTime(began) < ConfirmWithin)
+            {
+                await Task.Delay(LookEvery, clock, cancel);
+                behind = [.. behind.Intersect((await Keeper.AskAsync(new TrustCommand.Show(), cancel)).Behind)];
+            }
+        }
+        catch (Exception e) when (e is SchedulerUnavailableException or Akka.Actor.AskTimeoutException)
+        {
+            // The scheduler may have been on that very node. It is revoked all the same, and taken out as any node that nobody hears.
+        }
+
+        return behind;
+    }
+
+    private async Task<HashSet<string>> UpAsync(CancellationToken cancel) =>
+        [.. (await client.ListNodesAsync(cancel)).Where(node => node.Status == "up").Select(node => node.Name)];
+
+    private async Task<TrustAnswer> ChangeAsync(string action, string thing, TrustCommand command, CancellationToken cancel)
+    {
+        var asked = Keeper;
+        var answer = await access.ChangeAsync(Right.Administer, new Change(action, thing, command), () => asked.AskAsync(command, cancel), cancel);
+        return answer.Refusal is { } refusal ? throw new AdmissionRefusedException(refusal) : answer;
+    }
+}
+
+/// <param name="Address">Of a node that answers joins, as host:port.</param>
+public sealed record NodeInvitation(string Address, string Token, ImmutableArray<string> Roles, DateTimeOffset ExpiresAt, ImmutableArray<string> Notes)
+{
+    /// <summary>The line for the next machine. A shell would take the brackets of an IPv6 address for a pattern.</summary>
+    public string Command => Address.StartsWith('[') ? $"dcrond join \"{Address}\" {Token}" : $"dcrond join {Address} {Token}";
+}
+
+/// <param name="Notes">What is left to do, as sentences.</param>
+public sealed record NodeRevocation(string Name, ImmutableArray<string> Unconfirmed, ImmutableArray<string> Notes);
+
+/// <summary>Nothing was done; the message says why, for people.</summary>
+public sealed class AdmissionRefusedException(string message, ProblemKind? kind = null) : Exception(message)
+{
+    public ProblemKind Kind { get; } = kind ?? ProblemKind.ClusterRefused;
+}

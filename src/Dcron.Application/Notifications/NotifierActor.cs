@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Notifications;
+
+/// <summary>
+/// Has outsiders told of executions, beside the scheduler: the partitions say what has started and ended, and repeat an end until it is confirmed here.
+/// Waits for nobody: each execution is told of by a task of its own, its start before its end.
+/// </summary>
+public sealed class NotifierActor(INotices notices) : UntypedActor
+{
+    private readonly Dictionary<ExecutionId, Task> started = [];
+    private readonly HashSet<ExecutionId> ending = [];
+    private readonly CancellationTokenSource life = new();
+    private readonly ILoggingAdapter log = Context.GetLogger();
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case ExecutionsStarted m:
+                foreach (var id in m.Executions) _ = Start(id);
+                break;
+            case ExecutionsEnded m:
+                foreach (var end in m.Executions.Where(end => ending.Add(end.Id))) End(end, Sender);
+                break;
+            case Told m:
+                started.Remove(m.Execution);
+                ending.Remove(m.Execution);
+                m.Partition.Tell(new EndsTold([m.Execution]));
+                break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    protected override void PostStop()
+    {
+        life.Cancel();
+        life.Dispose();
+    }
+
+    // One that runs on several nodes starts on each, and is told of once.
+    private Task Start(ExecutionId id)
+    {
+        if (started.TryGetValue(id, out var begun)) return begun;
+        var cancel = life.Token;
+        return started[id] = Task.Run(() => notices.StartedAsync(id, cancel), cancel);
+    }
+
+    // The start of one that began under another scheduler may not have been told.
+    private void End(OwedEnd end, IActorRef partition)
+    {
+        var (start, cancel) = (Start(end.Id), life.Token);
+        _ = Task.Run(async () =>
+        {
+            await start.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await notices.EndedAsync(end, cancel);
+            return new Told(end.Id, partition);
+        }, cancel).PipeTo(Self, Self, failure: e =>
+        {
+            if (e is not OperationCanceledException) log.Error(e, "Nobody could be told that {0} has ended", end.Id);
+            return new Told(end.Id, partition);
+        });
+    }
+
+    private sealed record Told(ExecutionId Execution, IActorRef Partition) : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+}

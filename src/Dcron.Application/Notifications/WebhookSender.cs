@@ -1,0 +1,72 @@
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Notifications;
+
+/// <summary>Posts to whoever wants to be told, a few at a time, and tries again for a while where nobody is there to take it.</summary>
+public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, ILogger<WebhookSender> log) : IDisposable
+{
+    /// <summary>From the first try on; then it is given up.</summary>
+    public static readonly TimeSpan TriedFor = TimeSpan.FromMinutes(10);
+
+    private const int AtOnce = 16;
+
+    private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan LongestDelay = TimeSpan.FromMinutes(1);
+
+    private readonly SemaphoreSlim places = new(AtOnce);
+
+    public static HttpClient Client() => new(new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) }) { Timeout = Timeout.InfiniteTimeSpan };
+
+    /// <summary>Ends when the notice was answered or given up. An answer that refuses it is final, unless it says that the receiver cannot now.</summary>
+    public async Task SendAsync(Func<HttpRequestMessage> notice, ExecutionId execution, CancellationToken cancel)
+    {
+        var since = clock.GetTimestamp();
+        for (var delay = TimeSpan.FromSeconds(1); await TryAsync(notice, execution, cancel) is { } failure; delay = delay * 2 < LongestDelay ? delay * 2 : LongestDelay)
+        {
+            if (clock.GetElapsedTime(since) + delay > TriedFor)
+            {
+                GivenUp(log, execution, TriedFor.TotalMinutes, failure);
+                return;
+            }
+
+            await Task.Delay(delay, clock, cancel);
+        }
+    }
+
+    public void Dispose() => places.Dispose();
+
+    // Null: it is done.
+    private async Task<string?> TryAsync(Func<HttpRequestMessage> notice, ExecutionId execution, CancellationToken cancel)
+    {
+        await places.WaitAsync(cancel);
+        try
+        {
+            using var patience = new CancellationTokenSource(AnswerWithin, clock);
+            using var both = CancellationTokenSource.CreateLinkedTokenSource(cancel, patience.Token);
+            using var request = notice();
+            using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, both.Token);
+            var status = (int)answer.StatusCode;
+            if (status is >= 500 or 408 or 429) return $"it answered {status}";
+            if (!answer.IsSuccessStatusCode) Refused(log, execution, status);
+            return null;
+        }
+        catch (HttpRequestException e)
+        {
+            return e.Message;
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            return $"it did not answer within {AnswerWithin.TotalSeconds:0} s";
+        }
+        finally
+        {
+            places.Release();
+        }
+    }
+
+    [LoggerMessage(LogLevel.Warning, "The webhook was not told of {Execution}: it was tried for {Minutes} minutes. {Failure}")]
+    private static partial void GivenUp(ILogger log, ExecutionId execution, double minutes, string failure);
+
+    [LoggerMessage(LogLevel.Warning, "The webhook answered {Status} when it was told of {Execution}; it is not told again")]
+    private static partial void Refused(ILogger log, ExecutionId execution, int status);
+}

@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.RegularExpressions;
+using Dcron.Core.Documents;
+
+namespace Dcron.Application.Webhooks;
+
+/// <summary>
+/// A text with variables as Dkron's have them, such as <c>{{ .JobName }}</c>: the part of Go's templates that inserts a value, perhaps by one of its
+/// functions that make it fit for where it stands: <c>{{ js .Output }}</c> or <c>{{ .Output | js }}</c>.
+/// </summary>
+public sealed partial class DkronTemplate
+{
+    public static readonly ImmutableArray<string> Variables =
+        ["Report", "JobName", "ReportingNode", "StartTime", "FinishedAt", "Success", "NodeName", "Output"];
+
+    private readonly string text;
+
+    private DkronTemplate(string text) => this.text = text;
+
+    /// <exception cref="FormatException">The message says what is not understood.</exception>
+    public static DkronTemplate Parse(string text) => Parse(text, Variables);
+
+    /// <inheritdoc cref="Parse(string)"/>
+    public static DkronTemplate Parse(string text, ImmutableArray<string> variables)
+    {
+        foreach (Match action in Action().Matches(text))
+        {
+            if (variables.Contains(Value().Match(action.Value).Groups["name"].Value)) continue;
+            // One that is not closed reaches over what follows, where a key may stand.
+            var isClosed = action.Value.EndsWith("}}", StringComparison.Ordinal) && action.Value.LastIndexOf("{{", StringComparison.Ordinal) == 0;
+            var shown = isClosed ? action.Value : string.Join(' ', action.Value.Split(' ', '"', '}').Take(2));
+            throw new FormatException(
+                $"'{shown}' is not understood: it may be {{{{ .NAME }}}} or {{{{ js .NAME }}}}, and NAME one of {string.Join(", ", variables)}");
+        }
+
+        return new DkronTemplate(text);
+    }
+
+    /// <param name="function">For values that name none.</param>
+    public string Fill(Func<string, string> valueOf, string function = "") => Value().Replace(text, action =>
+    {
+        var value = valueOf(action.Groups["name"].Value);
+        return (action.Groups["function"] is { Success: true } named ? named.Value : function) switch
+        {
+            "js" => JavaScriptEncoder.Default.Encode(value),
+            "html" => HtmlEncoder.Default.Encode(XmlText.ReplaceInvalid(value)),
+            "urlquery" => Uri.EscapeDataString(value),
+            _ => value,
+        };
+    });
+
+    [GeneratedRegex(@"\{\{.*?(\}\}|$)", RegexOptions.ExplicitCapture | RegexOptions.Singleline, 1000)]
+    private static partial Regex Action();
+
+    [GeneratedRegex(
+        @"\{\{\s*((?<function>js|html|urlquery)\s+)?\.(?<name>\w+)(\s*\|\s*(?<function>js|html|urlquery))?\s*\}\}",
+        RegexOptions.ExplicitCapture, 1000)]
+    private static partial Regex Value();
+}

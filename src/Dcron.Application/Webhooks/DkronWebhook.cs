@@ -1,0 +1,35 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Application.Webhooks;
+
+/// <summary>Where to post what, as Dkron's settings say it.</summary>
+/// <param name="Headers">Names and values.</param>
+public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray<(string Name, string Value)> Headers)
+{
+    /// <exception cref="FormatException">It is not <c>Name: value</c>.</exception>
+    public static (string Name, string Value) ReadHeader(string header)
+    {
+        var colon = header.IndexOf(':', StringComparison.Ordinal);
+        var name = colon < 0 ? "" : header[..colon].Trim();
+        if (name.Length == 0 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_') || header.Any(char.IsControl)) throw new FormatException("a header is 'Name: value'");
+        return (name, header[(colon + 1)..].Trim());
+    }
+
+    public HttpRequestMessage Fill(Func<string, string> valueOf)
+    {
+        var request = new HttpRequestMessage(HttpMethod.Post, Url) { Content = new ByteArrayContent(System.Text.Encoding.UTF8.GetBytes(Payload.Fill(valueOf))) };
+        foreach (var (name, value) in Headers)
+            if (!request.Headers.TryAddWithoutValidation(name, value)) request.Content.Headers.TryAddWithoutValidation(name, value);
+        return request;
+    }
+}
+
+/// <summary>Dkron's two webhooks.</summary>
+/// <param name="Before">For each execution that starts; null: none.</param>
+/// <param name="After">For each that has ended; null: none.</param>
+public sealed record DkronWebhooks(DkronWebhook? Before, DkronWebhook? After)
+{
+    public static readonly DkronWebhooks None = new(null, null);
+
+    public bool Any => Before is not null || After is not null;
+}

@@ -1,0 +1,163 @@
+using System.CommandLine;
+using System.Text.Json;
+using Dcron.Cli.Api;
+using Dcron.Cli.Contexts;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+
+namespace Dcron.Cli.Commands;
+
+/// <summary>Names for the endpoints of clusters, so that nobody has to type them.</summary>
+internal static class ContextCommands
+{
+    public static Command Build(GlobalOptions options) => Noun.Of("context", "Keeps names for the clusters that you work with.", List(options), Add(options), Use(options), Remove(options));
+
+    private static Verb List(GlobalOptions options) => new(
+        "list",
+        "Lists the names, with a star before the one in use.",
+        "dcron context list",
+        options,
+        (_, session, _) =>
+        {
+            var file = Open(session.Terminal);
+            session.Print(json => Write(json, file), file.All.Select(each => each.Name), () =>
+            {
+                var grid = new Grid("Used", "Name", "Endpoint");
+                foreach (var (name, _) in file.All) grid.Add(name == file.InUse ? "*" : "", name, Shown(file, name));
+                if (grid.Count > 0) grid.Print(session.Terminal);
+                else session.Terminal.Note("There is none yet: dcron context add NAME URL.");
+            });
+            return Task.CompletedTask;
+        });
+
+    private static Verb Add(GlobalOptions options)
+    {
+        var name = NameArgument(options);
+        var endpoint = new Argument<string[]>("URL")
+        {
+            Description = "Addresses of its nodes with the API. The first one that accepts a connection is used.",
+            Arity = ArgumentArity.OneOrMore,
+        };
+        var token = new Option<string?>("--token-file") { Description = "File with the token for it; - is standard input.", HelpName = "FILE" };
+        return new Verb(
+            "add",
+            "Names a cluster, or gives a name other addresses. The first one is used from then on.",
+            "dcron context add production https://dcron.example.org",
+            options,
+            (parsed, session, _) =>
+            {
+                var (wanted, urls) = (parsed.GetRequiredValue(name), parsed.GetRequiredValue(endpoint));
+                if (wanted.Length > 64 || !wanted.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
+                    throw Failure.WrongCall($"'{wanted}' cannot be the name of a context: up to 64 letters, digits, '-', '_' or '.'.");
+                foreach (var url in urls) GlobalOptions.AddressOf(url, "the address");
+                var file = Open(session.Terminal);
+                file.Set(wanted, urls, parsed.GetValue(token) is { } from ? TokenIn(from, session.Terminal) : null);
+                if (file.InUse is null) file.Use(wanted);
+                file.Save();
+                Print(session, file, wanted, file.InUse == wanted ? $"added {wanted}, which is in use" : $"added {wanted}; dcron context use {wanted}");
+                return Task.CompletedTask;
+            })
+        { name, endpoint, token };
+    }
+
+    private static Verb Use(GlobalOptions options)
+    {
+        var name = NameArgument(options);
+        return new Verb(
+            "use",
+            "Makes later commands talk to this cluster, unless --context, --endpoint or DCRON_ENDPOINT says otherwise.",
+            "dcron context use production",
+            options,
+            (parsed, session, _) =>
+            {
+                var (file, wanted) = Known(session.Terminal, parsed.GetRequiredValue(name));
+                file.Use(wanted);
+                file.Save();
+                Print(session, file, wanted, $"using {wanted} ({Shown(file, wanted)})");
+                if (session.Terminal.Variable(GlobalOptions.EndpointVariable) is { Length: > 0 }) session.Terminal.Note($"{GlobalOptions.EndpointVariable} is set, and is stronger; unset it.");
+                return Task.CompletedTask;
+            })
+        { name };
+    }
+
+    private static Verb Remove(GlobalOptions options)
+    {
+        var name = NameArgument(options);
+        return new Verb(
+            "remove",
+            "Forgets a name. The cluster does not notice.",
+            "dcron context remove staging",
+            options,
+            (parsed, session, _) =>
+            {
+                var (file, wanted) = Known(session.Terminal, parsed.GetRequiredValue(name));
+                Print(session, file, wanted, $"removed {wanted}");
+                file.Remove(wanted);
+                file.Save();
+                return Task.CompletedTask;
+            })
+        { name };
+    }
+
+    /// <summary>The file that has this name.</summary>
+    /// <exception cref="Failure">There is no such context.</exception>
+    public static ContextFile FileWith(Terminal terminal, string name) => Known(terminal, name).File;
+
+    private static string Shown(ContextFile file, string name) => string.Join(' ', file.EndpointsOf(name).Select(Shown));
+
+    // Without the password that may be in it.
+    private static string Shown(string endpoint) =>
+        Uri.TryCreate(endpoint, UriKind.Absolute, out var url) && url.UserInfo.Length > 0 ? endpoint.Replace(url.UserInfo + "@", "", StringComparison.Ordinal) : endpoint;
+
+    private static string TokenIn(string file, Terminal terminal)
+    {
+        var token = InputFile.ReadText(file, terminal).Trim();
+        if (ServerTrust.IsOfDcron(token)) ServerTrust.FingerprintIn(token);
+        return token.Length > 0 && !token.Any(c => char.IsWhiteSpace(c) || char.IsControl(c)) ? token : throw Failure.WrongCall($"{InputFile.NameOf(file)} must hold a token and nothing else.");
+    }
+
+    private static void Print(Session session, ContextFile file, string name, string said) =>
+        session.Print(json => Write(json, file, name), [name], () => session.Terminal.Out.WriteLine(said));
+
+    private static Argument<string> NameArgument(GlobalOptions options)
+    {
+        var name = new Argument<string>("NAME") { Description = "The name of the context.", HelpName = "NAME" };
+        name.CompletionSources.Add(_ => ContextFile.Find(options.Terminal)?.All.Select(each => each.Name) ?? []);
+        return name;
+    }
+
+    private static (ContextFile File, string Name) Known(Terminal terminal, string name)
+    {
+        var file = Open(terminal);
+        if (file.EndpointOf(name) is not null) return (file, name);
+        var others = string.Join(", ", file.All.Select(each => each.Name));
+        throw Failure.WrongCall($"There is no context '{name}'{(others.Length > 0 ? $"; there are {others}" : "")}. 'dcron context add {name} URL' makes it.");
+    }
+
+    public static ContextFile Open(Terminal terminal) =>
+        ContextFile.Find(terminal) ?? throw Failure.WrongCall("No folder for contexts: neither XDG_CONFIG_HOME nor HOME is set (on Windows: APPDATA).");
+
+    private static void Write(Utf8JsonWriter json, ContextFile file)
+    {
+        json.WriteStartArray();
+        foreach (var (name, _) in file.All) Write(json, file, name);
+        json.WriteEndArray();
+    }
+
+    private static void Write(Utf8JsonWriter json, ContextFile file, string name)
+    {
+        json.WriteStartObject();
+        json.WriteString("name", name);
+        json.WriteString("endpoint", Shown(file.EndpointOf(name)!));
+        if (file.EndpointsOf(name) is { Count: > 1 } all)
+        {
+            json.WriteStartArray("endpoints");
+            foreach (var url in all) json.WriteStringValue(Shown(url));
+            json.WriteEndArray();
+        }
+
+        json.WriteBoolean("inUse", name == file.InUse);
+        json.WriteBoolean("hasToken", file.TokenOf(name) is not null);
+        json.WriteEndObject();
+    }
+}

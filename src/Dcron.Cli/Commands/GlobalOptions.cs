@@ -1,0 +1,119 @@
+using System.CommandLine;
+using Dcron.Cli.Api;
+using Dcron.Cli.Contexts;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Cli.Commands;
+
+/// <summary>The options that every command has, and the session they describe.</summary>
+internal sealed class GlobalOptions(Terminal terminal)
+{
+    public const string EndpointVariable = "DCRON_ENDPOINT";
+    public const string TokenVariable = "DCRON_TOKEN";
+    private const string DefaultEndpoint = "http://127.0.0.1:8080";
+
+    public Terminal Terminal { get; } = terminal;
+
+    public Option<string?> Endpoint { get; } = new("--endpoint")
+    {
+        Description = $"Address of any node with the API. Without it {EndpointVariable} is used, else the context in use, else {DefaultEndpoint}.",
+        HelpName = "URL",
+        Recursive = true,
+    };
+
+    public Option<string?> Context { get; } = new("--context")
+    {
+        Description = "The cluster that 'dcron context add' gave this name.",
+        HelpName = "NAME",
+        Recursive = true,
+    };
+
+    public Option<string> Output { get; } = OutputOption();
+
+    public Option<string> Timeout { get; } = new("--timeout")
+    {
+        Description = "How long to wait for each answer of the server, such as 5s.",
+        HelpName = "DURATION",
+        Recursive = true,
+        DefaultValueFactory = _ => "30s",
+    };
+
+    /// <param name="endpoints">The addresses to talk to; null: those which the options or the surroundings name.</param>
+    /// <param name="itsToken">For those addresses; null: that of the surroundings.</param>
+    /// <exception cref="Failure">An option has a wrong value.</exception>
+    public Session Open(ParseResult parsed, IReadOnlyList<string>? endpoints = null, string? itsToken = null)
+    {
+        if (!DurationText.TryParse(parsed.GetValue(Timeout), out var timeout) || timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
+            throw Failure.WrongCall($"--timeout '{parsed.GetValue(Timeout)}' is not a duration of at most a day, such as 30s.");
+        var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(Output), ignoreCase: true);
+        return new Session(Terminal, form, () => new ApiConnection(
+            endpoints is null ? FindEndpoints(parsed) : [.. endpoints.Select(url => At(AddressOf(url, "the address"), itsToken ?? Token))], timeout));
+    }
+
+    /// <param name="from">Where the text was given, for the message.</param>
+    /// <exception cref="Failure">It is no address of a node.</exception>
+    public static Uri AddressOf(string text, string from)
+    {
+        if (Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" && uri.Host.Length > 0 && uri.Query.Length == 0)
+            return uri.AbsolutePath.EndsWith('/') ? uri : new Uri(uri.AbsoluteUri + "/");
+        throw Failure.WrongCall($"{from} '{text}' is not the address of a node, such as {DefaultEndpoint}.");
+    }
+
+    private string? Token => Terminal.Variable(TokenVariable)?.Trim();
+
+    // A context has a token of its own: that of the surroundings is for the address that they name. But whoever sets one of Dcron's means
+    // to act with it, and not with the administrator's that init has left in the context in use.
+    private List<ApiEndpoint> FindEndpoints(ParseResult parsed)
+    {
+        var (context, token) = (parsed.GetValue(Context), Token);
+        if (parsed.GetValue(Endpoint) is { } given)
+            return context is null ? AtAddress(AddressOf(given, "--endpoint")) : [At(AddressOf(given, "--endpoint"), TokenOf(context))];
+        if (context is not null) return InContext(context, TokenOf(context));
+        if (Terminal.Variable(EndpointVariable)?.Trim() is { Length: > 0 } variable) return AtAddress(AddressOf(variable, EndpointVariable));
+        if (ContextFile.Find(Terminal)?.InUse is { } used) return InContext(used, ServerTrust.IsOfDcron(token) ? token : TokenOf(used));
+        return [At(new UriBuilder(DefaultEndpoint) { Scheme = ServerTrust.FingerprintIn(token) is null ? "http" : "https" }.Uri, token)];
+    }
+
+    // Without a token of its own, the address gets that of the context in use, but only after proving to be an api node of that cluster.
+    private List<ApiEndpoint> AtAddress(Uri address) =>
+        Token is not { Length: > 0 } && address is { Scheme: "https", UserInfo: "" } && ClusterTokenInUse() is { } token
+            ? [new ApiEndpoint(address, token, new ServerTrust(address, token, Terminal) { NodesOnly = true }), At(address, token: null)]
+            : [At(address, Token)];
+
+    private string? ClusterTokenInUse()
+    {
+        try
+        {
+            var token = ContextFile.Find(Terminal) is { InUse: { } used } file ? file.TokenOf(used) : null;
+            return ServerTrust.FingerprintIn(token) is null ? null : token;
+        }
+        catch (Failure)
+        {
+            // An explicit address has to work when the context file is damaged.
+            return null;
+        }
+    }
+
+    private List<ApiEndpoint> InContext(string name, string? token) =>
+        [.. ContextCommands.FileWith(Terminal, name).EndpointsOf(name).Select(url => At(AddressOf(url, $"context {name}"), token))];
+
+    private string? TokenOf(string context) => ContextCommands.FileWith(Terminal, context).TokenOf(context) ?? (ServerTrust.IsOfDcron(Token) ? Token : null);
+
+    private ApiEndpoint At(Uri address, string? token) => new(address, token is { Length: > 0 } ? token : null, new ServerTrust(address, token, Terminal));
+
+    private static Option<string> OutputOption()
+    {
+        string[] forms = [.. Enum.GetNames<OutputForm>().Select(form => form.ToLowerInvariant())];
+        var option = new Option<string>("--output", "-o")
+        {
+            Description = "table for people, json for programs, yaml to edit, name for xargs.",
+            HelpName = string.Join('|', forms),
+            Recursive = true,
+            DefaultValueFactory = _ => forms[0],
+        };
+        option.AcceptOnlyFromAmong(forms);
+        return option;
+    }
+}

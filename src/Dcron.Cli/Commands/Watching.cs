@@ -1,0 +1,59 @@
+using System.CommandLine;
+using Dcron.Cli.Api;
+
+namespace Dcron.Cli.Commands;
+
+/// <summary>
+/// <c>--watch</c>: shows the same again and again. A terminal is drawn over; elsewhere what has changed is printed anew, so that a program can follow.
+/// </summary>
+internal sealed class Watching
+{
+    private const string Home = "\u001b[H";
+    private const string ClearToEndOfLine = "\u001b[K";
+    private const string ClearBelow = "\u001b[J";
+
+    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+
+    public Option<bool> Option { get; } = new("--watch", "-w") { Description = $"Look again every {Interval.TotalSeconds:0} s, until it is interrupted." };
+
+    /// <param name="look">Asks the server and prints; true: nothing more will change.</param>
+    public async Task RunAsync(ParseResult parsed, Session session, Func<Session, Task<bool>> look, CancellationToken cancel)
+    {
+        if (!parsed.GetValue(Option))
+        {
+            await look(session);
+            return;
+        }
+
+        var terminal = session.Terminal;
+        var shown = "";
+        if (terminal.OutIsTerminal) terminal.Out.Write(Home + ClearBelow);
+        for (var first = true; ; first = false)
+        {
+            using var picture = new StringWriter();
+            Task<bool> Look()
+            {
+                picture.GetStringBuilder().Clear();
+                return look(session.On(terminal with { Out = picture }));
+            }
+
+            var ended = first ? await Look() : await RetryWhileUnavailable.AskAsync(terminal, Look, cancel);
+            var text = picture.ToString();
+            if (terminal.OutIsTerminal) terminal.Out.Write(Fitting(text, terminal.Size().Height));
+            else if (text != shown) terminal.Out.Write(session.ForPeople && shown.Length > 0 ? "\n" + text : text);
+            terminal.Out.Flush();
+            if (ended) return;
+            shown = text;
+            await Task.Delay(Interval, terminal.Clock, cancel);
+        }
+    }
+
+    // What does not fit would scroll, and the next picture would be drawn below this one.
+    private static string Fitting(string text, int height)
+    {
+        var lines = text.TrimEnd('\n').Split('\n');
+        var room = Math.Max(height - 2, 1);
+        if (lines.Length > room) lines = [.. lines[..room], $"... and {lines.Length - room} more lines"];
+        return Home + string.Concat(lines.Select(line => line.TrimEnd('\r') + ClearToEndOfLine + "\n")) + ClearBelow;
+    }
+}

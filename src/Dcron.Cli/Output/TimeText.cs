@@ -1,0 +1,47 @@
+using System.CommandLine;
+using System.Globalization;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Cli.Output;
+
+/// <summary>
+/// Times of a call, which the server gets as RFC 3339: such a time, a date or a time of day of this machine, or a duration. What was made
+/// of the last two is said, since nobody can see it in the call.
+/// </summary>
+internal static class TimeText
+{
+    private static readonly TimeSpan Longest = TimeSpan.FromDays(3660);
+
+    private static readonly string[] Local = ["yyyy-MM-dd", "yyyy-MM-dd HH:mm", "yyyy-MM-dd'T'HH:mm", "yyyy-MM-dd HH:mm:ss", "yyyy-MM-dd'T'HH:mm:ss"];
+
+    /// <returns>Null where the call does not have the option.</returns>
+    /// <exception cref="Failure">Its text is no time.</exception>
+    public static string? Of(ParseResult parsed, Option<string?> option, Terminal terminal) => Read(option.Name, parsed.GetValue(option), terminal);
+
+    /// <param name="option">That has the text, such as <c>--from</c>.</param>
+    /// <param name="ahead">A duration counts from now on; else it is so long ago.</param>
+    /// <returns>Null where the text is.</returns>
+    /// <exception cref="Failure">The text is no time.</exception>
+    public static string? Read(string option, string? text, Terminal terminal, bool ahead = false)
+    {
+        if (text is null) return null;
+        if (Instants.TryParse(text, out var at)) return text.Replace(' ', 'T');
+        if (DurationText.TryParse(text, out var span))
+        {
+            if (span > Longest) throw Failure.WrongCall($"{option} '{text}' is longer than ten years.");
+            return Instants.ExactText(terminal.Clock.GetUtcNow() + (ahead ? span : -span));
+        }
+
+        if (!DateTime.TryParseExact(text, Local, CultureInfo.InvariantCulture, DateTimeStyles.None, out var local))
+        {
+            var meaning = ahead ? "from now" : "ago";
+            throw Failure.WrongCall($"{option} '{text}' is no time, such as 2026-12-15, 2026-12-15T08:00:00+01:00, or 2h for two hours {meaning}.");
+        }
+
+        var zone = terminal.Clock.LocalTimeZone;
+        at = new DateTimeOffset(local, zone.GetUtcOffset(local));
+        terminal.Note($"{option} {text} is {Instants.Text(at)}, by the zone of this machine ({zone.Id}).");
+        return Instants.ExactText(at);
+    }
+}

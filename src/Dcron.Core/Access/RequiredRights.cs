@@ -1,0 +1,20 @@
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Access;
+
+/// <summary>The right that a command requires.</summary>
+public static class RequiredRights
+{
+    /// <summary>A variable is enough to run other code (<c>LD_PRELOAD</c>), so a run that changes anything but inputs is an edit.</summary>
+    public static Right For(JobCommand command) => command switch
+    {
+        JobCommand.Run { Overrides: var given } when given == given.OnlyInputs() => Right.Operate,
+        JobCommand.Pause or JobCommand.Resume or JobCommand.Kill => Right.Operate,
+        JobCommand.Backfill or JobCommand.CancelBackfill => Right.Operate,
+        _ => Right.Edit,
+    };
+
+    /// <param name="id">Of a <see cref="PauseRule"/>.</param>
+    public static Right ForPause(string id) => id == PauseRule.AllJobs ? Right.EditAll : Right.Operate;
+}

@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Alerts;
+
+/// <summary>All that alerts go by of one job at one moment.</summary>
+/// <param name="Last">As in <see cref="JobState.Last"/>.</param>
+public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset CreatedAt, DateTimeOffset UpdatedAt, ImmutableArray<LastOutcome> Last)
+{
+    public bool IsPaused { get; init; }
+
+    public ImmutableArray<string> Downstream { get; init; } = [];
+
+    /// <summary>What went wrong since the last look, which <see cref="Last"/> may not have, or no longer.</summary>
+    public ImmutableArray<Setback> Setbacks { get; init; } = [];
+
+    /// <summary>The open ones and the latest that are over; none where they are not known for certain.</summary>
+    public ImmutableArray<RunTimes> Runs { get; init; } = [];
+
+    /// <summary>The due time that had to be done by the last <see cref="Expectations.DoneBy"/>; null: there is none.</summary>
+    public DateTimeOffset? Owed { get; init; }
+
+    public JobId Name => Definition.Name;
+}
+
+/// <summary>A due time that did not succeed, and nobody meant it so.</summary>
+/// <param name="IsExecution">False: it was skipped before it had one.</param>
+public sealed record Setback(AlertKind Kind, LastOutcome End, bool IsExecution = true)
+{
+    private const string OfChain = "after: ";
+
+    public string Cause => Says(End, OfChain) ? End.Reason[OfChain.Length..] : End.Reason;
+
+    public static Setback? Of(LastOutcome end) => end.Outcome switch
+    {
+        Outcome.Failed or Outcome.TimedOut => new Setback(AlertKind.Failed, end),
+        Outcome.Lost => new Setback(AlertKind.Lost, end),
+        Outcome.Skipped when Says(end, "no eligible node:") => new Setback(AlertKind.NoNode, end),
+        Outcome.Skipped when Says(end, OfChain) || Says(end, "misfire:") => new Setback(AlertKind.Skipped, end),
+        _ => null,
+    };
+
+    public static Setback? Of(JobEvent e) => e switch
+    {
+        JobEvent.ExecutionEnded { Outcome: not Outcome.Succeeded, IsOrphan: false } x => Of(new LastOutcome(x.Execution, x.Outcome, x.Reason, x.At)),
+        JobEvent.JoinSkipped { IsExecution: true, Again: false } x => Of(new LastOutcome(x.Execution, Outcome.Skipped, x.Reason, x.At)),
+        JobEvent.DueTimesSkipped { Unintended: true } x
+            when Of(new LastOutcome(ExecutionId.Scheduled(x.Job, x.Through), Outcome.Skipped, x.Reason, x.At)) is { } skip => skip with { IsExecution = false },
+        _ => null,
+    };
+
+    private static bool Says(LastOutcome end, string what) => end.Reason.StartsWith(what, StringComparison.Ordinal);
+}
+
+/// <summary>What expectations go by of one execution.</summary>
+/// <param name="Outcome">Null: it is open.</param>
+/// <param name="Delay">How late it started, or is by now; null: it was not to start at any time, or never will.</param>
+/// <param name="Length">Of its longest attempt, so far; null: none has started.</param>
+/// <param name="SeenAt">When it ended, or was seen open.</param>
+public sealed record RunTimes(ExecutionId Id, Outcome? Outcome, TimeSpan? Delay, TimeSpan? Length, DateTimeOffset SeenAt)
+{
+    // Starts and ends are reported a moment after they happen.
+    private static readonly TimeSpan ReportWithin = TimeSpan.FromSeconds(2);
+
+    public static RunTimes Of(ExecutionView run, JobDefinition job, DateTimeOffset now)
+    {
+        DateTimeOffset? certain = run.Outcome is null ? now - ReportWithin : null;
+        var wanted = run.Trigger switch
+        {
+            Trigger.Schedule or Trigger.CatchUp => job.StartOf(run.Id.Due),
+            Trigger.Backfill => null,
+            _ => run.Attempts.Min(attempt => attempt.StartAt ?? attempt.PlannedAt),
+        };
+        return new RunTimes(
+            run.Id,
+            run.Outcome,
+            (run.Attempts.Min(attempt => attempt.StartedAt) ?? certain) - wanted,
+            run.Attempts.Max(attempt => (attempt.Result?.FinishedAt ?? certain) - attempt.StartedAt),
+            run.Outcome is null ? now : run.Attempts.Max(attempt => attempt.Result?.FinishedAt) ?? run.Id.Due);
+    }
+}

@@ -1,0 +1,33 @@
+using System.Collections.Immutable;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Definitions;
+
+/// <summary>What a run has to be given, and what it gets without asking.</summary>
+public static class InputRules
+{
+    /// <summary>All that is wrong with the inputs among the variables of a run; null: nothing.</summary>
+    public static string? WhyNot(ImmutableArray<JobInput> inputs, ImmutableSortedDictionary<string, string> variables)
+    {
+        var unknown = variables.Keys.Where(JobInput.IsVariable).Except(inputs.Select(input => input.Variable)).Select(JobInput.NameOf);
+        List<string> problems =
+        [
+            .. unknown.Select(name => $"the job has no input '{name}' ({Remedy(name, [.. inputs.Select(input => input.Name)])})"),
+            .. from input in inputs
+               let wrong = variables.TryGetValue(input.Variable, out var value) ? input.Wrong(value) : input.Default is null ? "has to be given" : null
+               where wrong is not null
+               select $"input '{input.Name}' {wrong}",
+        ];
+        return problems.Count == 0 ? null : string.Join("; ", problems);
+    }
+
+    internal static WorkSpec WithDefaults(ImmutableArray<JobInput> inputs, WorkSpec work)
+    {
+        var defaults = inputs.Where(input => input.Default is not null).Select(input => KeyValuePair.Create(input.Variable, input.Default!));
+        return work is ShellWork shell ? shell with { Environment = shell.Environment.SetItems(defaults) } : work;
+    }
+
+    private static string Remedy(string name, List<string> known) =>
+        known.Count == 0 ? "it has none" : NearestWord.Of(name, known) is { } near ? $"did you mean '{near}'?" : $"it has {string.Join(", ", known)}";
+}

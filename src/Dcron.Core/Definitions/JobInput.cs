@@ -1,0 +1,71 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Definitions;
+
+/// <summary>A value that a job asks for when it is run by hand. It reaches the work as a variable of its environment, and in no other way.</summary>
+public sealed record JobInput(string Name, InputKind Kind)
+{
+    /// <summary>No program takes orders from a variable that begins so, as all do from <c>LD_PRELOAD</c>: that is why an operator may set it.</summary>
+    public const string VariablePrefix = "DCRON_INPUT_";
+
+    internal static readonly TextRule Value = new(1024, "eu", Empty: true);
+
+    public string Description { get; init; } = "";
+
+    /// <summary>Of an <see cref="InputKind.Choice"/>.</summary>
+    public ImmutableArray<string> Choices { get; init; } = [];
+
+    /// <summary>Null: it has to be given.</summary>
+    public string? Default { get; init; }
+
+    public string Variable => VariableOf(Name);
+
+    public static string VariableOf(string name) => VariablePrefix + name.ToUpperInvariant();
+
+    public static bool IsVariable(string variable) => variable.StartsWith(VariablePrefix, StringComparison.Ordinal);
+
+    public static string NameOf(string variable) => variable[VariablePrefix.Length..].ToLowerInvariant();
+
+    internal static string? WrongName(string name) =>
+        name is { Length: <= 64 } and [>= 'a' and <= 'z', ..] && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '_')
+            ? null
+            : "is not the name of an input, which is a letter from a to z and up to 63 more, or digits or '_'";
+
+    /// <summary>What is wrong with a value, or null. It is not repeated there, since it may be a password.</summary>
+    public string? Wrong(string value) => Value.Wrong(value) ?? Kind switch
+    {
+        // The executor would put it in, for whoever may do no more than run the job.
+        _ when value.Contains(SecretReferences.Opening, StringComparison.Ordinal) => "must not name a secret",
+        InputKind.Number when !IsNumber(value) => "must be a number, such as 12 or -0.5",
+        InputKind.Boolean when value is not ("true" or "false") => "must be true or false",
+        InputKind.Date when !DateOnly.TryParseExact(value, "yyyy-MM-dd", CultureInfo.InvariantCulture, DateTimeStyles.None, out _) =>
+            "must be a date, such as 2027-01-31",
+        InputKind.Choice when !Choices.Contains(value) => $"must be one of {NameList.Some(Choices)}",
+        InputKind.Text or InputKind.Secret when value.Length == 0 && Default is not "" => "must not be empty",
+        _ => null,
+    };
+
+    public bool Equals(JobInput? other) =>
+        other is not null && (Name, Kind, Description, Default) == (other.Name, other.Kind, other.Description, other.Default)
+        && Choices.SequenceEqual(other.Choices);
+
+    public override int GetHashCode() => HashCode.Combine(Name, Kind);
+
+    private static bool IsNumber(string text) =>
+        (text.StartsWith('-') ? text[1..] : text).Split('.', 2).All(digits => digits.Length > 0 && digits.All(char.IsAsciiDigit));
+}
+
+/// <summary>The numbers are a wire contract: append only.</summary>
+public enum InputKind
+{
+    Text = 0,
+    Number = 1,
+    Boolean = 2,
+    Date = 3,
+    Choice = 4,
+
+    /// <summary>Text that is masked whatever its name. It needs storage format 3.</summary>
+    Secret = 5,
+}

@@ -1,0 +1,26 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Definitions;
+
+/// <summary>A label with its value.</summary>
+public readonly record struct JobLabel(string Name, string Value)
+{
+    internal static readonly TextRule ValueRule = new(16 * 1024, "billing", Lines: true, Empty: true);
+
+    /// <summary>Reads <c>name=value</c>; the name ends at the first <c>=</c>.</summary>
+    public static bool TryParse(string text, out JobLabel label)
+    {
+        var equals = text.IndexOf('=', StringComparison.Ordinal);
+        label = equals > 0 ? new JobLabel(text[..equals], text[(equals + 1)..]) : default;
+        return equals > 0;
+    }
+
+    /// <summary>Why no label of a job can have this value; null: it can.</summary>
+    public static string? WrongValue(string value) => ValueRule.Wrong(value);
+
+    public bool IsOn(JobDefinition job) => job.Labels.TryGetValue(Name, out var value) && value == Value;
+
+    public override string ToString() => $"{Name}={Value}";
+}

@@ -1,0 +1,81 @@
+using System.Collections.Immutable;
+using System.Diagnostics.CodeAnalysis;
+using System.Text.Json;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Documents;
+
+/// <summary>The same edit for many jobs. What is null or empty stays as each job has it.</summary>
+public sealed record JobEdit
+{
+    internal const int MaxLabels = 200;
+    internal const int MaxTags = 50;
+
+    public ImmutableSortedDictionary<string, string> Tags { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableArray<string> RemoveTags { get; init; } = [];
+    public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+    public ImmutableArray<string> RemoveLabels { get; init; } = [];
+    public string? Zone { get; init; }
+
+    /// <summary>0 to 59, or <c>H</c>.</summary>
+    public string? Minute { get; init; }
+
+    /// <summary>Zero: none.</summary>
+    public TimeSpan? Timeout { get; init; }
+
+    /// <summary>Zero: none.</summary>
+    public TimeSpan? Jitter { get; init; }
+
+    /// <summary>Attempts after the first.</summary>
+    public int? Retries { get; init; }
+
+    public Owner? Owner { get; init; }
+
+    /// <summary>What it sets, such as <c>timeout, labels</c>; empty: nothing.</summary>
+    public string Fields => string.Join(", ", new (string Name, bool IsSet)[]
+    {
+        ("tags", Tags.Count + RemoveTags.Length > 0), ("zone", Zone is not null), ("timeout", Timeout is not null), ("retries", Retries is not null),
+        ("jitter", Jitter is not null), ("minute", Minute is not null), ("labels", Labels.Count + RemoveLabels.Length > 0), ("owner", Owner is not null),
+    }.Where(one => one.IsSet).Select(one => one.Name));
+
+    /// <summary>Reads its JSON form, and lists all that is wrong with it.</summary>
+    public static bool TryRead(JsonElement root, [NotNullWhen(true)] out JobEdit? edit, out IReadOnlyList<Problem> problems)
+    {
+        var found = new JobDocumentProblems();
+        var read = JobDocumentObject.Open(root, "", found, JobDocumentReader.EditExample) is { } document ? JobDocumentReader.ReadEdit(document) : null;
+        problems = found.ToList();
+        edit = problems.Count == 0 ? read : null;
+        return edit is not null;
+    }
+
+    /// <summary>A job gets all of the edit or none of it.</summary>
+    public bool TryApply(JobDefinition job, out JobDefinition edited, [NotNullWhen(false)] out string? whyNot)
+    {
+        whyNot = Retime(job, out var schedule);
+        edited = job with
+        {
+            Schedule = schedule ?? job.Schedule,
+            Target = job.Target with { Tags = job.Target.Tags.RemoveRange(RemoveTags).SetItems(Tags) },
+            Labels = job.Labels.RemoveRange(RemoveLabels).SetItems(Labels),
+            Timeout = Timeout == TimeSpan.Zero ? null : Timeout ?? job.Timeout,
+            Jitter = Jitter ?? job.Jitter,
+            Retry = Retries is { } retries ? job.Retry with { Attempts = retries + 1 } : job.Retry,
+            Owner = Owner ?? job.Owner,
+        };
+        if (edited.Labels.Count > MaxLabels) whyNot = $"it would have more than {MaxLabels} labels";
+        if (edited.Target.Tags.Count > MaxTags) whyNot = $"it would have more than {MaxTags} tags";
+        return whyNot is null;
+    }
+
+    private string? Retime(JobDefinition job, out Schedule? schedule)
+    {
+        schedule = null;
+        if (Zone is null && Minute is null) return null;
+        if (job.Schedule is AfterSchedule) return "it runs after other jobs, and has neither zone nor minute";
+        if (Minute is not null && CronMinute.Of(job.Schedule) is null) return CronMinute.None;
+        var text = Minute is null ? job.Schedule.Text : CronMinute.With(job.Schedule, Minute);
+        return ScheduleParser.TryParse(text, Zone ?? job.Schedule.TimeZone, job.Name, out schedule, out var problems) ? null : string.Join("; ", problems);
+    }
+}

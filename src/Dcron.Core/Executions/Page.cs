@@ -1,7 +1,0 @@
-using System.Collections.Immutable;
-
-namespace Dcron.Core.Executions;
-
-/// <summary>A part of a list, and how to ask for the rest.</summary>
-/// <param name="Next">Opaque; null: there is no more.</param>
-public sealed record Page<T>(ImmutableArray<T> Items, string? Next);

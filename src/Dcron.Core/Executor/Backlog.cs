@@ -1,0 +1,75 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Executor;
+
+/// <summary>The attempts of one job that wait for a slot on one executor, oldest first, and the rules that keep them bounded.</summary>
+internal sealed class Backlog
+{
+    /// <summary>The time between two starts from a backlog. No schedule is faster than once a second, so a backlog always drains.</summary>
+    public static readonly TimeSpan StartInterval = TimeSpan.FromMilliseconds(250);
+
+    /// <summary>A shorter wait is an ordinary burst, which starts as fast as slots allow.</summary>
+    private static readonly TimeSpan PacedAfter = TimeSpan.FromSeconds(5);
+
+    private const string TooLate = "the job's misfire policy does not run it this late";
+
+    private readonly List<LedgerItem> items = [];
+
+    public int Count => items.Count;
+
+    public LedgerItem First => items[0];
+
+    public void Add(LedgerItem item) => items.Add(item);
+
+    public void Remove(LedgerItem item) => items.Remove(item);
+
+    /// <summary>Takes the oldest attempt to start it. True: the next one must wait for <see cref="StartInterval"/>.</summary>
+    public bool TakeFirst(DateTimeOffset now, out LedgerItem item)
+    {
+        item = items[0];
+        items.RemoveAt(0);
+        return items.Count > 0 && Accumulates(item) && now - item.Attempt.ToStartAt > PacedAfter;
+    }
+
+    /// <summary>
+    /// What to skip while the job is blocked. The latest misfire stays for now: as long as it is open, the scheduler can see for how long
+    /// the job has not started.
+    /// </summary>
+    public List<(LedgerItem Item, string Why)> Overflow(DateTimeOffset now)
+    {
+        var skipped = items.Where(item => IsMisfire(item, now)).SkipLast(1).Select(item => (item, TooLate)).ToList();
+        var excess = items.Count(Accumulates) - skipped.Count - MisfirePolicy.MaxCatchUp;
+        if (excess <= 0) return skipped;
+        var oldest = items.Where(Accumulates).Except(skipped.Select(skip => skip.item)).Take(excess).ToList();
+        return [.. skipped, .. oldest.Select(item => (item, $"at most {MisfirePolicy.MaxCatchUp} attempts of a job may wait"))];
+    }
+
+    /// <summary>
+    /// What to skip when the job gets a slot again; null: nothing. A job that runs nothing here keeps its latest due time however late it
+    /// is: that is no backlog, only a queue of different jobs. Runs that somebody asked for, and retries, are never skipped.
+    /// </summary>
+    public List<(LedgerItem Item, string Why)>? Misfires(DateTimeOffset now, bool jobIsRunning)
+    {
+        if (!IsMisfire(First, now)) return null;
+        var latest = items.FindLast(item => item.Attempt.StartBy is not null);
+        List<(LedgerItem, string)> skipped = [];
+        foreach (var item in items)
+        {
+            if (IsMisfire(item, now) && (jobIsRunning || item != latest)) skipped.Add((item, TooLate));
+            else if (item != latest && WantsNoCatchUp(item)) skipped.Add((item, "the job's misfire policy runs only the latest due time"));
+        }
+
+        return skipped.Count > 0 ? skipped : null;
+    }
+
+    // Time spent behind an overlap policy or a cluster limit is not lateness.
+    private static bool IsMisfire(LedgerItem item, DateTimeOffset now) =>
+        item.Attempt is { StartBy: { } by } attempt && now - by > attempt.ToStartAt - attempt.StartAt;
+
+    // Policies skip and latest grant a frequent job only the misfire threshold. Once its wait is a misfire, that minute is not kept either.
+    private static bool WantsNoCatchUp(LedgerItem item) => item.Attempt.StartBy <= item.Attempt.StartAt + MisfirePolicy.Threshold;
+
+    // Only these keep arriving while a job hangs. Catch-ups, backfills and manual runs are bounded by the scheduler.
+    private static bool Accumulates(LedgerItem item) => item.Attempt is { Trigger: Trigger.Schedule or Trigger.After, Id.Number: 1 };
+}

@@ -1,0 +1,46 @@
+namespace Dcron.Core.Executor;
+
+/// <summary>
+/// How many attempts an executor runs at once, and how many slots an attempt must leave free. The more its job or its HTTP host already
+/// holds, the more it must leave. So hung work stops growing before the executor is full, and other jobs still find a slot.
+/// </summary>
+/// <param name="Reserve">The most that a job, or a host, must leave free.</param>
+/// <param name="SoleJobMayUseAll">The reserve does not apply while a single job holds every slot in use.</param>
+public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUseAll)
+{
+    public const int DefaultLimit = 200;
+
+    /// <summary>File descriptors left to the node itself: stores, API connections, and assemblies that load late.</summary>
+    public const int ReservedFiles = 128;
+
+    /// <summary>The most that a command keeps open: pipes for stdin, stdout and stderr.</summary>
+    public const int FilesPerAttempt = 3;
+
+    public static readonly ExecutorCapacity Unlimited = new(int.MaxValue, 0, SoleJobMayUseAll: true);
+
+    /// <summary>The open file limit of the process if it lowers <see cref="Limit"/>; otherwise null.</summary>
+    public long? OpenFileLimit { get; init; }
+
+    /// <param name="isConfigured">The operator chose <paramref name="maxRunning"/>, and expects that one job can use all of it.</param>
+    /// <param name="reserved">Null: a fifth of the limit.</param>
+    /// <param name="files">Null: unknown, or too generous to matter.</param>
+    public static ExecutorCapacity Of(int maxRunning, bool isConfigured, int? reserved, OpenFiles? files = null)
+    {
+        // One slot always remains, so that a node at its file limit fails attempts visibly rather than never trying.
+        var limit = files is { } f ? (int)Math.Clamp((f.Limit - f.Open - ReservedFiles) / FilesPerAttempt, 1, maxRunning) : maxRunning;
+        var reserve = reserved is { } count ? (int)((long)count * limit / maxRunning) : limit / 5;
+        return new ExecutorCapacity(limit, Math.Min(reserve, limit - 1), isConfigured && reserved is null && limit == maxRunning)
+        {
+            OpenFileLimit = limit < maxRunning ? files?.Limit : null,
+        };
+    }
+
+    /// <summary>Slots that a job must leave free when it already holds <paramref name="held"/>. Half the reserve is for first attempts only.</summary>
+    public int ReserveForJob(int held) => held == 0 ? 0 : Math.Min(Reserve, (Reserve / 2) + held);
+
+    /// <summary>The same for a host, added to the job's part. A few requests are exempt, so that a burst of commands cannot lock a host out.</summary>
+    public int ReserveForHost(int held) => held < Reserve / 10 ? 0 : ReserveForJob(held);
+}
+
+/// <summary>The open file limit of a process, and how many descriptors count against it.</summary>
+public readonly record struct OpenFiles(long Limit, long Open);

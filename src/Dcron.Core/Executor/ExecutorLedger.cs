@@ -1,0 +1,248 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Executor;
+
+/// <summary>
+/// What one executor process holds: attempts armed, running, and ended but not acknowledged. Not thread-safe, and free of clocks and
+/// I/O: the actor around it brings the time. An attempt is forgotten only when the scheduler and the history both have it.
+/// </summary>
+public sealed class ExecutorLedger
+{
+    private readonly LedgerItems items = new();
+    // Most of what is armed starts on the same whole seconds: a queue of instants, and for each its attempts in the order of their arming.
+    private readonly PriorityQueue<DateTimeOffset, DateTimeOffset> instants = new();
+    private readonly Dictionary<DateTimeOffset, Queue<LedgerItem>> byStart = [];
+
+    // In the order of their ends. What the scheduler has acknowledged is taken out when the rest is asked for.
+    private readonly List<LedgerItem> ended = [];
+    private readonly OverlapLines lines;
+    private readonly ExecutorSlots slots = new();
+    private int unacknowledged;
+    private Queue<LedgerItem>? spare;
+
+    public ExecutorLedger() => lines = new OverlapLines(items, Enqueue);
+
+    /// <summary>The highest term heard of; orders of a lower one are refused.</summary>
+    public long Term { get; private set; }
+
+    public int Armed { get; private set; }
+
+    public int Running { get; private set; }
+
+    /// <summary>Unlimited until it is set. Lowering it ends nothing that runs.</summary>
+    public ExecutorCapacity Capacity { get => slots.Capacity; set => slots.Capacity = value; }
+
+    /// <summary>No-ops and adopted attempts hold no slot.</summary>
+    public int SlotsInUse => slots.InUse;
+
+    /// <summary>How many due attempts <see cref="TakeNext"/> has found no slot for.</summary>
+    public int AwaitingSlot => slots.Waiting;
+
+    /// <summary>Armed attempts whose time came between two instants, and which by the second are too late for their job.</summary>
+    public IReadOnlyList<ArmedAttempt> Missed(DateTimeOffset after, DateTimeOffset now) =>
+        [.. items.All.Where(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt > after && e.Attempt.StartBy < now).Select(e => e.Attempt)];
+
+    /// <summary>How many armed attempts are past their time and wait for another one of their job to end.</summary>
+    public int Held => lines.Held;
+
+    /// <summary>False: an old scheduler speaks; do nothing of what it says.</summary>
+    public bool Accept(long term)
+    {
+        if (term < Term) return false;
+        Term = term;
+        return true;
+    }
+
+    /// <summary>Holds an attempt until its time. An attempt that is known already, in whatever phase, is not taken again.</summary>
+    public bool Arm(ArmedAttempt attempt)
+    {
+        if (items.Find(attempt.Id) is not null) return false;
+        var item = new LedgerItem(attempt);
+        items.Add(item);
+        lines.Add(item);
+        if (attempt.Overlap == OverlapPolicy.Allow) Enqueue(item);
+        Armed++;
+        return true;
+    }
+
+    /// <summary>Takes over what an earlier process of this node had started: it counts as running until it is finished.</summary>
+    public void Adopt(ArmedAttempt attempt, DateTimeOffset startedAt)
+    {
+        var item = new LedgerItem(attempt) { Phase = LedgerPhase.Running, StartedAt = startedAt };
+        items.Add(item);
+        lines.Add(item);
+        Running++;
+    }
+
+    /// <summary>Gives up an attempt that has not started; what is not known here has not started here.</summary>
+    public Report Disarm(AttemptId id, long revocation)
+    {
+        if (items.Find(id) is { } given)
+        {
+            if (given.Phase != LedgerPhase.Armed) return new Report.DisarmRefused(id);
+            slots.Release(given);
+            given.Phase = null;
+            Armed--;
+            Remove(given);
+        }
+
+        return new Report.Disarmed(id, revocation);
+    }
+
+    /// <summary>When <see cref="TakeNext"/> is to be called again; null: not before something is armed or ends.</summary>
+    public DateTimeOffset? NextStart => Instants.Earliest(NextDue, slots.Next);
+
+    private DateTimeOffset? NextDue
+    {
+        get
+        {
+            while (instants.TryPeek(out var instant, out _))
+            {
+                var queue = byStart[instant];
+                while (queue.TryPeek(out var item) && item.Phase != LedgerPhase.Armed) queue.Dequeue();
+                if (queue.Count > 0) return instant;
+                byStart.Remove(instants.Dequeue(), out spare);
+            }
+
+            return null;
+        }
+    }
+
+    /// <summary>When <see cref="Decide"/> has something to decide; null: not before something else happens.</summary>
+    public DateTimeOffset? NextDecision => lines.Next;
+
+    /// <summary>
+    /// Takes the overlap decision for every attempt whose time has come, and for those that wait and may have their turn. What may start
+    /// is then given out by <see cref="TakeNext"/>; what is returned is to be ended, whether it runs or is armed.
+    /// </summary>
+    public IReadOnlyList<OverlapEnd> Decide(DateTimeOffset now) => lines.Decide(now);
+
+    /// <summary>How many armed attempts are past their time: they wait for a warrant, for room or for their turn.</summary>
+    public int Waiting(DateTimeOffset now) =>
+        NextDue <= now || Held > 0 ? items.All.Count(e => e.Phase == LedgerPhase.Armed && e.Attempt.StartAt <= now) : AwaitingSlot;
+
+    /// <summary>The next attempt whose time has come and that gets a slot, now running; null: none. Call <see cref="TakeSkipped"/> afterwards.</summary>
+    public DueStart? TakeNext(DateTimeOffset now)
+    {
+        while (NextDue is { } next && next <= now)
+        {
+            var item = byStart[next].Dequeue();
+            if (slots.Request(item)) return Start(item, now);
+        }
+
+        return slots.Take(now) is { } waited ? Start(waited, now) : null;
+    }
+
+    /// <summary>Applies the misfire policy to jobs that are blocked. Call <see cref="TakeSkipped"/> afterwards.</summary>
+    public void TrimBacklogs(DateTimeOffset now) => slots.TrimBacklogs(now);
+
+    /// <summary>Attempts that have left the queue for slots without starting. They stay armed until the caller finishes them.</summary>
+    public IReadOnlyList<SkippedAttempt> TakeSkipped() => slots.TakeSkipped();
+
+    /// <summary>Why the job's due attempts get no slot; null: none of them waits for one.</summary>
+    public string? WaitReason(JobId job, string node) => slots.WaitReason(job, node);
+
+    private DueStart Start(LedgerItem item, DateTimeOffset now)
+    {
+        item.Phase = LedgerPhase.Running;
+        item.StartedAt = now;
+        Armed--;
+        Running++;
+        return new DueStart(item.Attempt, now);
+    }
+
+    /// <summary>When a running attempt was started.</summary>
+    public DateTimeOffset StartedAt(AttemptId id) => Known(id).StartedAt!.Value;
+
+    /// <summary>An attempt has ended, having run or not.</summary>
+    public void Finish(AttemptId id, AttemptResult result)
+    {
+        var item = Known(id);
+        if (item.Phase == LedgerPhase.Running) Running--;
+        else if (item.Phase == LedgerPhase.Armed) Armed--;
+        else throw new InvalidOperationException($"Attempt {id} has ended already.");
+        slots.Release(item);
+        item.Phase = LedgerPhase.Finished;
+        item.Result = result;
+        ended.Add(item);
+        unacknowledged++;
+        lines.Changed(item);
+    }
+
+    /// <summary>The attempt if it is armed and has not started; null otherwise.</summary>
+    public ArmedAttempt? FindArmed(AttemptId id) => items.Find(id) is { Phase: LedgerPhase.Armed } item ? item.Attempt : null;
+
+    public bool IsRunning(AttemptId id) => items.Find(id) is { Phase: LedgerPhase.Running };
+
+    /// <summary>True: with this both have it, and it is forgotten here.</summary>
+    public bool AcknowledgedByScheduler(AttemptId id) =>
+        items.Find(id) is { Phase: LedgerPhase.Finished } item && Settle(item, scheduler: true, history: false);
+
+    /// <inheritdoc cref="AcknowledgedByScheduler"/>
+    public bool AcknowledgedByHistory(AttemptId id) =>
+        items.Find(id) is { Phase: LedgerPhase.Finished } item && Settle(item, scheduler: false, history: true);
+
+    /// <summary>Attempts that ended before an instant and that the scheduler has not acknowledged, to be reported again.</summary>
+    public IReadOnlyList<Report.Finished> Unacknowledged(DateTimeOffset endedBefore)
+    {
+        ended.RemoveAll(item => item.SchedulerHasIt);
+        return [.. ended.Where(item => item.Result!.FinishedAt < endedBefore).Select(item => new Report.Finished(item.Attempt.Id, item.Result!))];
+    }
+
+    /// <summary>Nothing runs, and nothing that ended is still to be acknowledged by anyone.</summary>
+    public bool IsQuiet => Running == 0 && items.Count == Armed;
+
+    public IEnumerable<LedgerEntry> Entries() => items.All.Select(e => new LedgerEntry(e.Attempt.Id, e.Phase!.Value, e.StartedAt));
+
+    /// <summary>What has not ended here: what runs first, then the rest in the order of its time.</summary>
+    /// <param name="job">Null: of all jobs.</param>
+    public IEnumerable<AttemptView> Unfinished(DateTimeOffset now, JobId? job = null) => (job is { } one ? items.Of(one) : items.All)
+        .Where(e => e.Phase is LedgerPhase.Running or LedgerPhase.Armed)
+        .Select(e => new AttemptView(e.Attempt.Id, StateOf(e, now), e.Attempt.StartAt, e.StartedAt, Result: null))
+        .OrderBy(a => a.StartedAt is null).ThenBy(a => a.Since);
+
+    private static AttemptState StateOf(LedgerItem item, DateTimeOffset now) =>
+        item.Phase == LedgerPhase.Running ? AttemptState.Running : item.Attempt.StartAt <= now ? AttemptState.Queued : AttemptState.Armed;
+
+    private void Enqueue(LedgerItem item)
+    {
+        var startAt = item.Attempt.StartAt;
+        if (!byStart.TryGetValue(startAt, out var queue))
+        {
+            byStart[startAt] = queue = spare ?? new Queue<LedgerItem>();
+            spare = null;
+            instants.Enqueue(startAt, startAt);
+        }
+
+        queue.Enqueue(item);
+    }
+
+    private bool Settle(LedgerItem item, bool scheduler, bool history)
+    {
+        if (scheduler && !item.SchedulerHasIt && --unacknowledged == 0) ended.Clear();
+        item.SchedulerHasIt |= scheduler;
+        item.HistoryHasIt |= history;
+        if (scheduler) lines.Changed(item);
+        if (item is not { SchedulerHasIt: true, HistoryHasIt: true }) return false;
+        Remove(item);
+        // The item is old by now, and until the collector looks at old objects it would keep the young result alive.
+        item.Result = null;
+        return true;
+    }
+
+    private void Remove(LedgerItem item)
+    {
+        lines.Changed(item);
+        items.Remove(item);
+    }
+
+    private LedgerItem Known(AttemptId id) => items.Find(id) ?? throw new KeyNotFoundException($"Attempt {id} is not in the ledger.");
+}
+
+/// <summary>An attempt that starts now.</summary>
+public readonly record struct DueStart(ArmedAttempt Attempt, DateTimeOffset At);
+
+/// <summary>An attempt that the overlap policy of its job ends: one that may not start, or one that has to make room.</summary>
+public readonly record struct OverlapEnd(ArmedAttempt Attempt, Outcome Outcome, string Reason);

@@ -1,0 +1,217 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Executor;
+
+/// <summary>
+/// The slots of one executor, and the due attempts that wait for one. A free slot goes to the attempt that must leave the least free
+/// (<see cref="ExecutorCapacity"/>), then to the job that holds the fewest, then to the earliest. Waiting jobs are sorted within their host,
+/// and hosts by their first job, so that a start costs O(log n) even when thousands of jobs wait for one host.
+/// </summary>
+internal sealed class ExecutorSlots
+{
+    private readonly Dictionary<JobId, JobShare> jobs = [];
+    private readonly Dictionary<string, HostShare> hosts = new(StringComparer.Ordinal);
+    private readonly HostShare noHost = new(null);
+    private readonly SortedSet<HostShare> ready = new(Comparer<HostShare>.Create((a, b) => a.Rank.CompareTo(b.Rank)));
+    private readonly Queue<JobShare> paced = new();
+    private readonly List<SkippedAttempt> skipped = [];
+    private int holders;
+    private long sequence;
+
+    public ExecutorCapacity Capacity
+    {
+        get;
+        set
+        {
+            if (field == value) return;
+            field = value;
+            foreach (var host in ready.ToList()) Sort(host);
+        }
+    } = ExecutorCapacity.Unlimited;
+
+    public int InUse { get; private set; }
+
+    public int Waiting { get; private set; }
+
+    /// <summary>When <see cref="Take"/> may have something; null: not before a slot is released.</summary>
+    public DateTimeOffset? Next =>
+        ready.Min is { } host && Admits(host.Rank.Reserve) ? DateTimeOffset.MinValue : paced.TryPeek(out var job) ? job.PacedUntil : null;
+
+    /// <summary>An attempt is due. True: it starts now. False: it waits until <see cref="Take"/> returns it.</summary>
+    public bool Request(LedgerItem item)
+    {
+        var name = item.Attempt.Id.Execution.Job;
+        // A no-op holds no slot, so it takes nothing from those who wait. This is the hot path, and allocates nothing.
+        if (item.Attempt.Work is NoopWork && InUse < Capacity.Limit && (Waiting == 0 || !jobs.ContainsKey(name))) return true;
+
+        if (!jobs.TryGetValue(name, out var job)) jobs[name] = job = new JobShare(name);
+        var host = item.Host = HostOf(item.Attempt.Work);
+        host.Attempts++;
+        if (Waiting == 0 && Admits(ReserveOf(job, host)))
+        {
+            Grant(item, job);
+            return true;
+        }
+
+        if (job.Backlog is not { Count: > 0 }) job.Sequence = ++sequence;
+        (job.Backlog ??= new Backlog()).Add(item);
+        item.AwaitsSlot = true;
+        Waiting++;
+        Sort(job);
+        return false;
+    }
+
+    /// <summary>The waiting attempt that starts now; null: none may.</summary>
+    public LedgerItem? Take(DateTimeOffset now)
+    {
+        // The second condition is a clock that was set back.
+        while (paced.TryPeek(out var next) && (next.PacedUntil <= now || next.PacedUntil > now + Backlog.StartInterval))
+        {
+            paced.Dequeue().PacedUntil = null;
+            Sort(next);
+        }
+
+        while (ready.Min is { } host && Admits(host.Rank.Reserve))
+        {
+            var job = host.Jobs.Min!;
+            if (job.Backlog!.Misfires(now, jobIsRunning: job.Held > 0) is not { } misfires) return StartFirst(job, now);
+            Skip(misfires, now);
+        }
+
+        return null;
+    }
+
+    /// <summary>An attempt has ended or was disarmed: it gives up its slot or its place in the queue, if it has either.</summary>
+    public void Release(LedgerItem item)
+    {
+        if (item.Host is not { } host) return;
+        var job = jobs[item.Attempt.Id.Execution.Job];
+        if (item.AwaitsSlot)
+        {
+            job.Backlog!.Remove(item);
+            Waiting--;
+        }
+        else
+        {
+            InUse--;
+            host.Held--;
+            if (--job.Held == 0) holders--;
+        }
+
+        (item.Host, item.AwaitsSlot) = (null, false);
+        if (--host.Attempts == 0 && host.Name is { } name) hosts.Remove(name);
+        Sort(job);
+        Sort(host);
+    }
+
+    /// <summary>Keeps the backlog of each blocked job within its bounds.</summary>
+    public void TrimBacklogs(DateTimeOffset now)
+    {
+        foreach (var job in jobs.Values.Where(job => job.Backlog is { Count: > 1 }).ToList()) Skip(job.Backlog!.Overflow(now), now);
+    }
+
+    public IReadOnlyList<SkippedAttempt> TakeSkipped()
+    {
+        if (skipped.Count == 0) return [];
+        List<SkippedAttempt> taken = [.. skipped];
+        skipped.Clear();
+        return taken;
+    }
+
+    /// <summary>Null: no attempt of the job waits for a slot.</summary>
+    public string? WaitReason(JobId name, string node)
+    {
+        if (jobs.GetValueOrDefault(name) is not { Backlog.Count: > 0 } job) return null;
+        if (job.PacedUntil is not null) return $"waiting on {node} while the job's backlog starts gradually";
+        var host = job.Backlog.First.Host!;
+        if (Admits(ReserveOf(job, host))) return null;
+        var share = InUse >= Capacity.Limit ? ""
+            : ReserveOf(host) > 0 && host.Held > job.Held ? $"; requests to {host.Name} hold {host.Held}, and the rest is reserved for other work"
+            : $"; this job holds {job.Held}, and the rest is reserved for other jobs";
+        var files = Capacity.OpenFileLimit is { } limit ? $"; the open file limit of {limit} (LimitNOFILE, ulimit -n) allows no more slots" : "";
+        return $"waiting for a free slot on {node}, {InUse} of {Capacity.Limit} in use{share}{files}";
+    }
+
+    private void Skip(List<(LedgerItem Item, string Why)> attempts, DateTimeOffset now)
+    {
+        foreach (var (item, why) in attempts)
+        {
+            Release(item);
+            var waited = TimeSpan.FromSeconds(Math.Max(0, (long)(now - item.Attempt.ToStartAt).TotalSeconds));
+            skipped.Add(new SkippedAttempt(item.Attempt, $"misfire: it waited {DurationText.Format(waited)} for a free slot; {why}"));
+        }
+    }
+
+    private LedgerItem StartFirst(JobShare job, DateTimeOffset now)
+    {
+        if (job.Backlog!.TakeFirst(now, out var item))
+        {
+            job.PacedUntil = now + Backlog.StartInterval;
+            paced.Enqueue(job);
+        }
+
+        item.AwaitsSlot = false;
+        Waiting--;
+        Grant(item, job);
+        return item;
+    }
+
+    private void Grant(LedgerItem item, JobShare job)
+    {
+        var host = item.Host!;
+        InUse++;
+        host.Held++;
+        if (job.Held++ == 0) holders++;
+        Sort(job);
+        Sort(host);
+        if (item.Attempt.Work is NoopWork) Release(item);
+    }
+
+    private bool Admits(int reserve) => Capacity.Limit - InUse > (holders <= 1 && Capacity.SoleJobMayUseAll ? 0 : reserve);
+
+    private int ReserveOf(JobShare job, HostShare host) => Capacity.ReserveForJob(job.Held) + ReserveOf(host);
+
+    private int ReserveOf(HostShare host) => host == noHost ? 0 : Capacity.ReserveForHost(host.Held);
+
+    private HostShare HostOf(WorkSpec work)
+    {
+        // The authority has no user name or password, so it may be shown.
+        if (work is not HttpWork http || !Uri.TryCreate(http.Url, UriKind.Absolute, out var url)) return noHost;
+        var name = url.Authority;
+        return hosts.TryGetValue(name, out var host) ? host : hosts[name] = new HostShare(name);
+    }
+
+    // A sorted set finds an element by its rank, so a rank changes only while the element is outside.
+    private void Sort(JobShare job)
+    {
+        var before = job.SortedIn;
+        before?.Jobs.Remove(job);
+        job.SortedIn = job is { Backlog.Count: > 0, PacedUntil: null } ? job.Backlog.First.Host : null;
+        if (job.SortedIn is { } host)
+        {
+            job.Rank = (job.Held, job.Backlog!.First.Attempt.StartAt, job.Sequence);
+            host.Jobs.Add(job);
+            Sort(host);
+        }
+        else if (job is { Held: 0, PacedUntil: null })
+        {
+            jobs.Remove(job.Name);
+        }
+
+        if (before is not null && before != job.SortedIn) Sort(before);
+    }
+
+    private void Sort(HostShare host)
+    {
+        if (host.IsSorted) ready.Remove(host);
+        host.IsSorted = host.Jobs.Count > 0;
+        if (host.Jobs.Min is not { } first) return;
+        host.Rank = (ReserveOf(first, host), first.Rank, ++sequence);
+        ready.Add(host);
+    }
+}
+
+/// <summary>An attempt that waited too long for a slot, and is to end as skipped.</summary>
+public readonly record struct SkippedAttempt(ArmedAttempt Attempt, string Reason);

@@ -1,0 +1,71 @@
+using System.Runtime.InteropServices;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Executor;
+
+/// <summary>
+/// The attempts of a ledger, those of each job chained in the order of their arming. What is looked for is nearly always the first of its
+/// job, or later than all: so it is found without a table of all attempts, in which each look would miss the processor's cache.
+/// </summary>
+internal sealed class LedgerItems
+{
+    private readonly Dictionary<JobId, (LedgerItem First, LedgerItem Last, long LatestDue)> chains = [];
+
+    public int Count { get; private set; }
+
+    public IEnumerable<LedgerItem> All
+    {
+        get
+        {
+            foreach (var chain in chains.Values)
+                for (var item = chain.First; item is not null; item = item.Later) yield return item;
+        }
+    }
+
+    public IEnumerable<LedgerItem> Of(JobId job)
+    {
+        for (var item = chains.GetValueOrDefault(job).First; item is not null; item = item.Later) yield return item;
+    }
+
+    public LedgerItem? LastOf(JobId job) => chains.TryGetValue(job, out var chain) ? chain.Last : null;
+
+    public LedgerItem? Find(AttemptId id)
+    {
+        if (!chains.TryGetValue(id.Execution.Job, out var chain) || id.Execution.Due.UtcTicks > chain.LatestDue) return null;
+        // From both ends: while the history is away, all that it lacks stands before what runs.
+        for (var (early, late) = (chain.First, chain.Last); ; (early, late) = (early.Later!, late.Earlier!))
+        {
+            if (early.Attempt.Id == id) return early;
+            if (late.Attempt.Id == id) return late;
+            if (early == late || early.Later == late) return null;
+        }
+    }
+
+    public void Add(LedgerItem item)
+    {
+        var execution = item.Attempt.Id.Execution;
+        ref var chain = ref CollectionsMarshal.GetValueRefOrAddDefault(chains, execution.Job, out var exists);
+        if (exists) (item.Earlier, chain.Last.Later) = (chain.Last, item);
+        else chain.First = item;
+        (chain.Last, chain.LatestDue) = (item, Math.Max(chain.LatestDue, execution.Due.UtcTicks));
+        Count++;
+    }
+
+    public void Remove(LedgerItem item)
+    {
+        var (job, earlier, later) = (item.Attempt.Id.Execution.Job, item.Earlier, item.Later);
+        item.Earlier = item.Later = null;
+        Count--;
+        if (earlier is null && later is null)
+        {
+            chains.Remove(job);
+            return;
+        }
+
+        ref var chain = ref CollectionsMarshal.GetValueRefOrNullRef(chains, job);
+        if (earlier is null) chain.First = later!;
+        else earlier.Later = later;
+        if (later is null) chain.Last = earlier!;
+        else later.Earlier = earlier;
+    }
+}

@@ -1,0 +1,32 @@
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Executor;
+
+/// <summary>The slots that one job holds, and its attempts that wait for one.</summary>
+internal sealed class JobShare(JobId name)
+{
+    public JobId Name => name;
+    public int Held { get; set; }
+    public Backlog? Backlog { get; set; }
+    public DateTimeOffset? PacedUntil { get; set; }
+    public long Sequence { get; set; }
+    public HostShare? SortedIn { get; set; }
+    public (int Held, DateTimeOffset StartAt, long Sequence) Rank { get; set; }
+}
+
+/// <summary>The slots that requests to one host and port hold, and the jobs whose next attempt goes there.</summary>
+/// <param name="name">Null for all work that is not an HTTP request.</param>
+internal sealed class HostShare(string? name)
+{
+    private static readonly Comparer<JobShare> ByRank = Comparer<JobShare>.Create((a, b) => a.Rank.CompareTo(b.Rank));
+
+    public string? Name => name;
+    public int Held { get; set; }
+
+    /// <summary>Running and waiting.</summary>
+    public int Attempts { get; set; }
+
+    public SortedSet<JobShare> Jobs { get; } = new(ByRank);
+    public bool IsSorted { get; set; }
+    public (int Reserve, (int, DateTimeOffset, long) First, long Sequence) Rank { get; set; }
+}

@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.History;
+
+/// <summary>Counts executions into the steps of a <see cref="HistoryChart"/>. Stores give it what they have counted, or one execution after another.</summary>
+public sealed class ChartBuilder
+{
+    private readonly DateTimeOffset from;
+    private readonly TimeSpan step;
+    private readonly Counts[] steps;
+
+    /// <param name="from">Where the first step begins: a whole second.</param>
+    /// <param name="to">The last step is the one that ends then or later.</param>
+    /// <param name="step">In whole seconds.</param>
+    /// <exception cref="ArgumentException">There would be no step, or more than <see cref="HistoryChart.MaxSteps"/>.</exception>
+    public ChartBuilder(DateTimeOffset from, DateTimeOffset to, TimeSpan step)
+    {
+        if (step < TimeSpan.FromSeconds(1) || step.Ticks % TimeSpan.TicksPerSecond != 0) throw new ArgumentException($"A step of {step} is not one second or more, in whole seconds.", nameof(step));
+        var count = to > from ? (to - from - TimeSpan.FromTicks(1)).Ticks / step.Ticks + 1 : 0;
+        if (count is < 1 or > HistoryChart.MaxSteps) throw new ArgumentException($"From {from:u} to {to:u} there are {count} steps of {step}: expected 1 to {HistoryChart.MaxSteps}.", nameof(to));
+        (this.from, this.step) = (from, step);
+        steps = [.. Enumerable.Range(0, (int)count).Select(_ => new Counts())];
+    }
+
+    /// <summary>The end of the last step.</summary>
+    public DateTimeOffset End => from + (step * steps.Length);
+
+    /// <summary>Counts executions of one step, numbered from 0.</summary>
+    /// <param name="lateness">In milliseconds; null: they did not start, or were due in another time than that in which they ran.</param>
+    public void Add(int number, Outcome outcome, long? lateness, int count)
+    {
+        var to = steps[number];
+        to.Outcomes[outcome] = to.Outcomes.GetValueOrDefault(outcome) + count;
+        if (lateness is { } late) to.Lateness[Rounded(late)] = to.Lateness.GetValueOrDefault(Rounded(late)) + count;
+    }
+
+    /// <summary>Counts one execution. One that was not due within the steps is left out.</summary>
+    /// <param name="count">-1 takes back one that is counted before or afterwards.</param>
+    public void Add(RecordedExecution execution, int count = 1)
+    {
+        var due = execution.Id.Due;
+        if (due < from || due >= End) return;
+        var late = execution.Attempts[0].Trigger == Trigger.Backfill ? null : Lateness.Of(execution);
+        Add((int)((due - from).Ticks / step.Ticks), ExecutionViews.Decisive(execution).Result.Outcome, (long?)late?.TotalMilliseconds, count);
+    }
+
+    public HistoryChart Build() =>
+        new(step, [.. steps.Select((s, i) => new ChartStep(from + (step * i), Counted(s.Outcomes), Summary(Counted(s.Lateness))))]);
+
+    private static ImmutableSortedDictionary<T, int> Counted<T>(Dictionary<T, int> counts)
+        where T : notnull => counts.Where(count => count.Value > 0).ToImmutableSortedDictionary();
+
+    /// <summary>To three digits, so that few different ones are counted however late things were. A database does the same: see its query.</summary>
+    private static long Rounded(long milliseconds)
+    {
+        var unit = 1L;
+        while (unit < 10_000 && milliseconds >= 1_000 * unit) unit *= 10;
+        return milliseconds / unit * unit;
+    }
+
+    private static ChartLateness? Summary(ImmutableSortedDictionary<long, int> lateness)
+    {
+        if (lateness.Count == 0) return null;
+        var total = lateness.Values.Sum(count => (long)count);
+        return new ChartLateness(At((total + 1) / 2), At(((total * 99) + 99) / 100), TimeSpan.FromMilliseconds(lateness.Keys.Last()));
+
+        TimeSpan At(long rank)
+        {
+            foreach (var (milliseconds, count) in lateness)
+                if ((rank -= count) <= 0) return TimeSpan.FromMilliseconds(milliseconds);
+            throw new InvalidOperationException("The rank is beyond the last one.");
+        }
+    }
+
+    private sealed class Counts
+    {
+        public Dictionary<Outcome, int> Outcomes { get; } = [];
+
+        /// <summary>How many were this many milliseconds late.</summary>
+        public Dictionary<long, int> Lateness { get; } = [];
+    }
+}

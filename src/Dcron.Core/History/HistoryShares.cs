@@ -1,0 +1,65 @@
+namespace Dcron.Core.History;
+
+/// <summary>The size of one attempt or skip in the history.</summary>
+/// <param name="Due">Entries with the same due time stay or go together.</param>
+public readonly record struct HistoryEntry(long Due, bool IsRun, long RecordBytes, long OutputBytes);
+
+/// <summary>What stays of a job's history: its newest <paramref name="Records"/> entries, the newest <paramref name="Outputs"/> of them with output.</summary>
+public readonly record struct HistoryCut(int Records, int Outputs, long Bytes);
+
+/// <summary>
+/// Divides a size limit among the histories of jobs. All jobs get the same share, the largest that fits, so a job that is below it loses nothing.
+/// A job above it loses old output first, then old records, but not its last run.
+/// </summary>
+public static class HistoryShares
+{
+    /// <param name="jobs">The entries of each job, newest first.</param>
+    /// <returns>For each job what stays. Together that never exceeds the limit.</returns>
+    public static HistoryCut[] Plan(IReadOnlyList<IReadOnlyList<HistoryEntry>> jobs, long limit)
+    {
+        var (fits, tooLarge) = (0L, limit + 1);
+        while (tooLarge - fits > 1)
+        {
+            var share = fits + ((tooLarge - fits) / 2);
+            if (jobs.Sum(job => CutOf(job, share).Bytes) <= limit) fits = share;
+            else tooLarge = share;
+        }
+
+        var cuts = jobs.Select(job => CutOf(job, fits)).ToArray();
+
+        // The limit protects the store, so it also holds when the last runs alone exceed it.
+        var excess = cuts.Sum(cut => cut.Bytes) - limit;
+        foreach (var i in Enumerable.Range(0, cuts.Length).OrderByDescending(i => cuts[i].Bytes).ThenBy(i => jobs[i] is [var last, ..] ? last.Due : 0))
+        {
+            if (excess <= 0) break;
+            excess -= cuts[i].Bytes;
+            cuts[i] = default;
+        }
+
+        return cuts;
+    }
+
+    private static HistoryCut CutOf(IReadOnlyList<HistoryEntry> job, long share)
+    {
+        var (recordBytes, lastRun) = (0L, 0);
+        for (var i = job.Count - 1; i >= 0; i--)
+        {
+            recordBytes += job[i].RecordBytes;
+            if (job[i].IsRun) lastRun = i;
+        }
+
+        // Half of the share is reserved for output: otherwise a job with very many runs would not even keep its latest.
+        var (outputs, room) = (0, Math.Max(share - recordBytes, share / 2));
+        while (outputs < job.Count && (room -= job[outputs].OutputBytes) >= 0) outputs++;
+
+        var (records, bytes) = (0, 0L);
+        for (; records < job.Count; records++)
+        {
+            var size = job[records].RecordBytes + (records < outputs ? job[records].OutputBytes : 0);
+            if (records > lastRun && job[records].Due != job[records - 1].Due && bytes + size > share) break;
+            bytes += size;
+        }
+
+        return new HistoryCut(records, Math.Min(outputs, records), bytes);
+    }
+}

@@ -1,0 +1,40 @@
+using System.Collections.Frozen;
+
+namespace Dcron.Core.Identity;
+
+/// <summary>What a route, a command or a method of the client asks of its caller. <see cref="Rights.Table"/> says who has it.</summary>
+public enum Right
+{
+    See = 1,
+    OwnTokens = 2,
+    SeeAll = 3,
+    Operate = 4,
+    SeeValues = 5,
+    Edit = 6,
+    EditAll = 7,
+    Administer = 8,
+}
+
+/// <param name="From">The least role that has the right.</param>
+/// <param name="WholeCluster">It is about all jobs, so nobody has it who is limited to labels.</param>
+/// <param name="What">Goes on after "may".</param>
+public sealed record RightRule(Role From, bool WholeCluster, string What)
+{
+    public string Least => From.Word() + (WholeCluster ? ", not limited to labels" : "");
+}
+
+/// <summary>Who may do what. Nothing else in Dcron says what a role means.</summary>
+public static class Rights
+{
+    public static readonly FrozenDictionary<Right, RightRule> Table = new Dictionary<Right, RightRule>
+    {
+        [Right.See] = new(Role.Viewer, WholeCluster: false, "see jobs, runs, output, events, calendars and nodes"),
+        [Right.OwnTokens] = new(Role.Viewer, WholeCluster: false, "make, list and revoke tokens of their own"),
+        [Right.SeeAll] = new(Role.Viewer, WholeCluster: true, "see what is measured of all jobs"),
+        [Right.Operate] = new(Role.Operator, WholeCluster: false, "run, pause, resume, kill or backfill jobs"),
+        [Right.SeeValues] = new(Role.Editor, WholeCluster: false, "see the values of environment, stdin, headers and bodies"),
+        [Right.Edit] = new(Role.Editor, WholeCluster: false, "put or delete jobs, delete their history, or run them with other arguments or environment"),
+        [Right.EditAll] = new(Role.Editor, WholeCluster: true, "change calendars or pause all jobs"),
+        [Right.Administer] = new(Role.Administrator, WholeCluster: true, "manage nodes and the tokens of others, or read log and audit"),
+    }.ToFrozenDictionary();
+}

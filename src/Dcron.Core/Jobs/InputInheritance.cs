@@ -1,0 +1,76 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Jobs;
+
+/// <summary>
+/// How reruns and dependent jobs get the values of an earlier run. A value that cannot be inherited blocks the run: falling back to the
+/// default could turn a dry run into a real one.
+/// </summary>
+public static class InputInheritance
+{
+    // A job's state holds the inputs of up to 150 pending due times, and must fit into one message.
+    private const int MaxTotalLength = 2000;
+    private const int ShortValue = 100;
+
+    /// <summary>Adds the values of the <paramref name="replaced"/> run that the request does not set.</summary>
+    /// <param name="replaced">As the caller sees them, so possibly masked; null: the run is not recorded.</param>
+    public static (RunOverrides Values, string? Refusal) ForRerun(JobDefinition job, RunOverrides? replaced, RunOverrides requested)
+    {
+        var declared = job.Inputs.Select(input => input.Variable).ToList();
+        if (replaced is null || replaced == RunOverrides.Omitted)
+        {
+            var unknown = declared.Where(variable => !requested.Environment.ContainsKey(variable)).ToList();
+            return (requested, unknown.Count == 0 ? null : $"the values of the replaced run are not recorded; give {Names(unknown)} explicitly");
+        }
+
+        if (replaced.WhyNot(job.Work) is not null) return (requested, null);
+        var inherited = replaced.Environment
+            .Where(one => !requested.Environment.ContainsKey(one.Key) && (!JobInput.IsVariable(one.Key) || declared.Contains(one.Key))).ToList();
+        var masked = inherited.Where(one => one.Value == SecretNames.Mask).Select(one => one.Key).ToList();
+        return masked.Count > 0
+            ? (requested, $"the replaced run had masked values, which a rerun cannot inherit; give {Names(masked)} again")
+            : (new RunOverrides(requested.Environment.SetItems(inherited), requested.Arguments.IsEmpty ? replaced.Arguments : requested.Arguments), null);
+    }
+
+    /// <summary>The upstream inputs that the job declares; null: none.</summary>
+    public static RunOverrides? Declared(JobDefinition job, RunOverrides? upstream)
+    {
+        if (upstream is null) return null;
+        var values = upstream.Environment.RemoveRange(upstream.Environment.Keys.Except(job.Inputs.Select(input => input.Variable), StringComparer.Ordinal));
+        return values.IsEmpty ? null : (upstream with { Environment = values }).WithSecretsOf(job);
+    }
+
+    /// <summary>Why a dependent job cannot run with these <see cref="Declared"/> inputs; null: it can.</summary>
+    internal static string? WhyNot(JobDefinition job, RunOverrides? inherited)
+    {
+        if (inherited is null) return null;
+        var masked = inherited.Environment.Where(one => one.Value == SecretNames.Mask).Select(one => one.Key).ToList();
+        return masked.Count > 0
+            ? $"{Names(masked)} cannot be passed on (secret, too long, or from a deleted job)"
+            : InputRules.WhyNot(job.Inputs, inherited.Environment);
+    }
+
+    /// <summary>
+    /// The inputs that travel down a chain; the later value wins. Secrets travel by name only, because a dependent job may be another team's.
+    /// Null: none.
+    /// </summary>
+    internal static RunOverrides? Merge(RunOverrides? earlier, RunOverrides? later)
+    {
+        if (later?.OnlyInputs().Masked() is not { IsEmpty: false } added) return earlier;
+        var all = earlier is null ? added : earlier with { Environment = earlier.Environment.SetItems(added.Environment) };
+        return all.Environment.Values.Sum(value => value.Length) <= MaxTotalLength ? all : Mask(all, value => value.Length > ShortValue);
+    }
+
+    internal static RunOverrides? NamesOnly(RunOverrides? inputs) => inputs is null ? null : Mask(inputs, _ => true);
+
+    private static RunOverrides Mask(RunOverrides inputs, Func<string, bool> hides) => inputs with
+    {
+        Environment = inputs.Environment.SetItems(
+            inputs.Environment.Where(one => hides(one.Value)).Select(one => KeyValuePair.Create(one.Key, SecretNames.Mask))),
+    };
+
+    private static string Names(List<string> variables) =>
+        string.Join(", ", variables.Select(name => JobInput.IsVariable(name) ? $"input '{JobInput.NameOf(name)}'" : $"variable {name}"));
+}

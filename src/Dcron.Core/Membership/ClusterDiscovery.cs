@@ -1,0 +1,87 @@
+using System.Collections.Immutable;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Membership;
+
+/// <summary>How a scheduler node that is in no cluster finds one, and when it may begin one: where nobody lives who belongs to it.</summary>
+/// <param name="seeds">Addresses where a cluster may live that keeps no list yet.</param>
+/// <param name="mayPause">A node that is silent for no longer than this lives.</param>
+internal sealed class ClusterDiscovery(ListedNode self, string clusterName, ImmutableArray<string> seeds, TimeSpan mayPause)
+{
+    /// <summary>A node whose beat has not moved for so long is not there.</summary>
+    private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(10);
+
+    /// <summary>The same where a new process has the place of each.</summary>
+    private static readonly TimeSpan QuietInPlace = TimeSpan.FromSeconds(3);
+
+    /// <summary>A cluster that keeps no list may live at the seeds, and takes a while to let somebody in.</summary>
+    private static readonly TimeSpan AskSeedsFor = TimeSpan.FromSeconds(20);
+
+    private static readonly TimeSpan JoinAgain = TimeSpan.FromSeconds(5);
+
+    /// <summary>The same where one has shown itself that was not asked.</summary>
+    private static readonly TimeSpan JoinOthers = TimeSpan.FromSeconds(1);
+
+    private ImmutableArray<string> asked = [];
+    private TimeSpan? since;
+    private long? listed;
+    private TimeSpan? joinedAt;
+
+    public SearchStep? Next(MemberList? list, MembershipObservation look, HeartbeatMonitor beats, RevokedNodes revoked, TimeSpan now)
+    {
+        // Whoever has just written a list is about to show that it lives.
+        if (since is null || list?.Number != listed) (since, listed) = (look.StartedAt, list?.Number);
+        if (list is { Members.IsEmpty: false } && list.Name != clusterName) return new SearchStep.GiveUp(MemberList.OfAnother(list.Name, clusterName));
+        var lately = now - MembershipCoordinator.LookCounts - look.Took;
+        // A revoked node of release 0.2.0 does not stop by itself. It can be neither joined nor waited for.
+        var members = beats.All.Where(b => b.Belongs && b.Node.Process != self.Process && !revoked.Names.Contains(b.Node.Name)).ToList();
+        var living = members.FindAll(b => beats.MovedAt(b.Node.Process) > lately);
+        // One that was taken out lives until it has read that.
+        living.RemoveAll(b => list?.TakingOut(b.Node.Process) is not null);
+        if (living.Find(b => b.Node.Address == self.Address) is { } twin)
+            return new SearchStep.GiveUp(
+                $"node {twin.Node.Name} is a member of this cluster already and has the same address, {self.Address}. Set "
+                + "akka.remote.dot-netty.tcp.hostname to an address by which the others reach this machine");
+        // One that lives but does not reach the store could let nobody in who may go on, nor go on itself.
+        if (living.Count > 0) return Join([.. living.Select(b => b.Node.Address)], now);
+
+        var quiet = look.StartedAt - QuietSince(members, beats, since.Value);
+        if (list?.MayHaveGoneBack ?? !look.StoreIsNew)
+        {
+            var others = seeds.Remove(self.Address);
+            var patience = mayPause > AskSeedsFor ? mayPause : AskSeedsFor;
+            if (quiet < (others.All(a => IsTaken(a, default, beats)) ? QuietInPlace : patience)) return others.IsEmpty ? null : Join(others, now);
+            if (list is null) return new SearchStep.Found("no other scheduler node answered", AllAreDead: false);
+        }
+
+        if (list is null || list.Members.IsEmpty) return new SearchStep.Found(list is null ? "the store is new" : "all had left", AllAreDead: true);
+        var areDead = list.Members.All(m => IsTaken(m.Address, m.Process, beats));
+        return quiet >= (areDead ? QuietInPlace : Quiet) ? new SearchStep.Found("none of its scheduler nodes was left", areDead) : null;
+    }
+
+    // The last sign of life of anybody who belongs.
+    private static TimeSpan QuietSince(List<ListBeat> members, HeartbeatMonitor beats, TimeSpan since) =>
+        members.Select(b => beats.MovedAt(b.Node.Process) ?? since).Append(since).Max();
+
+    // Whoever had that port has given it back: another process looks for a cluster there.
+    private bool IsTaken(string address, Incarnation by, HeartbeatMonitor beats) =>
+        address == self.Address
+        || beats.All.Any(b => !b.Belongs && b.Node.Address == address && b.Node.Process != by && beats.MovedAt(b.Node.Process) is not null);
+
+    private SearchStep.Join? Join(ImmutableArray<string> addresses, TimeSpan now)
+    {
+        if (now - joinedAt < (addresses.All(asked.Contains) ? JoinAgain : JoinOthers)) return null;
+        (joinedAt, asked) = (now, addresses);
+        return new SearchStep.Join(addresses);
+    }
+}
+
+internal abstract record SearchStep
+{
+    public sealed record Join(ImmutableArray<string> Addresses) : SearchStep;
+
+    /// <param name="AllAreDead">Of the scheduler nodes that there were, none can be alive.</param>
+    public sealed record Found(string Why, bool AllAreDead) : SearchStep;
+
+    public sealed record GiveUp(string Why) : SearchStep;
+}

@@ -1,0 +1,14 @@
+namespace Dcron.Core.Primitives;
+
+/// <summary>Shortens text for messages.</summary>
+public static class Excerpt
+{
+    /// <summary>User input, short enough to quote in an error.</summary>
+    public static string Of(string text) => Within(text, 80);
+
+    /// <summary>At most <paramref name="length"/> characters, including a trailing "...".</summary>
+    public static string Within(string text, int length) => text.Length > length ? text[..(length - 3)] + "..." : text;
+
+    /// <summary>The first characters and an ellipsis. Never splits a surrogate pair.</summary>
+    public static string Head(string text, int most) => text.Length <= most ? text : text[..(char.IsLowSurrogate(text[most]) ? most - 1 : most)] + "…";
+}

@@ -1,0 +1,79 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>The rules of a backfill: which due times it takes, and when each of them runs.</summary>
+public static class Backfills
+{
+    internal static bool IsUnderWay(JobState job) => job.Backfill is { EndedAt: null };
+
+    internal static Decision Begin(Decision decision, JobCommand.Backfill command)
+    {
+        var job = decision.Job;
+        if (job.Backfill?.Id == command.Id) return decision.Answer(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        if (job.Backfill is { EndedAt: null } running)
+        {
+            var which = $"a backfill from {Text(running.From)} to {Text(running.To)}";
+            var left = $"{running.Left.Length} of {running.Total} due times left";
+            return decision.Answer(new JobReply.Refused($"{which} is under way, with {left}; wait for it or cancel it"));
+        }
+
+        if (job.Revision != command.Revision) return decision.Answer(new JobReply.Refused("the job was changed meanwhile; ask again"));
+        if (command.Due.Length > Backfill.MaxDueTimes)
+        {
+            var reason = $"{command.Due.Length} due times are more than the {Backfill.MaxDueTimes} of one backfill; ask for a shorter time";
+            return decision.Answer(new JobReply.Refused(reason));
+        }
+
+        // A due time after the cursor is the schedule's, not yet missing.
+        bool IsMissing(DateTimeOffset due) => due <= job.Cursor && job.Open.All(o => o.Due != due || o.Trigger == Trigger.Manual);
+        var due = command.Due.Where(IsMissing).Distinct().Order().ToImmutableArray();
+        if (due.IsEmpty) return decision.Answer(new JobReply.Refused("no due time of that time is missing"));
+        var parallel = Math.Clamp(command.MaxParallel, 1, Backfill.ParallelLimit);
+        var backfill = new Backfill(command.Id, command.From, command.To, parallel, decision.Now, due.Length, due);
+        decision.Emit(new JobEvent.BackfillBegan(job.Name, decision.Now, backfill));
+        Planning.Plan(decision);
+        return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+    }
+
+    internal static Decision Cancel(Decision decision)
+    {
+        var job = decision.Job;
+        if (!IsUnderWay(job)) return decision.Answer(new JobReply.Refused("no backfill is under way"));
+        var change = job.Backfill!.Left.IsEmpty ? JobChange.None : JobChange.Updated;
+        if (change != JobChange.None) decision.Emit(new JobEvent.BackfillCancelled(job.Name, decision.Now));
+        return decision.Answer(new JobReply.Accepted(change, job.Revision, []));
+    }
+
+    /// <summary>Begins as many as may run beside those that are open. Where the job forbids overlap, a due time waits for its turn.</summary>
+    internal static void Plan(Decision decision)
+    {
+        while (decision.Job is var job && MayBegin(job, decision.Context))
+        {
+            var id = new ExecutionId(job.Name, job.Backfill!.Left[0], job.Backfill.Id);
+            if (OverlapRules.Choose(job, decision.Context, id, forced: false) is not { Count: > 0 } nodes) return;
+            if (decision.Context.Slots.IsLimited(job.Definition)) PendingPlacement.Plan(decision, id, Trigger.Backfill, decision.Now);
+            else decision.Emit(Planning.Planned(job, decision.Now, id, Trigger.Backfill, nodes, decision.Now));
+        }
+    }
+
+    /// <summary>Whether the next one only waits for a node.</summary>
+    internal static bool Waits(JobState job, PlanningContext context) => MayBegin(job, context);
+
+    private static bool MayBegin(JobState job, PlanningContext context) =>
+        job.Backfill is { Left.IsEmpty: false } backfill && job.Pause is null && backfill.Running < backfill.MaxParallel && IsItsTurn(job, context);
+
+    // What is armed for later does not keep it waiting: where executors decide, it goes in line with that.
+    private static bool IsItsTurn(JobState job, PlanningContext context)
+    {
+        if (job.Definition.Overlap == OverlapPolicy.Allow) return true;
+        foreach (var open in job.Open)
+            if (open.Due <= context.Now || !OverlapRules.AtExecutor(job.Definition)) return false;
+        return true;
+    }
+
+    private static string Text(DateTimeOffset at) => Instants.Text(at);
+}

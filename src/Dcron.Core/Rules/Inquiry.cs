@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>
+/// Whether a parent will yet say anything of a due time that a follower waits for. It goes from the parent to all that comes before it, each in
+/// its partition, and ends with the first that may yet speak: its word reaches the follower by itself. Where none is left, the follower waits in vain.
+/// </summary>
+/// <remarks>
+/// Whatever is asked has all that comes before it asked first. So a word that is on its way down the chain meanwhile is met further down, or has
+/// reached the follower.
+/// </remarks>
+public sealed record Inquiry
+{
+    public Inquiry(JobId follower, JobId parent, DateTimeOffset due, string suffix)
+    {
+        (Follower, Parent, Due, Suffix) = (follower, parent, due, suffix);
+        (Left, Seen) = ([(parent, false)], [parent]);
+    }
+
+    public JobId Follower { get; }
+
+    public JobId Parent { get; }
+
+    public DateTimeOffset Due { get; }
+
+    public string Suffix { get; }
+
+    private ImmutableStack<(JobId Job, bool ParentsAsked)> Left { get; init; }
+
+    private ImmutableHashSet<JobId> Seen { get; init; }
+
+    /// <summary>Who is to be asked next; null: nobody is left.</summary>
+    public JobId? Next => Left.IsEmpty ? null : Left.Peek().Job;
+
+    /// <summary>Why nothing comes; null: nobody has been asked yet.</summary>
+    public Cause? Cause { get; private init; }
+
+    /// <summary>The question after <see cref="Next"/> has been asked; null: that may yet speak.</summary>
+    /// <param name="job">Null: there is none of that name.</param>
+    public Inquiry? Ask(JobState? job, PlanningContext context)
+    {
+        var rest = Left.Pop(out var asked);
+        if (job is not null && (IsPending(job) || MayYetBegin(job, context))) return null;
+        if (job is { Deleted: false, Parents: { IsEmpty: false } parents } && !asked.ParentsAsked)
+        {
+            // The first that is silent of its own accord says why.
+            var further = parents.Where(parent => !Seen.Contains(parent)).ToList();
+            return this with { Left = further.Aggregate(rest.Push((asked.Job, true)), (stack, parent) => stack.Push((parent, false))), Seen = Seen.Union(further) };
+        }
+
+        return this with { Left = rest, Cause = Cause ?? WhySilent(asked.Job, job, context) };
+    }
+
+    // What is open, what waits, and what its followers are still owed.
+    private bool IsPending(JobState job) =>
+        job.Open.Any(open => open.Due == Due && (open.InPlaceOf ?? open.Id.Suffix ?? "") == Suffix)
+        || job.ParentOutbox.Undelivered.Any(end => end.Due == Due && end.Suffix == Suffix);
+
+    private bool MayYetBegin(JobState job, PlanningContext context)
+    {
+        if (job.Deleted || context.Fault is not null) return false;
+        if (!job.Parents.IsEmpty) return job.FollowerInbox.Find(Due, Suffix) is { Settled: false } join && (job.Pause is null || IsWantedAfterPause(job, join.ReadyAt, context));
+        if (Suffix.Length > 0) return job.Backfill is { } backfill && backfill.Id == Suffix && backfill.Left.Contains(Due);
+        if (Due > context.Now) return true;
+        return Due > job.Cursor && IsDue(job) && (job.Pause is null || IsWantedAfterPause(job, job.Definition.StartOf(Due), context));
+    }
+
+    private static bool IsWantedAfterPause(JobState job, DateTimeOffset since, PlanningContext context) =>
+        job.Definition.Misfire is { Policy: not CatchUp.Skip } misfire && since >= context.Now - misfire.Window;
+
+    private bool IsDue(JobState job) => job.Definition.NextDue(Due.AddTicks(-1)) == Due;
+
+    private Cause WhySilent(JobId name, JobState? job, PlanningContext context)
+    {
+        if (job is null or { Deleted: true }) return new Cause($"there is no job '{name}'");
+        if (context.Fault is not null) return new Cause($"'{name}' is quarantined");
+        if (Suffix.Length > 0) return new Cause($"'{name}' has no part in this run");
+        if (job.Parents.IsEmpty && !IsDue(job)) return new Cause($"'{name}' is not due then") { Expected = true };
+        return new Cause(job.Pause is null ? $"'{name}' did not run for this due time" : $"'{name}' is paused");
+    }
+}

@@ -1,0 +1,52 @@
+using System.Collections.Immutable;
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Rules;
+
+public static partial class JobDecisions
+{
+    private const string Recalendared = "a calendar of the job was changed";
+
+    /// <summary>
+    /// The calendars are others: where that changes what applies to the job, it is as if its schedule had been edited. Nothing is decided
+    /// where it does not.
+    /// </summary>
+    /// <param name="state">Under the calendars as they were.</param>
+    /// <param name="context">With the calendars as they are.</param>
+    public static Decision CalendarsChanged(JobState state, PlanningContext context)
+    {
+        var decision = new Decision(state, context);
+        var bound = state.Bind(context.Calendars);
+        if (state.Deleted || ReferenceEquals(bound, state)) return decision;
+        // No execution comes or goes by a word that is written differently.
+        if (SaysTheSame(state.Definition.Applied, bound.Definition.Applied)) decision.Bind(context.Calendars);
+        else ChangeCalendars(decision);
+        Planning.Plan(decision);
+        return decision;
+    }
+
+    // Up to now the calendars hold as they were. What a pause holds back is settled when the job goes on, by the calendars of then.
+    private static void ChangeCalendars(Decision decision)
+    {
+        if (decision.Job.Pause is null) SettleOldSchedule(decision, Recalendared + " before it could start");
+        decision.Emit(new JobEvent.CalendarsChanged(decision.Job.Name, decision.Now));
+        decision.Bind(decision.Context.Calendars);
+        var job = decision.Job;
+        Revoke(decision, o => o.IsScheduled && (o.Due > job.Cursor || Results.IsExcludedDoubt(job, o)), Recalendared);
+    }
+
+    private static bool SaysTheSame(ImmutableArray<CalendarDefinition> before, ImmutableArray<CalendarDefinition> after) =>
+        before.Select(c => c with { Description = "" }).SequenceEqual(after.Select(c => c with { Description = "" }));
+
+    private static string? UnknownCalendars(JobDefinition definition, CalendarCatalogue known)
+    {
+        var missing = known.Missing(definition).ToList();
+        if (missing.Count == 0) return null;
+        var names = string.Join(", ", missing.Select(name => $"'{name}'"));
+        return missing.Count == 1
+            ? $"job '{definition.Name}' names the calendar {names}, which does not exist; put the calendar first"
+            : $"job '{definition.Name}' names the calendars {names}, which do not exist; put the calendars first";
+    }
+}

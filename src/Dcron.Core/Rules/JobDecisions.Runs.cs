@@ -1,0 +1,101 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Rules;
+
+// Runs by hand, and their end.
+public static partial class JobDecisions
+{
+    private static Decision Run(Decision decision, JobCommand.Run run)
+    {
+        var job = decision.Job;
+        if (AnswerKnown(job, run) is { } known) return decision.Answer(known);
+        if (!run.Force && Runaway.Refuse(decision) is { } runaway) return decision.Answer(new JobReply.Refused(runaway));
+        if (WhyNot(job, run, decision.Context) is { } reason) return decision.Answer(new JobReply.Refused(reason));
+
+        var id = new ExecutionId(job.Name, run.InPlaceOf?.Due ?? JobState.WholeSecond(decision.Now), run.Suffix);
+        var nodes = OverlapRules.Choose(job, decision.Context, id, run.Force);
+        if (nodes is { Count: 0 } && !(job.Definition.Target.Wait > TimeSpan.Zero))
+            return decision.Answer(new JobReply.Refused(Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes)));
+        if (nodes is { Count: > 0 } && !decision.Context.Slots.IsLimited(job.Definition))
+        {
+            decision.Emit(PlannedRun(job, decision.Context, id, run, nodes));
+            return decision.Answer(new JobReply.RunAccepted(id));
+        }
+
+        PendingPlacement.Plan(decision, PlannedRun(job, decision.Context, id, run, [PendingPlacement.Nowhere]));
+        // Where it waits for its turn, what is armed for later would start beside it: that is taken back, and gets in line behind it.
+        if (nodes is null && !OverlapRules.AtExecutor(job.Definition)) Revoke(decision, o => o.Due > decision.Now, "a run by hand comes before it");
+        Planning.Plan(decision);
+        return decision.Answer(new JobReply.RunAccepted(id));
+    }
+
+    private static JobEvent.ExecutionPlanned PlannedRun(JobState job, PlanningContext context, ExecutionId id, JobCommand.Run run, IReadOnlyList<NodeInfo> nodes) =>
+        Planning.Planned(job, context.Now, id, run.InPlaceOf is null ? Trigger.Manual : Trigger.Backfill, nodes, context.Now) with
+        {
+            InPlaceOf = PlaceOf(run),
+            Forced = run.Force,
+            Overrides = run.Overrides.IsEmpty ? null : run.Overrides.WithSecretsOf(job.Definition),
+            By = run.By,
+        };
+
+    private static string? PlaceOf(JobCommand.Run run) => run.InPlaceOf is { } replaced ? replaced.Suffix ?? "" : null;
+
+    // The suffix is the client's: the same request again, perhaps hours later, is the same run.
+    private static JobReply? AnswerKnown(JobState job, JobCommand.Run run)
+    {
+        foreach (var recent in job.RecentRuns)
+        {
+            if (recent.Execution.Suffix != run.Suffix) continue;
+            return recent.Fingerprint == RecentRun.FingerprintOf(run.Force, run.Overrides, PlaceOf(run))
+                ? new JobReply.RunAccepted(recent.Execution)
+                : new JobReply.Refused($"the same key was used for {recent.Execution}, which asked for something else; use another key");
+        }
+
+        foreach (var open in job.Open)
+            if (open.Id.Suffix == run.Suffix) return new JobReply.RunAccepted(open.Id);
+        foreach (var last in job.Last)
+            if (last.Execution.Suffix == run.Suffix) return new JobReply.RunAccepted(last.Execution);
+        return null;
+    }
+
+    private static string? WhyNot(JobState job, JobCommand.Run run, PlanningContext context)
+    {
+        if (job.Revoking) return "a change of the job is still being made known to its nodes; try again in a moment";
+        if (InputRules.WhyNot(job.Definition.Inputs, run.Overrides.Environment) is { } inputs) return inputs;
+        if (run.Overrides.WhyNot(job.Definition.Work) is { } kind) return kind;
+        if (run.InPlaceOf is { } replaced && WhyNotInPlaceOf(job, replaced, context) is { } place) return place;
+        if (run.Force) return null;
+        if (OverlapRules.IsFull(job)) return $"{job.Open.Length} executions of the job are open, and no more may wait; kill some, or force the run";
+        if (job.Definition.Overlap != OverlapPolicy.Skip || job.Open.IsEmpty) return null;
+        if (job.Open.FirstOrDefault(o => o.Due <= context.Now) is { } open)
+            return $"{open.Id} is still open and the job's overlap policy is skip; wait for it to end, or force the run";
+        // Where nobody can see both, the run and what is armed could not be kept apart.
+        return OverlapRules.AtExecutor(job.Definition) && OverlapRules.DecidedWhenDue(job, context)
+            ? $"{job.Open[0].Id} is armed on a node that takes no more work now, and the job's overlap policy is skip; try again after it, or force the run"
+            : null;
+    }
+
+    private static string? WhyNotInPlaceOf(JobState job, ExecutionId replaced, PlanningContext context)
+    {
+        if (replaced.Job != job.Name) return $"{replaced} is no execution of job '{job.Name}'";
+        if (replaced.Due > context.Now) return $"{replaced} is due later; run the job without it, or wait";
+        return job.Open.FirstOrDefault(o => o.Due == replaced.Due && (o.Id == replaced || o.InPlaceOf == replaced.Suffix)) is { } open
+            ? $"{open.Id} is still open; wait for it to end, or kill it"
+            : null;
+    }
+
+    private static Decision Kill(Decision decision, JobCommand.Kill kill)
+    {
+        if (decision.State?.Find(kill.Execution) is not { } open) return decision.Answer(new JobReply.NotFound(kill.Job));
+        // The caller's labels were checked against the job that has the name, not the one that started this execution.
+        if (kill.Caller is { IsLimited: true } && decision.Job.IsOrphan(open)) return decision.Answer(new JobReply.NotFound(kill.Job));
+        Kills.Kill(decision, kill.Execution, kill.Reason);
+        var nodes = open.Attempts.Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking).Select(a => a.Id.Node);
+        decision.Answer(new JobReply.KillAccepted(kill.Execution, [.. nodes.Distinct(StringComparer.Ordinal)]));
+        Planning.Plan(decision);
+        return decision;
+    }
+}

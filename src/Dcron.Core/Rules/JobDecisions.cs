@@ -1,0 +1,155 @@
+using System.Collections.Immutable;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>The rules for what clients ask of a job. Pure: the same state, command and context give the same decision.</summary>
+public static partial class JobDecisions
+{
+    public static Decision Decide(JobState? state, JobCommand command, PlanningContext context)
+    {
+        var decision = new Decision(state, context);
+        if (command is JobCommand.Put { Saved: { } saved } back) return SavedJobs.Restore(decision, saved.Bind(context.Calendars), back.CatchesUp);
+        if (command is JobCommand.Put put) return Put(decision, put with { Definition = put.Definition.Bind(context.Calendars) });
+        if (command is JobCommand.Kill kill) return Kill(decision, kill);
+        if (state is null or { Deleted: true }) return decision.Answer(new JobReply.NotFound(command.Job));
+        return command switch
+        {
+            JobCommand.Delete { Expected: { } expected } when expected != JobVersion.Of(state) => decision.Answer(new JobReply.Changed(command.Job, JobVersion.Of(state))),
+            JobCommand.Delete => Delete(decision),
+            JobCommand.Pause x => Pauses.Pause(decision, x),
+            JobCommand.Resume => Pauses.Resume(decision),
+            JobCommand.Run x => Run(decision, x),
+            JobCommand.Backfill x => Backfills.Begin(decision, x),
+            JobCommand.CancelBackfill => Backfills.Cancel(decision),
+            JobCommand.RestartTally => RestartTally(decision),
+            _ => throw new InvalidOperationException($"Unknown command {command.GetType().Name}."),
+        };
+    }
+
+    /// <summary>Runs a <c>@reboot</c> job: the cluster has started.</summary>
+    /// <param name="doubtGrace">How long it may take until it is known that what ran when the machines went down runs no more.</param>
+    public static Decision ClusterStarted(JobState state, PlanningContext context, TimeSpan doubtGrace)
+    {
+        var decision = new Decision(state, context);
+        if (state.Definition.Schedule is not ClusterStartSchedule || state.Pause is not null || state.Deleted) return decision;
+        var id = ExecutionId.Scheduled(state.Name, JobState.WholeSecond(context.Now));
+        if (state.Find(id) is not null) return decision;
+        if (OverlapRules.WhySkipped(state) is not null)
+        {
+            PendingPlacement.Plan(decision, id, Trigger.Schedule, context.Now + doubtGrace);
+            return decision;
+        }
+
+        if (!context.Slots.IsLimited(state.Definition) && OverlapRules.Choose(state, context, id, forced: false) is { Count: > 0 } nodes)
+            return decision.Emit(Planning.Planned(state, context.Now, id, Trigger.Schedule, nodes, context.Now));
+
+        // The node that it is for may come up a little later than the scheduler: it waits, like one whose node was lost.
+        PendingPlacement.Plan(decision, id, Trigger.Schedule, context.Now);
+        return decision;
+    }
+
+    private static Decision Put(Decision decision, JobCommand.Put put)
+    {
+        var (definition, present) = (put.Definition, JobVersion.Of(decision.State));
+        var isThere = present != JobVersion.Absent && decision.State!.Definition.Equals(definition);
+        if (put.Expected is { } expected && expected != present && (expected == JobVersion.Absent || !isThere))
+            return decision.Answer(new JobReply.Changed(put.Job, present));
+        if (decision.State?.Definition.Equals(definition) != true && UnknownCalendars(definition, decision.Context.Calendars) is { } unknown)
+            return decision.Answer(new JobReply.Refused(unknown));
+        if (decision.State is null or { Deleted: true })
+        {
+            var revision = Math.Max(decision.State?.Revision ?? 0, put.Restores?.Definitions[0].Revision ?? 0) + 1;
+            decision.Emit(new JobEvent.Put(definition.Name, decision.Now, definition, revision)
+            {
+                Restored = put.Restores is not null,
+                Earlier = put.Restores?.Definitions.RemoveAt(0) ?? [],
+                Record = put.Restores?.Record,
+            });
+            Pauses.Begin(decision, put.Paused);
+            Pauses.Follow(decision);
+            Planning.Plan(decision);
+            return decision.Answer(new JobReply.Accepted(JobChange.Created, revision, []));
+        }
+
+        var job = decision.Job;
+        if (job.Definition.Equals(definition))
+        {
+            Pauses.Begin(decision, put.Paused);
+            return decision.Answer(new JobReply.Accepted(decision.Steps.Count > 0 ? JobChange.Updated : JobChange.None, job.Revision, []));
+        }
+
+        var launchesLike = job.Definition.LaunchesLike(definition);
+        // New labels may put it under another blackout.
+        var relabelled = launchesLike && !job.Definition.Applied.SequenceEqual(definition.Applied);
+        if (relabelled) ChangeCalendars(decision);
+        if (!launchesLike) SettleOldSchedule(decision, "the job was edited before it could start");
+        if (!job.Definition.Schedule.Equals(definition.Schedule)) Joins.SkipAll(decision, "the job was edited while it waited for its parents");
+        decision.Emit(new JobEvent.Put(job.Name, decision.Now, definition, job.Revision + 1));
+        if (!launchesLike) Revoke(decision, _ => true, "the job was edited");
+        Pauses.Begin(decision, put.Paused);
+        Pauses.Follow(decision);
+        Planning.Plan(decision);
+        return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision + 1, []));
+    }
+
+    // Due times up to now belong to the old definition: they are planned with it if they can be, else skipped with the reason.
+    private static void SettleOldSchedule(Decision decision, string reason)
+    {
+        if (decision.Context.Fault is null) Planning.PlanOnlyDue(decision);
+        SkipUnplanned(decision, reason);
+    }
+
+    private static void SkipUnplanned(Decision decision, string reason)
+    {
+        var (job, through) = (decision.Job, JobState.WholeSecond(decision.Now));
+        // What a faulty schedule would have yielded cannot be told, only that none of it ran.
+        if (decision.Context.Fault is { } fault)
+            decision.Emit(new JobEvent.DueTimesSkipped(job.Name, decision.Now, job.Cursor, Instants.Later(through, job.Cursor), $"quarantined: {fault}"));
+        else
+            Planning.SkipThrough(decision, through, job.Pause is null ? reason : "the job was paused", unintended: false);
+    }
+
+    private static Decision RestartTally(Decision decision)
+    {
+        var job = decision.Job;
+        if (job.Counters == Counters.None) return decision.Answer(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        return decision.Emit(new JobEvent.TallyRestarted(job.Name, decision.Now)).Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+    }
+
+    private static Decision Delete(Decision decision)
+    {
+        var revision = decision.Job.Revision;
+        Remove(decision);
+        return decision.Answer(new JobReply.Accepted(JobChange.Deleted, revision, []));
+    }
+
+    /// <summary>The job goes, and what is armed of it does not start; what runs goes on.</summary>
+    internal static void Remove(Decision decision)
+    {
+        var job = decision.Job;
+        SkipUnplanned(decision, "the job was deleted before it could start");
+        Joins.SkipAll(decision, "the job was deleted while it waited for its parents");
+        decision.Emit(new JobEvent.Deleted(job.Name, decision.Now));
+        // From here on it is a deleted job that is revoked, so nothing of it is placed anew.
+        if (decision.State is not null) Revoke(decision, _ => true, "the job was deleted");
+    }
+
+    internal static void Revoke(Decision decision, Func<OpenExecution, bool> which, string reason)
+    {
+        var job = decision.Job;
+        var armed = ImmutableArray.CreateBuilder<AttemptId>();
+        var unplaced = new List<AttemptId>();
+        foreach (var attempt in job.Open.Where(which).SelectMany(o => o.Attempts))
+        {
+            if (attempt.Phase == AttemptPhase.Armed && !decision.Context.HasStarted(attempt.Id)) armed.Add(attempt.Id);
+            else if (attempt.Phase == AttemptPhase.Unplaced) unplaced.Add(attempt.Id);
+        }
+
+        if (armed.Count > 0) decision.Emit(new JobEvent.AttemptsRevoked(job.Name, decision.Now, armed.ToImmutable(), reason));
+        // Nobody holds these, so nobody has to be asked.
+        foreach (var id in unplaced) Results.Disarmed(decision, id);
+    }
+}

@@ -1,0 +1,35 @@
+using System.Collections.Immutable;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>
+/// What keeps a job from doing as it says, though nothing is wrong with its document: the same for API, pages, command line and doctor. Each warning
+/// begins with the member of the document that it is about, <c>target:</c> or <c>after:</c>, by which programs tell what it is.
+/// </summary>
+public static class JobWarnings
+{
+    /// <param name="nodes">Every node that is known; empty: that is not known.</param>
+    /// <param name="exists">Whether there is a job of that name.</param>
+    public static ImmutableArray<string> Of(Target target, Schedule schedule, IReadOnlyCollection<NodeView> nodes, Func<JobId, bool> exists)
+    {
+        var lost = schedule is AfterSchedule after ? LostParents.Warn(LostParents.Of(after.Jobs, exists)) : [];
+        return nodes.Count > 0 && WhyNobody(target, nodes) is { } why ? lost.Insert(0, $"target: {why}") : lost;
+    }
+
+    /// <summary>Why no node can run what has this target; null: one can.</summary>
+    public static string? WhyNobody(Target target, IEnumerable<NodeView> nodes)
+    {
+        // Asked for each job of a list, of thousands of nodes: mostly one of the first will do.
+        if (nodes.Any(n => n.Roles.Contains(NodeRoles.Executor) && WhyIdle(n) is null && Targeting.Matches(target, n.Tags))) return null;
+        var executors = nodes.Where(n => n.Roles.Contains(NodeRoles.Executor) && n.Status is not ("down" or "exiting")).ToList();
+        var fitting = executors.Where(n => Targeting.Matches(target, n.Tags)).ToList();
+        if (fitting.Count == 0) return Targeting.Lacking(target, [.. executors.Select(n => new NodeInfo(n.Name, default, n.Tags))]);
+        return $"no node can run it now: {NameList.Some([.. fitting.Select(n => $"{n.Name} {WhyIdle(n)}")])}";
+    }
+
+    private static string? WhyIdle(NodeView node) =>
+        node.Drain is not null ? "is taken out of work" : node.Status is "up" or "joining" ? null : $"is {node.Status}";
+}

@@ -1,0 +1,231 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>
+/// The rules of jobs that run after others. An execution of such a job has the due time and the suffix of the execution that began the
+/// chain, so the ends of several parents that stem from one due time meet in one join.
+/// </summary>
+public static class Joins
+{
+    /// <summary>Executions of a parent have ended. Those that the job has heard of change nothing, nor do those of a parent that it does not follow.</summary>
+    public static void Hear(Decision decision, JobId parent, long epoch, ImmutableArray<UndeliveredEnd> ends)
+    {
+        foreach (var end in ends)
+        {
+            if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent)) return;
+            // What had ended, or was to begin, before the job was created is not for it.
+            if (end.At < job.CreatedAt || (end.Cause is { Ran: false } && end.Due < job.CreatedAt) || job.FollowerInbox.HasHeard(parent, epoch, end.Number)) continue;
+            var id = new ExecutionId(parent, end.Due, end.Suffix);
+            var ended = new JobEvent.ParentEnded(job.Name, decision.Now, id, end.Outcome, epoch, end.Number);
+            Hear(decision, ended with { Cause = end.Cause, Again = end.Again, Inputs = end.Inputs });
+        }
+    }
+
+    /// <summary>A parent has nothing to say of a due time, and never will: see <see cref="Inquiry"/>.</summary>
+    public static void HearNothing(Decision decision, JobId parent, DateTimeOffset due, string suffix, Cause cause)
+    {
+        if (decision.State is not { Deleted: false } job || !job.Parents.Contains(parent)) return;
+        // It has spoken meanwhile.
+        if (job.FollowerInbox.Find(due, suffix) is not { Settled: false } join || !Missing(job, join).Contains(parent)) return;
+        Hear(decision, new JobEvent.ParentEnded(job.Name, decision.Now, new ExecutionId(parent, due, suffix), Outcome.Skipped, Epoch: 0, Number: 0) { Cause = cause });
+    }
+
+    /// <summary>A follower knows of the ends of this job through <paramref name="number"/>.</summary>
+    public static Decision Told(JobState job, PlanningContext context, JobId follower, long number) =>
+        new Decision(job, context).Emit(new JobEvent.FollowerTold(job.Name, context.Now, follower, number));
+
+    /// <summary>Starts what is ready to run.</summary>
+    /// <param name="cause">Why it may be late, for the reason of a skip.</param>
+    internal static void Plan(Decision decision, string cause)
+    {
+        if (decision.Job.Pause is not null || decision.Job.FollowerInbox.Joins.IsEmpty) return;
+        SettleReady(decision, cause, heardBefore: decision.Now - MisfirePolicy.Threshold, expected: false);
+        foreach (var join in Ready(decision.Job, decision.Now)) Start(decision, join);
+    }
+
+    /// <summary>What became ready during a pause is a misfire: the job's policy says what of it still runs.</summary>
+    internal static void SettlePause(Decision decision, string cause) =>
+        SettleReady(decision, cause, heardBefore: DateTimeOffset.MaxValue, expected: true);
+
+    /// <summary>Skips all that still waits: its parents, or the job, are not what they were.</summary>
+    internal static void SkipAll(Decision decision, string reason)
+    {
+        foreach (var join in decision.Job.FollowerInbox.Joins.Where(j => !j.Settled)) Skip(decision, join, reason, expected: true);
+    }
+
+    /// <summary>Whether something is ready that could not be started yet.</summary>
+    internal static bool Waits(JobState job) => job.Pause is null && !job.FollowerInbox.Joins.IsEmpty && Ready(job, DateTimeOffset.MaxValue).Any();
+
+    /// <summary>Whether some due time waits for parents that have not ended.</summary>
+    public static bool WaitsForParents(JobState job)
+    {
+        foreach (var join in job.FollowerInbox.Joins)
+            if (IsAwaiting(job, join)) return true;
+        return false;
+    }
+
+    /// <summary>The parents that its due times wait for.</summary>
+    public static IEnumerable<(JobId Parent, Join Join)> Awaited(JobState job) =>
+        job.FollowerInbox.Joins.Where(join => IsAwaiting(job, join)).SelectMany(join => Missing(job, join).Select(parent => (parent, join)));
+
+    private static bool IsAwaiting(JobState job, Join join) =>
+        !join.Settled && join.Ends.Length < job.Parents.Length && !IsReady((AfterSchedule)job.Definition.Schedule, join);
+
+    /// <summary>Parents that a join still waits for.</summary>
+    public static ImmutableArray<JobId> Missing(JobState job, Join join) => [.. job.Parents.Where(p => join.Ends.All(end => end.Parent != p))];
+
+    private static void Hear(Decision decision, JobEvent.ParentEnded end)
+    {
+        var (due, suffix, inbox) = (end.Parent.Due, end.Parent.Suffix, decision.Job.FollowerInbox);
+        if (inbox.FindMissed(due, suffix) is { } missed)
+        {
+            // Only what a person has asked for again brings a due time back; a parent that is merely late does not.
+            var told = missed.With(new ParentEnd(end.Parent.Job, end.Outcome) { Cause = end.Cause }, decision.Now);
+            var revives = end.Again && Impossible((AfterSchedule)decision.Job.Definition.Schedule, told) is null;
+            if (revives) MakeRoom(decision, due, suffix);
+            decision.Emit(end with { Revives = revives });
+            return;
+        }
+
+        var late = !end.Again && inbox.IsTooLate(due, suffix);
+        if (!late && !end.Again) MakeRoom(decision, due, suffix);
+        decision.Emit(end);
+        if (late) SkipLate(decision, end.Parent);
+        else if (decision.Job.FollowerInbox.Find(due, suffix) is { Settled: false } join) Judge(decision, join, end.Parent);
+    }
+
+    // Nobody who comes after the job is told: it may have run for this due time, long ago.
+    private static void SkipLate(Decision decision, ExecutionId parent)
+    {
+        var reason = $"after: {parent} ended too late; the job has settled this due time, or too many later ones, already";
+        var cause = Cause.Skipped(decision.Job.Name, reason) with { Ran = true, Expected = true };
+        decision.Emit(new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, parent.Due, parent.Suffix, reason) { Cause = cause });
+    }
+
+    // The oldest join gives way to a new one, and not in silence.
+    private static void MakeRoom(Decision decision, DateTimeOffset due, string suffix)
+    {
+        var job = decision.Job;
+        if (job.FollowerInbox.Joins.Length < DependencyInbox.MaxJoins || job.FollowerInbox.Find(due, suffix) is not null
+            || job.FollowerInbox.Joins[0] is not { Settled: false } oldest) return;
+        var why = job.Pause is null ? $"{Names(Missing(job, oldest))} had not ended" : "the job was paused";
+        Skip(decision, oldest, $"after: {why}, and {DependencyInbox.MaxJoins} later due times wait");
+    }
+
+    private static void Judge(Decision decision, Join join, ExecutionId latest)
+    {
+        var job = decision.Job;
+        if (job.Definition.StartsAt > join.Due || job.Definition.ExpiresAt <= join.Due)
+            Skip(decision, join, $"after: {latest} ended, but its due time is outside the job's startsAt and expiresAt", expected: true);
+        else if (Impossible((AfterSchedule)job.Definition.Schedule, join) is { } end)
+            SkipAfter(decision, join, end);
+    }
+
+    private static ParentEnd? Impossible(AfterSchedule after, Join join)
+    {
+        var others = join.Ends.Where(end => !Wants(after, end)).ToList();
+        return others.Count >= (after.Join == AfterJoin.All ? 1 : after.Jobs.Length) ? others[^1] : null;
+    }
+
+    // What did not run has neither succeeded nor failed. It is done where something before it ran: what cleans up behind a chain runs however
+    // far that came, and not on a day on which it did not begin.
+    private static bool Wants(AfterSchedule after, ParentEnd end) => after.Wants(end.Outcome) || (after.On == AfterOn.Done && end.Ran);
+
+    // A parent that is killed before its time ends early; its followers do not begin before it.
+    private static IEnumerable<Join> Ready(JobState job, DateTimeOffset now) =>
+        job.Definition.Schedule is AfterSchedule after ? job.FollowerInbox.Joins.Where(join => !join.Settled && join.Due <= now && IsReady(after, join)) : [];
+
+    private static bool IsReady(AfterSchedule after, Join join) =>
+        join.Ends.Count(end => Wants(after, end)) >= (after.Join == AfterJoin.All ? after.Jobs.Length : 1);
+
+    private static void Start(Decision decision, Join join)
+    {
+        var job = decision.Job;
+        var id = new ExecutionId(job.Name, join.Due, join.Suffix);
+        if (job.Find(id) is not null)
+        {
+            Skip(decision, join, "an execution of this due time is open, of a job of this name that was deleted");
+            return;
+        }
+
+        // Its parent may be exempt from a blackout that it is under. What stems from a run by hand asks no calendar.
+        if (join.Suffix.Length == 0 && job.Definition.WhyExcluded(join.Due) is { } excluded)
+        {
+            Skip(decision, join, excluded, expected: true);
+            return;
+        }
+
+        if (OverlapRules.WhySkipped(job) is { } overlap)
+        {
+            Skip(decision, join, overlap);
+            return;
+        }
+
+        var inputs = InputInheritance.Declared(job.Definition, join.Inputs);
+        if (InputInheritance.WhyNot(job.Definition, inputs) is { } unusable)
+        {
+            Skip(decision, join, $"after: the inputs of the upstream run are not usable: {unusable}");
+            return;
+        }
+
+        var nodes = OverlapRules.Choose(job, decision.Context, id, forced: false);
+        // Where it was skipped before, what comes after it has heard so.
+        var inPlaceOf = join.Again ? join.Suffix : null;
+        if (nodes is null || decision.Context.Slots.IsLimited(job.Definition))
+            PendingPlacement.Plan(decision, PlannedOn([PendingPlacement.Nowhere]));
+        else if (nodes.Count > 0)
+            decision.Emit(PlannedOn(nodes));
+        else if (decision.Now >= decision.Context.WithoutNodeSince(job.Definition.Demand, join.ReadyAt) + PendingPlacement.Grace(job, decision.Context))
+            Skip(decision, join, Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes));
+
+        JobEvent.ExecutionPlanned PlannedOn(IReadOnlyList<NodeInfo> chosen) =>
+            Planning.Planned(job, decision.Now, id, Trigger.After, chosen, decision.Now) with { InPlaceOf = inPlaceOf, Overrides = inputs };
+    }
+
+    private static void SettleReady(Decision decision, string cause, DateTimeOffset heardBefore, bool expected)
+    {
+        var job = decision.Job;
+        var late = Ready(job, decision.Now).Where(join => join.ReadyAt < heardBefore).ToList();
+        if (late.Count == 0) return;
+        var misfire = job.Definition.Misfire;
+        var within = late.Where(join => join.ReadyAt >= decision.Now - misfire.Window);
+        HashSet<Join> runs = misfire.Policy switch
+        {
+            CatchUp.Skip => [],
+            CatchUp.Latest => [.. within.TakeLast(1)],
+            CatchUp.All => [.. within],
+            _ => throw new InvalidOperationException($"Unknown misfire policy {misfire.Policy}."),
+        };
+        foreach (var join in late.Where(join => !runs.Contains(join))) Skip(decision, join, Misfires.Reason(misfire, cause), expected);
+    }
+
+    // A parent ended otherwise, or did not run itself: all that comes after it names what began that.
+    private static void SkipAfter(Decision decision, Join join, ParentEnd end)
+    {
+        var job = decision.Job;
+        var cause = end.Outcome == Outcome.Skipped ? end.Cause ?? Cause.Skipped(end.Parent, "") : Cause.Of(end.Parent, end.Outcome);
+        var on = ((AfterSchedule)job.Definition.Schedule).On;
+        var unless = on == AfterOn.Success ? "" : $": it runs on {JobDocumentWords.AfterOn.Of(on)}";
+        Skip(decision, join, $"after: {cause.Text}, so '{job.Name}' did not run{unless}", cause);
+    }
+
+    private static void Skip(Decision decision, Join join, string reason, bool expected = false) =>
+        Skip(decision, join, reason, Cause.Skipped(decision.Job.Name, reason) with { Expected = expected });
+
+    private static void Skip(Decision decision, Join join, string reason, Cause cause) =>
+        decision.Emit(new JobEvent.JoinSkipped(decision.Job.Name, decision.Now, join.Due, join.Suffix, reason)
+        {
+            Cause = cause with { Ran = join.Ends.Any(end => end.Ran) },
+            Followers = decision.Context.FollowersOf(decision.Job.Name),
+            Again = join.Again,
+        });
+
+    private static string Names(ImmutableArray<JobId> jobs) => string.Join(", ", jobs.Select(j => $"'{j}'"));
+}

@@ -1,0 +1,99 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>What becomes of due times that passed while nobody could act on them: the job's policy, bounded by its window and a maximum.</summary>
+public static class Misfires
+{
+    public static bool IsMisfire(DateTimeOffset due, DateTimeOffset now) => due < now - MisfirePolicy.Threshold;
+
+    /// <summary>Settles every misfire: afterwards the next due time is at most <see cref="MisfirePolicy.Threshold"/> old. False: not yet, a node is missing.</summary>
+    internal static bool Settle(Decision decision, string cause) =>
+        SettleThrough(
+            decision, LastMisfire(decision.Now), cause, unintended: true, due => IsMisfire(decision.Job.Definition.StartOf(due), decision.Now));
+
+    /// <summary>Settles what became due while the job was paused. Nothing of it is merely late: a pause was meant, so the policy alone says what still runs.</summary>
+    internal static bool SettlePause(Decision decision, string cause)
+    {
+        Rollbacks.Settle(decision);
+        return SettleThrough(decision, JobState.WholeSecond(decision.Now), cause, unintended: false, _ => true);
+    }
+
+    private static bool SettleThrough(
+        Decision decision, DateTimeOffset last, string cause, bool unintended, Func<DateTimeOffset, bool> isMisfire)
+    {
+        var job = decision.Job;
+        var reason = Reason(job.Definition.Misfire, cause);
+        var misfires = ToRun(job.Definition, job.Cursor, last, decision.Now, isMisfire).ToHashSet();
+        foreach (var due in misfires.Concat(StillInTime(job, last, isMisfire)).Order().Where(d => !job.IsTaken(d)))
+        {
+            Planning.SkipThrough(decision, Planning.Before(due), reason, unintended);
+            if (!Planning.PlanOne(decision, due, misfires.Contains(due) ? Trigger.CatchUp : Trigger.Schedule)) return false;
+        }
+
+        Planning.SkipThrough(decision, last, reason, unintended);
+        return true;
+    }
+
+    /// <summary>Misfires after <paramref name="after"/> and through <paramref name="last"/> that the policy runs, oldest first.</summary>
+    /// <param name="isMisfire">Those due times that count; null: all. What a calendar excludes never does.</param>
+    public static IReadOnlyList<DateTimeOffset> ToRun(JobDefinition job, DateTimeOffset after, DateTimeOffset last, DateTimeOffset now, Func<DateTimeOffset, bool>? isMisfire = null)
+    {
+        var windowStart = now - job.Misfire.Window;
+        var from = windowStart > after ? windowStart.AddTicks(-1) : after;
+        return job.Misfire.Policy switch
+        {
+            CatchUp.Skip => [],
+            CatchUp.Latest => DueTimes.Latest(job, from, last, 1, isMisfire),
+            CatchUp.All => DueTimes.Latest(job, from, last, MisfirePolicy.MaxCatchUp, isMisfire),
+            _ => throw new ArgumentOutOfRangeException(nameof(job), job.Misfire.Policy, "Unknown misfire policy."),
+        };
+    }
+
+    // Due times by now whose jittered start is not long enough ago.
+    private static IEnumerable<DateTimeOffset> StillInTime(JobState job, DateTimeOffset last, Func<DateTimeOffset, bool> isMisfire)
+    {
+        if (job.Definition.Jitter == TimeSpan.Zero) return [];
+        var after = last - job.Definition.Jitter;
+        return DueTimes.Running(job.Definition, Instants.Later(after, job.Cursor), last).Where(due => !isMisfire(due));
+    }
+
+    /// <summary>Until when a due time that nobody could act on still runs by itself; later ones are settled together, when it can be seen which they are.</summary>
+    public static DateTimeOffset LatestStart(JobDefinition job, DateTimeOffset due)
+    {
+        var start = job.StartOf(due);
+        var inWindow = start + job.Misfire.Window;
+        var latest = job.Misfire.Policy switch
+        {
+            CatchUp.Skip => start,
+            CatchUp.Latest => DueTimes.FirstRunning(job, due, inWindow) is { } next ? job.StartOf(next) : inWindow,
+            CatchUp.All => inWindow,
+            _ => throw new ArgumentOutOfRangeException(nameof(job), job.Misfire.Policy, "Unknown misfire policy."),
+        };
+        var merelyLate = start + MisfirePolicy.Threshold;
+        return latest < merelyLate ? merelyLate : latest < inWindow ? latest : inWindow;
+    }
+
+    internal static string Reason(MisfirePolicy policy, string cause) =>
+        policy.Policy == CatchUp.Skip
+            ? $"misfire: {cause}; the policy is skip"
+            : $"misfire: {cause}; the policy is {Word(policy.Policy)} within {DurationText.Format(policy.Window)}";
+
+    // The last whole second that counts as a misfire.
+    private static DateTimeOffset LastMisfire(DateTimeOffset now)
+    {
+        var limit = now - MisfirePolicy.Threshold;
+        var second = JobState.WholeSecond(limit);
+        return second == limit ? Planning.Before(second) : second;
+    }
+
+    private static string Word(CatchUp policy) => policy switch
+    {
+        CatchUp.Skip => "skip",
+        CatchUp.Latest => "latest",
+        CatchUp.All => $"all (at most {MisfirePolicy.MaxCatchUp} at once)",
+        _ => policy.ToString(),
+    };
+}

@@ -1,0 +1,111 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>
+/// The rules for pauses: a job's own, and those that hold every job with a label or all jobs. A job has one pause at a time; its own goes
+/// before a rule's, and when one ends the job goes on only if no other holds it.
+/// </summary>
+public static class Pauses
+{
+    internal static Decision Pause(Decision decision, JobCommand.Pause command)
+    {
+        var job = decision.Job;
+        var same = job.Pause is { Rule: null } own && own.Reason == command.Reason && own.By == command.By && own.Until == command.Until;
+        if (same) return decision.Answer(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        if (command.OnlyExtends && WhyKept(job.Pause, command.Until) is { } kept) return decision.Answer(new JobReply.Refused(kept));
+        var paused = new JobEvent.Paused(job.Name, decision.Now, command.Reason)
+        {
+            By = command.By,
+            Until = command.Until,
+            ByAdministrator = command.Caller?.May(Right.Administer) == true,
+        };
+        Stop(decision, paused);
+        return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+    }
+
+    /// <summary>Why a bulk pause that ends at <paramref name="until"/> leaves a job's pause unchanged; null: it applies.</summary>
+    public static string? WhyKept(Pause? present, DateTimeOffset? until)
+    {
+        if (present?.Outlasts(until) != true) return null;
+        var end = present.Until is { } at ? $"until {Instants.Text(at)}" : "indefinitely";
+        return $"it is already paused {end}{(present.Reason.Length > 0 ? $" ({present.Reason})" : "")}";
+    }
+
+    /// <summary>Pauses a job that is put, unless it is paused already.</summary>
+    /// <param name="asked">Null: nobody asked for it.</param>
+    internal static void Begin(Decision decision, Pause? asked)
+    {
+        if (asked is null || asked.Until <= decision.Now || decision.State is not { Deleted: false, Pause: null } job) return;
+        var paused = new JobEvent.Paused(job.Name, decision.Now, asked.Reason) { By = asked.By, Until = asked.Until, ByAdministrator = asked.ByAdministrator };
+        Stop(decision, paused);
+    }
+
+    internal static Decision Resume(Decision decision)
+    {
+        var job = decision.Job;
+        if (job.Pause is null) return decision.Answer(new JobReply.Accepted(JobChange.None, job.Revision, []));
+        if (decision.Context.PauseRules.For(job.Definition) is { } rule)
+        {
+            var command = rule.Label is { } label ? $"dcron job resume --label {label}" : "dcron cluster resume";
+            var why = $"job '{job.Name}' is held by the pause of {rule.Covers} (rule {rule.Id}); lift that first, with '{command}'";
+            return decision.Answer(new JobReply.Refused(why));
+        }
+
+        Continue(decision);
+        return decision.Answer(new JobReply.Accepted(JobChange.Updated, job.Revision, []));
+    }
+
+    /// <summary>Brings a job in line with the rules, after they or the job have changed.</summary>
+    public static void Follow(Decision decision)
+    {
+        if (decision.State is not { Deleted: false } job) return;
+        if (job.Pause is { Rule: null }) return;
+        if (decision.Context.PauseRules.For(job.Definition) is { } rule)
+        {
+            var held = Held(decision, rule);
+            if (job.Pause is not { } now || now.Rule != held.Rule || now.Reason != held.Reason || now.By != held.By || now.Until != held.Until)
+                Stop(decision, held);
+        }
+        else if (job.Pause is not null)
+        {
+            Continue(decision);
+        }
+    }
+
+    /// <summary>Ends a job's own pause that was to last until now. A rule's end is the business of whoever keeps the rules.</summary>
+    internal static void EndIfOver(Decision decision)
+    {
+        if (decision.Job.Pause is not { Rule: null, Until: { } until } || decision.Now < until) return;
+        if (decision.Context.PauseRules.For(decision.Job.Definition) is { } rule) decision.Emit(Held(decision, rule));
+        else Continue(decision);
+    }
+
+    internal static JobEvent.Paused Held(Decision decision, PauseRule rule) =>
+        new(decision.Job.Name, decision.Now, rule.Reason) { By = rule.By, Until = rule.Until, Rule = rule.Id };
+
+    private static void Stop(Decision decision, JobEvent.Paused paused)
+    {
+        // What is due by now is not stopped by a pause that comes after it.
+        if (decision.Job.Pause is null) Planning.PlanOnlyDue(decision);
+        if (decision.State is { Deleted: false }) Hold(decision, paused);
+    }
+
+    internal static void Hold(Decision decision, JobEvent.Paused paused)
+    {
+        decision.Emit(paused);
+        JobDecisions.Revoke(decision, o => o.StopsWithPause, "the job was paused");
+    }
+
+    private static void Continue(Decision decision)
+    {
+        var job = decision.Job;
+        decision.Emit(new JobEvent.Resumed(job.Name, decision.Now));
+        var cause = $"the job was paused from {Instants.Text(job.Pause!.At)}";
+        Joins.SettlePause(decision, cause);
+        if (decision.Job.Revoking || Misfires.SettlePause(decision, cause)) Planning.Plan(decision, cause);
+    }
+}

@@ -1,0 +1,137 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>Attempts that no node has: they wait for their turn, for a slot under a limit, and for an eligible node, in this order.</summary>
+public static class PendingPlacement
+{
+    /// <summary>The place of an execution that has none yet.</summary>
+    internal static readonly NodeInfo Nowhere = new("", default, ImmutableSortedDictionary<string, string>.Empty);
+
+    /// <summary>It has had no node yet.</summary>
+    internal static bool IsNowhere(AttemptId id) => id.Node == Nowhere.Name;
+
+    /// <summary>Opens an execution that is to start at <paramref name="startAt"/> and has no node yet.</summary>
+    internal static void Plan(Decision decision, ExecutionId id, Trigger trigger, DateTimeOffset startAt) =>
+        Plan(decision, Planning.Planned(decision.Job, decision.Now, id, trigger, [Nowhere], startAt));
+
+    /// <param name="planned">With one attempt, <see cref="Nowhere"/>.</param>
+    internal static void Plan(Decision decision, JobEvent.ExecutionPlanned planned)
+    {
+        decision.Emit(planned);
+        decision.Emit(new JobEvent.AttemptMoved(planned.Job, decision.Now, new AttemptId(planned.Execution, Nowhere.Name, 1), null));
+    }
+
+    internal static void PlaceAll(Decision decision)
+    {
+        if (!decision.Job.HasAttempt(AttemptPhase.Unplaced)) return;
+        var seen = decision.Job;
+        foreach (var open in seen.Open.OrderBy(o => o.Due).ThenBy(o => o.Id.Suffix, StringComparer.Ordinal))
+        {
+            foreach (var attempt in open.Attempts)
+            {
+                // The placing of another one may have ended this one.
+                if (attempt.Phase == AttemptPhase.Unplaced && StillWaits(decision, seen, open, attempt) is { } still) Consider(decision, still, attempt);
+                if (decision.State is null) return;
+            }
+        }
+    }
+
+    // Mostly nothing has changed, and a thousand may wait: each is looked for only where something has.
+    private static OpenExecution? StillWaits(Decision decision, JobState seen, OpenExecution open, OpenAttempt attempt) =>
+        ReferenceEquals(decision.State, seen) ? open
+        : decision.State?.Find(open.Id) is { } now && now.Attempts.Any(a => a.Id == attempt.Id && a.Phase == AttemptPhase.Unplaced) ? now
+        : null;
+
+    private static void Consider(Decision decision, OpenExecution open, OpenAttempt attempt)
+    {
+        var job = decision.Job;
+        if (OverlapRules.PlaceOf(job, decision.Context, open, attempt.Id).WaitsFor is { } before) SettleTurn(decision, open, attempt, before);
+        if (StillWaits(decision, job, open, attempt) is not { } still) return;
+
+        job = decision.Job;
+        var place = OverlapRules.PlaceOf(job, decision.Context, still, attempt.Id);
+        if (place.WaitsFor is not null) return;
+        if (place.Only is { } only)
+        {
+            if (Results.Taken(still, attempt.Id).Contains(only.Name) || WaitsForSlot(job, decision.Context, still, attempt)) return;
+            decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, new PlannedAttempt(only.Name, only.Incarnation, attempt.Id.Number, attempt.StartAt)));
+        }
+        else if (!WaitsForSlot(job, decision.Context, still, attempt) && !Place(decision, still, attempt) && IsGraceOver(job, decision.Context, attempt))
+        {
+            var reason = Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes);
+            Results.Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
+        }
+    }
+
+    // Its time has come and it is not its turn. A retry belongs to what has started, and waits whatever the policy is.
+    private static void SettleTurn(Decision decision, OpenExecution open, OpenAttempt attempt, OpenExecution before)
+    {
+        if (attempt.Id.Number > 1 || attempt.StartAt > decision.Now) return;
+        switch (decision.Job.Definition.Overlap)
+        {
+            case OverlapPolicy.Skip:
+                Results.Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, $"overlap: {before.Id} was still open", null, decision.Now));
+                break;
+            case OverlapPolicy.Replace:
+                foreach (var other in decision.Job.Open.Where(o => o.Id != open.Id && (OverlapRules.IsBefore(o, open) || o.Forced)))
+                    Kills.Kill(decision, other.Id, $"replaced by {open.Id}");
+                break;
+        }
+    }
+
+    private static bool IsGraceOver(JobState job, PlanningContext context, OpenAttempt attempt) =>
+        context.Now >= WaitsForNodeSince(job, context, attempt) + Grace(job, context);
+
+    // What has waited for its turn or for a slot waits for a node only since then.
+    private static DateTimeOffset WaitsForNodeSince(JobState job, PlanningContext context, OpenAttempt attempt) =>
+        context.WithoutNodeSince(job.Definition.Demand, TurnAt(job.Definition, job.Last, context.Slots.AskedAt(attempt.Id), attempt.StartAt) ?? attempt.StartAt);
+
+    /// <summary>When an attempt that was to start by now got its turn, or last waited only for a slot; null: it had to wait for neither.</summary>
+    /// <param name="last">How the latest executions of the job ended.</param>
+    /// <param name="asked">When it last asked for a slot; null: it has not.</param>
+    public static DateTimeOffset? TurnAt(JobDefinition job, ImmutableArray<LastOutcome> last, DateTimeOffset? asked, DateTimeOffset startAt)
+    {
+        DateTimeOffset? ended = job.Overlap == OverlapPolicy.Allow ? null : last.FirstOrDefault(l => l.Outcome != Outcome.Skipped)?.At;
+        var turn = Instants.Latest(asked, ended);
+        return turn > startAt ? turn : null;
+    }
+
+    /// <summary>Whether an attempt that waits for a node must wait for a slot first. Its grace for a node does not run meanwhile.</summary>
+    private static bool WaitsForSlot(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
+        context.Slots.IsLimited(job.Definition) && !context.Slots.IsGranted(attempt.Id) && Weight(job, context, open, attempt) > 0;
+
+    /// <summary>What an attempt without a node waits for, for people.</summary>
+    public static string Why(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) => WaitsForSlot(job, context, open, attempt)
+        ? $"it waits for a slot of {string.Join(" and ", context.Slots.LimitsOf(job.Definition))}"
+        : "it waits for a node: " + Targeting.WhyNone(job.Definition.Demand, context.Nodes);
+
+    /// <summary>How many attempts it becomes when it is placed; 0: no node is eligible.</summary>
+    internal static int Weight(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) => Nodes(job, context, open, attempt).Count;
+
+    private static IReadOnlyList<NodeInfo> Nodes(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) =>
+        IsNowhere(attempt.Id) && open.Attempts.Length == 1 ? Placement.Choose(job, context, open.Id)
+        : Placement.ChooseOther(job, context, open.Id, Results.Taken(open, attempt.Id)) is { } other ? [other]
+        : [];
+
+    /// <summary>How long an execution of the job waits for a node.</summary>
+    internal static TimeSpan Grace(JobState job, PlanningContext context) => job.Definition.Target.Wait ?? context.NoNodeGrace;
+
+    /// <summary>Gives an attempt that waits its node, and, where it is the first of an execution for several, each of them one; false: none is eligible.</summary>
+    private static bool Place(Decision decision, OpenExecution open, OpenAttempt attempt)
+    {
+        var job = decision.Job;
+        var nodes = Nodes(job, decision.Context, open, attempt);
+        if (nodes.Count == 0) return false;
+        decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, Planned(nodes[0])));
+        foreach (var node in nodes.Skip(1)) decision.Emit(new JobEvent.AttemptPlanned(job.Name, decision.Now, open.Id, Planned(node)));
+        return true;
+
+        PlannedAttempt Planned(NodeInfo node) => new(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
+    }
+}

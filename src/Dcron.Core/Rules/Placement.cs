@@ -1,0 +1,79 @@
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>Chooses the nodes of a job's executions, as its target says. Pure: how busy the nodes are is part of what is given.</summary>
+public static class Placement
+{
+    /// <summary>For a node that has not said how many attempts it runs at once.</summary>
+    private const int UsualCapacity = 200;
+
+    private const int LookedAt = 64;
+
+    /// <summary>As many eligible nodes as the target asks for, or as there are; empty when none is.</summary>
+    public static IReadOnlyList<NodeInfo> Choose(JobState job, PlanningContext context, ExecutionId execution)
+    {
+        var target = job.Definition.Demand;
+        if (target.Place == PlacementPolicy.Random) return Targeting.Choose(target, context.Nodes, execution);
+        var eligible = Targeting.Eligible(target, context.Nodes);
+        if (target.Nodes is not { } wanted || wanted >= eligible.Count) return eligible;
+        if (wanted == 1) return [One(job, eligible, execution)];
+        return target.Place == PlacementPolicy.LeastRunning
+            ? LeastBusy(job, eligible, execution, wanted)
+            : Targeting.From(eligible, After(job.LastNode, eligible), wanted);
+    }
+
+    /// <summary>One eligible node that is not in <paramref name="taken"/>; null when there is none.</summary>
+    public static NodeInfo? ChooseOther(JobState job, PlanningContext context, ExecutionId execution, IReadOnlyCollection<string> taken)
+    {
+        var target = job.Definition.Demand;
+        if (target.Place == PlacementPolicy.Random) return Targeting.ChooseOther(target, context.Nodes, execution, taken);
+        var free = Targeting.Free(target, context.Nodes, taken);
+        return free.Count == 0 ? null : One(job, free, execution);
+    }
+
+    private static NodeInfo One(JobState job, IReadOnlyList<NodeInfo> nodes, ExecutionId execution)
+    {
+        if (job.Definition.Target.Place == PlacementPolicy.RoundRobin) return nodes[After(job.LastNode, nodes)];
+        if (nodes.Count == 1) return nodes[0];
+        var hash = Targeting.HashOf(execution);
+        var count = (ulong)nodes.Count;
+        var first = hash % count;
+        var second = (first + 1 + hash / count % (count - 1)) % count;
+        var (a, b) = (nodes[(int)first], nodes[(int)second]);
+        return Load(job, b) < Load(job, a) ? b : a;
+    }
+
+    // The place of the first node behind the last one in order of name, in which they come; the first of all when there is none.
+    private static int After(string last, IReadOnlyList<NodeInfo> nodes)
+    {
+        var (low, high) = (0, nodes.Count);
+        while (low < high)
+        {
+            var middle = (low + high) / 2;
+            if (string.CompareOrdinal(nodes[middle].Name, last) > 0) high = middle;
+            else low = middle + 1;
+        }
+
+        return low % nodes.Count;
+    }
+
+    // Of very many only some are looked at, from where the hash says.
+    private static IReadOnlyList<NodeInfo> LeastBusy(JobState job, IReadOnlyList<NodeInfo> nodes, ExecutionId execution, int wanted)
+    {
+        var drawn = Targeting.From(nodes, (int)(Targeting.HashOf(execution) % (ulong)nodes.Count), Math.Min(nodes.Count, Math.Max(LookedAt, 2 * wanted)));
+        return [.. drawn.OrderBy(n => Load(job, n)).ThenBy(n => StableHash.Of($"{execution} {n.Name}")).Take(wanted)];
+    }
+
+    // What this job has open counts at once, before its node has reported it: so what one decision plans spreads, too.
+    private static double Load(JobState job, NodeInfo node)
+    {
+        var own = 0;
+        foreach (var open in job.Open)
+            foreach (var attempt in open.Attempts)
+                if (!attempt.IsOver && attempt.Id.Node == node.Name) own++;
+        return (double)(node.Busy + own) / (node.Capacity > 0 ? node.Capacity : UsualCapacity);
+    }
+}

@@ -1,0 +1,288 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>The rules for what comes back from executors, and for executors that do not come back.</summary>
+public static class Results
+{
+    /// <summary>How far apart the clocks of two nodes are allowed to be before an attempt on a lost node counts as certainly not started.</summary>
+    public static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(1);
+
+    /// <summary>An attempt has ended. A result for what is not open, or has ended already, changes nothing.</summary>
+    public static void Finish(Decision decision, AttemptId id, AttemptResult result)
+    {
+        if (Find(decision.State, id) is not { IsOver: false }) return;
+        result = CutOff.Correct(id, result);
+        decision.Emit(new JobEvent.AttemptFinished(id.Execution.Job, decision.Now, id, result));
+        if (!TryAgain(decision, id, result)) EndIfOver(decision, id.Execution);
+    }
+
+    /// <summary>A revoked attempt has not started and never will.</summary>
+    public static void Disarmed(Decision decision, AttemptId id)
+    {
+        var attempt = Find(decision.State, id);
+        if (attempt is not { Phase: AttemptPhase.Revoking or AttemptPhase.Unplaced } || Rollbacks.EndIfInDoubt(decision, attempt)) return;
+        decision.Emit(new JobEvent.AttemptDisarmed(id.Execution.Job, decision.Now, id));
+        if (decision.State?.Find(id.Execution) is not { } open) return;
+
+        if (MayRunElsewhere(decision, open, id)) Replan(decision, open, attempt);
+        else EndIfOver(decision, id.Execution);
+    }
+
+    /// <summary>A revoked attempt had started: it goes on.</summary>
+    public static void RevocationRefused(Decision decision, AttemptId id)
+    {
+        if (Find(decision.State, id) is { Phase: AttemptPhase.Revoking })
+            decision.Emit(new JobEvent.RevocationRefused(id.Execution.Job, decision.Now, id));
+    }
+
+    /// <summary>The executor <paramref name="on"/> is drained or about to stop: what it has not started is revoked there, and moves when it has confirmed.</summary>
+    public static void NodeLeaving(Decision decision, Incarnation on)
+    {
+        var armed = decision.Job.Open.SelectMany(o => o.Attempts)
+            .Where(a => a.On == on && a.Phase == AttemptPhase.Armed && !decision.Context.HasStarted(a.Id)).Select(a => a.Id).ToImmutableArray();
+        if (!armed.IsEmpty) decision.Emit(new JobEvent.AttemptsRevoked(decision.Job.Name, decision.Now, armed, "its node is drained"));
+    }
+
+    /// <summary>
+    /// The executor <paramref name="on"/> is gone, and nothing armed there can start any more. What was to start after it stopped moves
+    /// to another node; what had started is lost. What may have started is lost too, unless its node may yet come back and say.
+    /// </summary>
+    /// <param name="stoppedBy">By its own clock: it started nothing after. Null: not known, up to now.</param>
+    /// <param name="waits">What is in doubt is left as it is, where it is to run once at most: see <see cref="NodeIsBack"/>.</param>
+    public static void NodeGone(Decision decision, Incarnation on, DateTimeOffset? stoppedBy, bool waits)
+    {
+        var doubtfulThrough = stoppedBy ?? decision.Now + ClockTolerance;
+        foreach (var open in decision.State?.Open ?? [])
+        {
+            foreach (var attempt in open.Attempts)
+            {
+                if (attempt.On != on || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking)) continue;
+                if (attempt.StartAt > doubtfulThrough && !decision.Context.HasStarted(attempt.Id)) LeaveNode(decision, attempt);
+                else if (decision.Context.HasStarted(attempt.Id) || !waits || attempt.Phase == AttemptPhase.Revoking || decision.Job.Definition.OnLost == OnLost.Rerun)
+                {
+                    var hasStarted = decision.Context.HasStarted(attempt.Id);
+                    if (hasStarted || !Rollbacks.EndIfInDoubt(decision, attempt)) Finish(decision, attempt.Id, Lost(attempt, hasStarted, decision.Now));
+                }
+
+                if (decision.State is null) return;
+            }
+        }
+    }
+
+    /// <summary>
+    /// The process <paramref name="on"/> has ended, and its node has come back and knows what it had started: these attempts were not among
+    /// it, so they never started. They run elsewhere, late ones as far as the job's misfire policy wants them still.
+    /// </summary>
+    public static void NodeIsBack(Decision decision, Incarnation on, Func<AttemptId, bool> isKnown)
+    {
+        foreach (var open in decision.State?.Open ?? [])
+        {
+            foreach (var attempt in open.Attempts)
+            {
+                if (attempt.On != on || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking) || isKnown(attempt.Id)) continue;
+                if (attempt.Phase == AttemptPhase.Revoking || ArmAgain(decision, attempt)) LeaveNode(decision, attempt);
+                if (decision.State is null) return;
+            }
+        }
+    }
+
+    /// <summary>
+    /// The executor lives and does not know this armed attempt: it never arrived. It is armed again by the caller, unless it is by now
+    /// too late for the job's misfire policy; then it ends as skipped. True: arm it again.
+    /// </summary>
+    public static bool ArmAgain(Decision decision, OpenAttempt attempt)
+    {
+        if (Rollbacks.EndIfInDoubt(decision, attempt)) return false;
+        if (decision.Job.Find(attempt.Id.Execution)?.KillReason is { } killed)
+        {
+            Finish(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
+            return false;
+        }
+
+        // What waited for its turn, a slot or a node was placed after its time, and is late only since then.
+        var late = decision.Now - Instants.Later(attempt.StartAt, attempt.PlannedAt ?? attempt.StartAt);
+        var misfire = decision.Job.Definition.Misfire;
+        if (late <= MisfirePolicy.Threshold || (misfire.Policy != CatchUp.Skip && late <= misfire.Window)) return true;
+        var reason = $"misfire: it never reached node {attempt.Id.Node}, and is now {late:c} late";
+        Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
+        return false;
+    }
+
+    private static void LeaveNode(Decision decision, OpenAttempt attempt)
+    {
+        if (Rollbacks.EndIfInDoubt(decision, attempt)) return;
+        if (attempt.Phase == AttemptPhase.Revoking)
+        {
+            Disarmed(decision, attempt.Id);
+            return;
+        }
+
+        var job = decision.Job;
+        var open = job.Find(attempt.Id.Execution)!;
+        if (open.KillReason is { } killed)
+        {
+            Finish(decision, attempt.Id, new AttemptResult(Outcome.Cancelled, null, killed, null, decision.Now));
+            return;
+        }
+
+        if (IsOneOfAll(job, open, attempt.Id) || !MayStart(job, open))
+        {
+            var reason = $"node {attempt.Id.Node} left the cluster before the due time";
+            Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
+            return;
+        }
+
+        // Where overlap is forbidden, all that was there goes on together, to one other node: once none of it is left here.
+        var node = job.Definition.Overlap == OverlapPolicy.Allow ? Placement.ChooseOther(job, decision.Context, attempt.Id.Execution, Taken(open, attempt.Id)) : null;
+        var to = node is null ? null : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
+        decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));
+    }
+
+    private static AttemptResult Lost(OpenAttempt attempt, bool started, DateTimeOffset now) =>
+        new(Outcome.Lost, null,
+            started
+                ? $"node {attempt.Id.Node} left the cluster while it ran"
+                : $"node {attempt.Id.Node} left the cluster; whether it had started by {Instants.Text(attempt.StartAt)} is not known",
+            null, now);
+
+    // A retry belongs to its execution: it takes the definition of now, and no due time moves for it.
+    private static bool TryAgain(Decision decision, AttemptId id, AttemptResult result)
+    {
+        var job = decision.Job;
+        var open = job.Find(id.Execution)!;
+        if (!MayStart(job, open)) return false;
+        var definition = job.Definition;
+        var retry = result.Outcome is Outcome.Failed or Outcome.TimedOut ? definition.Retry.DelayAfter(id) : null;
+        var rerun = result.Outcome == Outcome.Lost && definition.OnLost == OnLost.Rerun
+            && id.Number < Math.Max(definition.Retry.Attempts, MaxReruns) && !IsExcludedDoubt(job, open);
+        if (retry is null && !rerun) return false;
+
+        var next = id with { Number = id.Number + 1 };
+        var taken = Taken(open, next);
+        // Where another attempt of the execution has this name already, one more of it would be taken for that one.
+        if (open.Attempts.Any(a => a.Id == next)) return false;
+        var node = NodeForRetry(job, decision.Context, open, next, taken, elsewhere: rerun || definition.Retry.OtherNode);
+        if (node is null && NotAllowed.Is(result)) return false;
+        // What may have started on a lost node may be a moment ahead of its time still, by this node's clock.
+        var notBefore = open.Attempts.First(a => a.Id == id).StartAt;
+        var startAt = retry is { } delay ? decision.Now + delay : Instants.Later(decision.Now, notBefore);
+        // With no node at hand now, the retry is noted on the old one and waits there for another.
+        var place = node ?? new NodeInfo(id.Node, open.Attempts.First(a => a.Id == id).On, definition.Target.Tags);
+        decision.Emit(new JobEvent.AttemptPlanned(job.Name, decision.Now, id.Execution, new PlannedAttempt(place.Name, place.Incarnation, next.Number, startAt)));
+        if (node is null) decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, next, null));
+        return true;
+    }
+
+    private static NodeInfo? NodeForRetry(
+        JobState job, PlanningContext context, OpenExecution open, AttemptId next, IReadOnlyCollection<string> taken, bool elsewhere)
+    {
+        var place = OverlapRules.PlaceOf(job, context, open, next);
+        if (place.WaitsFor is not null) return null;
+        if (place.Only is { } only) return taken.Contains(only.Name) ? null : only;
+        var same = SameNode(context, next) is { } own && !taken.Contains(own.Name) ? own : null;
+        return elsewhere
+            ? Placement.ChooseOther(job, context, next.Execution, [next.Node, .. taken]) ?? same
+            : same ?? Placement.ChooseOther(job, context, next.Execution, taken);
+    }
+
+    private static bool MayRunElsewhere(Decision decision, OpenExecution open, AttemptId id)
+    {
+        var job = decision.Job;
+        // The schedule plans the due time of a withdrawn execution anew, and with it the first attempt; a retry belongs to what has started.
+        var isPlannedAnew = open.Withdrawn && id.Number == 1;
+        return MayStart(job, open) && !isPlannedAnew && !IsExcludedDoubt(job, open) && IsWanted(job, open, id) && !IsLeftOut(job, decision.Context, open, id);
+    }
+
+    // Whether an attempt of this execution that has not started may still do so.
+    private static bool MayStart(JobState job, OpenExecution open) =>
+        !job.Deleted && open.KillReason is null && (job.Pause is null || !open.StopsWithPause) && !job.IsOrphan(open);
+
+    /// <summary>
+    /// Whether it may have started on a node that is lost, and a calendar has come to exclude its due time since. What has started stands,
+    /// but nothing new starts for a doubt.
+    /// </summary>
+    internal static bool IsExcludedDoubt(JobState job, OpenExecution open) =>
+        open.IsScheduled
+        && open.Attempts.Any(a => a.Result is { Outcome: Outcome.Lost })
+        && open.Attempts.All(a => a.Result is null or { Outcome: Outcome.Lost })
+        && job.Definition.WhyExcluded(open.Due) is not null;
+
+    // An edit may ask for fewer nodes than the execution was planned for.
+    private static bool IsWanted(JobState job, OpenExecution open, AttemptId id) =>
+        job.Definition.Target.Nodes is not { } wanted
+        || open.Attempts.Count(a => a.Id.Number == id.Number && a.Phase is AttemptPhase.Armed or AttemptPhase.Unplaced or AttemptPhase.Ended) < wanted;
+
+    // One of all nodes that is gone need not run it; the last of them waits for a node like any other.
+    private static bool IsOneOfAll(JobState job, OpenExecution open, AttemptId id) =>
+        job.Definition.Target.Nodes is null && open.Attempts.Any(a => a.Id != id && a.Phase != AttemptPhase.Unplaced && !a.NeverStarted);
+
+    // Nor need one that is drained or about to stop. A retry belongs to what has started, and goes elsewhere.
+    private static bool IsLeftOut(JobState job, PlanningContext context, OpenExecution open, AttemptId id) =>
+        id.Number == 1 && IsOneOfAll(job, open, id) && !(SameNode(context, id) is { } node && Targeting.Matches(job.Definition.Demand, node));
+
+    // At least once is not for ever: a job that takes its node down with it must not walk through the whole cluster.
+    private const int MaxReruns = 3;
+
+    private static NodeInfo? SameNode(PlanningContext context, AttemptId id) => Targeting.Find(context.Nodes, id.Node);
+
+    /// <summary>
+    /// Nodes that an attempt of an execution cannot go to: another of its number or a higher one has their name (also one that waits for
+    /// a node: two of the same id could not be told apart), they still work on an earlier one, or they do not allow it.
+    /// </summary>
+    internal static IReadOnlyCollection<string> Taken(OpenExecution open, AttemptId moving) =>
+    [
+        .. from a in open.Attempts
+           where a.Id != moving && (a.Id.Number >= moving.Number || a is { IsOver: false, Phase: not AttemptPhase.Unplaced } || NotAllowed.Is(a.Result))
+           select a.Id.Node,
+    ];
+
+    // Edited between arming and start: the execution stays, with the definition of now.
+    private static void Replan(Decision decision, OpenExecution open, OpenAttempt attempt)
+    {
+        var job = decision.Job;
+        // What waits goes on waiting for a node; where overlap is forbidden it gets in line again, and under a limit, which may be new to it, for a slot.
+        var waits = PendingPlacement.IsNowhere(attempt.Id) || job.Definition.Overlap != OverlapPolicy.Allow || decision.Context.Slots.IsLimited(job.Definition);
+        var node = waits ? null
+            : SameNode(decision.Context, attempt.Id) is { } same && Targeting.Matches(job.Definition.Demand, same) ? same
+            : Placement.ChooseOther(job, decision.Context, open.Id, Taken(open, attempt.Id));
+        var to = node is null ? null : new PlannedAttempt(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
+        decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, attempt.Id, to));
+    }
+
+    private static void EndIfOver(Decision decision, ExecutionId id)
+    {
+        if (decision.State?.Find(id) is not { } open || !open.Attempts.All(a => a.IsOver)) return;
+        var (outcome, reason) = Summarize(open, decision.Job);
+        // Of a job that was deleted: its success says nothing of the one that has its name now.
+        var orphan = decision.Job.IsOrphan(open);
+        var followers = decision.Context.FollowersOf(id.Job);
+        decision.Emit(new JobEvent.ExecutionEnded(id.Job, decision.Now, id, outcome, reason) { Followers = followers, IsOrphan = orphan });
+        if (!orphan && outcome == Outcome.Succeeded && decision.State is { Deleted: false, Definition.Ephemeral: true } job && !Backfills.IsUnderWay(job))
+            JobDecisions.Remove(decision);
+    }
+
+    private static (Outcome Outcome, string Reason) Summarize(OpenExecution open, JobState job)
+    {
+        var ended = open.Attempts.Where(a => a.Result is not null).ToList();
+        if (ended.Count == 0) return (Outcome.Cancelled, open.KillReason ?? $"the job was {WhatHappened(job, open)} before it started");
+        var outcome = Outcomes.Of(ended.Select(a => (a.Id.Node, a.Id.Number, a.Result!.Outcome)));
+        return (outcome, ended.LastOrDefault(a => a.Result!.Outcome == outcome)?.Result!.Reason ?? "");
+    }
+
+    private static string WhatHappened(JobState job, OpenExecution open) =>
+        job.Deleted || job.IsOrphan(open) ? "deleted" : job.Pause is not null && open.StopsWithPause ? "paused" : "edited";
+
+    private static OpenAttempt? Find(JobState? job, AttemptId id)
+    {
+        if (job?.Find(id.Execution) is not { } open) return null;
+        foreach (var attempt in open.Attempts)
+            if (attempt.Id == id) return attempt;
+        return null;
+    }
+}

@@ -1,0 +1,59 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>
+/// Keeps at-most-once jobs from repeating work after a <see cref="StoreRollback"/>. Jobs with <c>onLost: rerun</c> follow their misfire policy.
+/// The rules compare timestamps only, so every later term applies them too: a paused job needs them when it is resumed.
+/// </summary>
+public static class Rollbacks
+{
+    public const string Reason = "the store was rolled back to an earlier state; this may have run before the rollback";
+
+    /// <summary>Settles everything that has no executor and may have started in the lost writes.</summary>
+    internal static void Settle(Decision decision)
+    {
+        if (Of(decision) is not { } rollback) return;
+        var name = decision.Job.Name;
+        if (decision.Job.Pause is null && decision.Job.Cursor < rollback.Through) Planning.SkipThrough(decision, rollback.Through, Reason, unintended: true);
+        if (decision.Job.Backfill is { EndedAt: null, Left.IsEmpty: false } backfill && backfill.At <= rollback.At)
+            decision.Emit(new JobEvent.BackfillCancelled(name, decision.Now));
+        foreach (var join in decision.Job.FollowerInbox.Joins.Where(join => !join.Settled && MayHaveRun(join, rollback)))
+        {
+            decision.Emit(new JobEvent.JoinSkipped(name, decision.Now, join.Due, join.Suffix, Reason)
+            {
+                Cause = Cause.Skipped(name, Reason),
+                Followers = decision.Context.FollowersOf(name),
+                Again = join.Again,
+            });
+        }
+
+        if (!decision.Job.HasAttempt(AttemptPhase.Unplaced)) return;
+        foreach (var attempt in decision.Job.Open.SelectMany(open => open.Attempts).Where(attempt => attempt.Phase == AttemptPhase.Unplaced))
+            EndIfInDoubt(decision, attempt);
+    }
+
+    /// <summary>
+    /// For an attempt that its executor does not know. Normally it never started; after a rollback it may have finished and been acknowledged.
+    /// </summary>
+    /// <returns>True: it has ended as lost, and must not be armed again.</returns>
+    internal static bool EndIfInDoubt(Decision decision, OpenAttempt attempt)
+    {
+        if (Of(decision) is not { } rollback || attempt.StartAt > rollback.Through || attempt.PlannedAt > rollback.At) return false;
+        Results.Finish(decision, attempt.Id, new AttemptResult(Outcome.Lost, null, Reason, null, decision.Now));
+        return true;
+    }
+
+    private static StoreRollback? Of(Decision decision) =>
+        decision.Context.Rollback is { } rollback && decision.State is { Deleted: false } job
+        && job.CreatedAt <= rollback.At && job.Definition.OnLost != OnLost.Rerun
+            ? rollback
+            : null;
+
+    // A parent that runs again for the missing window must not repeat this job. What a person starts after the rollback does run it.
+    private static bool MayHaveRun(Join join, StoreRollback rollback) =>
+        join.At <= rollback.At || (join is { Suffix.Length: 0, Again: false } && join.Due <= rollback.Through);
+}

@@ -1,0 +1,91 @@
+using System.Text.Json;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>What a backup keeps of a job, and how the job goes on from there in another cluster.</summary>
+public static class SavedJobs
+{
+    public const string SkipReason = "the job was restored from a backup that is older than this due time; it may have run before the restore";
+
+    /// <summary>Executions that may have started, also of followers that are being told. No restore starts them again.</summary>
+    public static IEnumerable<ExecutionId> UnderWay(JobState job, DateTimeOffset now) => job.Open.Where(open => open.Due <= now).Select(open => open.Id)
+        .Concat(job.ParentOutbox.Undelivered.SelectMany(end => end.Followers, (end, follower) => new ExecutionId(follower, end.Due, end.Suffix)));
+
+    /// <summary>The job without all that names nodes or messages: what is only armed goes back to the schedule, and the rest counts as settled.</summary>
+    public static JobState Of(JobState job, DateTimeOffset now)
+    {
+        var scheduled = job.Open.Where(open => open.IsScheduled).ToList();
+        var started = scheduled.Select(open => open.Due).Where(due => due <= now).Append(job.StartedThrough).Max();
+        var cursor = Instants.Earlier(job.Cursor, Instants.Later(JobState.WholeSecond(now), started));
+        var taken = scheduled.Where(open => open.Due > cursor && (open.Due <= started || open.KillReason is not null)).Select(open => open.Due);
+        return job with
+        {
+            Cursor = cursor,
+            StartedThrough = started,
+            EndedAhead = [.. job.EndedAhead.Union(taken)],
+            Open = [],
+            Rate = JobRate.None,
+            Backfill = job.Backfill is { EndedAt: null } open
+                ? open with { Cancelled = open.Cancelled + open.Running, EndedAt = open.Left.IsEmpty ? now : null }
+                : job.Backfill,
+            // Partitions are read one after another: a follower may have heard a number that its parent would give out again.
+            ParentOutbox = ParentOutbox.None,
+            FollowerInbox = job.FollowerInbox with { Heard = [] },
+        };
+    }
+
+    /// <summary>A job in the trash, last updated by its deletion. Null: its document cannot be read any more, so nobody could bring it back.</summary>
+    public static JobState? Of(DeletedJob job)
+    {
+        using var document = JsonDocument.Parse(job.Definitions[0].Document.AsMemory());
+        return !JobDocument.TryRead(document.RootElement, job.Name, out var definition, out _) ? null : new JobState
+        {
+            Definition = definition,
+            Revision = job.Definitions[0].Revision,
+            EarlierDefinitions = job.Definitions.RemoveAt(0),
+            CreatedAt = job.At,
+            UpdatedAt = job.At,
+            Cursor = job.At,
+            Deleted = true,
+            Pause = job.Pause,
+            Counters = job.Record?.Counters ?? Counters.None,
+            Last = job.Record?.Last ?? [],
+            Recent = job.Record?.Recent ?? RecentOutcomes.None,
+        };
+    }
+
+    /// <summary>A job that is there stays as it is, so a restore that was interrupted can be repeated.</summary>
+    internal static Decision Restore(Decision decision, JobState saved, bool catchesUp)
+    {
+        var (name, now, present) = (saved.Name, decision.Now, decision.State);
+        if (present is { Deleted: true } && !saved.Deleted) return decision.Answer(new JobReply.Refused("a deleted job of this name still runs"));
+        if (present is not null) return decision.Answer(new JobReply.Accepted(JobChange.None, present.Revision, []));
+
+        decision.Emit(new JobEvent.Put(name, now, saved.Definition, saved.Revision) { Saved = saved with { Deleted = false } });
+        decision.Answer(new JobReply.Accepted(JobChange.Created, saved.Revision, []));
+        if (saved.Deleted) return decision.Emit(new JobEvent.Deleted(name, saved.UpdatedAt));
+
+        if (!catchesUp) LeaveThePast(decision);
+        // By an event, which a release that knows no backups reads too; and not as other pauses begin, which first plan what is overdue.
+        if (saved.Pause is { Rule: null } own)
+            decision.Emit(new JobEvent.Paused(name, now, own.Reason) { By = own.By, Until = own.Until, ByAdministrator = own.ByAdministrator });
+        else if (decision.Context.PauseRules.For(saved.Definition) is { } rule) decision.Emit(Pauses.Held(decision, rule));
+        Pauses.Follow(decision);
+        Planning.Plan(decision);
+        return decision;
+    }
+
+    private static void LeaveThePast(Decision decision)
+    {
+        var job = decision.Job;
+        Planning.SkipThrough(decision, JobState.WholeSecond(decision.Now), SkipReason, unintended: false);
+        if (job.Backfill is { EndedAt: null }) decision.Emit(new JobEvent.BackfillCancelled(job.Name, decision.Now));
+        // Its followers are not told: one that runs however the chain ends would start.
+        var cause = Cause.Skipped(job.Name, SkipReason) with { Expected = true };
+        foreach (var join in job.FollowerInbox.Joins.Where(join => !join.Settled))
+            decision.Emit(new JobEvent.JoinSkipped(job.Name, decision.Now, join.Due, join.Suffix, SkipReason) { Cause = cause });
+    }
+}

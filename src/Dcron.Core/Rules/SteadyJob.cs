@@ -1,0 +1,174 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>
+/// A job that is due so often that several executions are armed, and to which nothing happens but that they succeed in turn. It makes the
+/// events that the rules would make, and keeps what they change in place: as a <see cref="JobState"/> each fire would leave a dozen objects
+/// for the collector to move. Whatever else happens it declines, and the rules go on from its <see cref="State"/>.
+/// </summary>
+/// <remarks>A short cut, and no rule of its own: SteadyJobSpec holds events and state to those of the rules.</remarks>
+public sealed class SteadyJob
+{
+    private const int MinArmed = 2;
+
+    private readonly Queue<SteadyFire> armed;
+    private readonly (DateTimeOffset Due, DateTimeOffset At)[] last = new (DateTimeOffset, DateTimeOffset)[JobState.LastKept];
+    private readonly DateTimeOffset firstDue;
+    private DateTimeOffset cursor;
+    private DateTimeOffset lastSuccess;
+    private RecentOutcomes recent;
+    private JobRate rate;
+    private long succeeded;
+    private JobState? state;
+
+    private SteadyJob(JobState job)
+    {
+        (Before, state) = (job with { Open = [] }, job);
+        (cursor, recent, rate, NextDue, firstDue) = (job.Cursor, job.Recent, job.Rate, job.NextDue, job.Open[0].Due);
+        // With room for those that are planned before the first has ended.
+        armed = new Queue<SteadyFire>(job.Open.Length + 2);
+        foreach (var open in job.Open) armed.Enqueue(SteadyFire.Of(open.Attempts[0]));
+    }
+
+    /// <summary>The job as it was when it became steady, without its executions. Definition and revision are those of now.</summary>
+    public JobState Before { get; }
+
+    public DateTimeOffset? NextDue { get; private set; }
+
+    public int Armed => armed.Count;
+
+    /// <summary>Whether its oldest open execution was due by this instant.</summary>
+    public bool WasDueBy(DateTimeOffset instant) => armed.TryPeek(out var oldest) && oldest.Due <= instant.UtcTicks;
+
+    /// <summary>What the rules would have made of it by now.</summary>
+    public JobState State => state ??= ToState();
+
+    private (DateTimeOffset Due, DateTimeOffset At) Latest => last[(succeeded - 1) % last.Length];
+
+    // Whoever must not overlap has its turn from here on.
+    private DateTimeOffset TurnAt => succeeded > 0 ? Latest.At : Before.Last is [var latest, ..] ? latest.At : DateTimeOffset.MinValue;
+
+    /// <summary>Null: it is not steady.</summary>
+    public static SteadyJob? Of(JobState job, PlanningContext context) =>
+        job is { Open.Length: >= MinArmed, Pause: null, Deleted: false, EndedAhead.IsEmpty: true, FollowerInbox.Joins.IsEmpty: true }
+            and { Backfill: null or { EndedAt: not null }, Last: [] or [{ Outcome: Outcome.Succeeded }, ..] }
+            and { Definition: { Exclusions: null, Ephemeral: false, Target: { Nodes: 1, Place: PlacementPolicy.Random } } }
+        && (job.Definition.Overlap == OverlapPolicy.Allow || OverlapRules.AtExecutor(job.Definition))
+        && !context.Slots.IsLimited(job.Definition) && context.FollowersOf(job.Name).IsEmpty && IsAllPlain(job)
+            ? new SteadyJob(job)
+            : null;
+
+    /// <summary>Plans <see cref="NextDue"/>. Null: it lies beyond the horizon, or the rules have to decide about it.</summary>
+    public JobEvent.ExecutionPlanned? Plan(PlanningContext context)
+    {
+        if (NextDue is not { } due || due > context.Horizon || due <= context.Rollback?.Through) return null;
+        if (context.Runaway.Floor > 0 && rate.Count > context.Runaway.Floor) return null;
+        var definition = Before.Definition;
+        // What is merely late is planned here too: a scheduler that is behind must not become slower by that.
+        if (Misfires.IsMisfire(due, context.Now) || (definition.Overlap != OverlapPolicy.Allow && (due <= context.Now || due < TurnAt))) return null;
+        var id = ExecutionId.Scheduled(definition.Name, due);
+        if (NodeFor(id, context) is not { } node) return null;
+
+        var attempt = new PlannedAttempt(node.Name, node.Incarnation, 1, definition.StartOf(due));
+        var minute = rate.At(context.Now);
+        (NextDue, cursor, rate, state) = (definition.NextDue(due), due, minute with { Count = minute.Count + 1 }, null);
+        armed.Enqueue(new SteadyFire(node.Name, node.Incarnation, due.UtcTicks, attempt.StartAt.UtcTicks, context.Now.UtcTicks));
+        return new JobEvent.ExecutionPlanned(id.Job, context.Now, id, Trigger.Schedule, [attempt]);
+    }
+
+    /// <summary>Ends the oldest execution. Null: the result is of another, or no plain success, and the rules have to decide about it.</summary>
+    public SteadyEnd? Succeed(Incarnation on, AttemptId id, AttemptResult result, PlanningContext context)
+    {
+        var (job, due, now) = (id.Execution.Job, id.Execution.Due, context.Now);
+        if (result is not { Outcome: Outcome.Succeeded, Reason: "", StartedAt: not null } || due > now) return null;
+        if (!armed.TryPeek(out var fire) || !fire.Is(on, id) || !context.FollowersOf(job).IsEmpty) return null;
+
+        armed.Dequeue();
+        if (Before.Definition.Overlap != OverlapPolicy.Allow) fire = fire with { StartAt = Math.Max(fire.StartAt, TurnAt.UtcTicks) };
+        last[succeeded++ % last.Length] = (due, now);
+        (lastSuccess, recent, state) = (result.FinishedAt, recent.With(Outcome.Succeeded), null);
+        return new SteadyEnd(job, Before.Revision, fire, result, now);
+    }
+
+    /// <summary>Whether this attempt is armed on this process.</summary>
+    public bool Has(Incarnation on, AttemptId id)
+    {
+        foreach (var fire in armed)
+            if (fire.Is(on, id)) return true;
+        return false;
+    }
+
+    public bool IsOn(Incarnation on)
+    {
+        foreach (var fire in armed)
+            if (fire.On == on) return true;
+        return false;
+    }
+
+    /// <summary>Where it is armed.</summary>
+    public IEnumerable<Incarnation> Processes => armed.Select(fire => fire.On);
+
+    /// <summary>Whether the execution has come to its end since the job is steady.</summary>
+    public bool HasEnded(ExecutionId id) => succeeded > 0 && id.Suffix is "" && id.Due >= firstDue && id.Due <= Latest.Due;
+
+    /// <summary>Whether this is its <see cref="State"/>, which no rule has changed.</summary>
+    public bool Is(JobState? job) => job is not null && ReferenceEquals(job, state);
+
+    private static bool IsAllPlain(JobState job)
+    {
+        var after = DateTimeOffset.MinValue;
+        foreach (var open in job.Open)
+        {
+            if (open is not { Trigger: Trigger.Schedule, Withdrawn: false, KillReason: null, Attempts: [var attempt] }) return false;
+            if (attempt is not { Phase: AttemptPhase.Armed, Id.Number: 1, PlannedAt: not null }) return false;
+            if (open.Revision != job.Revision || open.Due <= after || open.Due > job.Cursor) return false;
+            if (job.Definition.Overlap != OverlapPolicy.Allow && attempt.On != job.Open[0].Attempts[0].On) return false;
+            after = open.Due;
+        }
+
+        return true;
+    }
+
+    private NodeInfo? NodeFor(ExecutionId id, PlanningContext context)
+    {
+        var definition = Before.Definition;
+        if (definition.Overlap == OverlapPolicy.Allow || armed.Count == 0)
+            return Targeting.Choose(definition.Demand, context.Nodes, id) is [var chosen] ? chosen : null;
+        return armed.Count < OverlapRules.MaxQueued ? OverlapRules.EligibleNode(definition, context, armed.Peek().On) : null;
+    }
+
+    private JobState ToState()
+    {
+        var open = ImmutableArray.CreateBuilder<OpenExecution>(armed.Count);
+        foreach (var fire in armed) open.Add(fire.ToExecution(Before.Name, Before.Revision, result: null));
+        return Before with
+        {
+            Cursor = cursor,
+            Rate = rate,
+            Open = open.MoveToImmutable(),
+            Recent = recent,
+            Last = LastOutcomes(),
+            StartedThrough = succeeded > 0 && Latest.Due > Before.StartedThrough ? Latest.Due : Before.StartedThrough,
+            Counters = succeeded > 0 ? Before.Counters with { Succeeded = Before.Counters.Succeeded + succeeded, LastSuccess = lastSuccess } : Before.Counters,
+        };
+    }
+
+    private ImmutableArray<LastOutcome> LastOutcomes()
+    {
+        var outcomes = ImmutableArray.CreateBuilder<LastOutcome>((int)Math.Min(last.Length, succeeded + Before.Last.Length));
+        for (var number = succeeded - 1; number >= 0 && outcomes.Count < last.Length; number--)
+        {
+            var (due, at) = last[number % last.Length];
+            outcomes.Add(new LastOutcome(ExecutionId.Scheduled(Before.Name, due), Outcome.Succeeded, "", at));
+        }
+
+        outcomes.AddRange(Before.Last, outcomes.Capacity - outcomes.Count);
+        return outcomes.MoveToImmutable();
+    }
+}

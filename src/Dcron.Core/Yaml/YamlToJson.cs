@@ -1,0 +1,162 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Json;
+using Dcron.Core.Documents;
+using ScalarEvent = YamlDotNet.Core.Events.Scalar;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
+
+namespace Dcron.Core.Yaml;
+
+/// <summary>Writes what a parser reads as JSON at once, so that a file of any length needs little memory. Only what has an anchor is kept.</summary>
+/// <param name="maxCopiedBytes">Aliases of aliases can make a short file endless. What stands in the file itself is not counted.</param>
+internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
+{
+    private const int MaxDepth = 32;
+
+    // The memory of a parsed JSON token, besides its text.
+    private const int TokenBytes = 32;
+
+    private readonly Dictionary<AnchorName, List<ParsingEvent>> anchors = [];
+    private long copied;
+
+    /// <exception cref="YamlException"/>
+    public List<JsonElement> ReadAll()
+    {
+        var documents = new List<JsonElement>();
+        var source = new Source(Read, IsCopy: false);
+        while (source.Next() is not StreamEnd)
+        {
+            if (parser.Current is not DocumentStart) continue;
+            anchors.Clear();
+            var buffer = new ArrayBufferWriter<byte>(4096);
+            using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions)) Write(json, source.Next(), source, 0, YamlPlace.Other);
+            documents.Add(JsonElement.Parse(buffer.WrittenSpan));
+        }
+
+        return documents;
+    }
+
+    private ParsingEvent Read()
+    {
+        var after = parser.Current?.End ?? Mark.Empty;
+        try
+        {
+            return parser.MoveNext() ? parser.Current! : throw new YamlException("the text ends too early");
+        }
+        // For some mistakes the library throws what its parts do, without a position.
+        catch (Exception e) when (e is InvalidOperationException or ArgumentException or FormatException or OverflowException)
+        {
+            throw new YamlException(after, after, "what follows cannot be read; look for an unclosed bracket, or a wrong tag or escape", e);
+        }
+    }
+
+    private void Write(Utf8JsonWriter json, ParsingEvent begin, Source source, int depth, YamlPlace place)
+    {
+        if (begin is AnchorAlias alias)
+        {
+            if (!anchors.TryGetValue(alias.Value, out var events)) throw Wrong(alias, $"the alias *{alias.Value} refers to nothing that stands before it as a whole");
+            var copy = new Source(Replay(events), IsCopy: true);
+            Write(json, copy.Next(), copy, depth, place);
+        }
+        else if (begin is NodeEvent { Anchor.IsEmpty: false } node && !source.IsCopy)
+        {
+            var events = TakeNode(node, source);
+            WriteNode(json, node, new Source(Replay(events, from: 1), IsCopy: false), depth, place);
+            anchors[node.Anchor] = events;
+        }
+        else
+        {
+            WriteNode(json, begin, source, depth, place);
+        }
+    }
+
+    private void WriteNode(Utf8JsonWriter json, ParsingEvent begin, Source source, int depth, YamlPlace place)
+    {
+        if (depth > MaxDepth) throw Wrong(begin, "the nesting is too deep");
+        CountCopy(begin, source);
+        if (begin is NodeEvent { Tag.IsEmpty: false } tagged and not ScalarEvent) throw Wrong(begin, $"the tag {tagged.Tag.Value} is not read; leave it out");
+        switch (begin)
+        {
+            case ScalarEvent scalar:
+                YamlScalar.Write(json, scalar, place);
+                break;
+            case SequenceStart:
+                json.WriteStartArray();
+                var ofItems = place == YamlPlace.Inputs ? YamlPlace.Input : YamlPlace.Other;
+                for (var next = source.Next(); next is not SequenceEnd; next = source.Next()) Write(json, next, source, depth + 1, ofItems);
+                json.WriteEndArray();
+                break;
+            case MappingStart when place == YamlPlace.Input:
+                var events = TakeNode(begin, source);
+                WriteMembers(json, source with { Next = Replay(events, from: 1) }, depth, PlaceOfDefault(events));
+                break;
+            case MappingStart:
+                WriteMembers(json, source, depth, YamlPlace.Other);
+                break;
+            default:
+                throw Wrong(begin, "this has no JSON form");
+        }
+    }
+
+    private void WriteMembers(Utf8JsonWriter json, Source source, int depth, YamlPlace ofDefault)
+    {
+        var names = new HashSet<string>();
+        json.WriteStartObject();
+        for (var key = source.Next(); key is not MappingEnd; key = source.Next())
+        {
+            if (key is not ScalarEvent name) throw Wrong(key, "a key must be text");
+            if (!names.Add(name.Value)) throw Wrong(key, $"the key {name.Value} is there a second time");
+            CountCopy(name, source);
+            json.WritePropertyName(name.Value);
+            Write(json, source.Next(), source, depth + 1, name.Value switch { "inputs" => YamlPlace.Inputs, "default" => ofDefault, _ => YamlPlace.Other });
+        }
+
+        json.WriteEndObject();
+    }
+
+    // The kind of an input may stand after its default.
+    private YamlPlace PlaceOfDefault(List<ParsingEvent> input)
+    {
+        var members = new Source(Replay(input, from: 1), IsCopy: false);
+        for (var key = members.Next(); key is ScalarEvent name; key = members.Next())
+        {
+            var value = TakeNode(members.Next(), members)[0];
+            if (name.Value != "kind") continue;
+            var kind = (value is AnchorAlias alias ? anchors.GetValueOrDefault(alias.Value)?[0] : value) as ScalarEvent;
+            return kind?.Value switch { "number" => YamlPlace.NumberDefault, "boolean" => YamlPlace.Other, _ => YamlPlace.TextDefault };
+        }
+
+        return YamlPlace.TextDefault;
+    }
+
+    private void CountCopy(ParsingEvent token, Source source)
+    {
+        if (!source.IsCopy) return;
+        copied += Math.Max(TokenBytes, token is ScalarEvent scalar ? Encoding.UTF8.GetByteCount(scalar.Value) : 0);
+        if (copied > maxCopiedBytes) throw Wrong(token, "the aliases expand to too much");
+    }
+
+    private static List<ParsingEvent> TakeNode(ParsingEvent begin, Source source)
+    {
+        var events = new List<ParsingEvent> { begin };
+        for (var open = begin.NestingIncrease; open > 0; open += events[^1].NestingIncrease)
+        {
+            if (open > MaxDepth + 1) throw Wrong(events[^1], "the nesting is too deep");
+            events.Add(source.Next());
+        }
+
+        return events;
+    }
+
+    private static Func<ParsingEvent> Replay(List<ParsingEvent> events, int from = 0)
+    {
+        var at = from;
+        return () => at < events.Count ? events[at++] : throw Wrong(events[^1], "this ends too early");
+    }
+
+    private static YamlException Wrong(ParsingEvent at, string message) => new(at.Start, at.End, message);
+
+    /// <param name="IsCopy">It repeats what an alias refers to.</param>
+    private sealed record Source(Func<ParsingEvent> Next, bool IsCopy);
+}

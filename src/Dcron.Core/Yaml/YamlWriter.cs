@@ -1,0 +1,92 @@
+using System.Globalization;
+using System.Text.Json;
+using YamlDotNet.Core;
+using YamlDotNet.Core.Events;
+
+namespace Dcron.Core.Yaml;
+
+/// <summary>
+/// Writes JSON as YAML for people: without quotes where no reader needs them, and texts of several lines as such. <see cref="YamlDocuments"/>
+/// reads the same back.
+/// </summary>
+public static class YamlWriter
+{
+    private static readonly EmitterSettings Settings = new(bestIndent: 2, bestWidth: int.MaxValue, isCanonical: false, maxSimpleKeyLength: 1024, indentSequences: true);
+
+    public static string Write(JsonElement root)
+    {
+        using var text = new StringWriter(CultureInfo.InvariantCulture) { NewLine = "\n" };
+        Write(text, root);
+        return text.ToString();
+    }
+
+    public static void Write(TextWriter output, JsonElement root)
+    {
+        var yaml = Begin(output);
+        Write(yaml, root);
+        End(yaml);
+    }
+
+    /// <summary>Writes the items as they arrive, so that a long list needs no memory.</summary>
+    public static async Task WriteListAsync(TextWriter output, IAsyncEnumerable<JsonElement> items)
+    {
+        var yaml = Begin(output);
+        yaml.Emit(new SequenceStart(AnchorName.Empty, TagName.Empty, isImplicit: true, SequenceStyle.Block));
+        await foreach (var item in items) Write(yaml, item);
+        yaml.Emit(new SequenceEnd());
+        End(yaml);
+    }
+
+    private static Emitter Begin(TextWriter output)
+    {
+        var yaml = new Emitter(output, Settings);
+        yaml.Emit(new StreamStart());
+        yaml.Emit(new DocumentStart(null, null, isImplicit: true));
+        return yaml;
+    }
+
+    private static void End(Emitter yaml)
+    {
+        yaml.Emit(new DocumentEnd(isImplicit: true));
+        yaml.Emit(new StreamEnd());
+    }
+
+    private static void Write(Emitter yaml, JsonElement json)
+    {
+        switch (json.ValueKind)
+        {
+            case JsonValueKind.Object:
+                yaml.Emit(new MappingStart());
+                foreach (var member in json.EnumerateObject())
+                {
+                    WriteText(yaml, member.Name, isKey: true);
+                    Write(yaml, member.Value);
+                }
+
+                yaml.Emit(new MappingEnd());
+                break;
+            case JsonValueKind.Array:
+                yaml.Emit(new SequenceStart(AnchorName.Empty, TagName.Empty, isImplicit: true, SequenceStyle.Any));
+                foreach (var item in json.EnumerateArray()) Write(yaml, item);
+                yaml.Emit(new SequenceEnd());
+                break;
+            case JsonValueKind.String:
+                WriteText(yaml, json.GetString()!, isKey: false);
+                break;
+            default:
+                WriteScalar(yaml, json.GetRawText(), ScalarStyle.Plain);
+                break;
+        }
+    }
+
+    private static void WriteText(Emitter yaml, string text, bool isKey) =>
+        WriteScalar(yaml, text, !isKey && IsBlock(text) ? ScalarStyle.Literal : YamlScalar.NeedsQuotes(text) || text.Any(char.IsControl) ? ScalarStyle.DoubleQuoted : ScalarStyle.Plain);
+
+    private static void WriteScalar(Emitter yaml, string text, ScalarStyle style) =>
+        yaml.Emit(new YamlDotNet.Core.Events.Scalar(AnchorName.Empty, TagName.Empty, text, style, isPlainImplicit: true, isQuotedImplicit: true));
+
+    // What a block would not give back as it was stays in quotes.
+    private static bool IsBlock(string text) =>
+        text.Contains('\n', StringComparison.Ordinal) && !char.IsWhiteSpace(text[0]) && !text.Contains(" \n", StringComparison.Ordinal) && !text.EndsWith(' ')
+        && !text.Any(c => (char.IsControl(c) && c != '\n') || c is '\u0085' or '\u2028' or '\u2029' or '\uFEFF' || char.IsSurrogate(c));
+}

@@ -1,0 +1,34 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Trust;
+
+namespace Dcron.Node.Certificates;
+
+/// <summary>A certificate with its intermediate ones, and its key, in files that somebody else renews.</summary>
+/// <param name="Key">May be the same file.</param>
+internal sealed record CertificateFiles(string Certificate, string Key)
+{
+    /// <summary>All certificates in a file.</summary>
+    /// <exception cref="TrustException">There is none.</exception>
+    public static ImmutableArray<X509Certificate2> AllIn(string path) => TrustException.Reading(
+        path, text => Pem.Certificates(text) is { IsEmpty: false } all ? all : throw new CryptographicException("there is no certificate in PEM form in it"));
+
+    /// <summary>Is another text when the file has changed. A new key comes with a new certificate.</summary>
+    public string Stamp() => TrustException.Reading(Certificate, text => text);
+
+    /// <exception cref="TrustException">The files cannot be used.</exception>
+    public (X509Certificate2 WithKey, ImmutableArray<X509Certificate2> Intermediates) Read()
+    {
+        var all = AllIn(Certificate);
+        var key = TrustException.Reading(Key, text => text);
+        try
+        {
+            return (Pem.WithKey(Pem.Of([all[0]]), key), [.. all.Skip(1).Where(c => !Chains.IsRoot(c))]);
+        }
+        catch (CryptographicException e)
+        {
+            throw new TrustException($"{Key} does not have the key of the first certificate in {Certificate}, in PEM form and without a password", e);
+        }
+    }
+}

@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Trust;
+
+namespace Dcron.Node.Certificates;
+
+/// <summary>Credentials of an authority that is not Dcron's, in files that settings name. They are read again when they change.</summary>
+/// <exception cref="TrustException">The files cannot be used.</exception>
+internal sealed class OwnCertificates(string folder, OwnCertificates.Source source, TimeProvider clock)
+    : TrustFiles(folder, source.Read(Known(folder), now: null), clock)
+{
+    public const string ClusterId = "own";
+
+    private string? stamp;
+
+    public override Task<bool> RefreshAsync(CancellationToken cancel)
+    {
+        lock (Gate)
+        {
+            var found = source.Files.Stamp() + TrustException.Reading(source.Authorities, text => text);
+            if (found == stamp) return Task.FromResult(false);
+            var (before, next) = (Trust.Certificate, source.Read(Trust.Present.Cluster, Clock.GetUtcNow()));
+            if (next.IdentityOf(next.Certificate) != Trust.Identity)
+                throw new TrustException($"{source.Files.Certificate} is for {Chains.NameOf(next.Certificate)} now, and this node is {Trust.Identity.Name}");
+            stamp = found;
+            Trust.Replace(next);
+            return Task.FromResult(before.Thumbprint != next.Certificate.Thumbprint);
+        }
+    }
+
+    protected override NodeCredentials Prepare(ClusterTrust told) => Trust.Present with { Cluster = told };
+
+    private static ClusterTrust Known(string folder) =>
+        !File.Exists(Path.Combine(folder, ClusterFile)) ? new ClusterTrust(ClusterId, 0, "", [])
+        : ReadCluster(folder) is { Id: ClusterId } known ? known
+        : throw new TrustException($"{folder} is of a cluster with an authority of its own: move it away");
+
+    /// <param name="Host">By which others reach this node.</param>
+    internal sealed record Source(CertificateFiles Files, string Authorities, ImmutableSortedDictionary<string, ImmutableArray<string>> Roles, string Host)
+    {
+        public NodeCredentials Read(ClusterTrust cluster, DateTimeOffset? now)
+        {
+            var (own, between) = Files.Read();
+            var authorities = CertificateFiles.AllIn(Authorities).ToLookup(Chains.IsRoot);
+            if (!authorities[true].Any()) throw new TrustException($"{Authorities} has intermediate authorities only: add the root that they come from");
+            var read = new NodeCredentials(own, [.. authorities[true]], cluster) { Intermediates = [.. between.Union(authorities[false])],
+                RolesByName = Roles };
+            var uses = own.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
+            var wrong = uses is not null && (uses[Chains.ServerUse.Value!] is null || uses[Chains.ClientUse.Value!] is null)
+                ? "it is not for both server and client use"
+                : read.Check(own, [], read.IdentityOf(own)?.SharedPrefix() is null ? Host : null, now).Refusal;
+            return wrong is null ? read : throw new TrustException($"other nodes would refuse a node with {Files.Certificate}: {wrong}");
+        }
+    }
+}

@@ -1,0 +1,91 @@
+using System.Net;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+using System.Text.Json;
+using Dcron.Core.Primitives;
+using Dcron.Node.Hocon;
+
+namespace Dcron.Node.Certificates;
+
+/// <summary>Speaks <see cref="JoinProtocol"/> to one node. Nothing is sent before its certificate is believed.</summary>
+internal sealed class SignerClient : IDisposable
+{
+    private readonly string address;
+    private readonly HttpClient http;
+    private string? disbelief;
+
+    /// <param name="address">As host:port.</param>
+    /// <param name="whyNot">Why a certificate is not that of a node to be asked, as a clause; null: it is.</param>
+    public SignerClient(string address, Func<X509Certificate2, string?> whyNot, TimeSpan timeout)
+    {
+        this.address = address;
+        var handler = new SocketsHttpHandler { UseProxy = false, AllowAutoRedirect = false, ConnectCallback = (_, cancel) => ConnectAsync(cancel) };
+        handler.SslOptions.CertificateChainPolicy = new X509ChainPolicy
+        {
+            TrustMode = X509ChainTrustMode.CustomRootTrust,
+            RevocationMode = X509RevocationMode.NoCheck,
+            DisableCertificateDownloads = true,
+        };
+        handler.SslOptions.RemoteCertificateValidationCallback =
+            (_, shown, _, _) => (disbelief = shown is X509Certificate2 certificate ? whyNot(certificate) : "it shows no certificate") is null;
+        http = new HttpClient(handler) { BaseAddress = new Uri($"https://{JoinProtocol.ServerName}"), Timeout = timeout };
+    }
+
+    /// <summary>This machine's end of the last connection.</summary>
+    public IPAddress? LocalAddress { get; private set; }
+
+    /// <exception cref="StartException"><see cref="NodeExitCode.Refused"/> where nothing was done for certain.</exception>
+    public async Task<T> PostAsync<T>(string path, object request, CancellationToken cancel)
+    {
+        try
+        {
+            using var response = await http.PostAsJsonAsync(path, request, JoinProtocol.Json, cancel);
+            if (response.IsSuccessStatusCode) return await response.Content.ReadFromJsonAsync<T>(JoinProtocol.Json, cancel) ?? throw new JsonException();
+            var said = (await response.Content.ReadFromJsonAsync<Refusal>(JoinProtocol.Json, cancel))?.Detail;
+            throw new StartException((int)response.StatusCode < 500 ? NodeExitCode.Refused : NodeExitCode.Unreachable, $"{address} says: {said}");
+        }
+        catch (HttpRequestException e) when (disbelief is not null)
+        {
+            throw new StartException(NodeExitCode.Refused, $"{address} is not the node to ask: {disbelief}. Nothing was sent to it; check the address.", e);
+        }
+        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError)
+        {
+            throw Unreachable("does not answer by HTTPS. Is that the dcron.http.port of a node that was started from its node.conf?", e);
+        }
+        catch (HttpRequestException e)
+        {
+            throw Unreachable($"cannot be reached: {e.GetBaseException().Message.TrimEnd('.')}. Does dcrond run there, and is that its dcron.http.port?", e);
+        }
+        catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
+        {
+            throw Unreachable($"did not answer within {http.Timeout.TotalSeconds:0} s. Does a firewall keep this machine from that port?", e);
+        }
+        catch (JsonException e)
+        {
+            throw Unreachable("gave an answer that this release of dcrond cannot read. Its log may tell why.", e);
+        }
+    }
+
+    public void Dispose() => http.Dispose();
+
+    private StartException Unreachable(string why, Exception cause) => new(NodeExitCode.Unreachable, $"{address} {why}", cause);
+
+    private async ValueTask<Stream> ConnectAsync(CancellationToken cancel)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            await socket.ConnectAsync(NodeAddress.Parse(address) ?? throw new IOException("it is no host with a port"), cancel);
+            var local = ((IPEndPoint)socket.LocalEndPoint!).Address;
+            LocalAddress = local.IsIPv4MappedToIPv6 ? local.MapToIPv4() : local;
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private sealed record Refusal(string Detail);
+}

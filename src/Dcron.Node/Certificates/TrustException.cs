@@ -1,0 +1,31 @@
+using System.Security.Cryptography;
+using System.Text.Json;
+using Dcron.Core.Files;
+
+namespace Dcron.Node.Certificates;
+
+/// <summary>A certificate cannot be read, used or had; the message is for people.</summary>
+internal sealed class TrustException(string message, Exception? inner = null) : Exception(message, inner)
+{
+    /// <summary>What a file says.</summary>
+    /// <exception cref="TrustException">It names the file.</exception>
+    public static T Reading<T>(string path, Func<string, T> understand)
+    {
+        try
+        {
+            return understand(FileText.Decode(File.ReadAllBytes(path)));
+        }
+        catch (UnauthorizedAccessException e)
+        {
+            throw new TrustException($"{path} is no file that the account {Environment.UserName} may read", e);
+        }
+        catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
+        {
+            throw new TrustException($"{path} is missing", e);
+        }
+        catch (Exception e) when (e is IOException or CryptographicException or JsonException or UnreadableTextException)
+        {
+            throw new TrustException($"{path} cannot be used: {e.Message.TrimEnd('.')}", e);
+        }
+    }
+}

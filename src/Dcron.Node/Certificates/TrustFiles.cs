@@ -1,0 +1,69 @@
+using System.Text.Json;
+using Dcron.Actors.Trust;
+using Dcron.Core.Trust;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Node.Certificates;
+
+/// <summary>Where a node's credentials come from, and the one that changes them: first in the files, then in <see cref="Trust"/>.</summary>
+/// <param name="folder"><c>trust</c> in the data folder.</param>
+internal abstract class TrustFiles(string folder, NodeCredentials first, TimeProvider clock)
+{
+    protected const string ClusterFile = "cluster.json";
+
+    public NodeTrust Trust { get; } = new(first, clock);
+
+    protected string Folder { get; } = folder;
+
+    protected TimeProvider Clock { get; } = clock;
+
+    /// <summary>Held for every change.</summary>
+    protected Lock Gate { get; } = new();
+
+    public static string FolderIn(string dataDir) => Path.Combine(dataDir, "trust");
+
+    /// <summary>Takes what the keeper has told, unless something later is here.</summary>
+    public void Follow(ClusterTrust told)
+    {
+        lock (Gate)
+        {
+            if (told.Id != Trust.Present.Cluster.Id || told.Version <= Trust.Present.Cluster.Version) return;
+            // A revoked node never gets the key of the new authority, which Prepare needs.
+            var updated = Trust.Present with { Cluster = told };
+            var next = updated.RevokedAt(updated.Certificate) is null ? Prepare(told) : updated;
+            WriteCluster(Folder, told);
+            Trust.Replace(next);
+        }
+    }
+
+    /// <summary>Saves a revocation that was read from the store, so that the next start is refused before it opens the store.</summary>
+    public void SaveRevocation()
+    {
+        try
+        {
+            lock (Gate) WriteCluster(Folder, Trust.Present.Cluster);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The next start reads it from the store again.
+        }
+    }
+
+    /// <summary>Takes a new certificate where one is due, or there.</summary>
+    /// <returns>False: all is as it was.</returns>
+    /// <exception cref="TrustException">The old one stays.</exception>
+    public abstract Task<bool> RefreshAsync(CancellationToken cancel);
+
+    /// <summary>Writes what else follows from it, and gives the credentials with it.</summary>
+    protected abstract NodeCredentials Prepare(ClusterTrust told);
+
+    protected static ClusterTrust ReadCluster(string folder) => TrustException.Reading(
+        Path.Combine(folder, ClusterFile),
+        text => JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.Json) ?? throw new JsonException("It is empty."));
+
+    protected static void WriteCluster(string folder, ClusterTrust cluster)
+    {
+        PrivateFile.CreateFolder(folder);
+        PrivateFile.Write(Path.Combine(folder, ClusterFile), JsonSerializer.Serialize(cluster, JoinProtocol.Json));
+    }
+}

@@ -1,0 +1,175 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Application.Alerts;
+using Dcron.Application.Alerts.Channels;
+using Dcron.Application.Webhooks;
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Night;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Node.Hocon;
+using MailKit.Security;
+
+namespace Dcron.Node.Configuration;
+
+/// <summary>Makes <see cref="AlertSettings"/> of the keys, and notes all that is wrong with them.</summary>
+internal sealed class AlertSettingsReader(Settings settings, List<Problem> problems)
+{
+    // Each of these types has a channel of its own name, for whoever needs no more than one.
+    private static readonly string[] Plain = ["webhook", "slack", "teams", "email"];
+
+    private static readonly Expected Types = Expected.OneOf([.. Plain, "http"]);
+    private static readonly Expected Kinds = Expected.OneOf([.. AlertWords.Troubles.Select(AlertWords.Word)]);
+    private static readonly Expected Label = new("name=value, in quotes", "\"team=billing\"", text => JobLabel.TryParse(text, out _));
+    private static readonly Expected Zone = new("an IANA time zone", "Europe/Berlin", text => TimeZones.Ids.Contains(text) || text == "UTC");
+    private static readonly Expected Mailboxes = new("e-mail addresses", "[\"ops@example.org\"]", text => MailSender.Mailbox(text) is not null);
+    private static readonly Expected Recipients =
+        new("e-mail addresses, or the word owner", "[\"ops@example.org\", owner]", text => text == AlertChannel.OwnerWord || Mailboxes.Accepts(text));
+
+    private static readonly Expected Names =
+        new("names of jobs, in which * stands for anything", "[\"payroll-*\"]", text => JobId.TryOf(text.Replace('*', 'x'), out _));
+
+    private readonly AlertKeys root = new(settings, AlertSettings.Section, problems);
+    private readonly List<AlertChannel> channels = [];
+    private readonly Dictionary<string, HttpTarget> targets = [];
+    private readonly Dictionary<string, DigestSettings> letters = [];
+
+    private int PerHour => root.Number("per-hour", 1, 1_000_000, 60);
+
+    public AlertSettings Read()
+    {
+        foreach (var type in Plain)
+            if (root.Under(type) is var keys && keys.Names().Any(key => !keys.List(key).IsEmpty)) ReadChannel(type, type, keys);
+        ReadEach("channels", (name, keys) => ReadChannel(name, keys.Checked("type", Types, ""), keys));
+        ReadEach("letters", ReadLetter);
+        var (heartbeat, second) = (root.Under("heartbeat"), TimeSpan.FromSeconds(1));
+        return new AlertSettings
+        {
+            Policy = new AlertPolicy(
+                [.. channels], root.Duration("group-wait", TimeSpan.Zero), root.Duration("retry-for", TimeSpan.Zero), root.Duration("node-grace", second),
+                root.Number("output-lines", 0, 100, 0)),
+            Targets = targets,
+            Letters = letters,
+            Smtp = channels.Exists(channel => !targets.ContainsKey(channel.Name)) ? ReadSmtp(root.Under("smtp")) : null,
+            Heartbeat = heartbeat.Text("url").Length > 0 ? heartbeat.Url() : null,
+            HeartbeatEvery = heartbeat.Duration("every", second),
+            OutageGrace = root.Duration("outage-grace", second),
+        };
+    }
+
+    private void ReadEach(string section, Action<string, AlertKeys> read)
+    {
+        var all = root.Under(section);
+        if (root.List(section) is [_, ..]) root.Complain(section, "is a section with one section for each name, not a value");
+        foreach (var name in all.Names())
+        {
+            if (name.Length is 0 or > 64 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+                all.Complain(name, "a name is letters, digits, '_' and '-', 64 at most");
+            else if (channels.Exists(other => other.Name == name)) all.Complain(name, "another channel or letter has this name; choose another");
+            else read(name, all.Under(name));
+        }
+    }
+
+    private void ReadChannel(string name, string type, AlertKeys keys)
+    {
+        if (type.Length == 0) return;
+        var quiet = QuietHours.Parse(keys.Text("quiet-hours"), ZoneOf(keys));
+        if (quiet is null && keys.Text("quiet-hours").Length > 0) keys.Wrong("quiet-hours", "two different times of day", "\"22:00-07:00\"");
+        channels.Add(new AlertChannel(name, type, keys.Number("per-hour", 1, 1_000_000, PerHour))
+        {
+            To = type == "email" ? ReadTo(keys, Recipients) : [],
+            Jobs = keys.Each("jobs", Names),
+            Labels = ReadLabels(keys, "labels"),
+            ExceptLabels = ReadLabels(keys, "except-labels"),
+            Owners = keys.List("owners"),
+            Kinds = [.. AlertWords.Troubles.IntersectBy(keys.Each("kinds", Kinds), AlertWords.Word)],
+            Quiet = quiet,
+            Groups = keys.Checked("group", Expected.OnOff, "on") is "on" or "true",
+        });
+        if (type != "email") targets[name] = ReadTarget(type, keys);
+        if (name != type || root.Under("channels").Names().Contains(name)) keys.Close();
+    }
+
+    // Without its address there is a problem, and the node does not start.
+    private static HttpTarget ReadTarget(string type, AlertKeys keys) => new()
+    {
+        Url = keys.Url()!,
+        Headers = keys.Understood("headers", () => keys.List("headers").Select(HttpSender.ReadHeader).ToImmutableArray()),
+        Secret = keys.Text("secret"),
+        Method = type == "http" ? HttpMethod.Parse(keys.Checked("method", Expected.OneOf("POST", "PUT", "PATCH", "GET"), "POST")) : HttpMethod.Post,
+        Body = type == "http" ? keys.Understood("body", () => DkronTemplate.Parse(keys.Text("body"), TemplateForm.Variables)) : null,
+    };
+
+    private void ReadLetter(string name, AlertKeys keys)
+    {
+        var (at, zone, window) = (keys.Text("at"), ZoneOf(keys), keys.Text("window", NightWindow.Default));
+        var cron = DayTime.TryParse(at, out var time) ? $"{time.Minute} {time.Hour} * * *" : at;
+        var now = TimeProvider.System.GetUtcNow();
+        if (!ScheduleParser.TryParse(cron, zone, JobId.Of("letter"), out var schedule, out _) || schedule.Next(DateTimeOffset.UnixEpoch) is null)
+            keys.Wrong("at", "a time of day, or a schedule as jobs have it", "\"07:30\"");
+        var clock = TimeZones.Find(zone) ?? TimeZoneInfo.Utc;
+        if (!NightWindow.TryParse(window, now, clock, out _, out _)) keys.Wrong("window", $"a time such as {NightWindow.Examples}");
+        var (labels, owner) = (keys.Text("label").Length > 0 ? ReadLabels(keys, "label") : [], keys.Text("owner"));
+        letters[name] = new DigestSettings(window, clock, labels.IsEmpty ? null : labels[0], owner.Length > 0 ? owner : null);
+        channels.Add(new AlertChannel(name, "letter", PerHour)
+        {
+            Letter = schedule,
+            To = ReadTo(keys, Mailboxes),
+            Labels = labels,
+            Owners = keys.List("owner"),
+        });
+        keys.Close();
+    }
+
+    private string ZoneOf(AlertKeys keys) => keys.Checked("timezone", Zone, root.Checked("timezone", Zone, "UTC"));
+
+    private static ImmutableArray<string> ReadTo(AlertKeys keys, Expected expected)
+    {
+        if (keys.List("to").IsEmpty) keys.Wrong("to", expected.What, expected.Example);
+        return [.. keys.Each("to", expected).Distinct()];
+    }
+
+    private static ImmutableArray<JobLabel> ReadLabels(AlertKeys keys, string key) =>
+        [.. keys.Each(key, Label).Select(text => JobLabel.TryParse(text, out var label) ? label : default)];
+
+    private static SmtpSettings ReadSmtp(AlertKeys keys)
+    {
+        if (Uri.CheckHostName(keys.Text("host")) == UriHostNameType.Unknown) keys.Wrong("host", "the mail server, without its port", "smtp.example.org");
+        var from = MailSender.Mailbox(keys.Text("from"));
+        if (from is null) keys.Wrong("from", "the sender's address", "\"Dcron <dcron@example.org>\"");
+        if (keys.Text("user").Length == 0 && keys.Text("password").Length > 0) keys.Wrong("user", "the account whose password is set", "dcron");
+        var (security, port) = keys.Checked("security", Expected.OneOf("starttls", "tls", "none"), "starttls") switch
+        {
+            "tls" => (SecureSocketOptions.SslOnConnect, 465),
+            "none" => (SecureSocketOptions.None, 25),
+            _ => (SecureSocketOptions.StartTls, 587),
+        };
+        return new SmtpSettings
+        {
+            Host = keys.Text("host"),
+            Port = keys.Number("port", 0, 65535, 0) is > 0 and var given ? given : port,
+            Security = security,
+            From = from!,
+            User = keys.Text("user"),
+            Password = keys.Text("password"),
+            Authorities = keys.Text("ca-file") is { Length: > 0 } file ? ReadAuthorities(keys, file) : "",
+        };
+    }
+
+    private static string ReadAuthorities(AlertKeys keys, string file)
+    {
+        try
+        {
+            var pem = File.ReadAllText(HoconFile.FullPath(file));
+            X509Certificate2.CreateFromPem(pem).Dispose();
+            return pem;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
+        {
+            keys.Wrong("ca-file", $"a file of certificates as PEM ({e.Message})", "/etc/dcron/mail-ca.pem");
+            return "";
+        }
+    }
+}

@@ -1,0 +1,36 @@
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Node.Hocon;
+
+namespace Dcron.Node.Configuration;
+
+/// <summary>Which nodes can be linked, and which take links, by their own settings.</summary>
+internal static class ConnectionRules
+{
+    public const string Key = "dcron.node.connection";
+
+    /// <summary>Without certificates of Dcron's, Akka's transport stays where somebody has set it up: it may be what protects the node.</summary>
+    public static bool FitsRemoting(Settings settings) => TrustSettings.IsOn(settings) || !settings.All.Any(setting => setting.Path switch
+    {
+        $"{NodeAddress.Remoting}.enable-ssl" => setting.Text is not ("off" or "false" or "no"),
+        $"{NodeAddress.Remoting}.transport-class" or $"{NodeAddress.Remoting}.byte-order" or $"{NodeAddress.Remoting}.applied-adapters" => true,
+        $"{NodeAddress.Remoting}.enable-backwards-compatibility" or "akka.remote.enabled-transports" => true,
+        _ => false,
+    });
+
+    /// <summary>Why the node has to be a member, as a clause; null: it has not.</summary>
+    public static string? WhyMember(Settings settings)
+    {
+        var own = $"@{NodeAddress.Of(NodeAddress.HostOf(settings), 0)[..^1]}{settings.Find($"{NodeAddress.Remoting}.port")?.Text}";
+        var seeds = settings.Find(NodeAddress.SeedsKey)?.List ?? [];
+        return settings.Find(TrustSettings.RolesKey)?.List is not [NodeRoles.Executor] ? "it has another role than executor"
+            : seeds.Any(seed => seed.EndsWith(own, StringComparison.Ordinal)) ? "it is one of the seeds, by which others join"
+            : settings.Find("dcron.first-start.crontab")?.Text?.Length > 0 ? "it puts the jobs of dcron.first-start.crontab"
+            : !FitsRemoting(settings) ? "akka.remote sets up a transport or TLS of Akka's"
+            : null;
+    }
+
+    public static IEnumerable<Problem> Check(Settings settings) => settings.Find(Key)?.Text == "link" && WhyMember(settings) is { } why
+        ? [new Problem(Key, $"is link, but this node has to be a member: {why}", "auto")]
+        : [];
+}

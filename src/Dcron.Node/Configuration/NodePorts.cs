@@ -1,0 +1,18 @@
+using System.Net;
+using Dcron.Core.Nodes;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Node.Configuration;
+
+internal static class NodePorts
+{
+    public const string ProbePortKey = "dcron.probes.port", ProbeHostKey = "dcron.probes.host";
+
+    /// <exception cref="StartException">With the key to change.</exception>
+    public static void Check(NodeConfig config)
+    {
+        if (config.Has(NodeRoles.Api)) PortCheck.Try(config.Http, "HTTP", "dcron.http.port", "dcron.http.host");
+        var address = PortCheck.RemotingAddress(config.RemotingHost);
+        PortCheck.Try(new IPEndPoint(address, config.RemotingPort), "remoting", "akka.remote.dot-netty.tcp.port", "akka.remote.dot-netty.tcp.hostname");
+    }
+}

@@ -1,0 +1,93 @@
+using System.Collections;
+using System.Collections.Immutable;
+using System.Globalization;
+using Dcron.Node.Hocon;
+
+namespace Dcron.Node.Configuration;
+
+/// <summary>Where one signal goes.</summary>
+/// <param name="Variables">For the OpenTelemetry library, with what is set for this signal in place of what is set for all.</param>
+internal sealed record OtlpTarget(Uri Endpoint, bool IsGrpc, ImmutableDictionary<string, string?> Variables);
+
+/// <summary>What is exported by OTLP: <c>dcron.telemetry</c> over the standard OTEL_ variables. A signal that is null is not.</summary>
+internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics, OtlpTarget? Logs, double SampleRatio)
+{
+    public const string HeadersKey = "dcron.telemetry.headers";
+
+    private const string Otlp = "OTEL_EXPORTER_OTLP_";
+
+    public static readonly Expected Endpoint = new("an address with http or https, and without a user", "http://localhost:4318", text =>
+        text is "" || (Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "" }));
+
+    public static readonly Expected Protocol = new("http/protobuf or grpc", "grpc", text => text is "" or "http/protobuf" or "grpc");
+
+    public static readonly Expected Headers = new("name=value, several with commas between them", "\"authorization=Bearer abc\"", text =>
+        text is "" || (text.Split(',').All(header => header.Trim().IndexOf('=') > 0) && !text.Any(char.IsControl)));
+
+    public static readonly Expected Ratio = new("a number from 0 to 1", "0.1", text =>
+        text is "" || (double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var ratio) && ratio is >= 0 and <= 1));
+
+    /// <summary>Null: nothing is exported. A wrong variable only warns: it may be there for the jobs, or for all programs of the machine.</summary>
+    public static TelemetrySettings? Read(Settings settings, IDictionary environment, List<string> warnings)
+    {
+        Dictionary<string, string?> variables = [];
+        foreach (DictionaryEntry entry in environment)
+            if (entry is { Key: string name, Value: string { Length: > 0 } value } && name.StartsWith("OTEL_", StringComparison.Ordinal))
+                variables[name] = value;
+        var reader = new Reader(settings, variables, warnings);
+        if (reader.Word("OTEL_SDK_DISABLED") == "true") return null;
+        var (traces, metrics, logs) = (reader.TargetOf("traces"), reader.TargetOf("metrics"), reader.TargetOf("logs"));
+        return (traces ?? metrics ?? logs) is null ? null : new TelemetrySettings(traces, metrics, logs, traces is null ? 0 : reader.SampleRatio());
+    }
+
+    private sealed class Reader(Settings settings, Dictionary<string, string?> variables, List<string> warnings)
+    {
+        public string? Word(string name) => variables.GetValueOrDefault(name)?.Trim().ToLowerInvariant();
+
+        public OtlpTarget? TargetOf(string signal)
+        {
+            var own = $"{Otlp}{signal.ToUpperInvariant()}_";
+            var exporters = Word($"OTEL_{signal.ToUpperInvariant()}_EXPORTER")?.Split(',', StringSplitOptions.TrimEntries);
+            if (Setting(signal) is "off" or "false" || exporters?.Contains("otlp") == false || Option("ENDPOINT") is not { } endpoint) return null;
+            if (!IsGood("ENDPOINT", Endpoint) || !IsGood("PROTOCOL", Protocol) || !IsGood("HEADERS", Headers)) return null;
+
+            var (url, isGrpc) = (new UriBuilder(endpoint), Option("PROTOCOL") == "grpc");
+            if (!isGrpc && (Setting("endpoint") is not null || !variables.ContainsKey(own + "ENDPOINT"))) url.Path = $"{url.Path.TrimEnd('/')}/v1/{signal}";
+            string[] passed = ["HEADERS", "TIMEOUT", "COMPRESSION", "CERTIFICATE", "CLIENT_CERTIFICATE", "CLIENT_KEY"];
+            var options = passed.ToDictionary(option => Otlp + option, Option);
+            return new OtlpTarget(url.Uri, isGrpc, variables.ToImmutableDictionary().SetItems(options).RemoveRange([Otlp + "ENDPOINT", Otlp + "PROTOCOL"]));
+
+            string VariableOf(string option) => variables.ContainsKey(own + option) ? own + option : Otlp + option;
+
+            // The headers of the variables are the credentials for their collector, and for no other.
+            string? Option(string option) => Setting(option.ToLowerInvariant())
+                ?? (option == "HEADERS" && IsElsewhere() ? null : variables.GetValueOrDefault(VariableOf(option)));
+
+            bool IsElsewhere() => Setting("endpoint") is { } set && variables.GetValueOrDefault(VariableOf("ENDPOINT"), set) != set;
+
+            bool IsGood(string option, Expected expected)
+            {
+                if (expected.Accepts(Option(option) ?? "")) return true;
+                warnings.Add($"No {signal} are exported, since {VariableOf(option)} is wrong: expected {expected.What}");
+                return false;
+            }
+        }
+
+        public double SampleRatio()
+        {
+            // An execution has no parent to go by.
+            var text = Setting("sample-ratio") ?? Word("OTEL_TRACES_SAMPLER")?.Replace("parentbased_", "", StringComparison.Ordinal) switch
+            {
+                null or "always_on" => "1",
+                "always_off" => "0",
+                "traceidratio" => Word("OTEL_TRACES_SAMPLER_ARG") ?? "1",
+                _ => "",
+            };
+            if (text is not "" && Ratio.Accepts(text)) return double.Parse(text, CultureInfo.InvariantCulture);
+            warnings.Add("All executions are traced: OTEL_TRACES_SAMPLER takes always_on, always_off, or traceidratio with an argument from 0 to 1");
+            return 1;
+        }
+
+        private string? Setting(string key) => settings.Find($"dcron.telemetry.{key}")?.Text is { Length: > 0 } text ? text : null;
+    }
+}

@@ -1,0 +1,33 @@
+using System.Net;
+
+namespace Dcron.Node.Hocon;
+
+/// <summary>Where others reach a node. A host is a name or an IP address, without brackets.</summary>
+internal static class NodeAddress
+{
+    public const string Remoting = "akka.remote.dot-netty.tcp";
+    public const string SeedsKey = "akka.cluster.seed-nodes";
+    public const string BoundKey = $"{Remoting}.hostname";
+    public const string PublicKey = $"{Remoting}.public-hostname";
+
+    public static string HostOf(Settings settings) =>
+        (settings.Find(PublicKey)?.Text is { Length: > 0 } told ? told : settings.Find(BoundKey)?.Text ?? "").Trim('[', ']');
+
+    public static string Of(string host, int port) => host.Contains(':') ? $"[{host}]:{port}" : $"{host}:{port}";
+
+    /// <summary>Whether it names one machine, in a way that a certificate can.</summary>
+    public static bool IsHost(string? text) =>
+        text is { Length: > 0 and <= 253 } && text.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '-' or '_' or ':')
+        && (IPAddress.TryParse(text, out var address)
+            ? address.ToString() == text && !IsAny(address)
+            : Uri.CheckHostName(text) == UriHostNameType.Dns && text.Split('.').All(label => label is [not '-', ..] and [.., not '-']));
+
+    public static bool IsAny(IPAddress address) => address.Equals(IPAddress.Any) || address.Equals(IPAddress.IPv6Any);
+
+    /// <summary>Null: the text is not host:port.</summary>
+    public static DnsEndPoint? Parse(string text) =>
+        text.LastIndexOf(':') is > 0 and var colon && text[..colon].Trim('[', ']') is var host && IsHost(host)
+        && ushort.TryParse(text[(colon + 1)..], out var port) && port > 0 && Of(host, port) == text
+            ? new DnsEndPoint(host, port)
+            : null;
+}

@@ -1,0 +1,54 @@
+using System.Net;
+using Akka.Hosting;
+using Dcron.Actors.Alerts;
+using Dcron.Actors.Audit;
+using Dcron.Actors.Client;
+using Dcron.Actors.Settings;
+using Dcron.Application.Access;
+using Dcron.Application.Alerts;
+using Dcron.Application.Alerts.Channels;
+using Dcron.Application.Night;
+using Dcron.Core.Nodes;
+using Dcron.Node.Configuration;
+
+namespace Dcron.Node.Hosting;
+
+/// <summary>Puts alerts into a node. Without a channel or a heartbeat nothing runs for them.</summary>
+internal static class AlertHosting
+{
+    /// <summary>To be added after the actor system, which has to start first.</summary>
+    public static IServiceCollection AddDcronAlerts(this IServiceCollection services, NodeConfig config)
+    {
+        if (!config.Has(NodeRoles.Scheduler) && !config.Has(NodeRoles.Api)) return services;
+        services.AddSingleton(config.Alerts).AddSingleton<HttpSender>().AddSingleton<OutageProbe>().AddSingleton<IAlertClient>(s =>
+            new AlertClient(s.GetRequiredService<IReadOnlyActorRegistry>().Get<DcronClient>(), s.GetRequiredService<DcronSettings>().ClientTimeout));
+        if (config.Alerts.Heartbeat is not null) services.AddHostedService<Heartbeat>();
+        return config.Alerts.Policy.Channels.IsEmpty ? services : services
+            .AddSingleton<IAlertSender>(s => PostOf(s, config))
+            .AddSingleton(s => new Alerting(config.Alerts.Policy, s.GetRequiredService<IAlertSender>(), () => ClientOf(s)))
+            .AddSingleton<OutageState>()
+            .AddHostedService<OutageWatch>();
+    }
+
+    private static IDcronClient ClientOf(IServiceProvider services) => services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
+
+    private static AlertSender PostOf(IServiceProvider services, NodeConfig config)
+    {
+        var (site, clock) = (config.PublicUrl ?? OwnSite(config), TimeProvider.System);
+        return new AlertSender(config.Alerts, services.GetRequiredService<HttpSender>(), clock, services.GetRequiredService<ILogger<AlertSender>>())
+        {
+            Cluster = DcronSettings.From(config.Hocon).ClusterName,
+            Site = site,
+            WriteLetter = (question, cancel) => NightDigest.WriteAsync(
+                ClientOf(services), services.GetService<IAudit>() is { IsOn: true } audit ? audit : null, question, site, clock, cancel),
+        };
+    }
+
+    private static Uri? OwnSite(NodeConfig config)
+    {
+        if (!config.Has(NodeRoles.Api) || config.Http.Port == 0) return null;
+        var known = config.Hocon.GetString("akka.remote.dot-netty.tcp.public-hostname") is { Length: > 0 } name ? name : config.RemotingHost;
+        var host = config.Http.Address.Equals(IPAddress.Any) || config.Http.Address.Equals(IPAddress.IPv6Any) ? known : config.Http.Address.ToString();
+        return new UriBuilder(config.ServesHttps ? "https" : "http", host, config.Http.Port).Uri;
+    }
+}

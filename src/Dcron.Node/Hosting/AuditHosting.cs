@@ -1,0 +1,49 @@
+using Akka;
+using Akka.Actor;
+using Dcron.Actors.Audit;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Settings;
+using Dcron.Application.Access;
+using Dcron.Application.Audit;
+using Dcron.Node.Configuration;
+using Dcron.Storage.Factories;
+
+namespace Dcron.Node.Hosting;
+
+/// <summary>Puts the audit into a node.</summary>
+internal static class AuditHosting
+{
+    private static readonly TimeSpan LastTry = TimeSpan.FromSeconds(2);
+
+    public static IServiceCollection AddDcronAudit(this IServiceCollection services, NodeConfig config) =>
+        IsOn(config) ? services.AddSingleton<IAudit>(Open).AddSingleton<IAccessObserver, AuditObserver>() : services.AddSingleton<IAudit, NoAudit>();
+
+    /// <summary>For every node with role scheduler: whether anything is recorded is for the api nodes to say.</summary>
+    public static void StartStore(ActorSystem system, NodeConfig config)
+    {
+        var (store, maxAge) = (AuditStore.Of(config.Storage), config.Hocon.GetTimeSpan("dcron.audit.max-age"));
+        system.ActorOf(Props.Create(() => new AuditActor(store, maxAge, TimeProvider.System)), AuditActor.Name);
+        AtShutdown(system, CoordinatedShutdown.PhaseBeforeActorSystemTerminate, () => store.DisposeAsync().AsTask());
+    }
+
+    private static bool IsOn(NodeConfig config) => config.Hocon.GetString("dcron.audit.mode") switch
+    {
+        "auto" => config.Access.Required || config.Trust is not null,
+        var mode => mode == "on",
+    };
+
+    private static AuditLog Open(IServiceProvider services)
+    {
+        var (system, settings) = (services.GetRequiredService<ActorSystem>(), services.GetRequiredService<DcronSettings>());
+        var link = new AuditLink(new ClusterPeers(system).Audits, settings.ClientTimeout / 2);
+        var audit = new AuditLog(link, settings.NodeName, TimeProvider.System, system.Log);
+        AtShutdown(system, CoordinatedShutdown.PhaseBeforeClusterShutdown, () => audit.CloseAsync(LastTry));
+        return audit;
+    }
+
+    private static void AtShutdown(ActorSystem system, string phase, Func<Task> close) => CoordinatedShutdown.Get(system).AddTask(phase, "audit", async () =>
+    {
+        await close();
+        return Done.Instance;
+    });
+}

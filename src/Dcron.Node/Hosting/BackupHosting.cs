@@ -1,0 +1,16 @@
+using Akka.Hosting;
+using Dcron.Actors.Backups;
+using Dcron.Actors.Client;
+using Dcron.Actors.Settings;
+using Dcron.Application.Access;
+
+namespace Dcron.Node.Hosting;
+
+internal static class BackupHosting
+{
+    public static IServiceCollection AddDcronBackups(this IServiceCollection services) => services.AddSingleton<IBackups>(s => new ClusterBackups(
+        s.GetRequiredService<IReadOnlyActorRegistry>().Get<DcronClient>(),
+        s.GetRequiredKeyedService<IDcronClient>(Unguarded.Key),
+        s.GetRequiredService<DcronSettings>().ClientTimeout,
+        TimeProvider.System));
+}

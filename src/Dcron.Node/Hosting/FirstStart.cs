@@ -1,0 +1,83 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Files;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Node.Configuration;
+
+namespace Dcron.Node.Hosting;
+
+/// <summary>
+/// Loads the crontab of dcron.first-start.crontab into a cluster that has no job at all. Nodes that do so at the same time do no harm: a
+/// line gives the same job each time, and a job that is there already is left as it is.
+/// </summary>
+internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock, ILogger<FirstStart> log)
+{
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    // While it exists some of the jobs may not be there yet: a node that was stopped in the middle goes on at its next start.
+    private readonly string unfinished = Path.Combine(config.DataDir, config.Name + ".first-start");
+
+    /// <summary>Waits for the scheduler as long as it takes.</summary>
+    public async Task LoadAsync(CancellationToken cancel)
+    {
+        if (config.FirstStartCrontab is not { } file) return;
+        if (config.Trust?.Identity.Roles is [NodeRoles.Executor])
+        {
+            log.LogWarning("{File} is not loaded: the certificate of an executor may not put jobs. Load it with 'dcron crontab import'", file);
+            return;
+        }
+
+        try
+        {
+            await LoadAsync(file, cancel);
+        }
+        catch (UnreadableTextException fault)
+        {
+            log.LogError("{File} is not loaded: it {Reason}. Then start this node again, or load it with 'dcron crontab import'", file, fault.Message);
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            log.LogError("{File} is not loaded: {Reason} Mend that and start this node again, or load it with 'dcron crontab import'", file, fault.Message);
+        }
+    }
+
+    private async Task LoadAsync(string file, CancellationToken cancel)
+    {
+        if (!File.Exists(unfinished) && (await WhenSchedulerAnswersAsync(() => client.ListJobsAsync(null, 1, cancel), cancel)).Items.Length > 0)
+        {
+            log.LogInformation("{File} is not loaded: there are jobs already (dcron.first-start.crontab is for the first start only)", file);
+            return;
+        }
+
+        var crontab = CrontabReader.Read(FileText.Decode(await File.ReadAllBytesAsync(file, cancel)), new CrontabOptions());
+        await File.WriteAllTextAsync(unfinished, $"Jobs of {file} are being loaded.\n", cancel);
+        if (crontab.Format == CrontabFormat.System) log.LogInformation("{File} is a system crontab: each command runs as the account that its line names", file);
+        foreach (var note in crontab.Notes) log.LogWarning("{File}, {Note}", file, note.ToString());
+        foreach (var job in crontab.Jobs)
+        {
+            var reply = await WhenSchedulerAnswersAsync(() => client.SendAsync(new JobCommand.Put(job.Definition) { Expected = JobVersion.Absent }, cancel), cancel);
+            if (reply is JobReply.Refused refused) log.LogWarning("{File}, line {Line}: {Reason}", file, job.Line, refused.Reason);
+        }
+
+        File.Delete(unfinished);
+        log.LogInformation("loaded {Count} jobs from {File}, since there was no job yet", crontab.Jobs.Length, file);
+    }
+
+    private async Task<T> WhenSchedulerAnswersAsync<T>(Func<Task<T>> call, CancellationToken cancel)
+    {
+        while (true)
+        {
+            try
+            {
+                return await call();
+            }
+            catch (SchedulerUnavailableException)
+            {
+                await Task.Delay(RetryDelay, clock, cancel);
+            }
+        }
+    }
+}

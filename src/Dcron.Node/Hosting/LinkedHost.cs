@@ -1,0 +1,87 @@
+using System.Net;
+using Akka.Hosting;
+using Dcron.Actors;
+using Dcron.Actors.Settings;
+using Dcron.Core.Trust;
+using Dcron.Node.Configuration;
+using Dcron.Node.Logging;
+using Dcron.Node.Telemetry;
+using Dcron.Node.Trust;
+using Dcron.Runners.Platform;
+using Microsoft.Extensions.Hosting.Systemd;
+using Serilog;
+using ILogger = Serilog.ILogger;
+
+namespace Dcron.Node.Hosting;
+
+/// <summary>Puts the host of a linked executor together. It is small by what it never touches: remoting, gossip, stores and the web server.</summary>
+internal static class LinkedHost
+{
+    /// <summary>Whether this node is to be linked. With <c>auto</c> its cluster is asked, however long that takes.</summary>
+    public static async Task<bool> IsChosenAsync(NodeConfig config, ILogger log, CancellationToken stop)
+    {
+        var wish = config.Hocon.GetString(ConnectionRules.Key);
+        if (wish == "member" || config is { Seeds.IsEmpty: true, FindsSeeds: false } || ConnectionRules.WhyMember(config.Given) is not null) return false;
+        // Who has set this wants the node to give up, as a member does.
+        if (wish == "auto" && config.Given.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes") is { Text: not "off" }) return false;
+        log.Information("dialling the cluster of {Seeds:l}", string.Join(", ", SettingsOf(config).Seeds));
+        if (wish == "link") return true;
+        var why = await LinkHosting.WhyNoLinkAsync(
+            SettingsOf(config),
+            trouble => log.Warning("dcrond waits for its cluster. {Trouble:l}. {Advice:l}", trouble.TrimEnd('.'), LinkHosting.MovedAdvice),
+            TimeProvider.System, stop);
+        if (why is not null) log.Information("This node becomes a member, since {Reason:l}", why);
+        return why is null;
+    }
+
+    public static IHost Build(NodeConfig config, ILogger log)
+    {
+        var (builder, settings, systemd) = (Host.CreateEmptyApplicationBuilder(null), SettingsOf(config), new SystemdNotifier());
+        var port = new IPEndPoint(PortCheck.RemotingAddress(config.RemotingHost), config.RemotingPort);
+        var readiness = new Readiness();
+        builder.Services
+            .AddSerilog(log)
+            .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)
+            .AddSingleton(config)
+            .AddSingleton(settings)
+            .AddSingleton(readiness)
+            .AddSingleton(TimeProvider.System)
+            .AddAkka("dcron", akka => akka
+                .AddHocon(config.Hocon, HoconAddMode.Prepend)
+                .AddSetup(new AkkaLog.Target(log))
+                .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<AkkaLog>())
+                .WithLink(settings, new LinkedExecutor(config.Tags, port, SayReady, Follow), TimeProvider.System))
+            .AddDcronTrust(config);
+        var host = builder.Build();
+        host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() => systemd.Notify(ServiceState.Stopping));
+        return host;
+
+        void SayReady()
+        {
+            if (readiness.IsReady) return;
+            readiness.IsReady = true;
+            systemd.Notify(ServiceState.Ready);
+            log.Information("dcron is ready: {Address:l} (node {Node:l})", "linked", config.Name);
+        }
+
+        void Follow(ClusterTrust told)
+        {
+            try
+            {
+                config.TrustFiles?.Follow(told);
+            }
+            catch (Exception e) when (TrustAgent.IsExpected(e))
+            {
+                // The agent is told too, tries again, and warns.
+            }
+        }
+    }
+
+    private static DcronSettings SettingsOf(NodeConfig config) => DcronSettings.From(config.Hocon) with
+    {
+        Seeds = config.Seeds,
+        FindSeeds = config.SeedFinder is { } finder ? finder.Latest : null,
+        Traces = config.Traces,
+        Trust = config.Trust,
+    };
+}

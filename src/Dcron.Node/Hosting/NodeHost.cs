@@ -1,0 +1,175 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Configuration;
+using Akka.Hosting;
+using Akka.Persistence.Etcd;
+using Akka.Persistence.Etcd.Client;
+using Akka.Persistence.Sql;
+using Dcron.Actors;
+using Dcron.Actors.Alerts;
+using Dcron.Actors.History.Packs;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Settings;
+using Dcron.Actors.Upgrades;
+using Dcron.Api;
+using Dcron.Api.Dkron;
+using Dcron.Api.Http;
+using Dcron.Api.Metrics;
+using Dcron.Api.Ops;
+using Dcron.Api.SignIn;
+using Dcron.Application.Access;
+using Dcron.Application.Events;
+using Dcron.Application.Notifications;
+using Dcron.Application.Webhooks;
+using Dcron.Core.Health;
+using Dcron.Core.Nodes;
+using Dcron.Node.Configuration;
+using Dcron.Node.Logging;
+using Dcron.Node.Telemetry;
+using Dcron.Node.Trust;
+using Dcron.Storage.Etcd;
+using Dcron.Storage.Factories;
+using Dcron.Storage.Options;
+using Dcron.Ui;
+using Microsoft.Extensions.Hosting.Systemd;
+using Serilog;
+using ILogger = Serilog.ILogger;
+
+namespace Dcron.Node.Hosting;
+
+/// <summary>Puts the host of a node together: log, actor system, and for role api the web server.</summary>
+internal static partial class NodeHost
+{
+    // What the phases of the shutdown may take besides the drain; they end by themselves long before.
+    public static readonly TimeSpan ShutdownMargin = TimeSpan.FromSeconds(60);
+
+    // Akka itself would join by the seeds, or begin a cluster where the first of them is this node.
+    private static readonly Config JoinsByItself = "akka.cluster.seed-nodes = []";
+
+    public static IHost Build(NodeConfig config, ILogger log, LogRing ring) => config.Has(NodeRoles.Api) ? BuildWeb(config, log, ring) : BuildPlain(config, log);
+
+    private static WebApplication BuildWeb(NodeConfig config, ILogger log, LogRing ring)
+    {
+        // The files of the UI lie beside the program, wherever it was started.
+        var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ApplicationName = typeof(NodeHost).Assembly.GetName().Name, ContentRootPath = AppContext.BaseDirectory });
+        builder.WebHost.UseStaticWebAssets();
+        AddNode(builder, config, log);
+        builder.WebHost.ConfigureKestrel(kestrel =>
+        {
+            kestrel.AddServerHeader = false;
+            HttpsListener.Listen(kestrel, config);
+        });
+        builder.Services
+            .AddSingleton(ring)
+            .AddDcronApi(new ApiSettings(config.Http.Address.ToString(), config.AllowInsecure)
+            {
+                PublicUrl = config.PublicUrl,
+                PublicBadges = [.. config.Hocon.GetStringList("dcron.http.public-badges")],
+                RequestsPerClient = config.Hocon.GetInt("dcron.http.requests-per-client"),
+            }.WithNamesOf(config))
+            .AddDkronApi(new DkronSettings(config.Name, config.HttpOrigins))
+            .AddSingleton(services => new JobProjection(services.GetRequiredService<DcronSettings>().ClientTimeout, TimeProvider.System))
+            .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) => services.GetRequiredService<JobProjection>())
+            .AddDcronMetrics(config.Name)
+            .AddDcronBackups()
+            .AddDcronSignIn(config.SignIn, config.Trust?.Identity.Cluster ?? "local")
+            .AddDcronUi(Path.Combine(config.DataDir, "keys"));
+        return builder.Build().UseJoinDesk(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
+    }
+
+    private static IHost BuildPlain(NodeConfig config, ILogger log)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        AddNode(builder, config, log);
+        return builder.Build();
+    }
+
+    private static void AddNode(IHostApplicationBuilder builder, NodeConfig config, ILogger log)
+    {
+        builder.Logging.ClearProviders();
+        builder.Services
+            .AddSerilog(log)
+            .Configure<HostOptions>(host => host.ShutdownTimeout = config.DrainTimeout + ShutdownMargin)
+            .AddSingleton(config)
+            .AddSingleton(config.Application)
+            .AddSingleton(TimeProvider.System)
+            // Not AddSystemd: it reports READY when the host has started, and a node is ready only as a member of its cluster.
+            .AddSingleton<ISystemdNotifier, SystemdNotifier>()
+            .AddSingleton(services => DcronSettings.From(config.Hocon) with
+            {
+                Notifies = config.Webhooks.Any && config.Has(NodeRoles.Scheduler),
+                Alerts = services.GetService<Alerting>(),
+                Formats = services.GetService<FormatGate>(),
+                KeepsList = config.KeepsList,
+                Seeds = config.Seeds,
+                FindSeeds = config.SeedFinder is { } finder ? finder.Joinable : null,
+                Traces = config.Traces,
+                Trust = config.Trust,
+            })
+            .AddAkka("dcron", (akka, services) =>
+            {
+                Configure(akka, config, services, log);
+                AddPetabridgeCmd(akka, services);
+            })
+            .AddKeyedSingleton(Unguarded.Key, (services, _) => DcronHosting.CreateClient(
+                services.GetRequiredService<ActorSystem>(), services.GetRequiredService<IReadOnlyActorRegistry>(), services.GetRequiredService<DcronSettings>(), TimeProvider.System,
+                services.GetService<JobProjection>()))
+            .AddDcronAccess(config, fingerprint: () => config.Trust?.Fingerprint)
+            .AddHistoryStore(config.Storage)
+            .AddDcronAudit(config)
+            .AddDcronAlerts(config)
+            .AddDcronTrust(config)
+            .AddSingleton<FirstStart>()
+            .AddSingleton<Readiness>()
+            .AddHostedService<ReadyNotice>();
+        if (config.Etcd is not null && config.Has(NodeRoles.Scheduler))
+            builder.Services.AddSingleton(services => new StoreHealth(
+                () => EtcdStatus.Of(EtcdPersistence.Get(services.GetRequiredService<ActorSystem>()).LatestHealth, config.Etcd.Managed?.Known)));
+    }
+
+    /// <summary>Only where the node was built with Petabridge.Cmd.</summary>
+    static partial void AddPetabridgeCmd(AkkaConfigurationBuilder akka, IServiceProvider services);
+
+    private static void Configure(AkkaConfigurationBuilder akka, NodeConfig config, IServiceProvider services, ILogger log) => akka
+        .AddHocon(config.Hocon, HoconAddMode.Prepend)
+        .AddHocon(config.KeepsList || config.FindsSeeds ? JoinsByItself : Config.Empty, HoconAddMode.Prepend)
+        .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
+        .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
+        .AddSetup(new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new()))
+        .AddSetup(new AkkaLog.Target(log))
+        .ConfigureLoggers(loggers =>
+        {
+            loggers.ClearLoggers();
+            loggers.AddLogger<AkkaLog>();
+        })
+        .WithDcron(
+            services.GetRequiredService<DcronSettings>(), config.Roles, services.GetService<PackedHistory>(), MemberStore.Of(config.Storage),
+            TimeProvider.System)
+        .AddStartup((system, registry) =>
+        {
+            var settings = services.GetRequiredService<DcronSettings>();
+            // Compaction and a look at the members are wanted also where the scheduler, and so the journal, is on another node.
+            if (config.Etcd is not null && config.Has(NodeRoles.Scheduler)) EtcdPersistence.Get(system);
+            var cluster = Cluster.Get(system);
+            if (config.Has(NodeRoles.Api))
+            {
+                system.ActorOf(Props.Create(() => new UpdateListener(services.GetRequiredService<UpdateRing>())), UpdateListener.Name);
+                DcronHosting.StartProjection(system, registry, services.GetRequiredService<JobProjection>(), TimeProvider.System);
+                DcronAccess.FollowTokens(system, registry, services);
+            }
+
+            if (config.Has(NodeRoles.Scheduler)) AuditHosting.StartStore(system, config);
+            if (settings.Notifies) StartNotifier(config, services, system, registry, settings);
+            if (config is { StandsAlone: true, KeepsList: false }) cluster.Join(cluster.SelfAddress);
+            _ = config.SeedFinder?.JoinAsync(cluster);
+        });
+
+    private static void StartNotifier(NodeConfig config, IServiceProvider services, ActorSystem system, IReadOnlyActorRegistry registry, DcronSettings settings)
+    {
+        var client = DcronHosting.CreateClient(system, registry, settings, TimeProvider.System);
+        var post = new WebhookSender(WebhookSender.Client(), TimeProvider.System, services.GetRequiredService<ILogger<WebhookSender>>());
+        var notices = new DkronNotices(config.Webhooks, config.Name, client, post, TimeProvider.System);
+        system.ActorOf(Props.Create(() => new NotifierActor(notices)), ClusterPeers.NotifierName);
+    }
+}

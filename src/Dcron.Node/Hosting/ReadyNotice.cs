@@ -1,0 +1,71 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Nodes;
+using Dcron.Node.Configuration;
+using Dcron.Node.Telemetry;
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
+using Microsoft.Extensions.Hosting.Systemd;
+
+namespace Dcron.Node.Hosting;
+
+/// <summary>Says, to the log and to systemd, that the node is ready: HTTP listens where it is to, and the node is Up in its cluster.</summary>
+internal sealed class ReadyNotice(
+    NodeConfig config,
+    ActorSystem system,
+    IHostApplicationLifetime lifetime,
+    ISystemdNotifier systemd,
+    IServiceProvider services,
+    ILogger<ReadyNotice> log) : BackgroundService
+{
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        using var stopping = lifetime.ApplicationStopping.Register(NotifyStopping);
+        await Completed(done => lifetime.ApplicationStarted.Register(done)).WaitAsync(stoppingToken);
+        var cluster = Cluster.Get(system);
+        if (config is { KeepsList: false, StandsAlone: false, FindsSeeds: false })
+            log.LogInformation("joining the cluster of {Seeds}", string.Join(", ", cluster.Settings.SeedNodes));
+        await Completed(cluster.RegisterOnMemberUp).WaitAsync(stoppingToken);
+
+        systemd.Notify(ServiceState.Ready);
+        services.GetRequiredService<Readiness>().IsReady = true;
+        await services.GetRequiredService<FirstStart>().LoadAsync(stoppingToken);
+        if (config.Has(NodeRoles.Api))
+            log.LogInformation("dcron is ready: {Address} (node {Node}, {Jobs})", Address(cluster), config.Name, await JobsAsync(stoppingToken));
+        else
+            log.LogInformation("dcron is ready: {Address} (node {Node})", Address(cluster), config.Name);
+    }
+
+    // A node that joins again is the same service to systemd, which would end one that says that it stops.
+    private void NotifyStopping()
+    {
+        if (CoordinatedShutdown.Get(system).ShutdownReason is not Rejoining) systemd.Notify(ServiceState.Stopping);
+    }
+
+    private async Task<string> JobsAsync(CancellationToken cancel)
+    {
+        try
+        {
+            var count = (await services.GetRequiredKeyedService<IJobProjection>(Unguarded.Key).FreshAsync(cancel)).Count;
+            return count == 1 ? "1 job" : $"{count} jobs";
+        }
+        catch (SchedulerUnavailableException)
+        {
+            return "no scheduler answers yet";
+        }
+    }
+
+    private string Address(Cluster cluster) =>
+        services.GetService<IServer>()?.Features.Get<IServerAddressesFeature>()?.Addresses.FirstOrDefault() ?? cluster.SelfAddress.ToString();
+
+    private static Task Completed(Action<Action> register)
+    {
+        var completion = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        register(() => completion.TrySetResult());
+        return completion.Task;
+    }
+}

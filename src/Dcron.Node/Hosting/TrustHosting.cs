@@ -1,0 +1,28 @@
+using Dcron.Actors.Trust;
+using Dcron.Node.Certificates;
+using Dcron.Node.Configuration;
+using Dcron.Node.Trust;
+
+namespace Dcron.Node.Hosting;
+
+/// <summary>What a node with a certificate has beyond an open one.</summary>
+internal static class TrustHosting
+{
+    public static IServiceCollection AddDcronTrust(this IServiceCollection services, NodeConfig config) => config.TrustFiles is not { } files
+        ? services
+        : services
+            .AddSingleton(files)
+            .AddSingleton(files.Trust)
+            .AddSingleton<TrustClient>()
+            .AddSingleton<ITrustClient>(provider => provider.GetRequiredService<TrustClient>())
+            .AddHostedService<TrustAgent>();
+
+    public static WebApplication UseJoinDesk(this WebApplication app, NodeConfig config)
+    {
+        if (config.TrustFiles is not TrustFolder { Signs: true } folder) return app;
+        // The actors that it asks are not there yet.
+        var service = new Lazy<JoinService>(() => ActivatorUtilities.CreateInstance<JoinService>(app.Services, folder));
+        app.Use((http, next) => service.Value.AnswerAsync(http, next));
+        return app;
+    }
+}

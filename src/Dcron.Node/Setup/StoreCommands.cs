@@ -1,0 +1,118 @@
+using System.Collections;
+using System.CommandLine;
+using Dcron.Core.Primitives;
+using Dcron.Node.Certificates;
+using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
+using Dcron.Storage;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Managed;
+using Dcron.Storage.Options;
+
+namespace Dcron.Node.Setup;
+
+/// <summary><c>dcrond store</c>: what is done with a store on the node's machine, where no API can be asked.</summary>
+internal sealed class StoreCommands(NodeOptions options, IDictionary environment, TimeProvider clock)
+{
+    private readonly Option<string> snapshot = new("--snapshot") { Description = "From this snapshot, not from the member's data", HelpName = "FILE" };
+    private readonly Option<bool> yes = new("--yes") { Description = "Do not ask" };
+    private readonly Option<bool> paused = new("--paused") { Description = "Pause all jobs before any of them runs" };
+    private readonly Option<bool> catchUp = new("--catch-up") { Description = "Run missed due times by the misfire policy, even if they ran before" };
+    private readonly Option<string[]> address = new("--address") { Description = "This machine's address, if it differs from the node's", HelpName = "HOST" };
+
+    public Command Create() => new("store", "Moves a node's store, or looks after the etcd that it runs")
+    {
+        Verb(new("copy", "Moves a stopped node from SQLite to the store that its settings name"), (config, parsed, cancel) =>
+            new StoreCopy(config.Storage, Out(parsed)).RunAsync(cancel)),
+        Verb(new("status", "Shows the members of the etcd that the nodes run"), (config, parsed, cancel) =>
+            StatusAsync(ManagedEtcdSettings.Of(config.Storage), Out(parsed), cancel)),
+        Verb(
+            new("recover", "Makes this stopped node the only etcd member. On a new machine, copy 'trust' and 'node.conf' into the data folder first")
+            {
+                snapshot, address, paused, catchUp, yes,
+            },
+            (config, parsed, cancel) => new Recovery(config.Storage, Out(parsed), clock) { Options = RestoreOptionsOf(parsed) }
+                .RunAsync(parsed.GetValue(snapshot), question => Agrees(parsed, question), cancel),
+            RestoreNodeFileAsync),
+        Verb(new("mark-restored", "Tells this stopped node that its store was restored with the database's own tools") { paused, catchUp }, MarkRestoredAsync),
+        Verb(new("new-authority", "Locks out whoever has the store's present keys, such as a revoked scheduler node") { yes }, (config, parsed, _) =>
+            NewAuthorityAsync(ManagedEtcdSettings.Of(config.Storage).Folder, parsed)),
+    };
+
+    /// <param name="prepare">Runs before the settings are loaded.</param>
+    private Command Verb(
+        Command command, Func<NodeConfig, ParseResult, CancellationToken, Task> act, Func<ParseResult, CancellationToken, Task>? prepare = null)
+    {
+        foreach (var option in (Option[])[options.DataDir, options.Config, options.Set]) command.Add(option);
+        command.SetAction(async (parsed, cancel) =>
+        {
+            try
+            {
+                if (prepare is not null) await prepare(parsed, cancel);
+                await act(NodeConfig.Load(options.FilesOf(parsed), options.SettingsOf(parsed), environment), parsed, cancel);
+                return (int)NodeExitCode.Ok;
+            }
+            catch (Exception e) when (Explain(e) is { } failure)
+            {
+                parsed.InvocationConfiguration.Error.WriteLine($"dcrond: {failure.Message}");
+                return (int)failure.Code;
+            }
+        });
+        return command;
+    }
+
+    private static StartException? Explain(Exception fault) => fault switch
+    {
+        ConfigException e => new(NodeExitCode.Configuration, $"the configuration cannot be used:\n  {string.Join("\n  ", e.Problems)}"),
+        TrustException => new(NodeExitCode.Configuration, $"{fault.Message}. Copy the whole folder 'trust' from one backup."),
+        OperationCanceledException => new(NodeExitCode.Interrupted, "Interrupted. Nothing is lost: run the command again."),
+        IOException or UnauthorizedAccessException => new(NodeExitCode.Store, $"{fault.Message} Run this as the node's user, with room on its disk."),
+        _ => fault as StartException,
+    };
+
+    private static TextWriter Out(ParseResult parsed) => parsed.InvocationConfiguration.Output;
+
+    private RestoreOptions RestoreOptionsOf(ParseResult parsed) => new(parsed.GetValue(catchUp), parsed.GetValue(paused));
+
+    private Task RestoreNodeFileAsync(ParseResult parsed, CancellationToken cancel) =>
+        parsed.GetValue(snapshot) is null && parsed.GetValue(address) is null or [] ? Task.CompletedTask : NodeFileRestore.RunAsync(
+            new SetupCall(options.FilesOf(parsed), options.SettingsOf(parsed), parsed.GetValue(address) ?? [], environment, Out(parsed), clock), cancel);
+
+    private Task MarkRestoredAsync(NodeConfig config, ParseResult parsed, CancellationToken cancel)
+    {
+        var restore = RestoreOptionsOf(parsed);
+        restore.Record(config.Storage, clock.GetUtcNow());
+        return Out(parsed).WriteLineAsync($"{restore.Description}\nStart {config.Name} before the other scheduler nodes.".AsMemory(), cancel);
+    }
+
+    private bool Agrees(ParseResult parsed, string question)
+    {
+        Out(parsed).WriteLine(question);
+        if (parsed.GetValue(yes)) return true;
+        Out(parsed).Write("Go on? Answer 'yes': ");
+        return Console.ReadLine()?.Trim() == "yes";
+    }
+
+    private static async Task StatusAsync(ManagedEtcdSettings settings, TextWriter output, CancellationToken cancel)
+    {
+        settings.Folder.Require();
+        if (!File.Exists(settings.Folder.Certificate)) throw new StartException(NodeExitCode.Store, "This node has never run. Start dcrond.");
+        using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
+        var members = await admin.LookAsync(cancel);
+        if (members is not null) output.WriteLine(StoreReport.Of(members).Text);
+        foreach (var m in members ?? [])
+            output.WriteLine($"  {m.Name,-20} {(m.Votes ? "voter" : "learner"),-8} {(m.Answers ? $"etcd {m.Version}" : "no answer"),-12} {m.ClientUrl}");
+        output.WriteLine($"Last snapshot here: {EtcdMaintenance.SnapshotsIn(settings.Folder).LastOrDefault() ?? "none"}");
+        if (members is null) throw new StartException(NodeExitCode.Store, StoreReport.WithoutMajority(settings.Known.Last).And(admin.Distrust).Text);
+    }
+
+    private async Task NewAuthorityAsync(StoreFolder folder, ParseResult parsed)
+    {
+        using var held = folder.Lock();
+        if (!Agrees(parsed, "The other scheduler nodes will refuse this one until they have the new authority, too."))
+            throw new StartException(NodeExitCode.Usage, "Nothing is changed. To go on answer 'yes', or add --yes.");
+        await EtcdProcess.StopLeftAsync(folder);
+        StoreFolder.Write(folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
+        Out(parsed).WriteLine($"Stop the other scheduler nodes, copy {folder.Authority} over theirs (it is secret), and start all.");
+    }
+}

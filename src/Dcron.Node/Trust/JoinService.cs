@@ -1,0 +1,136 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Dcron.Actors.Audit;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Trust;
+using Dcron.Api.Authentication;
+using Dcron.Api.Http;
+using Dcron.Application.Nodes;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Audit;
+using Dcron.Core.Nodes;
+using Dcron.Core.Trust;
+using Dcron.Node.Certificates;
+using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
+using Dcron.Storage.Managed;
+using Microsoft.AspNetCore.Http.Features;
+
+namespace Dcron.Node.Trust;
+
+/// <summary>Answers <see cref="JoinProtocol"/> on a node with the roles scheduler and api. Its callers prove themselves by an invitation or a key.</summary>
+internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustClient keeper, FailedAttempts failures, TimeProvider clock, IAudit? audit = null)
+{
+    private const int LargestBody = 16 * 1024;
+    private const int MostHosts = 32;
+
+    private static readonly TimeSpan BodyWithin = TimeSpan.FromSeconds(10);
+
+    public Task AnswerAsync(HttpContext http, RequestDelegate next) => (http.Request.Method, http.Request.Path.Value) switch
+    {
+        ("POST", JoinProtocol.Offer) => AnswerAsync<OfferRequest, Offer>(http, request => OfferAsync(http, request)),
+        ("POST", JoinProtocol.Join) => AnswerAsync<JoinRequest, JoinAnswer>(http, request => JoinAsync(http, request)),
+        ("POST", JoinProtocol.Renew) => AnswerAsync<RenewRequest, Issued>(http, request => Task.FromResult(Renew(request))),
+        _ => next(http),
+    };
+
+    private async Task AnswerAsync<TRequest, TAnswer>(HttpContext http, Func<TRequest, Task<TAnswer>> answer)
+    {
+        if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = LargestBody;
+        try
+        {
+            using var patience = new CancellationTokenSource(BodyWithin, clock);
+            var request = await JsonSerializer.DeserializeAsync<TRequest>(http.Request.Body, JoinProtocol.Json, patience.Token) ?? throw new JsonException();
+            await http.Response.WriteAsJsonAsync(await answer(request), JoinProtocol.Json, http.RequestAborted);
+        }
+        catch (Exception e) when (!http.RequestAborted.IsCancellationRequested && ProblemOf(e) is { } problem)
+        {
+            await problem.ExecuteAsync(http);
+        }
+    }
+
+    private static ApiProblem? ProblemOf(Exception e) => e switch
+    {
+        AdmissionRefusedException refused => new ApiProblem(refused.Kind, e.Message),
+        SchedulerUnavailableException => new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message),
+        TrustException => new ApiProblem(ProblemKind.Internal, e.Message + "."),
+        JsonException => new ApiProblem(ProblemKind.InvalidJson, "The request is not one that this release of dcrond knows."),
+        BadHttpRequestException bad => new ApiProblem(ProblemKind.BadRequest with { Status = bad.StatusCode }, e.Message),
+        OperationCanceledException => new ApiProblem(ProblemKind.BadRequest with { Status = 408 }, "The request came too slowly."),
+        _ => null,
+    };
+
+    private async Task<Offer> OfferAsync(HttpContext http, OfferRequest request) =>
+        new((await InvitationAsync(http, request.Token, request.Key)).Roles, config.Etcd?.Managed is not null, clock.GetUtcNow(),
+            SharedSettings.LocalOf(config))
+        {
+            EtcdVersion = config.Etcd?.Managed?.Known.Last.Version,
+        };
+
+    private async Task<JoinAnswer> JoinAsync(HttpContext http, JoinRequest request)
+    {
+        var (node, cancel) = (request.Node, http.RequestAborted);
+        var invitation = await InvitationAsync(http, request.Token, node.Key);
+        CheckHosts(request.Hosts);
+        if (!IsWellFormed(request) || NodeAddress.Parse(node.Remoting) is not { } remoting || !request.Hosts.Contains(remoting.Host))
+            throw new AdmissionRefusedException("The name, roles, addresses or key of the node are malformed.", ProblemKind.InvalidDocument);
+        if (await CallBack.TryAsync(remoting, request.Nonce, clock) is { } unreached)
+        {
+            throw new AdmissionRefusedException(
+                $"The node {config.Name} does not reach the new one at {node.Remoting} ({unreached}). "
+                + "Name the address by which others reach it with --address, and open that port in its firewall. The invitation is still good.");
+        }
+
+        // It is spent before anything is signed.
+        var admit = () => keeper.AskAsync(new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace), cancel);
+        var entry = EntryOf(http, invitation.Id, $"node/{node.Name}") with { Detail = $"at {node.Remoting}, as {string.Join(", ", node.Roles)}" };
+        var answer = await (audit?.RecordAsync(entry, admit, (e, a) => a.Refusal is { } why ? e.Ended(AuditOutcome.Failed, why) : e.Done(), cancel) ?? admit());
+        if (answer.Refusal is { } refusal) throw new AdmissionRefusedException(refusal);
+        folder.Follow(answer.Book.Cluster);
+        var issued = folder.Issue(node.Key, request.Hosts, withKeys: true);
+        var grant = node.Roles.Contains(NodeRoles.Scheduler) ? StoreSetup.GrantOf(config.Storage) : null;
+        return new JoinAnswer(issued, SharedSettings.For(node, config, issued.Cluster).ToHocon(), grant);
+    }
+
+    // Without the keeper, which may not be there after all nodes were off. What a node signs that has missed a revocation is refused by its key.
+    private Issued Renew(RenewRequest request)
+    {
+        CheckHosts(request.Hosts);
+        if (folder.Trust.Present.Cluster.WithKey(request.Key) is not { } node || !request.IsSigned())
+            throw new AdmissionRefusedException("The request is not signed by a node of this cluster.", ProblemKind.Forbidden);
+        if (node.RevokedAt is { } at) throw new AdmissionRefusedException(TrustFolder.Revoked(node.Name, at) + ".", ProblemKind.Forbidden);
+        return folder.Issue(request.Key, request.Hosts);
+    }
+
+    private async Task<Invitation> InvitationAsync(HttpContext http, string text, string key)
+    {
+        if (failures.IsBlocked(http))
+            throw new AdmissionRefusedException("Too many wrong tokens came from this address. Try again in a minute.", ProblemKind.TooManyRequests);
+        if (Token.TryParse(text, out var token, out var problem))
+        {
+            var book = (await keeper.AskAsync(new TrustCommand.Show(), http.RequestAborted)).Book;
+            problem = book.WhyNotInvited(token.Id, token.Hash, key, clock.GetUtcNow());
+            if (problem is null) return book.Invitations.First(invitation => invitation.Id == token.Id);
+        }
+
+        failures.Note(http);
+        audit?.Note(EntryOf(http, token?.Id ?? "", "").Ended(AuditOutcome.Denied, problem));
+        throw new AdmissionRefusedException(problem, ProblemKind.Forbidden);
+    }
+
+    private static AuditEntry EntryOf(HttpContext http, string invitation, string thing) =>
+        new(new AuditCaller("invitation", invitation, invitation, RequestAuthentication.AddressOf(http).ToString(), "join"), "node.join", thing);
+
+    private static bool IsWellFormed(JoinRequest request) =>
+        request.Node is { RevokedAt: null, Roles.IsEmpty: false, Name: { Length: > 0 and <= 64 } name } node
+        && char.IsAsciiLetterOrDigit(name[0]) && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-')
+        && node.Roles.Intersect(NodeRoles.All).Count() == node.Roles.Length
+        && (node.Https.Length == 0 || NodeAddress.Parse(node.Https) is not null)
+        && NodeKeys.IsFit(node.Key) && NodeKeys.HasSigned(node.Key, request.Token, request.Signature);
+
+    private static void CheckHosts(ImmutableArray<string> hosts)
+    {
+        if (hosts.Length > MostHosts || !hosts.All(NodeAddress.IsHost))
+            throw new AdmissionRefusedException($"A certificate names up to {MostHosts} host names and IP addresses.", ProblemKind.InvalidDocument);
+    }
+}

@@ -1,0 +1,111 @@
+using System.Collections.Concurrent;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Attempts;
+
+/// <summary>
+/// Makes the calls of an attempt that cannot be cancelled and may never return, such as a lookup on an unresponsive NFS mount or LDAP server.
+/// They run outside the thread pool, so a blocked call delays no other job, and a stopped attempt ends without it.
+/// </summary>
+public static class BlockingCalls
+{
+    /// <summary>How long a call may continue after its attempt was stopped.</summary>
+    public static readonly TimeSpan Grace = TimeSpan.FromSeconds(1);
+
+    /// <summary>Per job. Each abandoned call holds a thread, and a frequent job would otherwise exhaust the node's threads.</summary>
+    public const int MaxAbandoned = 8;
+
+    private static readonly TimeSpan IdleTimeout = TimeSpan.FromSeconds(30);
+
+    private static readonly ConcurrentDictionary<Task, JobId> Abandoned = [];
+    private static readonly Queue<Action> Waiting = new();
+    private static int idleThreads;
+
+    /// <exception cref="CannotStartException">The call was abandoned, or too many of this job's calls are still blocked.</exception>
+    public static async Task<T> RunAsync<T>(JobId job, TimeProvider clock, Func<T> call, CancellationToken stop)
+    {
+        if (!Abandoned.IsEmpty && Abandoned.Count(one => one.Value == job) >= MaxAbandoned)
+            throw new CannotStartException("earlier attempts of this job are still blocked; check the file systems and the account that it uses");
+
+        var result = new TaskCompletionSource<T>(TaskCreationOptions.RunContinuationsAsynchronously);
+        Enqueue(() =>
+        {
+            try
+            {
+                result.SetResult(call());
+            }
+            catch (Exception fault)
+            {
+                result.SetException(fault);
+            }
+        });
+        if (await result.Task.EndsWithinAsync(Grace, clock, stop)) return await result.Task;
+
+        Abandoned[result.Task] = job;
+        _ = result.Task.ContinueWith(ended => Abandoned.TryRemove(ended, out _), TaskScheduler.Default);
+        throw new CannotStartException("a file system or the account database did not respond");
+    }
+
+    /// <summary>Runs a step that precedes the work itself.</summary>
+    /// <exception cref="CannotStartException"/>
+    public static async Task<T> SetUpAsync<T>(Run run, Func<T> step, CancellationToken stop)
+    {
+        try
+        {
+            return await RunAsync(run.Attempt.Id.Execution.Job, run.Clock, step, stop);
+        }
+        catch (CannotStartException fault) when (stop.IsCancellationRequested)
+        {
+            // The reason of a stopped attempt only names the timeout or the cancellation.
+            run.Output.Append($"[not started: {fault.Message}]\n");
+            throw;
+        }
+    }
+
+    /// <summary>Waits for the task, but at most <paramref name="grace"/> after <paramref name="stop"/>. Returns whether it has ended.</summary>
+    public static async Task<bool> EndsWithinAsync(this Task task, TimeSpan grace, TimeProvider clock, CancellationToken stop)
+    {
+        await task.WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await task.WaitAsync(grace, clock, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (task.IsCompleted) return true;
+        _ = task.ContinueWith(static late => late.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted, TaskScheduler.Default);
+        return false;
+    }
+
+    private static void Enqueue(Action call)
+    {
+        lock (Waiting)
+        {
+            Waiting.Enqueue(call);
+            if (Waiting.Count <= idleThreads)
+            {
+                Monitor.Pulse(Waiting);
+                return;
+            }
+        }
+
+        new Thread(Serve) { IsBackground = true, Name = "dcron set-up" }.UnsafeStart();
+    }
+
+    private static void Serve()
+    {
+        while (Next() is { } call) call();
+    }
+
+    private static Action? Next()
+    {
+        lock (Waiting)
+        {
+            while (Waiting.Count == 0)
+            {
+                idleThreads++;
+                var woken = Monitor.Wait(Waiting, IdleTimeout);
+                idleThreads--;
+                if (!woken && Waiting.Count == 0) return null;
+            }
+
+            return Waiting.Dequeue();
+        }
+    }
+}

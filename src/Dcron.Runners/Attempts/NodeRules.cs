@@ -1,0 +1,18 @@
+using Dcron.Runners.Limits;
+using Dcron.Runners.Policy;
+using Dcron.Runners.Secrets;
+
+namespace Dcron.Runners.Attempts;
+
+/// <summary>What a node decides by itself about all that it runs.</summary>
+public sealed record NodeRules(ExecutionPolicy Allow, SecretSources Secrets, AttemptLimits Limits, InheritedVariables Inherited)
+{
+    public static NodeRules Default { get; } = Of(new RunnerOptions(), _ => null, _ => { });
+
+    public static NodeRules Of(RunnerOptions options, Func<string, string?> environment, Action<string> warn)
+    {
+        var secrets = new SecretSources(options, environment);
+        var allow = new ExecutionPolicy(options, [.. options.ProtectedPaths, .. secrets.Folders]);
+        return new NodeRules(allow, secrets, options.Limits.Open(options.Cgroup, warn), new InheritedVariables(options));
+    }
+}

@@ -1,0 +1,62 @@
+using System.Collections.Concurrent;
+using System.Reflection;
+using System.Runtime.InteropServices;
+using System.Runtime.Loader;
+using Dcron.Core.Connectors;
+
+namespace Dcron.Runners.Connectors;
+
+/// <summary>Loads Dcron.Connectors, with its libraries apart from the node's. Each of those is loaded when a job first needs it.</summary>
+public sealed class ConnectorFolder : AssemblyLoadContext
+{
+    public const string Key = "dcron.executor.connectors";
+
+    private const string Library = "Dcron.Connectors.dll", Dependencies = "Dcron.Connectors.deps.json";
+
+    private static readonly AssemblyName Core = typeof(IConnector).Assembly.GetName();
+
+    // A node that joins its cluster again starts its executor anew, and librdkafka cannot be unloaded.
+    private static readonly ConcurrentDictionary<string, IReadOnlyList<IConnector>> Loaded = [];
+
+    private readonly AssemblyDependencyResolver resolver;
+
+    private ConnectorFolder(string library) => resolver = new AssemblyDependencyResolver(library);
+
+    internal static string Remedy => $"install dcron-connectors {Core.Version!.ToString(3)} for {RuntimeInformation.RuntimeIdentifier}";
+
+    /// <param name="setting">What <see cref="Key"/> says.</param>
+    /// <exception cref="ConnectorException">The folder is not what it should be.</exception>
+    public static IReadOnlyList<IConnector> Open(string setting)
+    {
+        if (setting is "off" or "") return [];
+        if (setting != "auto") return Loaded.GetOrAdd(Path.GetFullPath(setting), Read);
+        var beside = Path.Combine(AppContext.BaseDirectory, "connectors");
+        return File.Exists(Path.Combine(beside, Library)) ? Open(beside) : [];
+    }
+
+    protected override Assembly? Load(AssemblyName assemblyName) =>
+        assemblyName.Name != Core.Name && resolver.ResolveAssemblyToPath(assemblyName) is { } path ? LoadFromAssemblyPath(path) : null;
+
+    protected override nint LoadUnmanagedDll(string unmanagedDllName) =>
+        resolver.ResolveUnmanagedDllToPath(unmanagedDllName) is { } path ? LoadUnmanagedDllFromPath(path) : 0;
+
+    private static IReadOnlyList<IConnector> Read(string folder)
+    {
+        var library = Path.Combine(folder, Library);
+        if (!File.Exists(library)) throw Wrong($"has no {Library}");
+        try
+        {
+            if (AssemblyName.GetAssemblyName(library).Version is var version && version != Core.Version) throw Wrong($"has version {version?.ToString(3)}");
+            if (!File.Exists(Path.Combine(folder, Dependencies))) throw Wrong($"has no {Dependencies}");
+            var types = new ConnectorFolder(library).LoadFromAssemblyPath(library).GetExportedTypes();
+            return [.. types.Where(typeof(IConnector).IsAssignableFrom).Select(Activator.CreateInstance).Cast<IConnector>()];
+        }
+        catch (Exception fault) when (fault is BadImageFormatException or IOException or UnauthorizedAccessException or TypeLoadException
+            or InvalidOperationException)
+        {
+            throw Wrong($"cannot be loaded ({fault.Message.Trim()})");
+        }
+
+        ConnectorException Wrong(string what) => new($"the folder '{folder}' {what}; {Remedy} there, or set this to off");
+    }
+}

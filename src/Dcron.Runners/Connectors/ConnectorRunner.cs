@@ -1,0 +1,82 @@
+using Dcron.Core.Connectors;
+using Dcron.Core.Documents;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Http;
+using Dcron.Runners.Policy;
+
+namespace Dcron.Runners.Connectors;
+
+/// <summary>Gives an attempt to a connector, with the headers that say which it is, and puts into words how that ended.</summary>
+internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
+{
+    private const int MaxReason = 2000;
+
+    // A client library can block while it closes, for example on a name lookup.
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromSeconds(10);
+
+    public string Kind => connector.Kind;
+
+    public async ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
+    {
+        var work = (ConnectorWork)run.Attempt.Work;
+        // Again, since secrets have been put in.
+        foreach (var (name, value) in work.Headers())
+            if (ConnectorRules.WrongHeader(work, name, value) is { } wrong) return RunEnd.Failed($"not sent: work.headers.{name} {wrong}");
+        foreach (var (name, value) in HttpRequests.HeadersOf(run))
+        {
+            // A job's name may be of any script, and a header of gRPC or NATS not.
+            if (!work.Headers().Any(own => own.Name.Equals(name, StringComparison.OrdinalIgnoreCase)))
+                work = work.With(ConnectorWork.Header + name, value.All(char.IsAscii) ? value : Uri.EscapeDataString(value));
+        }
+
+        try
+        {
+            if (work.FileFields().Any()) work = await BlockingCalls.SetUpAsync(run, () => WithFiles(work, run), stop);
+        }
+        catch (CannotSendException fault)
+        {
+            return RunEnd.Failed($"not sent: {fault.Message}");
+        }
+
+        return await SendAsync(work, run, stop);
+    }
+
+    private static ConnectorWork WithFiles(ConnectorWork work, Run run) =>
+        work.FileFields().Aggregate(work, (read, field) => read.WithFileContent(field, JobFile.Of(work, field).Read(run)));
+
+    private async Task<RunEnd> SendAsync(ConnectorWork work, Run run, CancellationToken stop)
+    {
+        try
+        {
+            var sending = Task.Run(() => connector.SendAsync(work, line => run.Output.Append(line + "\n"), stop), CancellationToken.None);
+            if (!await sending.EndsWithinAsync(CloseTimeout, run.Clock, stop).WaitAsync(run.Kill)) stop.ThrowIfCancellationRequested();
+            return RunEnd.Succeeded(await sending);
+        }
+        catch (Exception) when (stop.IsCancellationRequested || run.Kill.IsCancellationRequested)
+        {
+            return RunEnd.Failed("stopped before the server had confirmed");
+        }
+        catch (ConnectorException fault)
+        {
+            return Failed(run, fault.Message, fault.Status);
+        }
+        catch (Exception fault) when (fault is TypeLoadException or FileNotFoundException or FileLoadException or BadImageFormatException)
+        {
+            return RunEnd.Failed($"not sent: node {run.Node} cannot load a library ({fault.Message.Trim()}); {ConnectorFolder.Remedy}");
+        }
+        catch (Exception fault)
+        {
+            // The node knows none of the libraries' exceptions; each has the cause innermost.
+            while (fault.InnerException is { } inner) fault = inner;
+            return Failed(run, $"{work.Text("url")}: {fault.Message}", null);
+        }
+    }
+
+    // A reason goes into the journal and into alerts. It is not cut, since half a secret would not be masked.
+    private static RunEnd Failed(Run run, string reason, int? status)
+    {
+        if (reason.Length <= MaxReason) return RunEnd.Failed(reason, status);
+        run.Output.Append(reason + "\n");
+        return RunEnd.Failed("not confirmed; the end of the output says why", status);
+    }
+}

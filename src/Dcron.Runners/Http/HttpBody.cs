@@ -1,0 +1,61 @@
+using System.Text;
+using Dcron.Core.Work;
+using Dcron.Runners.Output;
+
+namespace Dcron.Runners.Http;
+
+/// <summary>The body of an answer, read to its end however long it is: a server may do its work while it writes, and ends it when nobody reads.</summary>
+internal sealed class HttpBody(HttpContent content, params OutputBuffer[] outputs)
+{
+    /// <summary>Bytes that may say which encoding follows.</summary>
+    private const int MarkLength = 3;
+
+    /// <summary>Bytes read.</summary>
+    public long Length { get; private set; }
+
+    public async Task ReadAsync(CancellationToken stop)
+    {
+        await using var stream = await content.ReadAsStreamAsync(stop);
+        var buffer = new byte[16 * 1024];
+        var held = 0;
+        EncodedOutput[]? decoders = null;
+        try
+        {
+            while (await stream.ReadAsync(buffer.AsMemory(held), stop) is var count and > 0)
+            {
+                Length += count;
+                held += count;
+                if (decoders is null && held < MarkLength) continue;
+                Pass();
+            }
+        }
+        finally
+        {
+            if (held > 0) Pass();
+            foreach (var decoder in decoders ?? []) decoder.End();
+        }
+
+        void Pass()
+        {
+            var bytes = buffer.AsSpan(0, held);
+            if (decoders is null)
+            {
+                var (encoding, mark) = EncodingOf(bytes);
+                decoders = [.. outputs.Select(output => new EncodedOutput(encoding, output) { Mask = output.NewMask() })];
+                bytes = bytes[mark..];
+            }
+
+            foreach (var decoder in decoders) decoder.Append(bytes);
+            held = 0;
+        }
+    }
+
+    // A byte-order mark is part of the body itself, so it is believed before a header that a proxy or a default may have set.
+    private (Encoding Encoding, int Mark) EncodingOf(ReadOnlySpan<byte> start) => start switch
+    {
+        [0xEF, 0xBB, 0xBF, ..] => (Encoding.UTF8, 3),
+        [0xFF, 0xFE, ..] => (Encoding.Unicode, 2),
+        [0xFE, 0xFF, ..] => (Encoding.BigEndianUnicode, 2),
+        _ => (content.Headers.ContentType?.CharSet?.Trim('"', '\'', ' ') is { Length: > 0 } name && TextEncodings.Find(name) is { } named ? named : Encoding.UTF8, 0),
+    };
+}

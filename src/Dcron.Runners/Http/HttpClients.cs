@@ -1,0 +1,139 @@
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using System.Text;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Policy;
+
+namespace Dcron.Runners.Http;
+
+/// <summary>
+/// One client for all jobs with the same TLS options. A changed certificate file makes a new client.
+/// </summary>
+internal sealed class HttpClients
+{
+    private const int Max = 64;
+
+    private readonly Lock gate = new();
+    private readonly Dictionary<Key, HttpMessageInvoker> clients = [];
+    private readonly Queue<Key> oldestFirst = new();
+
+    private sealed record Key(HttpTls Tls, string ContentHash);
+
+    /// <summary>The contents of the files that the TLS options name.</summary>
+    private sealed record Pems(string? Ca, string? Certificate, string? Key)
+    {
+        public static readonly Pems None = new(null, null, null);
+
+        public string Hash() => this == None ? "" : Convert.ToHexString(SHA256.HashData(Encoding.UTF8.GetBytes($"{Ca}\0{Certificate}\0{Key}")));
+    }
+
+    /// <exception cref="CannotSendException">A file of the TLS options is missing or is not what it should be.</exception>
+    public async ValueTask<HttpMessageInvoker> GetAsync(HttpTls tls, Run run, CancellationToken stop)
+    {
+        var (ca, certificate, key) = JobFile.Of(tls);
+        if ((ca ?? certificate ?? key) is null) return Get(tls, Pems.None, run.Node);
+        return await BlockingCalls.SetUpAsync(run, () => Get(tls, new Pems(ca?.Read(run), certificate?.Read(run), key?.Read(run)), run.Node), stop);
+    }
+
+    private HttpMessageInvoker Get(HttpTls tls, Pems pems, string node)
+    {
+        var key = new Key(tls, pems.Hash());
+        lock (gate)
+        {
+            if (clients.TryGetValue(key, out var known)) return known;
+        }
+
+        // Outside the lock, which all HTTP jobs share: parsing certificates takes time.
+        var made = Make(tls, pems, node);
+        lock (gate)
+        {
+            if (!clients.TryAdd(key, made)) return clients[key];
+            oldestFirst.Enqueue(key);
+            // Not disposed: requests may be under way.
+            if (clients.Count > Max) clients.Remove(oldestFirst.Dequeue());
+            return made;
+        }
+    }
+
+    private static HttpMessageInvoker Make(HttpTls tls, Pems pems, string node) =>
+        new(new SocketsHttpHandler
+        {
+            AllowAutoRedirect = false, // see Redirects
+            AutomaticDecompression = DecompressionMethods.All,
+            // Used once: a server may close an idle connection just as the next request sets out on it, and nobody could tell whether that arrived.
+            PooledConnectionLifetime = TimeSpan.Zero,
+            UseCookies = false, // jobs share the client and must not share a session
+            ConnectCallback = ConnectAsync,
+            RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // names of jobs may be of any script
+            SslOptions = Options(tls, pems, node),
+        });
+
+    // A server that vanishes without a word would otherwise keep an attempt without timeout running for ever.
+    private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken stop)
+    {
+        var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
+        try
+        {
+            socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, 30);
+            socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, 10);
+            await socket.ConnectAsync(context.DnsEndPoint, stop);
+            return new NetworkStream(socket, ownsSocket: true);
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+
+    private static SslClientAuthenticationOptions Options(HttpTls tls, Pems pems, string node)
+    {
+        var options = new SslClientAuthenticationOptions();
+        if (tls.SkipVerify) options.RemoteCertificateValidationCallback = static (_, _, _, _) => true;
+        else if (tls.CaFile is { } authorities) options.CertificateChainPolicy = Trust(authorities, pems.Ca!, node);
+
+        if (tls.CertificateFile is { } file) options.ClientCertificateContext = ClientCertificate(file, pems, node);
+        else if (tls.KeyFile is not null) throw new CannotSendException("a key file is given without the certificate file that it belongs to");
+        return options;
+    }
+
+    private static X509ChainPolicy Trust(string file, string pem, string node)
+    {
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        Read(file, node, "the CA file", () => policy.CustomTrustStore.ImportFromPem(pem));
+        if (policy.CustomTrustStore.Count == 0) throw new CannotSendException($"the CA file '{file}' on node {node} holds no PEM certificate");
+        return policy;
+    }
+
+    private static SslStreamCertificateContext ClientCertificate(string file, Pems pems, string node)
+    {
+        SslStreamCertificateContext? context = null;
+        Read(file, node, "the client certificate", () =>
+        {
+            using var fromPem = X509Certificate2.CreateFromPem(pems.Certificate, pems.Key ?? pems.Certificate);
+            var chain = new X509Certificate2Collection();
+            chain.ImportFromPem(pems.Certificate);
+            // The detour by PKCS#12 is for Windows, which cannot use a key that lives in memory only.
+            var certificate = X509CertificateLoader.LoadPkcs12(fromPem.Export(X509ContentType.Pkcs12), null);
+            context = SslStreamCertificateContext.Create(certificate, chain, offline: true);
+        });
+        return context!;
+    }
+
+    private static void Read(string file, string node, string what, Action read)
+    {
+        try
+        {
+            read();
+        }
+        catch (Exception fault) when (fault is CryptographicException or ArgumentException)
+        {
+            throw new CannotSendException($"{what} '{file}' on node {node} cannot be read: {fault.Message}", fault);
+        }
+    }
+}

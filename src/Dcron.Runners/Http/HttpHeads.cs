@@ -1,0 +1,47 @@
+using System.Text;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Runners.Http;
+
+/// <summary>What was sent and what came before the body of the answer, as text for the output. Viewers read it, so header values are masked.</summary>
+internal static class HttpHeads
+{
+    private static readonly string[] Secret = ["Authorization", "Proxy-Authorization", "Cookie", "Set-Cookie"];
+
+    private static readonly HashSet<string> Harmless = new(StringComparer.OrdinalIgnoreCase)
+    {
+        "Accept", "Accept-Charset", "Accept-Encoding", "Accept-Language", "Cache-Control", "Content-Length", "Content-Type", "If-Match", "If-Modified-Since",
+        "If-None-Match", "If-Unmodified-Since", "Idempotency-Key", "Pragma", "Prefer", "Range", "traceparent", "User-Agent",
+    };
+
+    /// <summary>Whether a request header cannot hold a secret. Any other header of a job may, whatever its name.</summary>
+    public static bool IsHarmless(string name) => Harmless.Contains(name) || name.StartsWith(HttpRequests.OwnHeaders, StringComparison.OrdinalIgnoreCase);
+
+    public static string Of(HttpRequestMessage request, HttpWork work)
+    {
+        var text = new StringBuilder($"{request.Method} {request.RequestUri!.GetComponents(UriComponents.HttpRequestUrl, UriFormat.UriEscaped)}\n");
+        Add(text, request.Headers, work);
+        if (request.Content is { } content) Add(text, content.Headers, work);
+        return text.Append('\n').ToString();
+    }
+
+    public static string Of(HttpResponseMessage response, HttpWork work)
+    {
+        var text = new StringBuilder();
+        Add(text, response.Headers, work);
+        Add(text, response.Content.Headers, work);
+        return text.ToString();
+    }
+
+    private static void Add(StringBuilder text, System.Net.Http.Headers.HttpHeaders headers, HttpWork work)
+    {
+        foreach (var (name, values) in headers.NonValidated)
+            foreach (var value in values) text.Append(name).Append(": ").Append(IsSecret(name, work) ? SecretNames.Mask : value).Append('\n');
+    }
+
+    // The job's own headers are also masked in the response, since a server may echo them.
+    private static bool IsSecret(string name, HttpWork work) =>
+        Secret.Contains(name, StringComparer.OrdinalIgnoreCase) || SecretNames.Includes(name)
+        || (!IsHarmless(name) && work.Headers.Keys.Contains(name, StringComparer.OrdinalIgnoreCase));
+}

@@ -1,0 +1,101 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Output;
+
+namespace Dcron.Runners.Http;
+
+/// <summary>
+/// Sends one HTTP request, reads the answer to its end and judges it. It knows no time limit of its own: that of the attempt stops it.
+/// </summary>
+public sealed class HttpRunner : IWorkRunner
+{
+    /// <summary>Bytes of a body that are matched: so many from its start, and so many from its end.</summary>
+    public const int MatchedBytes = OutputBuffer.DefaultCapacity;
+
+    private readonly HttpClients clients = new();
+
+    public string Kind => HttpWork.KindName;
+
+    public async ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
+    {
+        var work = (HttpWork)run.Attempt.Work;
+        try
+        {
+            using var request = HttpRequests.Of(work, run);
+            run.Rules.Allow.CheckRequest(run.Attempt, request.RequestUri!, HttpRequests.HostOf(request));
+            if (work.Remark is { } remark) run.Output.Append(remark + "\n");
+            if (work.Verbose) run.Output.Append(HttpHeads.Of(request, work));
+            var client = await clients.GetAsync(work.Tls, run, stop);
+            using var response = work.ExpectedStatus.Any(Redirects.Is)
+                ? await client.SendAsync(request, stop)
+                : await Redirects.SendAsync(client, request, run, stop);
+            return await JudgeAsync(work, response, run.Output, stop);
+        }
+        catch (CannotSendException fault)
+        {
+            return RunEnd.Failed($"not sent: {fault.Message}");
+        }
+        catch (HttpRequestException fault)
+        {
+            return RunEnd.Failed(HttpFailures.Explain(work, fault));
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return RunEnd.Failed("stopped before the answer came");
+        }
+    }
+
+    private static async Task<RunEnd> JudgeAsync(HttpWork work, HttpResponseMessage response, OutputBuffer output, CancellationToken stop)
+    {
+        var status = (int)response.StatusCode;
+        output.Append($"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{(work.Verbose ? HttpHeads.Of(response, work) : "")}\n");
+        var matched = new OutputBuffer(work.ExpectedBody is null ? 0 : 2 * MatchedBytes);
+        var body = new HttpBody(response.Content, output, matched);
+        try
+        {
+            await body.ReadAsync(stop);
+        }
+        catch (OperationCanceledException) when (stop.IsCancellationRequested)
+        {
+            return RunEnd.Failed("stopped while the answer was being read", status);
+        }
+        catch (Exception fault) when (fault is HttpRequestException or IOException)
+        {
+            return RunEnd.Failed($"the answer broke off after {body.Length} bytes: {HttpFailures.Innermost(fault)}", status);
+        }
+
+        if (!IsExpected(work, status)) return RunEnd.Failed(Unexpected(work, status), status);
+        return work.ExpectedBody is { } pattern ? Match(pattern, matched, status) : RunEnd.Succeeded(status);
+    }
+
+    private static bool IsExpected(HttpWork work, int status) =>
+        work.AnyStatus || (work.ExpectedStatus.IsDefaultOrEmpty ? status is >= 200 and < 300 : work.ExpectedStatus.Contains(status));
+
+    private static string Unexpected(HttpWork work, int status)
+    {
+        var expected = work.ExpectedStatus.IsDefaultOrEmpty
+            ? "200 to 299"
+            : string.Join(", ", work.ExpectedStatus.Select(s => s.ToString(CultureInfo.InvariantCulture)));
+        var redirects = Redirects.Is(status) ? $"; redirects are followed {Redirects.Max} times at most, and never from https to http" : "";
+        return $"status {status}, expected {expected}{redirects}";
+    }
+
+    private static RunEnd Match(string pattern, OutputBuffer body, int status)
+    {
+        try
+        {
+            if (HttpWork.BodyPattern(pattern).IsMatch(body.ToPlainText())) return RunEnd.Succeeded(status);
+            return RunEnd.Failed($"the body does not match '{pattern}'{(body.Cut > 0 ? $" in its first and last {MatchedBytes} bytes" : "")}", status);
+        }
+        catch (RegexMatchTimeoutException fault)
+        {
+            return RunEnd.Failed($"matching the body timed out after {fault.MatchTimeout.TotalSeconds:0} s; simplify expectedBody", status);
+        }
+        catch (Exception fault) when (fault is ArgumentException or NotSupportedException)
+        {
+            return RunEnd.Failed($"the expected body is no regular expression that can be used here: {fault.Message}", status);
+        }
+    }
+}

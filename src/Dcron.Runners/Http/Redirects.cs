@@ -1,0 +1,62 @@
+using System.Net;
+using Dcron.Runners.Attempts;
+
+namespace Dcron.Runners.Http;
+
+/// <summary>
+/// Follows redirects as browsers do, but for the headers: where the way leads to another server than the job named, only those go along that
+/// cannot hold a secret. Which header of a job is one nobody can tell by its name.
+/// </summary>
+internal static class Redirects
+{
+    public const int Max = 10;
+
+    public static bool Is(int status) => status is 300 or 301 or 302 or 303 or 307 or 308;
+
+    /// <summary>The first answer that leads nowhere else, or nowhere that may be followed.</summary>
+    /// <param name="run">Its output is told which headers stayed behind, and its node has to allow each address.</param>
+    public static async Task<HttpResponseMessage> SendAsync(HttpMessageInvoker client, HttpRequestMessage request, Run run, CancellationToken stop)
+    {
+        var response = await client.SendAsync(request, stop);
+        for (var followed = 0; followed < Max && Next(request.RequestUri!, response) is { } next; followed++)
+        {
+            Redirect(request, response.StatusCode, next, run.Output.Append);
+            response.Dispose();
+            run.Rules.Allow.CheckRequest(run.Attempt, next, HttpRequests.HostOf(request));
+            response = await client.SendAsync(request, stop);
+        }
+
+        return response;
+    }
+
+    private static Uri? Next(Uri from, HttpResponseMessage response)
+    {
+        if (!Is((int)response.StatusCode) || response.Headers.Location is not { } location) return null;
+        var next = location.IsAbsoluteUri ? location : new Uri(from, location);
+        if (next.Scheme != Uri.UriSchemeHttps && (next.Scheme != Uri.UriSchemeHttp || from.Scheme == Uri.UriSchemeHttps)) return null;
+        return next.Fragment is "" && from.Fragment is not "" ? new UriBuilder(next) { Fragment = from.Fragment }.Uri : next;
+    }
+
+    private static void Redirect(HttpRequestMessage request, HttpStatusCode status, Uri next, Action<string> note)
+    {
+        if (!IsSameServer(request.RequestUri!, next) && LeaveSecrets(request) is { Count: > 0 } left)
+            note($"[redirected to {next.Authority}, without the headers {string.Join(", ", left)} of the job]\n");
+        request.RequestUri = next;
+        var asksAnew = status is HttpStatusCode.SeeOther ? request.Method != HttpMethod.Head : (int)status < 303 && request.Method == HttpMethod.Post;
+        if (!asksAnew) return;
+        request.Method = HttpMethod.Get;
+        request.Content = new ByteArrayContent([]);
+    }
+
+    // One that only asks for a secure connection is the same.
+    private static bool IsSameServer(Uri a, Uri b) =>
+        a.IdnHost.Equals(b.IdnHost, StringComparison.OrdinalIgnoreCase)
+        && ((a.Scheme == b.Scheme && a.Port == b.Port) || (a.Scheme == Uri.UriSchemeHttp && a.IsDefaultPort && b.Scheme == Uri.UriSchemeHttps && b.IsDefaultPort));
+
+    private static List<string> LeaveSecrets(HttpRequestMessage request)
+    {
+        var left = request.Headers.NonValidated.Select(h => h.Key).Where(name => !HttpHeads.IsHarmless(name)).ToList();
+        foreach (var name in left) request.Headers.Remove(name);
+        return left;
+    }
+}

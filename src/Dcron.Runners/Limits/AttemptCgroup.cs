@@ -1,0 +1,55 @@
+using Dcron.Core.Primitives;
+
+namespace Dcron.Runners.Limits;
+
+/// <summary>The cgroup of one attempt.</summary>
+public sealed class AttemptCgroup(string folder, AttemptLimits limits, Action<string> remove) : IDisposable
+{
+    private const long PeriodMicroseconds = 100_000;
+
+    /// <summary>The limit that it ran into, for people; null: none.</summary>
+    public string? Reached =>
+        Happened("memory.events", "oom") ? $"it needed more than the {ByteSizeText.Format(limits.Memory)} of {AttemptLimits.Section}.memory"
+        : Happened("pids.events", "max") ? $"it wanted more than the {limits.Processes} of {AttemptLimits.Section}.processes"
+        : null;
+
+    public void Take(int pid)
+    {
+        Directory.CreateDirectory(folder);
+        if (limits.Memory > 0)
+        {
+            Cgroups.Write(folder, "memory.max", $"{limits.Memory}");
+            // Else it would go on in swap, or as a script that has lost one of its steps. Not every kernel has these.
+            WriteIfThere("memory.swap.max", "0");
+            WriteIfThere("memory.oom.group", "1");
+        }
+
+        if (limits.CpuPercent > 0) Cgroups.Write(folder, "cpu.max", $"{limits.CpuPercent * PeriodMicroseconds / 100} {PeriodMicroseconds}");
+        if (limits.Processes > 0) Cgroups.Write(folder, "pids.max", $"{limits.Processes}");
+        Cgroups.Write(folder, "cgroup.procs", $"{pid}");
+    }
+
+    /// <summary>Kills every process in it, including those that left the attempt's session. Does nothing before Linux 5.14.</summary>
+    public void Kill()
+    {
+        try
+        {
+            WriteIfThere("cgroup.kill", "1");
+        }
+        catch (IOException) when (!Directory.Exists(folder))
+        {
+            // Only an empty cgroup can have been removed.
+        }
+    }
+
+    public void Dispose() => remove(folder);
+
+    private void WriteIfThere(string file, string value)
+    {
+        if (File.Exists(Path.Combine(folder, file))) Cgroups.Write(folder, file, value);
+    }
+
+    private bool Happened(string file, string what) =>
+        File.Exists(Path.Combine(folder, file))
+        && File.ReadLines(Path.Combine(folder, file)).Any(line => line.Split(' ') is [var name, not "0"] && name == what);
+}

@@ -1,0 +1,25 @@
+using System.Runtime.InteropServices;
+
+namespace Dcron.Runners.Limits;
+
+/// <summary>
+/// Whether systemd has handed a cgroup over. Root can write the cgroup of any unit, but systemd turns the controllers of an undelegated one
+/// off again at each <c>daemon-reload</c>.
+/// </summary>
+internal static partial class CgroupDelegation
+{
+    /// <exception cref="IOException">systemd still manages this cgroup.</exception>
+    public static string Require(string folder) =>
+        // Other accounts cannot write an undelegated cgroup, and before systemd 251 they cannot read the mark of a delegated one.
+        Environment.IsPrivilegedProcess && Directory.Exists("/run/systemd/system") && IsUndelegatedUnit(folder, HasAttribute)
+            ? throw new IOException($"systemd has not delegated {folder}")
+            : folder;
+
+    public static bool IsUndelegatedUnit(string folder, Func<string, string, bool> hasAttribute) =>
+        Path.GetExtension(folder) is ".service" or ".scope" or ".slice" && !hasAttribute(folder, "trusted.delegate") && !hasAttribute(folder, "user.delegate");
+
+    private static bool HasAttribute(string folder, string name) => getxattr(folder, name, 0, 0) > 0;
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial nint getxattr(string path, string name, nint value, nint size);
+}

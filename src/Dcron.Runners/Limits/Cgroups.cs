@@ -1,0 +1,103 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Limits;
+
+/// <summary>A cgroup of version 2 that is the node's to divide: one below it for each attempt.</summary>
+public sealed class Cgroups
+{
+    private const string NodesOwn = "dcrond", AttemptPrefix = "attempt-";
+    private const int TriesAtOnce = 4;
+
+    private readonly string folder;
+    private readonly IReadOnlyList<string> controllers;
+
+    // What a job left in the background lives on, within its limits, and so long its cgroup cannot go.
+    private readonly ConcurrentQueue<string> ended;
+
+    private Cgroups(string folder, IReadOnlyList<string> controllers) =>
+        (this.folder, this.controllers, ended) = (folder, controllers, new(Directory.EnumerateDirectories(folder, AttemptPrefix + "*")));
+
+    /// <exception cref="IOException"/>
+    public static string OfThisProcess() => Find(OperatingSystem.IsLinux() ? File.ReadLines("/proc/self/cgroup") : []);
+
+    /// <param name="memberships">As in /proc/self/cgroup.</param>
+    /// <exception cref="IOException"/>
+    public static string Find(IEnumerable<string> memberships)
+    {
+        var line = memberships.FirstOrDefault(line => line.StartsWith("0::/", StringComparison.Ordinal)) ?? throw new IOException("there is no cgroup v2");
+        var own = "/sys/fs/cgroup" + line[3..].TrimEnd('/');
+        return Path.GetFileName(own) == NodesOwn ? own[..own.LastIndexOf('/')] : own;
+    }
+
+    /// <exception cref="IOException"/>
+    /// <exception cref="UnauthorizedAccessException"/>
+    public static Cgroups Open(string folder, IReadOnlyList<string> controllers)
+    {
+        var offered = Path.Combine(folder, "cgroup.controllers");
+        if (!File.Exists(offered)) throw new IOException($"{folder} is no cgroup v2");
+        if (controllers.Except(File.ReadAllText(offered).Split(' ', '\n')).FirstOrDefault() is { } lacking)
+            throw new IOException($"{folder} lacks the controller '{lacking}'");
+
+        // A cgroup that is divided may hold no process itself. One that holds strangers, as a login's does, is not ours to divide.
+        var inside = File.ReadLines(Path.Combine(folder, "cgroup.procs")).Select(line => int.Parse(line, CultureInfo.InvariantCulture)).ToList();
+        if (!inside.TrueForAll(IsOurs)) throw new IOException($"{folder} holds processes of others");
+        foreach (var pid in inside) Write(Directory.CreateDirectory(Path.Combine(folder, NodesOwn)).FullName, "cgroup.procs", $"{pid}");
+        var cgroups = new Cgroups(folder, controllers);
+        cgroups.EnableControllers();
+        return cgroups;
+    }
+
+    /// <summary>In one call, and without reserving room first, as the kernel wants it.</summary>
+    public static void Write(string cgroup, string file, string value)
+    {
+        using var handle = File.OpenHandle(Path.Combine(cgroup, file), FileMode.OpenOrCreate, FileAccess.Write, FileShare.ReadWrite);
+        RandomAccess.Write(handle, System.Text.Encoding.ASCII.GetBytes(value), 0);
+    }
+
+    /// <summary>Puts a process into a new cgroup with these limits.</summary>
+    /// <exception cref="CannotStartException"/>
+    public AttemptCgroup Confine(int pid, AttemptLimits limits)
+    {
+        var cgroup = new AttemptCgroup(Path.Combine(folder, $"{AttemptPrefix}{Guid.NewGuid():n}"), limits, Remove);
+        try
+        {
+            EnableControllers();
+            cgroup.Take(pid);
+            return cgroup;
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            cgroup.Dispose();
+            throw new CannotStartException($"the limits of {AttemptLimits.Section} could not be set in {folder}: {fault.Message}", fault);
+        }
+    }
+
+    // Checked before each attempt, since another manager of the tree may have turned them off.
+    private void EnableControllers()
+    {
+        const string Control = "cgroup.subtree_control";
+        var enabled = File.Exists(Path.Combine(folder, Control)) ? File.ReadAllText(Path.Combine(folder, Control)).Split(' ', '\n') : [];
+        if (controllers.Except(enabled).Any()) Write(folder, Control, string.Join(' ', controllers.Select(name => "+" + name)));
+    }
+
+    private static bool IsOurs(int pid) =>
+        pid == Environment.ProcessId || File.ReadLines($"/proc/{pid}/status").Contains($"PPid:\t{Environment.ProcessId}");
+
+    private void Remove(string cgroup)
+    {
+        ended.Enqueue(cgroup);
+        for (var left = Math.Min(ended.Count, TriesAtOnce); left > 0 && ended.TryDequeue(out var next); left--)
+        {
+            try
+            {
+                Directory.Delete(next);
+            }
+            catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+            {
+                if (Directory.Exists(next)) ended.Enqueue(next);
+            }
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using System.Buffers;
+using System.Text;
+using Dcron.Runners.Secrets;
+
+namespace Dcron.Runners.Output;
+
+/// <summary>Adds one of two streams to an output by whole lines, so that neither breaks into a line of the other. For one thread.</summary>
+/// <param name="mark">What each line begins with.</param>
+internal sealed class MarkedLines(OutputBuffer output, string mark)
+{
+    // What never ends its line must not fill the node's memory.
+    private const int LongestHeld = 64 * 1024;
+
+    private readonly byte[] beginning = Encoding.UTF8.GetBytes(mark);
+    private readonly ArrayBufferWriter<byte> line = new();
+
+    // The output's own mask would not know a secret again that has marks, or lines of the other stream, within it.
+    private readonly SecretMask? mask = output.NewMask();
+
+    public void Append(ReadOnlySpan<byte> utf8) => Split(mask is null ? utf8 : mask.Pass(utf8));
+
+    public void End()
+    {
+        if (mask is not null) Split(mask.End());
+        if (line.WrittenCount > 0) Split("\n"u8);
+    }
+
+    private void Split(ReadOnlySpan<byte> bytes)
+    {
+        while (!bytes.IsEmpty)
+        {
+            if (line.WrittenCount >= LongestHeld && bytes[0] != '\n')
+            {
+                var ofLastCharacter = bytes.Length - Utf8Edges.TrimStart(bytes).Length;
+                line.Write(bytes[..ofLastCharacter]);
+                bytes = bytes[ofLastCharacter..];
+                Split("\n"u8);
+                continue;
+            }
+
+            var end = bytes.IndexOf((byte)'\n') + 1;
+            if (line.WrittenCount == 0) line.Write(beginning);
+            line.Write(end == 0 ? bytes : bytes[..end]);
+            if (end == 0) return;
+            output.Append(line.WrittenSpan);
+            line.ResetWrittenCount();
+            bytes = bytes[end..];
+        }
+    }
+}

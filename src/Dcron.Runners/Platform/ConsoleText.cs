@@ -1,0 +1,39 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Unicode;
+
+namespace Dcron.Runners.Platform;
+
+/// <summary>
+/// Output on Windows whose encoding the job does not name: cmd.exe and PowerShell write the console's code page, and newer programs that they start
+/// write UTF-8 in between. A line that is no UTF-8 is taken to be in the code page.
+/// </summary>
+internal sealed class ConsoleText(Encoding codePage)
+{
+    private readonly Decoder decoder = codePage.GetDecoder();
+    private byte[] begun = [];
+    private char[] text = [];
+    private bool isInCodePage;
+
+    /// <summary>Null: the console speaks UTF-8 itself.</summary>
+    public static Encoding? CodePage => CodePagesEncodingProvider.Instance.GetEncoding(Kernel32.GetOEMCP());
+
+    /// <summary>The next piece, which may end within a character, as UTF-8.</summary>
+    public byte[] Read(ReadOnlySpan<byte> piece, bool isLast)
+    {
+        ReadOnlySpan<byte> rest = [.. begun, .. piece];
+        var utf8 = new List<byte>(rest.Length);
+        if (codePage.GetMaxCharCount(rest.Length) is var most && most > text.Length) text = new char[most];
+        for (begun = []; !rest.IsEmpty;)
+        {
+            var line = rest.IndexOf((byte)'\n') is >= 0 and var end ? rest[..(end + 1)] : rest;
+            rest = rest[line.Length..];
+            isInCodePage |= Utf8.ToUtf16(line, text, out var whole, out _, replaceInvalidSequences: false, isLast) == OperationStatus.InvalidData;
+            utf8.AddRange(isInCodePage ? Encoding.UTF8.GetBytes(text, 0, decoder.GetChars(line, text, isLast)) : line[..whole]);
+            if (!isInCodePage) begun = line[whole..].ToArray();
+            if (line[^1] == '\n') isInCodePage = false;
+        }
+
+        return [.. utf8];
+    }
+}

@@ -1,0 +1,34 @@
+using System.Globalization;
+using Dcron.Core.Executor;
+
+namespace Dcron.Runners.Platform;
+
+/// <summary>The open file limit of this process, and its use. The runtime aborts the process when it cannot get a descriptor itself.</summary>
+public static class FileDescriptors
+{
+    private const string LimitLine = "Max open files";
+
+    /// <summary>With so many descriptors beyond what all slots need, counting them every second is not worth its cost.</summary>
+    private const int Ample = 100_000;
+
+    /// <summary>Null: the limit cannot be reached, or the system has no /proc. The limit is read each time, since prlimit can change it.</summary>
+    public static OpenFiles? Measure(int maxRunning)
+    {
+        if (!OperatingSystem.IsLinux()) return null;
+        try
+        {
+            return SoftLimit(File.ReadLines("/proc/self/limits")) is { } limit && limit < Ample + ((long)maxRunning * ExecutorCapacity.FilesPerAttempt)
+                ? new OpenFiles(limit, Directory.EnumerateFileSystemEntries("/proc/self/fd").Count())
+                : null;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return null;
+        }
+    }
+
+    internal static long? SoftLimit(IEnumerable<string> limits) =>
+        limits.FirstOrDefault(line => line.StartsWith(LimitLine, StringComparison.Ordinal)) is { } found
+        && found[LimitLine.Length..].Split(' ', StringSplitOptions.RemoveEmptyEntries) is [var soft, ..]
+        && long.TryParse(soft, NumberStyles.None, CultureInfo.InvariantCulture, out var limit) ? limit : null;
+}

@@ -1,0 +1,130 @@
+using System.Runtime.InteropServices;
+
+namespace Dcron.Runners.Platform;
+
+/// <summary>The calls into the C library that processes need. Numbers here hold on 64-bit Linux and macOS; others are in <see cref="Unix"/>.</summary>
+public static unsafe partial class LibC
+{
+    public const int SigKill = 9;
+    public const int SigTerm = 15;
+    public const int SigXCpu = 24;
+
+    public const int EPerm = 1, ENoEnt = 2, E2Big = 7, ENoExec = 8, ENoMem = 12, EAcces = 13, ENFile = 23, EMFile = 24;
+
+    public const int CanExecute = 1; // X_OK
+
+    [LibraryImport("libc")]
+    public static partial uint geteuid();
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int access(string path, int mode);
+
+    [LibraryImport("libc")]
+    public static partial int kill(int pid, int signal);
+
+    [LibraryImport("libc")]
+    public static partial int getsid(int pid);
+
+    [LibraryImport("libc")]
+    public static partial int fchown(int handle, uint user, uint group);
+
+    [LibraryImport("libc")]
+    public static partial int wait4(int pid, out int status, int options, out Rusage used);
+
+    [LibraryImport("libc")]
+    public static partial int getrusage(int who, out Rusage used);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int open(string path, int flags);
+
+    [LibraryImport("libc")]
+    public static partial nint read(int handle, Span<byte> into, nint count);
+
+    [LibraryImport("libc")]
+    private static partial int close(int handle);
+
+    [LibraryImport("libc")]
+    private static partial int poll(int* handles, nuint count, int timeout);
+
+    [LibraryImport("libc")]
+    private static partial int waitid(int idType, uint id, Span<byte> info, int options);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int getpwnam_r(string name, byte* entry, byte* buffer, nuint length, out nint found);
+
+    [LibraryImport("libc")]
+    public static partial int getpwuid_r(uint uid, byte* entry, byte* buffer, nuint length, out nint found);
+
+    [LibraryImport("libc")]
+    public static partial int posix_spawn(out int pid, byte* path, byte* actions, byte* attributes, byte** arguments, byte** environment);
+
+    [LibraryImport("libc")]
+    public static partial int posix_spawn_file_actions_init(byte* actions);
+
+    [LibraryImport("libc")]
+    public static partial int posix_spawn_file_actions_destroy(byte* actions);
+
+    [LibraryImport("libc")]
+    public static partial int posix_spawn_file_actions_adddup2(byte* actions, int from, int to);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int posix_spawn_file_actions_addopen(byte* actions, int to, string path, int flags, uint mode);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    public static partial int posix_spawn_file_actions_addchdir_np(byte* actions, string path);
+
+    [LibraryImport("libc")]
+    public static partial int posix_spawnattr_init(byte* attributes);
+
+    [LibraryImport("libc")]
+    public static partial int posix_spawnattr_setflags(byte* attributes, short flags);
+
+    [LibraryImport("libc")]
+    public static partial int posix_spawnattr_setsigdefault(byte* attributes, byte* signals);
+
+    [LibraryImport("libc")]
+    public static partial int posix_spawnattr_setsigmask(byte* attributes, byte* signals);
+
+    public const int NoHang = 1; // WNOHANG
+
+    /// <summary>The beginning of a file of Linux's /proc; empty: it is not there, which is too common for an exception.</summary>
+    public static ReadOnlySpan<byte> ReadProc(string path, Span<byte> into)
+    {
+        const int closeOnExec = 0x80000;
+        var handle = open(path, closeOnExec);
+        if (handle < 0) return [];
+        var count = (int)read(handle, into, into.Length);
+        _ = close(handle);
+        return into[..Math.Max(0, count)];
+    }
+
+    /// <summary>Whether nobody has this pipe open for writing any more, so that reading it never waits.</summary>
+    public static bool HasNoWriter(int pipe)
+    {
+        const int hungUp = 0x10 << 16; // POLLHUP in revents
+        var asked = stackalloc int[] { pipe, 0 };
+        return poll(asked, 1, 0) == 1 && (asked[1] & hungUp) != 0;
+    }
+
+    /// <summary>The id of some child that has ended and was not reaped yet; 0: there is none. On macOS it may be one that is suspended.</summary>
+    public static int AnyEnded() => BitConverter.ToInt32(Peek(idType: 0, 0, stackalloc byte[256])[Unix.Current.PidOffset..]);
+
+    /// <summary>Whether this child has ended. It stays unreaped, so its id and that of its group still belong to it.</summary>
+    public static bool HasEnded(int pid) => IsEnd(Peek(idType: 1, (uint)pid, stackalloc byte[256]));
+
+    /// <summary>Whether a siginfo_t tells of an end. macOS tells of a child that is only suspended, too, without being asked.</summary>
+    public static bool IsEnd(ReadOnlySpan<byte> info)
+    {
+        const int codeOffset = 8, exited = 1, killed = 2, dumped = 3; // si_code, CLD_*
+        return BitConverter.ToInt32(info[codeOffset..]) is exited or killed or dumped;
+    }
+
+    // Zeros where there is nothing to tell.
+    private static Span<byte> Peek(int idType, uint id, Span<byte> info)
+    {
+        const int exited = 4; // WEXITED
+        info.Clear();
+        _ = waitid(idType, id, info, exited | NoHang | Unix.Current.NoWait);
+        return info;
+    }
+}

@@ -1,0 +1,30 @@
+using System.Runtime.Versioning;
+using System.Security.AccessControl;
+using System.Security.Principal;
+
+namespace Dcron.Runners.Platform;
+
+/// <summary>
+/// What mode 600 is elsewhere: for this account, SYSTEM and the administrators. Nothing is inherited, since every user may read below Program Files
+/// and ProgramData.
+/// </summary>
+[SupportedOSPlatform("windows")]
+public static class PrivateAccess
+{
+    /// <summary>One that is there stays as it is.</summary>
+    public static void CreateFolder(string path) =>
+        new DirectoryInfo(path).Create(Closed(new DirectorySecurity(), InheritanceFlags.ContainerInherit | InheritanceFlags.ObjectInherit));
+
+    public static FileStream CreateFile(string path) => new FileInfo(path).Create(
+        FileMode.CreateNew, FileSystemRights.Modify, FileShare.None, bufferSize: 4096, FileOptions.None, Closed(new FileSecurity(), InheritanceFlags.None));
+
+    private static T Closed<T>(T rights, InheritanceFlags passedOn)
+        where T : FileSystemSecurity
+    {
+        using var own = WindowsIdentity.GetCurrent();
+        SecurityIdentifier[] allowed = [own.User!, new(WellKnownSidType.LocalSystemSid, null), new(WellKnownSidType.BuiltinAdministratorsSid, null)];
+        rights.SetAccessRuleProtection(isProtected: true, preserveInheritance: false);
+        foreach (var who in allowed) rights.AddAccessRule(new(who, FileSystemRights.FullControl, passedOn, PropagationFlags.None, AccessControlType.Allow));
+        return rights;
+    }
+}

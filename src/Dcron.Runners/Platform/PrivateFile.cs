@@ -1,0 +1,32 @@
+using System.Text;
+
+namespace Dcron.Runners.Platform;
+
+/// <summary>Files and folders for the node's account alone. On Windows also for SYSTEM and the administrators.</summary>
+public static class PrivateFile
+{
+    private const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+
+    /// <summary>Replaces the file at once: nobody finds half of it, also after a power cut.</summary>
+    public static void Write(string path, string text)
+    {
+        var beside = path + ".new";
+        File.Delete(beside);
+        var how = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
+        if (!OperatingSystem.IsWindows()) how.UnixCreateMode = Own;
+        using (var file = OperatingSystem.IsWindows() ? PrivateAccess.CreateFile(beside) : new FileStream(beside, how))
+        {
+            file.Write(Encoding.UTF8.GetBytes(text));
+            file.Flush(flushToDisk: true);
+        }
+
+        File.Move(beside, path, overwrite: true);
+    }
+
+    /// <summary>One that is there stays as it is.</summary>
+    public static void CreateFolder(string path)
+    {
+        if (OperatingSystem.IsWindows()) PrivateAccess.CreateFolder(path);
+        else Directory.CreateDirectory(path, Own | UnixFileMode.UserExecute);
+    }
+}

@@ -1,0 +1,35 @@
+using System.Globalization;
+using System.Text;
+
+namespace Dcron.Runners.Platform;
+
+/// <summary>A process as Linux tells it in <c>/proc/PID/stat</c>.</summary>
+/// <param name="Started">In clock ticks since boot.</param>
+/// <param name="Pages">Of memory that it holds.</param>
+public readonly record struct ProcessStat(int Pid, string State, int Group, int Session, long Started, long Pages)
+{
+    // Behind the name, which may hold anything and ends at the last parenthesis.
+    private const int StateField = 0, GroupField = 2, SessionField = 3, FlagsField = 6, StartField = 19, PagesField = 21;
+    private const int ForkedWithoutExec = 0x40;
+
+    /// <summary>False: it has ended, and only its parent has not collected it yet.</summary>
+    public bool Runs => State is not ("Z" or "X");
+
+    /// <summary>Null: there is no such process.</summary>
+    public static ProcessStat? Of(int pid)
+    {
+        if (!Unix.Current.HasProc) return null;
+        return Read(pid, LibC.ReadProc(string.Create(CultureInfo.InvariantCulture, $"/proc/{pid}/stat"), stackalloc byte[1024]));
+    }
+
+    public static ProcessStat? Read(int pid, ReadOnlySpan<byte> stat)
+    {
+        var fields = Encoding.ASCII.GetString(stat[(stat.LastIndexOf((byte)')') + 1)..]).Split(' ', PagesField + 2, StringSplitOptions.RemoveEmptyEntries);
+        if (fields.Length <= PagesField) return null;
+        // posix_spawn returns a moment before the child has memory of its own: until then its pages are the node's.
+        var pages = Number(SessionField) == pid && (Number(FlagsField) & ForkedWithoutExec) != 0 ? 0 : Number(PagesField);
+        return new(pid, fields[StateField], (int)Number(GroupField), (int)Number(SessionField), Number(StartField), pages);
+
+        long Number(int field) => long.Parse(fields[field], CultureInfo.InvariantCulture);
+    }
+}

@@ -1,0 +1,40 @@
+namespace Dcron.Runners.Platform;
+
+/// <summary>Paths without links and without <c>..</c>: what a rule is to be held against.</summary>
+internal static class RealPath
+{
+    private const int MaxLinks = 40;
+
+    public static bool IgnoresCase => !OperatingSystem.IsLinux();
+
+    /// <summary>What does not exist of it stays as it is written: a folder that is yet to be made, the rest of a pattern.</summary>
+    /// <exception cref="IOException">Its links go round in a circle.</exception>
+    public static string Of(string path)
+    {
+        var links = 0;
+        return Walk("", Path.GetFullPath(path), ref links);
+    }
+
+    /// <summary>The real folder, and in it the name as it is written.</summary>
+    public static string KeepingName(string path) => Path.Join(Of(Path.GetDirectoryName(path) ?? path), Path.GetFileName(path));
+
+    public static bool IsWithin(string real, string folder) =>
+        Closed(real).StartsWith(Closed(Of(folder)), IgnoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal);
+
+    private static string Closed(string path) => Path.EndsInDirectorySeparator(path) ? path : path + Path.DirectorySeparatorChar;
+
+    private static string Walk(string from, string path, ref int links)
+    {
+        var root = Path.GetPathRoot(path) ?? "";
+        var at = root.Length > 0 ? root : from;
+        foreach (var name in path[root.Length..].Split([Path.DirectorySeparatorChar, '/'], StringSplitOptions.RemoveEmptyEntries))
+        {
+            var next = Path.GetFullPath(Path.Join(at, name));
+            if (!Path.Exists(next) || new FileInfo(next).LinkTarget is not { } target) at = next;
+            else if (++links > MaxLinks) throw new IOException($"the links of '{next}' go round in a circle");
+            else at = Walk(at, target, ref links);
+        }
+
+        return at;
+    }
+}

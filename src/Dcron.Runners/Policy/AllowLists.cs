@@ -1,0 +1,150 @@
+using System.Collections.Immutable;
+using Dcron.Core.Connectors;
+using Dcron.Core.Executions;
+using Dcron.Core.Work;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Policy;
+
+/// <summary>One set of allow-lists: the node's, or that of a label. Each check passes or throws a <see cref="NotAllowedException"/>.</summary>
+internal sealed class AllowLists
+{
+    private static readonly string[] Shells = ["/bin/sh", "/bin/bash", "/usr/bin/sh", "/usr/bin/bash"];
+
+    private readonly AllowRule kinds, labels, users, programs, commands, variables, folders, urls;
+    private readonly ImmutableArray<string> own;
+
+    /// <param name="own">Files and folders of the node that no job may name.</param>
+    public AllowLists(string section, IReadOnlyDictionary<string, string[]> lists, ImmutableArray<string> own)
+    {
+        (kinds, labels, users, programs) = (Rule("kinds"), Rule("labels"), Rule("users"), Rule("programs"));
+        (commands, variables, folders, urls) = (Rule("commands"), Rule("environment"), Rule("folders"), Rule("urls"));
+        this.own = own;
+
+        AllowRule Rule(string name) => new($"{section}.{name}", [.. lists.GetValueOrDefault(name) ?? [AllowRule.Any]]);
+    }
+
+    // Any command can start any program, and the other way round: to list one kind and leave the other open would forbid nothing.
+    private bool ListsCode => !programs.IsOpen || !commands.IsOpen;
+
+    /// <summary>What can be said without a look at the machine.</summary>
+    public void CheckJob(ArmedAttempt attempt)
+    {
+        if (!kinds.IsOpen) CheckKind(attempt.Work.Kind);
+        if (!labels.IsOpen) labels.CheckLabels(attempt.Labels);
+    }
+
+    /// <summary>All that the work itself says. Its program and its working directory have to be found first.</summary>
+    public void CheckWork(ArmedAttempt attempt)
+    {
+        foreach (var copy in attempt.CopyOutput.Where(copy => copy.To == OutputPlace.File)) CheckOutputFolder(copy.Folder!);
+        if (attempt.Work is ShellWork shell) CheckShell(shell);
+        else if (attempt.Work is HttpWork http && Uri.TryCreate(http.Url, UriKind.Absolute, out var url)) CheckUrl(url);
+        else if (attempt.Work is ConnectorWork connector) CheckServers(connector);
+        foreach (var file in JobFile.In(attempt.Work)) CheckFile(file);
+    }
+
+    /// <returns>The checked path, by which the program must be started.</returns>
+    public string CheckLaunch(ShellWork work, string program, string workingDirectory)
+    {
+        if (work.WorkingDirectory is not null) CheckPath("the working directory", workingDirectory);
+        if (!ListsCode || (work.Command is not null && (work.Shell is null || Shells.Contains(program)))) return program;
+        if (programs.IsOpen) throw commands.Refusal($"the program '{program}', and {programs.Key} lists none");
+        if (!Path.IsPathFullyQualified(program)) throw programs.Refusal($"the program '{program}' without its whole path");
+
+        // The name counts as well as the file: BusyBox is a shell under one name and echo under another.
+        var (named, real) = (RealPath.KeepingName(program), RealPath.Of(program));
+        programs.Check($"the program '{named}'", entry => IsProgram(entry, named));
+        programs.Check($"the program '{real}', to which '{named}' leads", entry => IsProgram(entry, real) || RealPath.Of(entry) == real);
+        return named;
+    }
+
+    public void CheckUrl(Uri url) => CheckUrl(url, "");
+
+    /// <summary>A proxy routes by the Host header, so the URL must also be allowed with that host.</summary>
+    public void CheckHostHeader(Uri url, string host)
+    {
+        if (urls.IsOpen) return;
+        if (!Uri.TryCreate($"{url.Scheme}://{host}/", UriKind.Absolute, out var named) || named is not { UserInfo: "", PathAndQuery: "/", Fragment: "" })
+            throw urls.Refusal("a Host header that is not a host name with an optional port");
+        CheckUrl(new UriBuilder(url) { Host = named.Host, Port = named.IsDefaultPort ? url.Port : named.Port }.Uri, " of the Host header");
+    }
+
+    public void CheckFile(JobFile file)
+    {
+        if (file.IsCredential) CheckPath(file.What, file.Path);
+        else RefuseOwn(file.What, RealPath.Of(file.Path));
+    }
+
+    public void CheckOutputFolder(string folder)
+    {
+        CheckPath("output files in", folder);
+        // The node writes them, and a file of root's with text of one's choice is as good as a job of root's.
+        if (folders.IsOpen && !AllowsUser(null))
+            throw users.Refusal($"the node's own account, which would write the output files in '{folder}'; list that folder in {folders.Key}");
+    }
+
+    private void CheckKind(string kind) => kinds.Check($"work of kind '{kind}'", entry => entry == kind);
+
+    private void CheckShell(ShellWork work)
+    {
+        if (!AllowsUser(work.User))
+        {
+            throw users.Refusal(work.User is { } user
+                ? $"the user '{user}'"
+                : $"the user '{Environment.UserName}', as whom a job without work.user runs here; name another, or change that setting");
+        }
+
+        if (work.Command is { } command && ListsCode)
+        {
+            if (commands.IsOpen) throw programs.Refusal($"commands for a shell, and {commands.Key} lists none; give the job work.arguments");
+            if (!commands.Entries.Contains(command)) throw commands.Refusal("this command, which has to be listed letter for letter");
+        }
+
+        foreach (var name in work.Environment.Keys)
+        {
+            variables.Check($"the variable '{name}'", entry => AllowRule.Fits(entry, name, OperatingSystem.IsWindows()));
+            if (ListsCode && CodeVariables.Includes(name) && !variables.Entries.Contains(name))
+                throw variables.Refusal($"the variable '{name}' unless it lists that very name, since it can make an allowed program run other code");
+        }
+    }
+
+    private void CheckUrl(Uri url, string origin)
+    {
+        if (urls.IsOpen) return;
+        var what = $"the address '{url.Scheme}://{url.Authority}{url.AbsolutePath}'{origin}";
+        urls.Check(what, entry => UrlPattern.Fits(entry, url, normalize: false));
+        urls.Check($"{what}, whose path a server may read as '{UrlPattern.Normalized(url.AbsolutePath)}'", entry => UrlPattern.Fits(entry, url, true));
+    }
+
+    private void CheckServers(ConnectorWork work)
+    {
+        foreach (var server in work.Servers()) CheckUrl(server);
+    }
+
+    // By number, since an account may have several names.
+    private bool AllowsUser(string? user)
+    {
+        if (users.IsOpen) return true;
+        var name = user ?? Environment.UserName;
+        if (OperatingSystem.IsWindows()) return users.Allows(entry => AllowRule.Fits(entry, name, ignoreCase: true));
+        var number = user is null ? LibC.geteuid() : Account.Find(user)?.Uid;
+        return users.Allows(entry => AllowRule.Fits(entry, name) || (number is not null && Account.Find(entry)?.Uid == number));
+    }
+
+    private void CheckPath(string what, string path)
+    {
+        if (folders.IsOpen && own.IsEmpty) return;
+        var real = RealPath.Of(path);
+        RefuseOwn(what, real);
+        folders.Check($"{what} '{real}'", entry => RealPath.IsWithin(real, entry));
+    }
+
+    private void RefuseOwn(string what, string real)
+    {
+        if (own.Any(kept => RealPath.IsWithin(real, kept)))
+            throw new NotAllowedException($"no job may use {what} '{real}', where the node keeps its keys, secrets or data");
+    }
+
+    private static bool IsProgram(string pattern, string path) => AllowRule.Fits(RealPath.KeepingName(pattern), path, RealPath.IgnoresCase);
+}

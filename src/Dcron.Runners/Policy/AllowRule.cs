@@ -1,0 +1,40 @@
+using System.Collections.Immutable;
+using System.IO.Enumeration;
+using Dcron.Core.Definitions;
+
+namespace Dcron.Runners.Policy;
+
+/// <summary>One list of the settings. It allows what fits one of its entries and none of those that begin with <c>!</c>.</summary>
+/// <param name="Key">The setting, for whoever is refused.</param>
+internal sealed record AllowRule(string Key, ImmutableArray<string> Entries)
+{
+    public const string Any = "*";
+
+    public bool IsOpen => Entries is [Any];
+
+    public static bool Fits(string pattern, string text, bool ignoreCase = false) =>
+        FileSystemName.MatchesSimpleExpression(pattern.Replace(@"\", @"\\", StringComparison.Ordinal), text, ignoreCase);
+
+    /// <summary>Compares name and value separately: as one text, <c>team=b*</c> would also match a label that is named <c>team=b</c>.</summary>
+    public static bool FitsLabel(string pattern, IReadOnlyDictionary<string, string> labels) =>
+        JobLabel.TryParse(pattern, out var wanted) && labels.Any(label => Fits(wanted.Name, label.Key) && FitsValue(wanted.Value, label.Value));
+
+    public bool Allows(Func<string, bool> fits) => Entries.Any(entry => entry == Any || (entry is not ['!', ..] && fits(entry))) && !Excludes(fits);
+
+    public bool Excludes(Func<string, bool> fits) => Entries.Any(entry => entry is ['!', .. var excluded] && (excluded == Any || fits(excluded)));
+
+    /// <exception cref="NotAllowedException"/>
+    public void Check(string what, Func<string, bool> fits)
+    {
+        if (!Allows(fits)) throw Refusal(what);
+    }
+
+    /// <exception cref="NotAllowedException"/>
+    public void CheckLabels(IReadOnlyDictionary<string, string> labels) => Check(
+        $"this job, by its labels; it allows [{string.Join(", ", Entries)}]", entry => FitsLabel(entry, labels));
+
+    public NotAllowedException Refusal(string what) => new($"{Key} does not allow {what}");
+
+    // Fits matches no empty text, not even with *.
+    private static bool FitsValue(string pattern, string value) => Fits("=" + pattern, "=" + value);
+}

@@ -1,0 +1,26 @@
+namespace Dcron.Runners.Policy;
+
+/// <summary>Decides which of the node's environment variables a job inherits: those that <see cref="Key"/> lists, except the node's own credentials.</summary>
+public sealed class InheritedVariables(RunnerOptions options)
+{
+    public const string Key = "dcron.executor.inherit-environment";
+
+    private readonly AllowRule listed = new(Key, [.. options.InheritEnvironment]);
+    private readonly List<string> credentials = [.. options.CredentialVariables];
+
+    /// <summary>The list of a new installation: what programs need to find each other, a locale and a temporary folder.</summary>
+    public static IReadOnlyList<string> Minimal { get; } = OperatingSystem.IsWindows()
+        ?
+        [
+            "PATH", "PATHEXT", "COMSPEC", "SystemRoot", "SystemDrive", "windir", "TEMP", "TMP", "OS", "COMPUTERNAME", "USERNAME", "USERDOMAIN", "USERPROFILE",
+            "HOMEDRIVE", "HOMEPATH", "APPDATA", "LOCALAPPDATA", "ALLUSERSPROFILE", "PUBLIC", "Program*", "CommonProgram*", "PSModulePath", "PROCESSOR_*",
+            "NUMBER_OF_PROCESSORS",
+        ]
+        : ["PATH", "HOME", "LANG", "LANGUAGE", "LC_*", "TZ", "TMPDIR"];
+
+    public bool IsUnrestricted => listed.IsOpen;
+
+    public bool Includes(string name) => !credentials.Exists(pattern => Fits(pattern, name)) && listed.Allows(pattern => Fits(pattern, name));
+
+    private static bool Fits(string pattern, string name) => AllowRule.Fits(pattern, name, OperatingSystem.IsWindows());
+}

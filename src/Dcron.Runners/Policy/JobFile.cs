@@ -1,0 +1,29 @@
+using Dcron.Core.Connectors;
+using Dcron.Core.Work;
+
+namespace Dcron.Runners.Policy;
+
+/// <summary>A file that a job names and the node reads with its own account, such as a certificate or a key.</summary>
+/// <param name="What">Names the file in messages.</param>
+/// <param name="IsCredential">It authenticates the job, so <c>allow.folders</c> applies. A CA file does not.</param>
+public sealed record JobFile(string What, string Path, bool IsCredential)
+{
+    /// <summary>Several times the CA bundle of a Linux distribution.</summary>
+    public const int MaxBytes = 4 << 20;
+
+    public static (JobFile? Ca, JobFile? Certificate, JobFile? Key) Of(HttpTls tls) =>
+    (
+        tls.CaFile is null ? null : new JobFile("the CA file", tls.CaFile, IsCredential: false),
+        tls.CertificateFile is null ? null : new JobFile("the client certificate", tls.CertificateFile, IsCredential: true),
+        tls.KeyFile is null ? null : new JobFile("the key", tls.KeyFile, IsCredential: true)
+    );
+
+    public static JobFile Of(ConnectorWork work, string field) => new($"work.{field}", work.Fields[field], IsCredential: field != "tls.caFile");
+
+    public static IEnumerable<JobFile> In(WorkSpec work) => work switch
+    {
+        HttpWork http when Of(http.Tls) is var (ca, certificate, key) => new[] { ca, certificate, key }.OfType<JobFile>(),
+        ConnectorWork connector => connector.FileFields().Select(field => Of(connector, field)),
+        _ => [],
+    };
+}

@@ -1,0 +1,35 @@
+using Dcron.Runners.Limits;
+
+namespace Dcron.Runners.Policy;
+
+/// <summary>The settings under <c>dcron.executor</c> that govern how work runs. The defaults allow everything and limit nothing.</summary>
+public sealed record RunnerOptions
+{
+    /// <summary>The node's allow-lists by name, such as <c>urls</c>. A missing list allows everything.</summary>
+    public IReadOnlyDictionary<string, string[]> Allow { get; init; } = new Dictionary<string, string[]>();
+
+    /// <summary>Further allow-lists for the jobs with a label.</summary>
+    public IReadOnlyList<(string Label, IReadOnlyDictionary<string, string[]> Lists)> AllowByLabel { get; init; } = [];
+
+    /// <summary>Files and folders of the node that no job may name.</summary>
+    public IReadOnlyList<string> ProtectedPaths { get; init; } = [];
+
+    public bool PrivateOutputFiles { get; init; }
+
+    public IReadOnlyList<string> InheritEnvironment { get; init; } = [AllowRule.Any];
+
+    /// <summary>Patterns of the variables that hold the node's own credentials. Jobs never inherit them.</summary>
+    public IReadOnlyList<string> CredentialVariables { get; init; } = [];
+
+    public string SecretsFolder { get; init; } = "secrets";
+
+    /// <summary>For a secret, the labels of the jobs that may use it.</summary>
+    public IReadOnlyList<(string Secret, string[] Labels)> SecretRules { get; init; } = [];
+
+    public bool SecretsRequireRule { get; init; }
+
+    public AttemptLimits Limits { get; init; } = AttemptLimits.None;
+
+    /// <summary>The parent cgroup of attempts: a folder, <c>auto</c> or <c>off</c>.</summary>
+    public string Cgroup { get; init; } = "auto";
+}

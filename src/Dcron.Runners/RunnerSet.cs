@@ -1,0 +1,131 @@
+using System.Collections.Frozen;
+using Dcron.Core.Connectors;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Connectors;
+using Dcron.Runners.Http;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Policy;
+using Dcron.Runners.Secrets;
+using Dcron.Runners.Shell;
+
+namespace Dcron.Runners;
+
+/// <summary>All runners of a node; picks one by the kind of the work, if the node allows that, and gives it its secrets.</summary>
+public sealed class RunnerSet
+{
+    private readonly FrozenDictionary<string, IWorkRunner> byKind;
+
+    /// <exception cref="ArgumentException">Two runners claim one kind.</exception>
+    public RunnerSet(params IReadOnlyCollection<IWorkRunner> runners) => byKind = runners.ToFrozenDictionary(r => r.Kind);
+
+    /// <summary>Every kind that needs no connector.</summary>
+    public static RunnerSet All() => All(NodeRules.Default);
+
+    public static RunnerSet All(NodeRules rules, params IEnumerable<IConnector> connectors) =>
+        new([new NoopRunner(), new ShellRunner(), new HttpRunner(), new ForeignRunner(), .. connectors.Select(c => new ConnectorRunner(c))]) { Rules = rules };
+
+    public NodeRules Rules { get; private init; } = NodeRules.Default;
+
+    /// <summary>Runs an attempt's set-up. Tests that advance a fake clock replace it, since that clock would not wait for another thread.</summary>
+    internal Func<Run, Func<WorkSpec>, CancellationToken, Task<WorkSpec>> SetUp { get; init; } = BlockingCalls.SetUpAsync;
+
+    public IEnumerable<string> Kinds => byKind.Keys.Order(StringComparer.Ordinal);
+
+    /// <summary>Never throws: a kind without a runner, and a fault in a runner, are failures of the attempt.</summary>
+    public ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
+    {
+        var kind = run.Attempt.Work.Kind;
+        if (!byKind.TryGetValue(kind, out var runner)) return new(RunEnd.Failed(WhyNoRunner(run, kind)));
+
+        try
+        {
+            Rules.Allow.CheckJob(run.Attempt);
+            // A no-op runs on the actor's thread, and touches nothing.
+            if (run.Attempt.Work is NoopWork) return Guard(runner.RunAsync(run, stop), run);
+            return GuardAsync(SetUpAndRunAsync(runner, run, stop), run);
+        }
+        catch (Exception fault)
+        {
+            return new(Faulted(run, fault));
+        }
+    }
+
+    // As a refusal, so that a retry goes to another node.
+    private string WhyNoRunner(Run run, string kind) => run.Attempt.Work is ConnectorWork
+        ? NotAllowed.Reason(run.Node, $"{kind} work needs the connectors; {ConnectorTag.Remedy}")
+        : $"Node {run.Node} cannot run work of kind '{kind}'; it can run: {string.Join(", ", Kinds)}. A newer Dcron may know it.";
+
+    // Only the runner sees the values: ledger, file of starts and reports keep the attempt as it was ordered.
+    private async ValueTask<RunEnd> SetUpAndRunAsync(IWorkRunner runner, Run run, CancellationToken stop)
+    {
+        var secrets = new Dictionary<string, string>();
+        var work = await SetUp(run, CheckAndResolve, stop);
+        var resolved = run with { Attempt = run.Attempt with { Work = work }, Rules = Rules };
+        foreach (var (name, value) in SecretInputs(run.Attempt)) secrets[name] = value;
+        var forms = SecretForms.Of(secrets.Values.Concat(LiteralSecrets(work)));
+        return await (secrets.Count == 0 && forms.Length == 0 ? runner.RunAsync(resolved, stop) : MaskedAsync(runner, resolved, secrets, forms, stop));
+
+        WorkSpec CheckAndResolve()
+        {
+            Rules.Allow.CheckWork(run.Attempt);
+            return SecretReferences.Resolve(
+                run.Attempt.Work, name => secrets.GetValueOrDefault(name) ?? (secrets[name] = Rules.Secrets.Read(name, run.Attempt, run.Node)));
+        }
+    }
+
+    // The request has their names, and the work their values. The prefix keeps them apart from the node's secrets.
+    private static IEnumerable<(string Name, string Value)> SecretInputs(ArmedAttempt attempt) =>
+        from variable in attempt.Request?.Overrides.SecretInputs ?? []
+        let value = (attempt.Work as ShellWork)?.Environment.GetValueOrDefault(variable) ?? ""
+        where value.Length > 0
+        select ($"input:{JobInput.NameOf(variable)}", value);
+
+    // Passwords that are written in the job or given to the run, including its inputs. Viewers may not read them, and a shell or a server may echo them.
+    private static IEnumerable<string> LiteralSecrets(WorkSpec work) => work switch
+    {
+        ShellWork shell => from one in shell.Environment
+                           where SecretNames.Includes(one.Key) && !SecretNames.IsLocation(one.Key) && one.Key != "PWD"
+                           select one.Value,
+        ConnectorWork connector => new[] { "password", "token", "credentials", "nkeySeed" }.Select(connector.Text).OfType<string>(),
+        _ => [],
+    };
+
+    private static async ValueTask<RunEnd> MaskedAsync(IWorkRunner runner, Run run, Dictionary<string, string> secrets, byte[][] forms, CancellationToken stop)
+    {
+        run.Output.BeginMasking(new SecretMask(forms));
+        var end = await GuardAsync(StartAsync(), run);
+        run.Output.EndMasking();
+        foreach (var (name, _) in secrets.Where(secret => secret.Value.Length < SecretForms.Shortest))
+            run.Output.Append($"\n[the secret '{name}' has fewer than {SecretForms.Shortest} characters, and is not masked]\n");
+        return end with { Reason = SecretMask.Hide(forms, end.Reason) };
+
+        // So that what a runner throws at once is masked too.
+        async ValueTask<RunEnd> StartAsync() => await runner.RunAsync(run, stop);
+    }
+
+    private static ValueTask<RunEnd> Guard(ValueTask<RunEnd> running, Run run) => running.IsCompletedSuccessfully ? running : GuardAsync(running, run);
+
+    private static async ValueTask<RunEnd> GuardAsync(ValueTask<RunEnd> running, Run run)
+    {
+        try
+        {
+            return await running;
+        }
+        catch (Exception fault)
+        {
+            return Faulted(run, fault);
+        }
+    }
+
+    private static RunEnd Faulted(Run run, Exception fault) => RunEnd.Failed(fault switch
+    {
+        NotAllowedException => NotAllowed.Reason(run.Node, fault.Message),
+        CannotStartException => $"not started: {fault.Message}",
+        _ => $"The runner of '{run.Attempt.Work.Kind}' failed with {fault.GetType().Name}: {fault.Message}",
+    });
+}

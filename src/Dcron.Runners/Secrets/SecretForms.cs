@@ -1,0 +1,67 @@
+using System.Net;
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+
+namespace Dcron.Runners.Secrets;
+
+/// <summary>The ways in which programs print a secret by accident. <see cref="SecretMask"/> also finds each of them in any quoting.</summary>
+internal static partial class SecretForms
+{
+    /// <summary>What is shorter turns up in any text, and the gaps would give it away.</summary>
+    public const int Shortest = 8;
+
+    // At which base64(1) and openssl wrap.
+    private static readonly int[] LineWidths = [76, 64];
+
+    public static byte[][] Of(IEnumerable<string> secrets)
+    {
+        var values = secrets.SelectMany(secret => SecretParts.Of(secret).Prepend(secret)).Where(value => value.Length >= Shortest).Distinct().ToList();
+        var inLatin1 = values.Where(value => !Ascii.IsValid(value) && value.All(c => c <= 0xFF)).Select(Encoding.Latin1.GetBytes);
+        return [.. values.SelectMany(Of).Where(form => form.Length >= Shortest).Distinct().Select(Encoding.UTF8.GetBytes), .. inLatin1];
+    }
+
+    private static IEnumerable<string> Of(string secret)
+    {
+        var bytes = Encoding.UTF8.GetBytes(secret);
+        var json = JsonEncodedText.Encode(bytes, JavaScriptEncoder.UnsafeRelaxedJsonEscaping).Value;
+        var url = Uri.EscapeDataString(secret);
+        string[] urls =
+            [url, url.Replace("%2F", "/", StringComparison.Ordinal), url.Replace("%20", "+", StringComparison.Ordinal), WebUtility.UrlEncode(secret)];
+        string[] base64 = [Convert.ToBase64String(bytes), Within(bytes, 0), Within(bytes, 1), Within(bytes, 2)];
+        return
+        [
+            secret, .. secret.Split('\n', StringSplitOptions.TrimEntries),
+            .. urls, .. urls.Select(form => PercentEscape().Replace(form, escape => escape.Value.ToLowerInvariant())),
+            .. DollarQuoted(secret), .. DollarQuoted(Encoding.Latin1.GetString(bytes), escapeHighBytes: true),
+            json, json.Replace("/", @"\/", StringComparison.Ordinal), JsonEncodedText.Encode(bytes).Value,
+            string.Concat(json.Select(c => char.IsAscii(c) ? $"{c}" : $@"\u{(int)c:x4}")),
+            .. base64, .. base64.Select(form => form.Replace('+', '-').Replace('/', '_')),
+            .. LineWidths.SelectMany(width => base64[1].Chunk(width)).Select(line => new string(line)),
+        ];
+    }
+
+    // The contents of $'...'. Shells differ in how they write ESC and numeric escapes, and escape non-ASCII bytes only in the C locale.
+    private static IEnumerable<string> DollarQuoted(string text, bool escapeHighBytes = false)
+    {
+        if (!text.Any(NeedsEscape)) return [];
+        return [Escaped(@"\E", Octal), Escaped(@"\e", Octal), Escaped(@"\033", Octal), Escaped(@"\E", Hex), Escaped(@"\e", Hex)];
+
+        bool NeedsEscape(char c) => c is < ' ' or '\x7f' || (escapeHighBytes && c > '\x7f');
+
+        string Escaped(string escape, Func<char, string> numeric) => string.Concat(text.Select(c =>
+            !NeedsEscape(c) ? $"{c}" : c == '\e' ? escape : c is >= '\a' and <= '\r' ? $@"\{"abtnvfr"[c - '\a']}" : numeric(c)));
+
+        static string Octal(char c) => @"\" + Convert.ToString((int)c, 8).PadLeft(3, '0');
+
+        static string Hex(char c) => $@"\x{(int)c:x2}";
+    }
+
+    [GeneratedRegex("%[0-9A-F]{2}", RegexOptions.None, Timeout.Infinite)]
+    private static partial Regex PercentEscape();
+
+    // As in "user:password" of a header: the characters of base64 that these bytes alone decide, behind so many others of a group of three.
+    private static string Within(byte[] bytes, int behind) =>
+        Convert.ToBase64String([.. new byte[behind], .. bytes])[((behind * 8 + 5) / 6)..((behind + bytes.Length) * 8 / 6)];
+}

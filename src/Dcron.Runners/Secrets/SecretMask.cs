@@ -1,0 +1,116 @@
+using System.Buffers;
+using System.Text;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Runners.Secrets;
+
+/// <summary>Takes secrets out of bytes that come in pieces. What may be the beginning of one is held back until that is known. For one thread.</summary>
+/// <remarks>
+/// Quoting characters are ignored in both the secret and the text. That finds a secret in the quoting of any shell, however deeply it is nested.
+/// </remarks>
+internal sealed class SecretMask
+{
+    // A form that consists mostly of quoting characters would otherwise match ordinary text.
+    private const int ShortestUnquoted = 4;
+
+    // Bounds what is held back when the start of a secret is followed by endless quotes.
+    private const int MaxQuotingPerByte = 64;
+
+    private static readonly byte[] Stars = Encoding.UTF8.GetBytes(SecretNames.Mask);
+
+    // Of POSIX shells, PowerShell and cmd.exe.
+    private static readonly SearchValues<byte> Quoting = SearchValues.Create("\\'\"$`^"u8);
+
+    private readonly byte[][] exact, unquoted;
+
+    private byte[] held = [];
+    private bool[] heldHidden = [];
+    private bool hiding;
+
+    public SecretMask(byte[][] forms)
+    {
+        var stripped = forms.Select(form => (Form: form, Unquoted: Array.FindAll(form, b => !Quoting.Contains(b)))).ToList();
+        exact = [.. stripped.Where(one => one.Unquoted.Length < one.Form.Length).Select(one => one.Form)];
+        unquoted = [.. stripped.Select(one => one.Unquoted).Where(form => form.Length >= ShortestUnquoted).DistinctBy(form => Encoding.Latin1.GetString(form))];
+    }
+
+    private SecretMask(SecretMask other) => (exact, unquoted) = (other.exact, other.unquoted);
+
+    public static string Hide(byte[][] forms, string text)
+    {
+        var mask = new SecretMask(forms);
+        return Encoding.UTF8.GetString([.. mask.Pass(Encoding.UTF8.GetBytes(text)), .. mask.End()]);
+    }
+
+    /// <summary>Of the same secrets, for another stream.</summary>
+    public SecretMask Anew() => new(this);
+
+    /// <summary>What can be shown by now.</summary>
+    public ReadOnlySpan<byte> Pass(ReadOnlySpan<byte> piece)
+    {
+        byte[] bytes = [.. held, .. piece];
+        // Marked, not replaced: secrets may overlap, and to replace one would leave the rest of the other.
+        var hidden = new bool[bytes.Length];
+        heldHidden.CopyTo(hidden, 0);
+        var sure = Math.Min(Mark(exact, bytes, positions: [], hidden), MarkUnquoted(bytes, hidden));
+        (held, heldHidden) = (bytes[sure..], hidden[sure..]);
+        return Shown(bytes.AsSpan(0, sure), hidden.AsSpan(0, sure));
+    }
+
+    /// <summary>The rest. A secret that was cut off is one still.</summary>
+    public ReadOnlySpan<byte> End()
+    {
+        if (held.Length >= SecretForms.Shortest) Array.Fill(heldHidden, true);
+        return Shown(held, heldHidden);
+    }
+
+    private int MarkUnquoted(byte[] bytes, bool[] hidden)
+    {
+        if (!bytes.AsSpan().ContainsAny(Quoting)) return Mark(unquoted, bytes, positions: [], hidden);
+        var (text, positions, count) = (new byte[bytes.Length], ArrayPool<int>.Shared.Rent(bytes.Length), 0);
+        for (var i = 0; i < bytes.Length; i++)
+        {
+            if (Quoting.Contains(bytes[i])) continue;
+            (text[count], positions[count]) = (bytes[i], i);
+            count++;
+        }
+
+        var sure = Mark(unquoted, text.AsSpan(0, count), positions, hidden);
+        ArrayPool<int>.Shared.Return(positions);
+        return sure;
+    }
+
+    /// <param name="positions">Where each byte of the text is in <paramref name="hidden"/>; empty: at its own index.</param>
+    /// <returns>The position from which the bytes may be the start of a form.</returns>
+    private static int Mark(byte[][] forms, ReadOnlySpan<byte> text, int[] positions, bool[] hidden)
+    {
+        var sure = hidden.Length;
+        foreach (var form in forms)
+        {
+            for (var from = 0; text[from..].IndexOf(form) is var at and >= 0; from += at + 1)
+                hidden.AsSpan(At(from + at)..(At(from + at + form.Length - 1) + 1)).Fill(true);
+            for (var from = Math.Max(0, text.Length - form.Length + 1); from < text.Length && At(from) < sure; from++)
+                if (form.AsSpan().StartsWith(text[from..]) && hidden.Length - At(from) <= MaxQuotingPerByte * (text.Length - from)) sure = At(from);
+        }
+
+        return sure;
+
+        int At(int index) => positions.Length == 0 ? index : positions[index];
+    }
+
+    private ReadOnlySpan<byte> Shown(ReadOnlySpan<byte> bytes, ReadOnlySpan<bool> hidden)
+    {
+        var shown = new ArrayBufferWriter<byte>();
+        while (!bytes.IsEmpty)
+        {
+            var alike = hidden.IndexOf(!hidden[0]) is var other and >= 0 ? other : bytes.Length;
+            if (!hidden[0]) shown.Write(bytes[..alike]);
+            else if (!hiding) shown.Write(Stars);
+            hiding = hidden[0];
+            bytes = bytes[alike..];
+            hidden = hidden[alike..];
+        }
+
+        return shown.WrittenSpan;
+    }
+}

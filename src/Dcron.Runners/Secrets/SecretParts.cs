@@ -1,0 +1,68 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Runners.Secrets;
+
+/// <summary>
+/// Finds the passwords inside a secret that is a URL, a JSON or YAML document, a <c>.env</c> file or a connection string. The format is not known,
+/// so every plausible reading of a value is returned.
+/// </summary>
+internal static partial class SecretParts
+{
+    // Shorter user information without a password is a user's name.
+    private const int ShortestToken = 20;
+
+    private static readonly string[] ValueEnds = [";", "&", " ", " #", ",", "}", "\""];
+
+    public static IEnumerable<string> Of(string secret)
+    {
+        // JSON may escape the slashes of a URL.
+        var inUrls = UserInfo().Matches(secret.Replace(@"\/", "/", StringComparison.Ordinal)).SelectMany(found => Passwords(found.Groups["info"].Value));
+        var named = NamedValue().Matches(secret).Where(found => !SecretNames.IsLocation(found.Groups["name"].Value)).SelectMany(Values);
+        var credential = Credential().Match(secret);
+        string[] whole = [credential.Groups["token"].Value, .. Passwords(credential.Groups["info"].Value)];
+        return inUrls.Concat(named).Concat(whole).SelectMany(part => new[] { part, Uri.UnescapeDataString(part) }).Distinct(StringComparer.Ordinal);
+    }
+
+    // The password may contain @, so the user information may end at the first or at the last.
+    private static IEnumerable<string> Passwords(string info) =>
+        from reading in new[] { info.Split('@')[0], info[..Math.Max(0, info.LastIndexOf('@'))], info }
+        let colon = reading.IndexOf(':', StringComparison.Ordinal)
+        where colon >= 0 || reading.Length >= ShortestToken
+        select reading[(colon + 1)..];
+
+    private static string[] Values(Match found)
+    {
+        if (found.Groups["bare"] is { Success: true, Value: var bare }) return [bare.TrimEnd(), .. ValueEnds.Select(end => bare.Split(end)[0].TrimEnd())];
+        var quoted = found.Groups["quoted"].Value;
+        var (inner, closing) = (quoted[1..^1], quoted[^1..]);
+        return [inner, inner.Replace(closing + closing, closing, StringComparison.Ordinal), closing == "\"" ? FromJson(quoted) ?? inner : inner];
+    }
+
+    private static string? FromJson(string quoted)
+    {
+        try
+        {
+            return JsonElement.Parse(quoted).GetString();
+        }
+        catch (Exception fault) when (fault is JsonException or InvalidOperationException)
+        {
+            return null;
+        }
+    }
+
+    [GeneratedRegex("""://(?=[^\s/@:"]{0,256}[:@])(?=(?<info>[^\s"]{1,1024}@))""", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex UserInfo();
+
+    // "user:password", a DSN such as "user:password@tcp(db)/shop", or the value of an Authorization header.
+    [GeneratedRegex(@"^(?:(?:Bearer|Basic|Token) (?<token>\S+)|(?<info>[\w.@-]+:(?!//)\S+))$", RegexOptions.ExplicitCapture, Timeout.Infinite)]
+    private static partial Regex Credential();
+
+    // The value is a lookahead, since a bare one may contain further names. Braces are ODBC's quotes.
+    [GeneratedRegex(
+        """(?<name>(?:pass|pwd|secret|token|key|credential|auth(?!ors?\b)|\bsig)[\w.-]{0,64})["']?\s{0,64}[=:]\s{0,64}"""
+        + """(?=(?<quoted>"(?>(?:[^"\\]|\\.|"")*)"|'(?>(?:[^'\\]|\\.|'')*)'|\{(?!\s*")(?>(?:[^}\r\n]|\}\}){1,1024})\})|(?<bare>[^\s{\[][^\r\n]{0,4096}))""",
+        RegexOptions.ExplicitCapture | RegexOptions.IgnoreCase | RegexOptions.CultureInvariant, Timeout.Infinite)]
+    private static partial Regex NamedValue();
+}

@@ -1,0 +1,84 @@
+using System.Text;
+using Dcron.Core.Executions;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Policy;
+
+namespace Dcron.Runners.Secrets;
+
+/// <summary>Where a node finds the secrets that jobs name, and which jobs may. Each attempt reads them anew, so a changed file needs no restart.</summary>
+public sealed class SecretSources
+{
+    public const string VariablePrefix = "DCRON_SECRET_";
+
+    private const string Section = "dcron.executor.secrets", RequireRuleKey = "dcron.executor.secrets-require-rule";
+    private const int MaxBytes = 64 * 1024;
+
+    private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
+
+    private readonly Func<string, string?> environment;
+    private readonly bool requiresRule;
+
+    // By the variable's name: db-password and DB_PASSWORD may be one secret, and must be under one rule.
+    private readonly ILookup<string, AllowRule> rules;
+
+    public SecretSources(RunnerOptions options, Func<string, string?> environment)
+    {
+        this.environment = environment;
+        requiresRule = options.SecretsRequireRule;
+        var folder = Path.GetFullPath(options.SecretsFolder);
+        Folders = environment("CREDENTIALS_DIRECTORY") is { Length: > 0 } credentials ? [folder, credentials] : [folder];
+        rules = options.SecretRules.ToLookup(rule => VariableOf(rule.Secret.Trim('"')), rule => new AllowRule($"{Section}.{rule.Secret}", [.. rule.Labels]));
+    }
+
+    /// <summary>The node's own, then that of systemd's credentials.</summary>
+    public IReadOnlyList<string> Folders { get; }
+
+    /// <exception cref="NotAllowedException"/>
+    /// <exception cref="CannotStartException"/>
+    public string Read(string name, ArmedAttempt attempt, string node)
+    {
+        var variable = VariableOf(name);
+        if (requiresRule && !rules.Contains(variable))
+            throw new NotAllowedException($"{RequireRuleKey} does not allow the secret '{name}', which has no rule in {Section}");
+        foreach (var rule in rules[variable]) rule.CheckLabels(attempt.Labels);
+        var what = $"the secret '{name}' on node {node}";
+        var value = Folders.Select(folder => ReadFile(Path.Combine(folder, name), what)).FirstOrDefault(text => text is not null) ?? environment(variable);
+        return value switch
+        {
+            null => throw new CannotStartException($"node {node} has no secret '{name}'; write it into the file {Path.Combine(Folders[0], name)}, "
+                + $"or give the node a systemd credential of that name or the variable {variable}"),
+            "" => throw new CannotStartException($"{what} is empty"),
+            _ => value,
+        };
+    }
+
+    private static string VariableOf(string name) => VariablePrefix + name.ToUpperInvariant().Replace('-', '_').Replace('.', '_');
+
+    private static string? ReadFile(string file, string what)
+    {
+        try
+        {
+            using var stream = new MemoryStream(SmallFile.Read(file, MaxBytes));
+            using var reader = new StreamReader(stream, Strict, detectEncodingFromByteOrderMarks: true);
+            var text = reader.ReadToEnd();
+            // Editors and echo end a password with a line end; a key of several lines needs its last one.
+            return text.TrimEnd('\r', '\n') is var line && !line.Contains('\n') ? line : text;
+        }
+        catch (Exception fault) when (fault is FileNotFoundException or DirectoryNotFoundException)
+        {
+            return null;
+        }
+        catch (InvalidDataException fault)
+        {
+            throw new CannotStartException($"{what} is too long: {fault.Message}", fault);
+        }
+        catch (DecoderFallbackException)
+        {
+            throw new CannotStartException($"{what} is no text: {file} is not UTF-8; keep it as base64");
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            throw new CannotStartException($"{what} cannot be read: {fault.Message}", fault);
+        }
+    }
+}

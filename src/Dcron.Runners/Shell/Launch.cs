@@ -1,0 +1,194 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Limits;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Windows;
+
+namespace Dcron.Runners.Shell;
+
+/// <summary>A process to start, with everything found and checked: what can be said about a mistake is said before anything runs.</summary>
+/// <param name="Program">Absolute path.</param>
+/// <param name="Arguments">Without the program itself.</param>
+/// <param name="RawArguments">On Windows: the command line as it stands, in place of the arguments.</param>
+/// <param name="Stdin">Null: standard input is empty.</param>
+public sealed record Launch(
+    string Program,
+    ImmutableArray<string> Arguments,
+    string? RawArguments,
+    string WorkingDirectory,
+    IReadOnlyDictionary<string, string> Environment,
+    string? Stdin)
+{
+    /// <summary>What tells a process of whose attempt it is.</summary>
+    public const string ExecutionVariable = "DCRON_EXECUTION_ID", NodeVariable = "DCRON_NODE", AttemptVariable = "DCRON_ATTEMPT";
+
+    /// <summary>The user that <see cref="Program"/> is to become first; null: it stays the node's.</summary>
+    public string? RunAsUser { get; init; }
+
+    /// <summary>User and group that must be able to open the standard streams by name, as <c>/dev/stderr</c>; null: those of the node.</summary>
+    public (uint User, uint Group)? StreamsOf { get; init; }
+
+    /// <summary>Bytes that all of its processes may hold; null: no limit.</summary>
+    public long? MemoryLimit { get; init; }
+
+    public Encoding OutputEncoding { get; init; } = Encoding.UTF8;
+
+    /// <summary>On Windows, of lines that are no UTF-8; null: all is in <see cref="OutputEncoding"/>.</summary>
+    public Encoding? CodePage { get; init; }
+
+    public Unix Unix { get; init; } = Unix.Current;
+
+    /// <inheritdoc cref="ShellWork.MarkStderr"/>
+    public bool MarkStderr { get; init; }
+
+    /// <exception cref="CannotStartException"/>
+    public static Launch Of(ShellWork work, Run run, NodeEnvironment node, Unix? unix = null)
+    {
+        unix ??= Unix.Current;
+        var account = work.User is null ? null : FindAccount(work.User, unix, run.Node);
+        var environment = node.Copy(run.Rules.Inherited);
+        if (!OperatingSystem.IsWindows()) environment.TryAdd("PATH", Programs.DefaultPath);
+        if (account is not null) ActAs(account, work, environment);
+        else if (!OperatingSystem.IsWindows()) CompleteForNode(work, environment);
+        if (run.TraceParent is { } trace) environment["TRACEPARENT"] = trace;
+        foreach (var (name, value) in work.Environment) environment[name] = value;
+        Describe(run, environment);
+
+        var directory = FindDirectory(work, account, run.Node);
+        var launch = work.Command is { } command
+            ? OfCommand(command, work.Arguments, work.Shell, directory, environment, run.Node)
+            : OfArguments(work.Arguments, directory, environment, run.Node);
+        launch = launch with { Program = run.Rules.Allow.CheckLaunch(run.Attempt, work, launch.Program, launch.WorkingDirectory) };
+        if (work.MemoryLimit is not null && !unix.HasProc)
+            throw new CannotStartException($"node {run.Node} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node");
+        launch = launch with { Stdin = work.Stdin is "" ? null : work.Stdin, MemoryLimit = work.MemoryLimit, OutputEncoding = EncodingOf(work, run.Node) };
+        launch = launch with { MarkStderr = work.MarkStderr, Unix = unix };
+        if (OperatingSystem.IsWindows() && work.OutputEncoding is null) launch = launch with { CodePage = ConsoleText.CodePage };
+        RefuseNul(launch);
+        return Confined(launch, account, run.Rules.Limits, run.Node);
+    }
+
+    private static Launch Confined(Launch launch, Account? account, AttemptLimits limits, string node)
+    {
+        if (OperatingSystem.IsWindows() && limits != AttemptLimits.None)
+            throw new CannotStartException($"node {node} runs on Windows, where {AttemptLimits.Section} cannot be held; take them out of its settings");
+        // macOS takes the rlimit and does not hold a process to it.
+        if (limits.Memory > 0 && !launch.Unix.HasProc)
+            throw new CannotStartException($"node {node} runs on macOS, where {AttemptLimits.Section}.memory cannot be held; take it out of its settings");
+        var steps = limits.Steps().ToList();
+        launch = launch with { MemoryLimit = limits.Watched(launch.MemoryLimit), Stdin = limits.Cgroups is null ? launch.Stdin : "\n" + launch.Stdin };
+        if (account is { IsNodesOwn: false }) return RunAs.Wrap(launch, account, steps, node);
+        return steps.Count == 0 ? launch : Prelude.Wrap(launch, steps);
+    }
+
+    private static Encoding EncodingOf(ShellWork work, string node) =>
+        work.OutputEncoding is not { } name ? Encoding.UTF8
+        : TextEncodings.Find(name) ?? throw new CannotStartException($"node {node} does not know the encoding '{name}' of its output");
+
+    private static Launch OfCommand(string command, ImmutableArray<string> arguments, string? shell, string directory, Dictionary<string, string> environment, string node)
+    {
+        var windows = OperatingSystem.IsWindows();
+        var program = Programs.Find(shell ?? (windows ? WindowsCommand.Cmd : "/bin/sh"), directory, environment, node);
+        if (windows && WindowsCommand.RawArgumentsOf(program, command, !arguments.IsDefaultOrEmpty, node) is { } raw)
+            return new(program, [], raw, directory, environment, null);
+
+        // What follows the command is its $0, $1, $2 and so on.
+        string[] positional = arguments.IsDefaultOrEmpty ? [] : [program, .. arguments];
+        return new(program, ["-c", command, .. positional], null, directory, environment, null);
+    }
+
+    private static Launch OfArguments(ImmutableArray<string> arguments, string directory, Dictionary<string, string> environment, string node)
+    {
+        if (arguments.IsDefaultOrEmpty) throw new CannotStartException("the job has neither a command nor arguments");
+        return new(Programs.Find(arguments[0], directory, environment, node), arguments[1..], null, directory, environment, null);
+    }
+
+    private static Account? FindAccount(string user, Unix unix, string node)
+    {
+        if (OperatingSystem.IsWindows())
+            throw new CannotStartException($"node {node} runs on Windows, where a job cannot run as another user; leave out 'user' and run the node as '{user}'");
+        var account = Account.Find(user) ?? throw new CannotStartException($"the user '{user}' does not exist on node {node}");
+        if (!account.IsNodesOwn && !unix.HasSetpriv)
+            throw new CannotStartException($"node {node} runs on macOS, where a job cannot run as another user; run a node as '{user}', or target another");
+        if (!account.IsNodesOwn && !Account.NodeIsRoot)
+            throw new CannotStartException(
+                $"node {node} does not run as root, so it cannot run a job as '{user}'; start it as root, run it as '{user}', or target another node");
+        return account;
+    }
+
+    // As cron does it: the job's own environment can still say otherwise.
+    private static void ActAs(Account account, ShellWork work, Dictionary<string, string> environment)
+    {
+        environment["HOME"] = account.Home;
+        environment["USER"] = account.Name;
+        environment["LOGNAME"] = account.Name;
+        environment["SHELL"] = work.Shell ?? "/bin/sh";
+    }
+
+    // A node that a service manager started has none of these, and "rm -rf $HOME/tmp/*" would clear /tmp.
+    private static void CompleteForNode(ShellWork work, Dictionary<string, string> environment)
+    {
+        environment.TryAdd("SHELL", work.Shell ?? "/bin/sh");
+        if (new[] { "HOME", "USER", "LOGNAME" }.All(environment.ContainsKey) || Account.FindNodesOwn() is not { } own) return;
+        environment.TryAdd("HOME", own.Home);
+        environment.TryAdd("USER", own.Name);
+        environment.TryAdd("LOGNAME", own.Name);
+    }
+
+    private static void Describe(Run run, Dictionary<string, string> environment)
+    {
+        var execution = run.Attempt.Id.Execution;
+        environment["DCRON_JOB"] = execution.Job.Value;
+        environment[ExecutionVariable] = execution.ToString();
+        environment[AttemptVariable] = run.Attempt.Id.Number.ToString(CultureInfo.InvariantCulture);
+        environment["DCRON_DUE_TIME"] = DueTime(execution);
+        environment["DCRON_TRIGGER"] = run.Attempt.Trigger switch
+        {
+            Trigger.Schedule => "schedule",
+            Trigger.CatchUp => "catch-up",
+            Trigger.Manual => "manual",
+            Trigger.After => "after",
+            Trigger.Backfill => "backfill",
+            var other => throw new CannotStartException($"this node does not know the trigger {(int)other}; it is older than its scheduler"),
+        };
+        environment[NodeVariable] = run.Node;
+    }
+
+    /// <summary>RFC 3339 in UTC, as <c>2026-11-24T07:00:00Z</c>.</summary>
+    public static string DueTime(ExecutionId execution) =>
+        Instants.Text(execution.Due);
+
+    private static string FindDirectory(ShellWork work, Account? account, string node)
+    {
+        var asked = work.WorkingDirectory ?? (account is null ? System.Environment.CurrentDirectory : ShellWork.HomeFolder);
+        var inHome = asked == ShellWork.HomeFolder || (asked is ['~', var next, ..] && (next == '/' || next == Path.DirectorySeparatorChar));
+        var home = inHome ? HomeOf(account) : "";
+        // A user such as nobody has a home that does not exist; login then goes to the root folder, and so do we.
+        if (asked == ShellWork.HomeFolder) return Directory.Exists(home) ? home : "/";
+
+        var directory = Path.GetFullPath(inHome ? home + asked[1..] : asked);
+        if (File.Exists(directory)) throw new CannotStartException($"the working directory '{directory}' on node {node} is a file");
+        if (!Directory.Exists(directory)) throw new CannotStartException($"the working directory '{directory}' does not exist on node {node}");
+        if (!OperatingSystem.IsWindows() && LibC.access(directory, LibC.CanExecute) != 0)
+            throw new CannotStartException($"the working directory '{directory}' on node {node} cannot be entered: permission denied");
+        return directory;
+    }
+
+    private static string HomeOf(Account? account)
+    {
+        if (OperatingSystem.IsWindows()) return System.Environment.GetFolderPath(System.Environment.SpecialFolder.UserProfile);
+        return (account ?? Account.FindNodesOwn())?.Home ?? "/";
+    }
+
+    private static void RefuseNul(Launch launch)
+    {
+        if (launch.Arguments.Any(a => a.Contains('\0')) || launch.RawArguments?.Contains('\0') is true)
+            throw new CannotStartException("the command or an argument contains a NUL character, which no process can be given");
+        if (launch.Environment.FirstOrDefault(e => e.Key.Contains('\0') || e.Value.Contains('\0')) is { Key: { } name })
+            throw new CannotStartException($"the environment variable '{name.Replace("\0", "\\0", StringComparison.Ordinal)}' contains a NUL character, which no process can be given");
+    }
+}

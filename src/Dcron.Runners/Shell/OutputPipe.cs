@@ -1,0 +1,84 @@
+using Dcron.Runners.Output;
+
+namespace Dcron.Runners.Shell;
+
+/// <summary>
+/// Reads what a process and all that it starts write, for as long as any of them has the pipe open: a reader that left would end what a job
+/// leaves in the background with SIGPIPE. It waits without a thread.
+/// </summary>
+internal sealed class OutputPipe
+{
+    // Most work writes little: a small buffer, and a large one for that which fills it.
+    private const int Small = 2048;
+    private const int Large = 64 * 1024;
+
+    // What is thrown away must not cost a processor: whoever writes more than some 15 MB a second into nothing has to wait.
+    private const int MaxAtOnce = 160 * 1024;
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
+
+    private readonly Lock gate = new();
+    private readonly TimeProvider clock;
+    private EncodedOutput? output;
+
+    public OutputPipe(Stream from, EncodedOutput output, TimeProvider clock)
+    {
+        (this.output, this.clock) = (output, clock);
+        Closed = ReadAsync(from);
+    }
+
+    /// <summary>Nobody can write any more.</summary>
+    public Task Closed { get; }
+
+    /// <summary>What comes from here on is read and thrown away.</summary>
+    public void Forget()
+    {
+        lock (gate)
+        {
+            output?.End();
+            output = null;
+        }
+    }
+
+    private async Task ReadAsync(Stream from)
+    {
+        await using var closing = from;
+        try
+        {
+            await KeepAsync(from);
+            await DiscardAsync(from);
+        }
+        catch (Exception fault) when (fault is IOException or ObjectDisposedException)
+        {
+            // The pipe broke with its process: what came is what there is.
+        }
+    }
+
+    private async Task KeepAsync(Stream from)
+    {
+        var buffer = new byte[Small];
+        while (await from.ReadAsync(buffer) is var count and > 0 && Keep(buffer.AsSpan(0, count)))
+            if (count == buffer.Length && count < Large) buffer = new byte[Large];
+    }
+
+    private async Task DiscardAsync(Stream from)
+    {
+        var buffer = new byte[Small];
+        var sincePause = 0;
+        while (await from.ReadAsync(buffer) is var count and > 0)
+        {
+            sincePause += count;
+            if (sincePause < MaxAtOnce) continue;
+            sincePause = 0;
+            await Task.Delay(Pause, clock);
+        }
+    }
+
+    private bool Keep(ReadOnlySpan<byte> bytes)
+    {
+        lock (gate)
+        {
+            output?.Append(bytes);
+            return output is not null;
+        }
+    }
+}

@@ -1,0 +1,49 @@
+using Dcron.Core.Work;
+using Dcron.Runners.Output;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Shell;
+
+/// <summary>
+/// Runs a program as another user, by way of <c>setpriv</c> of util-linux: it sets user, group and supplementary groups and then becomes
+/// the program, so process id and exit code stay those of the job.
+/// </summary>
+internal static class RunAs
+{
+    /// <summary>How complaints begin, on standard error, that come before the job: those of setpriv, and those of our shell under this name.</summary>
+    private static readonly string[] Complaints = ["setpriv: ", $"{Prelude.Name}: "];
+
+    private static readonly string[] Places = ["/usr/bin/setpriv", "/bin/setpriv", "/usr/sbin/setpriv", "/sbin/setpriv", "/usr/local/bin/setpriv"];
+
+    /// <param name="steps">For the <see cref="Prelude"/>, which runs as that user.</param>
+    /// <exception cref="CannotStartException"/>
+    public static Launch Wrap(Launch launch, Account account, IEnumerable<string> steps, string node)
+    {
+        var setpriv = Places.FirstOrDefault(place => File.Exists(place) && !IsOfBusyBox(place))
+            ?? throw new CannotStartException(
+                $"node {node} has no setpriv of util-linux, which is needed to run a job as '{account.Name}'; install util-linux (2.31 or later), or run a node as '{account.Name}'");
+
+        // setpriv still has root's capabilities when it executes; the shell has them no more, and so is told what the user may not execute.
+        launch = Prelude.Wrap(launch, steps);
+        return launch with
+        {
+            RunAsUser = account.Name,
+            StreamsOf = (account.Uid, account.Gid),
+            Program = setpriv,
+            Arguments = [$"--reuid={account.Uid}", $"--regid={account.Gid}", "--init-groups", "--inh-caps=-all", "--", launch.Program, .. launch.Arguments],
+        };
+    }
+
+    /// <summary>Whether it is a link to BusyBox, whose setpriv cannot change the user.</summary>
+    internal static bool IsOfBusyBox(string program) =>
+        File.ResolveLinkTarget(program, returnFinalTarget: true) is { } target && target.Name.StartsWith("busybox", StringComparison.Ordinal);
+
+    /// <summary>What was said where the way to the job, and not the job, failed; null: it was the job.</summary>
+    public static string? Failure(ChildExit exit, OutputBuffer output)
+    {
+        if (exit.Code is not (1 or 2 or 126 or 127) || output.Written > 4096) return null;
+        var text = output.ToText().Replace(ShellWork.StderrMark, "", StringComparison.Ordinal);
+        var complaint = Complaints.FirstOrDefault(c => text.StartsWith(c, StringComparison.Ordinal));
+        return complaint is null ? null : text[complaint.Length..].Trim();
+    }
+}

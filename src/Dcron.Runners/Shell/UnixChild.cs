@@ -1,0 +1,137 @@
+using System.IO.Pipes;
+using System.Runtime.Versioning;
+using Dcron.Core.Work;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Shell;
+
+/// <summary>
+/// A process in a session, and so in a process group, of its own: the group can be signalled as a whole. Standard output and error are
+/// one pipe, so what it writes stays in order, unless they are to be told apart.
+/// </summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed class UnixChild : ChildProcess
+{
+    private readonly Lock gate = new();
+    private readonly TaskCompletionSource<ChildExit> exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly AnonymousPipeServerStream? input;
+    private readonly Unix unix;
+    private Stream output;
+    private Stream? errors;
+    private long mostHeld;
+    private bool reaped;
+    private bool killRestAtExit;
+
+    private UnixChild(int pid, AnonymousPipeServerStream output, AnonymousPipeServerStream? input, Unix unix) =>
+        (Pid, this.output, this.input, this.unix) = (pid, output, input, unix);
+
+    public override int Pid { get; }
+    public override IReadOnlyList<Stream> Output => this.errors is null ? [this.output] : [this.output, this.errors];
+    public override Stream? Input => this.input;
+    public override Task<ChildExit> Exited => exited.Task;
+
+    public override long? Memory => unix.HasProc ? Session.Memory(Pid) : null;
+
+    public static new UnixChild Start(Launch launch)
+    {
+        Reaper.Prepare();
+        AnonymousPipeServerStream? output = null, errors = null, input = null;
+        try
+        {
+            output = new AnonymousPipeServerStream(PipeDirection.In);
+            errors = launch.MarkStderr ? new AnonymousPipeServerStream(PipeDirection.In) : null;
+            input = launch.Stdin is null ? null : new AnonymousPipeServerStream(PipeDirection.Out);
+            var pid = Spawn(launch, output, errors, input);
+            var child = new UnixChild(pid, output, input, launch.Unix) { errors = errors };
+            Reaper.Watch(child);
+            if (child.Exited.IsCompleted) child.output = Drained(output);
+            (output, errors, input) = (null, null, null);
+            return child;
+        }
+        catch (IOException fault)
+        {
+            throw new CannotStartException($"the node could not make a pipe: {fault.Message}", fault);
+        }
+        finally
+        {
+            output?.Dispose();
+            errors?.Dispose();
+            input?.Dispose();
+        }
+    }
+
+    // The child's ends of the pipes are closed here at once, or their ends would never be seen.
+    private static int Spawn(Launch launch, AnonymousPipeServerStream output, AnonymousPipeServerStream? errors, AnonymousPipeServerStream? input)
+    {
+        using var outputEnd = output.ClientSafePipeHandle;
+        using var errorsEnd = errors?.ClientSafePipeHandle;
+        using var inputEnd = input?.ClientSafePipeHandle;
+        return PosixSpawn.Start(launch, outputEnd, errorsEnd, inputEnd);
+    }
+
+    // On busy cores most short commands have ended by now. Waiting for a pipe makes a socket of it, which was a sixth of the runner's CPU.
+    private static Stream Drained(AnonymousPipeServerStream pipe)
+    {
+        var handle = (int)pipe.SafePipeHandle.DangerousGetHandle();
+        if (!LibC.HasNoWriter(handle)) return pipe;
+        var all = new MemoryStream();
+        Span<byte> some = stackalloc byte[1024];
+        while (LibC.read(handle, some, some.Length) is > 0 and var count) all.Write(some[..(int)count]);
+        pipe.Dispose();
+        all.Position = 0;
+        return all;
+    }
+
+    /// <summary>All of its processes were seen to hold so many bytes.</summary>
+    public void Held(long bytes)
+    {
+        lock (gate) mostHeld = Math.Max(mostHeld, bytes);
+    }
+
+    public override bool Terminate()
+    {
+        lock (gate)
+        {
+            if (reaped || LibC.HasEnded(Pid)) return false;
+            killRestAtExit = true;
+            Session.Signal(Pid, LibC.SigTerm, unix);
+            Session.Signal(Pid, unix.SigCont, unix); // one that is stopped would not hear it
+            return true;
+        }
+    }
+
+    public override void Kill()
+    {
+        lock (gate)
+        {
+            // As long as its first process is not reaped, the number of the session is that of no other.
+            if (!reaped) Session.Signal(Pid, LibC.SigKill, unix);
+        }
+    }
+
+    /// <summary>Collects the exit code if there is one. As long as it is not collected, nobody else can get this group's id: so it is safe to signal.</summary>
+    public bool TryReap()
+    {
+        ChildExit exit;
+        lock (gate)
+        {
+            if (reaped) return true;
+            if (killRestAtExit && LibC.HasEnded(Pid)) Session.Signal(Pid, LibC.SigKill, unix);
+            var answer = LibC.wait4(Pid, out var status, LibC.NoHang, out var used);
+            if (answer == 0) return false;
+            reaped = true;
+            exit = answer == Pid ? ChildExit.OfStatus(status) with { Usage = UsageOf(used) } : ChildExit.Unknown;
+        }
+
+        exited.TrySetResult(exit);
+        return true;
+    }
+
+    private ResourceUsage UsageOf(Rusage used) => new(used.Cpu, Math.Max(mostHeld, used.PeakOfChild(unix)) is > 0 and var peak ? peak : null);
+
+    public override void Dispose()
+    {
+        Kill();
+        this.input?.Dispose();
+    }
+}

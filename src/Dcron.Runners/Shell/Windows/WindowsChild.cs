@@ -1,0 +1,140 @@
+using System.ComponentModel;
+using System.IO.Pipes;
+using Dcron.Runners.Platform;
+using Microsoft.Win32.SafeHandles;
+
+namespace Dcron.Runners.Shell.Windows;
+
+/// <summary>
+/// A process on Windows, in a <see cref="JobObject"/>. There is no polite way to end it, so asking it to end kills it. Not by <c>Process</c>: that
+/// cannot start one suspended, and its pipes block two threads of the pool for as long as the work runs.
+/// </summary>
+internal sealed class WindowsChild : ChildProcess
+{
+    private const int PipeBytes = 64 * 1024;
+
+    private readonly ProcessHandle process;
+    private readonly JobObject job;
+
+    private WindowsChild(ProcessHandle process, int pid, JobObject job, Stream[] output, Stream? input)
+    {
+        (this.process, Pid, this.job, Output, Input) = (process, pid, job, output, input);
+        Exited = WaitAsync();
+    }
+
+    public override int Pid { get; }
+    public override IReadOnlyList<Stream> Output { get; }
+    public override Stream? Input { get; }
+    public override Task<ChildExit> Exited { get; }
+
+    public static new WindowsChild Start(Launch launch)
+    {
+        // Input, output and, if it is to be told apart, errors.
+        List<PipeStream> ours = [], theirs = [];
+        try
+        {
+            for (var stream = 0; stream < (launch.MarkStderr ? 3 : 2); stream++) AddPipe(ours, theirs, isInput: stream == 0);
+            if (launch.Stdin is null) ours[0].Dispose();
+            var started = CreateSuspended(launch, [.. theirs.Select(pipe => pipe.SafePipeHandle.DangerousGetHandle())]);
+            var child = Resume(started, [.. ours[1..]], launch.Stdin is null ? null : ours[0]);
+            ours.Clear();
+            return child;
+        }
+        catch (Exception fault) when (fault is Win32Exception or IOException or UnauthorizedAccessException or TimeoutException)
+        {
+            throw new CannotStartException($"'{launch.Program}' could not be started: {fault.Message.Replace("%1", "it", StringComparison.Ordinal)}", fault);
+        }
+        finally
+        {
+            foreach (var pipe in ours.Concat(theirs)) pipe.Dispose();
+        }
+    }
+
+    public override bool Terminate()
+    {
+        if (process.WaitOne(0)) return false;
+        job.Kill();
+        return true;
+    }
+
+    public override void Kill() => Terminate();
+
+    public override void Dispose()
+    {
+        Kill();
+        Input?.Dispose();
+        job.Dispose();
+        _ = Exited.ContinueWith(_ => process.Dispose(), TaskScheduler.Default);
+    }
+
+    // Only a pipe with a name can be waited for without a thread. It takes one client: if another were first, connecting would fail.
+    private static void AddPipe(List<PipeStream> ours, List<PipeStream> theirs, bool isInput)
+    {
+        var (name, here, there) = ($"dcron-{Guid.NewGuid():N}", isInput ? PipeDirection.Out : PipeDirection.In, isInput ? PipeDirection.In : PipeDirection.Out);
+        var server = new NamedPipeServerStream(
+            name, here, 1, PipeTransmissionMode.Byte, PipeOptions.Asynchronous | PipeOptions.CurrentUserOnly, PipeBytes, PipeBytes);
+        ours.Add(server);
+        var client = new NamedPipeClientStream(".", name, there, PipeOptions.None, default, HandleInheritability.Inheritable);
+        theirs.Add(client);
+        client.Connect(timeout: 1);
+        server.WaitForConnection();
+    }
+
+    private static unsafe Kernel32.ProcessInformation CreateSuspended(Launch launch, nint[] streams)
+    {
+        const uint suspended = 0x4, unicodeEnvironment = 0x400, withAttributes = 0x80000, noWindow = 0x08000000;
+        const int useStreams = 0x100, handleList = 0x20002, words = 32;
+        var (program, line) = WindowsCommand.LineOf(launch);
+        var environment = string.Concat(launch.Environment.OrderBy(e => e.Key, StringComparer.OrdinalIgnoreCase).Select(e => $"{e.Key}={e.Value}\0"));
+        var attributes = stackalloc nint[words];
+        nint size = words * sizeof(nint);
+        Kernel32.Check(Kernel32.InitializeProcThreadAttributeList(attributes, 1, 0, ref size));
+        fixed (nint* inherited = streams)
+        {
+            try
+            {
+                // These alone: it would keep open the pipes of work that starts in the same moment.
+                Kernel32.Check(Kernel32.UpdateProcThreadAttribute(attributes, 0, handleList, inherited, streams.Length * sizeof(nint), 0, 0));
+                var startup = new Kernel32.StartupInfo { Size = sizeof(Kernel32.StartupInfo), Flags = useStreams, Attributes = attributes };
+                (startup.Input, startup.Output, startup.Errors) = (streams[0], streams[1], streams[^1]);
+                Kernel32.Check(Kernel32.CreateProcessW(program, $"{line}\0".ToCharArray(), 0, 0, inheritHandles: 1,
+                    suspended | unicodeEnvironment | withAttributes | noWindow, environment, launch.WorkingDirectory, startup, out var started));
+                return started;
+            }
+            finally
+            {
+                Kernel32.DeleteProcThreadAttributeList(attributes);
+            }
+        }
+    }
+
+    private static WindowsChild Resume(Kernel32.ProcessInformation started, Stream[] output, Stream? input)
+    {
+        using var thread = new SafeWaitHandle(started.Thread, ownsHandle: true);
+        var process = new ProcessHandle { SafeWaitHandle = new SafeWaitHandle(started.Process, ownsHandle: true) };
+        JobObject? job = null;
+        try
+        {
+            job = JobObject.Around(process.SafeWaitHandle, started.Pid);
+            return Kernel32.ResumeThread(thread) < 0 ? throw new Win32Exception() : new WindowsChild(process, started.Pid, job, output, input);
+        }
+        catch (Win32Exception)
+        {
+            _ = Kernel32.TerminateProcess(process.SafeWaitHandle, JobObject.Killed);
+            job?.Dispose();
+            process.Dispose();
+            throw;
+        }
+    }
+
+    private async Task<ChildExit> WaitAsync()
+    {
+        var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var waiting = ThreadPool.RegisterWaitForSingleObject(process, (_, _) => ended.SetResult(), null, Timeout.Infinite, executeOnlyOnce: true);
+        await ended.Task;
+        waiting.Unregister(null);
+        return Kernel32.GetExitCodeProcess(process.SafeWaitHandle, out var code) == 0 ? ChildExit.Unknown : new ChildExit(code, null);
+    }
+
+    private sealed class ProcessHandle : WaitHandle;
+}

@@ -1,0 +1,62 @@
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Shell.Windows;
+
+/// <summary>Programs and their command lines on Windows, where a process gets one text and takes it apart by itself.</summary>
+internal static class WindowsCommand
+{
+    private static readonly string[] Extensions = [".com", ".exe", ".bat", ".cmd"];
+
+    public static string Cmd => Path.Combine(Environment.SystemDirectory, "cmd.exe");
+
+    /// <summary>Left to itself, Windows would go by the PATH and the folder of the node, not of the job.</summary>
+    /// <exception cref="CannotStartException"/>
+    public static string Find(string name, string directory, string path, string node)
+    {
+        var isPath = Path.GetFileName(name) != name;
+        string[] folders = isPath ? [""] : [.. path.Split(';', StringSplitOptions.RemoveEmptyEntries), Environment.SystemDirectory, AppContext.BaseDirectory];
+        string[] endings = Path.HasExtension(name) ? ["", .. Extensions] : Extensions;
+        var files = from folder in folders from ending in endings select Path.GetFullPath(Path.Combine(folder.Trim('"'), name + ending), directory);
+        return files.FirstOrDefault(File.Exists) ?? throw new CannotStartException(isPath
+            ? $"the program '{Path.GetFullPath(name, directory)}' does not exist on node {node}"
+            : $"the program '{name}' was not found on node {node} (PATH is {path})");
+    }
+
+    /// <summary>What is to follow the shell's name as it stands; null: this shell takes <c>-c</c> as those of Unix do.</summary>
+    /// <exception cref="CannotStartException">The shell would do something else than the job says.</exception>
+    public static string? RawArgumentsOf(string shell, string command, bool hasArguments, string node)
+    {
+        var name = Path.GetFileNameWithoutExtension(shell).ToLowerInvariant();
+        // PowerShell would run them as a part of the command.
+        if (hasArguments && name is "cmd" or "powershell" or "pwsh")
+        {
+            throw new CannotStartException($"node {node} runs on Windows, whose {name}.exe gives a command no arguments; "
+                + "run it without them, or give the job 'arguments' in place of its command");
+        }
+
+        if (name != "cmd") return null;
+        return command.Trim() is var line && !line.Contains('\n') ? $"/d /s /c \"{line}\"" : throw new CannotStartException(
+            $"node {node} runs on Windows, whose cmd.exe would run only the first line of the command; join the lines with &&, or set 'shell' to powershell");
+    }
+
+    /// <summary>The file to start, and its whole command line.</summary>
+    /// <exception cref="CannotStartException"/>
+    public static (string Program, string Line) LineOf(Launch launch)
+    {
+        if (Path.GetExtension(launch.Program).ToLowerInvariant() is ".bat" or ".cmd")
+        {
+            var call = string.Join(' ', launch.Arguments.Prepend(launch.Program).Select(QuotedForBatch));
+            launch = launch with { Program = Cmd, RawArguments = $"/d /v:off /s /c \"{call}\"" };
+        }
+
+        if (launch.RawArguments is not null && launch.WorkingDirectory.StartsWith(@"\\", StringComparison.Ordinal))
+            throw new CannotStartException($"cmd.exe cannot work in '{launch.WorkingDirectory}' and would take the Windows folder; go there with pushd");
+        return (launch.Program, $"\"{launch.Program}\" {launch.RawArguments ?? WindowsArguments.Join(launch.Arguments)}");
+    }
+
+    // It passes through cmd.exe, which acts on these even within quotes.
+    private static string QuotedForBatch(string argument) =>
+        argument.AsSpan().ContainsAny("\"%\r\n")
+            ? throw new CannotStartException("a batch file cannot be given \", % or a line break, which cmd.exe would act on; pass that text in a variable")
+            : argument.Length > 0 && argument.All(c => char.IsLetterOrDigit(c) || @"-_./\:".Contains(c)) ? argument : $"\"{argument}\"";
+}

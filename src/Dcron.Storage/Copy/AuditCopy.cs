@@ -1,0 +1,42 @@
+using System.Text.Json;
+using Dcron.Actors.Audit;
+using Dcron.Storage.Factories;
+using Dcron.Storage.Options;
+
+namespace Dcron.Storage.Copy;
+
+/// <summary>The audit, which goes where the journal goes.</summary>
+internal sealed class AuditCopy(StorageOptions to) : ICopyPart
+{
+    private const int Page = 50;
+
+    private readonly IAuditStore source = AuditStore.Of(to with { Journal = new SqlStore(SqlStore.Sqlite, "") });
+    private readonly IAuditStore target = AuditStore.Of(to);
+
+    public string Name => "audit";
+
+    public async Task WriteAsync(CancellationToken cancel)
+    {
+        for (string? last = null; await source.ReadAsync(null, last, Page, cancel) is { Count: > 0 } page; last = page[^1].Id)
+            await target.WriteAsync(page, cancel);
+    }
+
+    public async Task<string> CheckAsync(CancellationToken cancel)
+    {
+        var count = 0L;
+        for (string? last = null; await source.ReadAsync(null, last, Page, cancel) is { Count: > 0 } page; last = page[^1].Id)
+        {
+            var found = await target.ReadAsync(null, last, Page, cancel);
+            if (JsonSerializer.Serialize(found) != JsonSerializer.Serialize(page)) throw ICopyPart.Differs($"the audit from {page[^1].Id} to {page[0].Id}");
+            count += page.Count;
+        }
+
+        return $"entries {count}";
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await source.DisposeAsync();
+        await target.DisposeAsync();
+    }
+}

@@ -1,0 +1,117 @@
+using Akka.Persistence.Etcd.Client;
+using Dcron.Core.Primitives;
+using Dcron.Storage.Etcd;
+using Dcron.Storage.Options;
+using Dcron.Storage.Sql;
+using Etcdserverpb;
+using Google.Protobuf;
+
+namespace Dcron.Storage.Copy;
+
+/// <summary>
+/// A server that is copied into. From before the first write until all is checked it bears a mark that names the source: no node starts on it
+/// then, and whatever else it holds is known to be that copy's.
+/// </summary>
+internal abstract class CopyTarget
+{
+    /// <summary>Without a password.</summary>
+    public abstract string Where { get; }
+
+    public abstract string HowToEmpty { get; }
+
+    /// <summary>Where the journal is, and then where the history is, if that is another server.</summary>
+    public static IReadOnlyList<CopyTarget> Of(StorageOptions config, bool withHistory)
+    {
+        SqlStore?[] stores = withHistory ? [config.Journal, config.History] : [config.Journal];
+        var servers = stores.Where(s => s is not { IsSqlite: true }).Select(s => s?.ConnectionString).Distinct();
+        return [.. servers.Select(s => s is null ? (CopyTarget)new InEtcd(config.Etcd!.Settings) : new InPostgreSql(s))];
+    }
+
+    /// <summary>Null: it bears none.</summary>
+    public abstract Task<string?> ReadMarkAsync(CancellationToken cancel);
+
+    public abstract Task<bool> IsEmptyAsync(CancellationToken cancel);
+
+    /// <summary>Unless it bears one.</summary>
+    public abstract Task MarkAsync(string source, CancellationToken cancel);
+
+    /// <summary>Deletes all of Dcron but the mark.</summary>
+    public abstract Task ClearAsync(CancellationToken cancel);
+
+    public abstract Task UnmarkAsync(CancellationToken cancel);
+
+    private sealed class InEtcd(EtcdSettings settings) : CopyTarget
+    {
+        private readonly ByteString all = ByteString.CopyFromUtf8(settings.KeyPrefix);
+        private readonly ByteString mark = ByteString.CopyFromUtf8(settings.KeyPrefix + "copy");
+
+        public override string Where => settings.ToString();
+
+        public override string HowToEmpty => $"Set another {EtcdStore.Section}.key-prefix";
+
+        public override async Task<string?> ReadMarkAsync(CancellationToken cancel) =>
+            (await AskAsync(r => r.Read(new RangeRequest { Key = mark }), cancel)).Responses[0].ResponseRange.Kvs.SingleOrDefault()?.Value.ToStringUtf8();
+
+        public override async Task<bool> IsEmptyAsync(CancellationToken cancel)
+        {
+            var count = new RangeRequest { Key = all, RangeEnd = EtcdHistoryKeys.EndOf(all), CountOnly = true };
+            return (await AskAsync(r => r.Read(count), cancel)).Responses[0].ResponseRange.Count == 0;
+        }
+
+        public override Task MarkAsync(string source, CancellationToken cancel) => AskAsync(request =>
+        {
+            request.Unchanged(mark, 0);
+            request.Put(mark, ByteString.CopyFromUtf8(source));
+        }, cancel);
+
+        public override Task ClearAsync(CancellationToken cancel) => AskAsync(request =>
+        {
+            request.Delete(all, mark);
+            request.Delete(EtcdHistoryKeys.After(mark), EtcdHistoryKeys.EndOf(all));
+        }, cancel);
+
+        public override Task UnmarkAsync(CancellationToken cancel) => AskAsync(request => request.Delete(mark), cancel);
+
+        private async Task<TxnResponse> AskAsync(Action<TxnRequest> fill, CancellationToken cancel)
+        {
+            var request = new TxnRequest();
+            fill(request);
+            using var connection = new EtcdConnection(settings, TimeProvider.System);
+            return await connection.TxnAsync("A look at the store", request, cancel);
+        }
+    }
+
+    private sealed class InPostgreSql(string connectionString) : CopyTarget
+    {
+        private const string Tables = """
+            SELECT quote_ident(tablename) FROM pg_tables WHERE schemaname = current_schema() AND tablename <> 'dcron_copy'
+            AND (tablename IN ('journal', 'journal_metadata', 'snapshot') OR starts_with(tablename, 'dcron_'))
+            """;
+
+        public override string Where => $"PostgreSQL ({Redaction.HideInConnectionString(connectionString)})";
+
+        public override string HowToEmpty => "Name a new database ('createdb -E UTF8 -T template0 NAME')";
+
+        public override async Task<string?> ReadMarkAsync(CancellationToken cancel) =>
+            await AskAsync("SELECT 'there' WHERE to_regclass('dcron_copy') IS NOT NULL", cancel) is [] ? null
+            : (await AskAsync("SELECT source FROM dcron_copy", cancel)).FirstOrDefault();
+
+        public override async Task<bool> IsEmptyAsync(CancellationToken cancel) => await AskAsync(Tables, cancel) is [];
+
+        public override Task MarkAsync(string source, CancellationToken cancel) =>
+            AskAsync("CREATE TABLE IF NOT EXISTS dcron_copy AS SELECT @source::text AS source", cancel, ("source", source));
+
+        public override async Task ClearAsync(CancellationToken cancel)
+        {
+            if (await AskAsync(Tables, cancel) is { Count: > 0 } tables) await AskAsync($"DROP TABLE {string.Join(", ", tables)}", cancel);
+        }
+
+        public override Task UnmarkAsync(CancellationToken cancel) => AskAsync("DROP TABLE IF EXISTS dcron_copy", cancel);
+
+        private async Task<List<string>> AskAsync(string sql, CancellationToken cancel, params (string Name, object Value)[] parameters)
+        {
+            await using var database = new PostgreSqlHistory(connectionString);
+            return await database.WriteAsync(transaction => transaction.QueryAsync(sql, row => row.GetString(0), cancel, parameters), cancel);
+        }
+    }
+}

@@ -1,0 +1,138 @@
+using System.Runtime.CompilerServices;
+using System.Security.Cryptography;
+using Dcron.Actors.History.Packs;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+using Dcron.Storage.Etcd;
+using Dcron.Storage.Factories;
+using Dcron.Storage.Formats;
+using Dcron.Storage.Options;
+using Dcron.Storage.Sql;
+using LinqToDB;
+
+namespace Dcron.Storage.Copy;
+
+/// <summary>Attempts with their output, skips, and how far each job's history was trimmed: without that, old due times would look unaccounted for.</summary>
+internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
+{
+    private const int Page = 100;
+
+    private readonly SqliteHistory source = new(to.DataDir);
+    private readonly IRowStore target = HistoryStore.Of(to).Rows;
+    private int shortened;
+
+    public string Name => "history";
+
+    /// <summary>False: it stays in SQLite, or never was there.</summary>
+    public static bool IsNeeded(StorageOptions to) => to.History is not { IsSqlite: true } && File.Exists(Path.Combine(to.DataDir, SqliteHistory.FileName));
+
+    /// <summary>Brings the source to the present schema, as a start would.</summary>
+    /// <exception cref="StartException">etcd would drop the oldest of it.</exception>
+    public static async Task PrepareAsync(StorageOptions to, CancellationToken cancel)
+    {
+        // Names, numbers and the JSON around them take less than this for each row. Packs get half of the room.
+        const string size = """
+            SELECT (SELECT total(500 + length(CAST(output || reason || coalesce(request, '') AS BLOB))) FROM dcron_attempts)
+                 + (SELECT total(500 + length(reason)) FROM dcron_skips)
+                 + (SELECT 2 * total(200 + length(data)) FROM dcron_packs)
+            """;
+        await using var source = new SqliteHistory(to.DataDir);
+        var bytes = await source.WriteAsync(async transaction =>
+        {
+            await HistorySchema.UpgradeAsync(transaction, source, cancel);
+            return to.History is null ? Convert.ToInt64(await transaction.ScalarAsync(size, cancel)) : 0;
+        }, cancel);
+        if (to.History is not null || bytes <= to.Etcd!.HistoryMaxBytes) return;
+        throw new StartException(
+            NodeExitCode.Configuration,
+            $"The history has about {(bytes >> 20) + 1} MiB, and etcd is to keep {to.Etcd.HistoryMaxBytes >> 20} MiB: the oldest would be lost. "
+            + "Raise dcron.history.etcd.max-size (to a quarter of etcd's quota at most), or keep the history in PostgreSQL (dcron.history.store = sql).");
+    }
+
+    public async Task WriteAsync(CancellationToken cancel)
+    {
+        await target.InitializeAsync(cancel);
+        await target.RaiseFormatAsync(await HistorySchema.ReadFormatAsync(source, cancel), cancel);
+        await PagesAsync<AttemptRow>(page => target.WriteAsync([.. page.Select(RecordOf)], [], cancel), cancel);
+        await PagesAsync<SkipRow>(page => target.WriteAsync([], [.. page.Select(s => s.ToRecord(JobId.Of(s.Job)))], cancel), cancel);
+        await PagesAsync<TrimmedRow>(
+            page => target is EtcdExecutionStore etcd ? etcd.MarkTrimmedAsync(page, cancel) : ((SqlExecutionStore)target).MarkTrimmedAsync(page, cancel),
+            cancel);
+        var packs = new SqlPackStore(source);
+        if (await packs.HorizonAsync(cancel) is { } horizon) await target.Packs.ExtendAsync(horizon, cancel);
+        await foreach (var some in AllAsync(packs, cancel).Chunk(Page).WithCancellation(cancel)) await target.Packs.ReplaceAsync([], some, cancel);
+    }
+
+    public async Task<string> CheckAsync(CancellationToken cancel)
+    {
+        var several = new ParallelOptions { MaxDegreeOfParallelism = 4, CancellationToken = cancel };
+        var attempts = await PagesAsync<AttemptRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
+        var skips = await PagesAsync<SkipRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
+        await PagesAsync<TrimmedRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
+        var packs = await PrintsAsync(new SqlPackStore(source), cancel);
+        if (!packs.SetEquals(await PrintsAsync(target.Packs, cancel))) throw ICopyPart.Differs("a pack of executions");
+        return $"attempts with their output {attempts}, skips {skips}"
+            + (packs.Count > 0 ? $", packs of executions {packs.Count}" : "")
+            + (shortened > 0 ? $"; runs by hand whose arguments and environment are too long for etcd, and left out: {shortened}" : "");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await source.DisposeAsync();
+        await target.DisposeAsync();
+    }
+
+    private static async IAsyncEnumerable<Pack> AllAsync(IPackStore packs, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        if (await packs.HorizonAsync(cancel) is not { } horizon) yield break;
+        for (var shelf = 0; shelf < Shelves.Count; shelf++)
+            await foreach (var pack in packs.ReadAsync(shelf, Pack.Earliest, horizon, cancel)) yield return pack;
+    }
+
+    private static async Task<HashSet<string>> PrintsAsync(IPackStore packs, CancellationToken cancel)
+    {
+        var prints = new HashSet<string>();
+        await foreach (var p in AllAsync(packs, cancel)) prints.Add($"{p.Shelf} {p.First} {p.Last} {Convert.ToBase64String(SHA256.HashData(p.Data.Span))}");
+        return prints;
+    }
+
+    private static AttemptRecord RecordOf(AttemptRow row) => AttemptRow.Group([row]).Single().Attempts[0];
+
+    private async ValueTask CheckAsync(AttemptRow row, CancellationToken cancel)
+    {
+        var record = RecordOf(row);
+        var wanted = AttemptRow.Of(record);
+        var found = (await target.FindAsync(record.Id.Execution, cancel))?.Attempts.Where(a => a.Id == record.Id).Select(AttemptRow.Of).FirstOrDefault();
+        if (found == wanted) return;
+        if (wanted.Request is null || found != wanted with { Request = StoredRequest.Shorten(wanted.Request) })
+            throw ICopyPart.Differs($"the execution {record.Id.Execution}");
+        Interlocked.Increment(ref shortened);
+    }
+
+    private async ValueTask CheckAsync(SkipRow row, CancellationToken cancel)
+    {
+        if (!(await AroundAsync(row.Job, row.Through, cancel)).Skips.Select(SkipRow.Of).Contains(row)) throw ICopyPart.Differs($"a skip of {row.Job}");
+    }
+
+    private async ValueTask CheckAsync(TrimmedRow row, CancellationToken cancel)
+    {
+        if ((await AroundAsync(row.Job, row.Through, cancel)).TrimmedThrough?.ToUnixTimeMilliseconds() != row.Through)
+            throw ICopyPart.Differs($"the beginning of the history of {row.Job}");
+    }
+
+    private Task<RecordedRange> AroundAsync(string job, long millis, CancellationToken cancel) =>
+        target.ReadRangeAsync(JobId.Of(job), DateTimeOffset.FromUnixTimeMilliseconds(millis - 1), DateTimeOffset.FromUnixTimeMilliseconds(millis + 1), cancel);
+
+    private Task<long> PagesAsync<T>(Func<T[], Task> take, CancellationToken cancel)
+        where T : class => source.ReadAsync(async db =>
+        {
+            var count = 0L;
+            foreach (var page in db.GetTable<T>().AsEnumerable().Chunk(Page))
+            {
+                await take(page);
+                count += page.Length;
+            }
+
+            return count;
+        }, cancel);
+}

@@ -1,0 +1,95 @@
+using Akka.Persistence;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Wire;
+using Dcron.Storage.Options;
+using Microsoft.Data.Sqlite;
+
+namespace Dcron.Storage.Copy;
+
+/// <summary>All streams and snapshots, whatever their ids: the same bytes under the same numbers, by the same writers.</summary>
+internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : ICopyPart
+{
+    private const int Page = 200;
+
+    private readonly TargetJournal target = new(to);
+
+    public string Name => "journal";
+
+    public async Task WriteAsync(CancellationToken cancel)
+    {
+        foreach (var (id, first, deleted, _) in Streams())
+        {
+            // To etcd's plugin a stream exists from its event 1 on. That one is deleted again below, as it was here.
+            if (first > 1) await target.WriteAsync([new Persistent(new Stored("", []), 1, id, writerGuid: "copy")], cancel);
+            // Also the last deleted one, which keeps the stream's number where no other is left.
+            foreach (var page in Events(id, after: 0).Chunk(Page)) await target.WriteAsync(page, cancel);
+            if (deleted > 0) await target.DeleteAsync(id, deleted, cancel);
+        }
+
+        foreach (var snapshot in Snapshots()) await target.SaveAsync(snapshot, cancel);
+    }
+
+    public async Task<string> CheckAsync(CancellationToken cancel)
+    {
+        var (streams, events, snapshots) = (0, 0L, 0);
+        foreach (var (id, _, deleted, highest) in Streams())
+        {
+            var from = 1L;
+            foreach (var page in Events(id, deleted).Chunk(Page))
+            {
+                var (found, _) = await target.ReadAsync(id, from, page[^1].SequenceNr, cancel);
+                if (found.Count != page.Length || page.Zip(found, AreSame).Contains(false)) throw ICopyPart.Differs($"the stream '{id}' from event {from} on");
+                (from, events) = (page[^1].SequenceNr + 1, events + page.Length);
+            }
+
+            if ((await target.ReadAsync(id, from, long.MaxValue, cancel)).Events.Count > 0 || (await target.ReadAsync(id, 0, 0, cancel)).Highest != highest)
+                throw ICopyPart.Differs($"the end of the stream '{id}'");
+            streams++;
+        }
+
+        foreach (var snapshot in Snapshots())
+        {
+            var (id, number) = (snapshot.Metadata.PersistenceId, snapshot.Metadata.SequenceNr);
+            var found = await target.LoadAsync(id, number, cancel);
+            if (found?.Metadata.SequenceNr != number || !((Stored)snapshot.Snapshot).IsSameAs(found.Snapshot))
+                throw ICopyPart.Differs($"snapshot {number} of '{id}'");
+            snapshots++;
+        }
+
+        return $"streams {streams}, events {events}, snapshots {snapshots}";
+    }
+
+    public ValueTask DisposeAsync() => target.DisposeAsync();
+
+    private static bool AreSame(IPersistentRepresentation a, IPersistentRepresentation b) =>
+        a.SequenceNr == b.SequenceNr && a.WriterGuid == (b.WriterGuid ?? "") && ((Stored)a.Payload).IsSameAs(b.Payload);
+
+    // The first three columns: serializer, manifest, bytes.
+    private static Stored Payload(SqliteDataReader row) => row.GetInt32(0) == DcronSerializer.Number
+        ? new Stored(row.GetString(1), row.GetFieldValue<byte[]>(2))
+        : throw new StoreUnavailableException($"The journal in SQLite holds '{row.GetValue(1)}' of serializer {row.GetInt32(0)}, which Dcron has not written.");
+
+    private IEnumerable<(string Id, long First, long Deleted, long Highest)> Streams() => Rows(
+        "SELECT persistence_id, min(sequence_number), max(sequence_number * deleted), max(sequence_number) FROM journal GROUP BY 1",
+        row => (row.GetString(0), row.GetInt64(1), Math.Max(row.GetInt64(1) - 1, row.GetInt64(2)), row.GetInt64(3)));
+
+    private IEnumerable<IPersistentRepresentation> Events(string id, long after) => Rows(
+        """
+        SELECT identifier, manifest, message, sequence_number, coalesce(writer_uuid, ''), created FROM journal
+        WHERE persistence_id = @id AND sequence_number > @after ORDER BY sequence_number
+        """,
+        row => new Persistent(Payload(row), row.GetInt64(3), id, writerGuid: row.GetString(4), timestamp: row.GetInt64(5)),
+        new SqliteParameter("id", id), new SqliteParameter("after", after));
+
+    private IEnumerable<SelectedSnapshot> Snapshots() => Rows(
+        "SELECT serializer_id, manifest, snapshot, persistence_id, sequence_number, created FROM snapshot ORDER BY persistence_id, sequence_number",
+        row => new SelectedSnapshot(new SnapshotMetadata(row.GetString(3), row.GetInt64(4), new DateTime(row.GetInt64(5), DateTimeKind.Utc)), Payload(row)));
+
+    private IEnumerable<T> Rows<T>(string sql, Func<SqliteDataReader, T> read, params SqliteParameter[] parameters)
+    {
+        using var command = new SqliteCommand(sql, source);
+        command.Parameters.AddRange(parameters);
+        using var rows = command.ExecuteReader();
+        while (rows.Read()) yield return read(rows);
+    }
+}

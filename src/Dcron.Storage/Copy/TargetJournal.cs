@@ -1,0 +1,134 @@
+using System.Threading.Channels;
+using Akka.Actor;
+using Akka.Configuration;
+using Akka.Persistence;
+using Akka.Persistence.Etcd;
+using Akka.Persistence.Etcd.Client;
+using Akka.Persistence.Sql;
+using Akka.Serialization;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Wire;
+using Dcron.Storage.Options;
+using Npgsql;
+
+namespace Dcron.Storage.Copy;
+
+/// <summary>An event or a snapshot as it is stored. A copy never reads it, and so takes along also what this release does not know.</summary>
+internal sealed record Stored(string Manifest, byte[] Bytes)
+{
+    public bool IsSameAs(object? other) => other is Stored that && that.Manifest == Manifest && that.Bytes.AsSpan().SequenceEqual(Bytes);
+}
+
+/// <summary>Stands in for <see cref="DcronSerializer"/>.</summary>
+internal sealed class StoredSerializer(ExtendedActorSystem system) : SerializerWithStringManifest(system)
+{
+    public override int Identifier => DcronSerializer.Number;
+
+    public override string Manifest(object o) => ((Stored)o).Manifest;
+
+    public override byte[] ToBinary(object obj) => ((Stored)obj).Bytes;
+
+    public override object FromBinary(byte[] bytes, string manifest) => new Stored(manifest, bytes);
+}
+
+/// <summary>Journal and snapshot store of a configuration, through the plugins that the node will read them with. One call at a time.</summary>
+internal sealed class TargetJournal : IAsyncDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
+
+    private static readonly Config PluginsAlone = $$"""
+        akka.loglevel = OFF
+        akka.extensions = []
+        akka.actor.provider = local
+        akka.actor.serializers.stored = "{{typeof(StoredSerializer).AssemblyQualifiedName}}"
+        akka.actor.serialization-bindings { "{{typeof(Stored).AssemblyQualifiedName}}" = stored }
+        akka.persistence.journal.sql.replay-filter.mode = off
+        akka.persistence.journal.etcd.replay-filter.mode = off
+        akka.persistence.etcd.compaction.interval = off
+        """;
+
+    private readonly Channel<object> answers = Channel.CreateUnbounded<object>();
+    private readonly ActorSystem system;
+    private readonly IActorRef journal, snapshots, listener;
+    private readonly NpgsqlDataSource? database;
+
+    public TargetJournal(StorageOptions config)
+    {
+        var hocon = PluginsAlone.WithFallback(config.Hocon)
+            .WithFallback(SqlPersistence.DefaultConfiguration).WithFallback(EtcdPersistence.DefaultConfiguration);
+        var client = new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new());
+        system = ActorSystem.Create("copy", BootstrapSetup.Create().WithConfig(hocon).And(client));
+        var plugins = Persistence.Instance.Apply(system);
+        (journal, snapshots) = (plugins.JournalFor(""), plugins.SnapshotStoreFor(""));
+        listener = system.ActorOf(Props.Create(() => new Listener(answers.Writer)));
+        database = config.Journal is { } sql ? NpgsqlDataSource.Create(sql.ConnectionString) : null;
+    }
+
+    /// <param name="events">Of one stream.</param>
+    public async Task WriteAsync(IReadOnlyList<IPersistentRepresentation> events, CancellationToken cancel)
+    {
+        journal.Tell(new WriteMessages([.. events.Select(e => new AtomicWrite(e))], listener, 1), listener);
+        for (var written = 0; written < events.Count;)
+            if (await NextAsync(cancel) is WriteMessageSuccess) written++;
+        if (database is null) return;
+
+        // The SQL plugin signs all that it writes as its own. But by the writers a replay knows what an outdated one wrote, which counts for nothing.
+        foreach (var ofOne in events.GroupBy(e => e.WriterGuid))
+        {
+            await using var sign = database.CreateCommand("UPDATE journal SET writer_uuid = $1 WHERE persistence_id = $2 AND sequence_number = ANY ($3)");
+            foreach (var value in (object[])[ofOne.Key, events[0].PersistenceId, ofOne.Select(e => e.SequenceNr).ToArray()])
+                sign.Parameters.AddWithValue(value);
+            await sign.ExecuteNonQueryAsync(cancel);
+        }
+    }
+
+    public Task DeleteAsync(string id, long through, CancellationToken cancel) => AskAsync(journal, new DeleteMessagesTo(id, through, listener), cancel);
+
+    public async Task<(List<IPersistentRepresentation> Events, long Highest)> ReadAsync(string id, long from, long through, CancellationToken cancel)
+    {
+        var events = new List<IPersistentRepresentation>();
+        var answer = await AskAsync(journal, new ReplayMessages(from, through, long.MaxValue, id, listener), cancel);
+        for (; answer is ReplayedMessage replayed; answer = await NextAsync(cancel)) events.Add(replayed.Persistent);
+        return (events, ((RecoverySuccess)answer).HighestSequenceNr);
+    }
+
+    public Task SaveAsync(SelectedSnapshot snapshot, CancellationToken cancel) =>
+        AskAsync(snapshots, new SaveSnapshot(snapshot.Metadata, snapshot.Snapshot), cancel);
+
+    public async Task<SelectedSnapshot?> LoadAsync(string id, long number, CancellationToken cancel) =>
+        ((LoadSnapshotResult)await AskAsync(snapshots, new LoadSnapshot(id, SnapshotSelectionCriteria.Latest, number), cancel)).Snapshot;
+
+    public async ValueTask DisposeAsync()
+    {
+        await system.Terminate();
+        if (database is not null) await database.DisposeAsync();
+    }
+
+    private Task<object> AskAsync(IActorRef plugin, object question, CancellationToken cancel)
+    {
+        plugin.Tell(question, listener);
+        return NextAsync(cancel);
+    }
+
+    private async Task<object> NextAsync(CancellationToken cancel)
+    {
+        var answer = await answers.Reader.ReadAsync(cancel).AsTask().WaitAsync(Patience, TimeProvider.System, cancel);
+        var fault = answer switch
+        {
+            WriteMessagesFailed m => m.Cause,
+            WriteMessageFailure m => m.Cause,
+            WriteMessageRejected m => m.Cause,
+            DeleteMessagesFailure m => m.Cause,
+            ReplayMessagesFailure m => m.Cause,
+            SaveSnapshotFailure m => m.Cause,
+            LoadSnapshotFailed m => m.Cause,
+            _ => null,
+        };
+        return fault is null ? answer : throw new StoreUnavailableException($"The new journal: {fault.Message}", fault);
+    }
+
+    private sealed class Listener(ChannelWriter<object> answers) : UntypedActor
+    {
+        protected override void OnReceive(object message) => answers.TryWrite(message);
+    }
+}

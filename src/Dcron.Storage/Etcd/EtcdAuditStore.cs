@@ -1,0 +1,87 @@
+using System.Text;
+using Akka.Persistence.Etcd.Client;
+using Dcron.Actors.Audit;
+using Dcron.Core.Audit;
+using Etcdserverpb;
+using Google.Protobuf;
+
+namespace Dcron.Storage.Etcd;
+
+/// <summary>
+/// The audit in etcd: an entry at <c>audit/e/ID</c> of the key prefix, and its id at <c>audit/t/THING/ID</c>. In keys the bytes of an id are inverted,
+/// so that the newest comes first: to read backwards, etcd would load all of them.
+/// </summary>
+internal sealed class EtcdAuditStore(EtcdSettings settings, TimeProvider clock) : IAuditStore
+{
+    private const string What = "Audit", Entries = "e/";
+
+    // etcd takes 128 operations in a transaction.
+    private const int AtOnce = 50;
+
+    private readonly Lazy<EtcdConnection> connection = new(() => new EtcdConnection(settings, clock), LazyThreadSafetyMode.PublicationOnly);
+
+    public async Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel)
+    {
+        foreach (var batch in AuditSize.Batches(entries, AtOnce)) await CommitAsync(batch.Select(entry => entry.IsVoid ? Removal(entry) : Put(entry)), cancel);
+    }
+
+    public async Task<IReadOnlyList<AuditEntry>> ReadAsync(string? thing, string? before, int limit, CancellationToken cancel)
+    {
+        if (thing is null) return (await ValuesAsync(Entries, before, limit, cancel)).Values.ConvertAll(AuditJson.Read);
+        var (ids, revision) = await ValuesAsync(Of(thing), before, limit, cancel);
+        var found = new List<AuditEntry>();
+        foreach (var some in ids.Chunk(AtOnce))
+        {
+            var read = new TxnRequest();
+            foreach (var id in some) read.Read(new RangeRequest { Key = Key(Entries, id), Revision = revision });
+            var answers = (await connection.Value.TxnAsync(What, read, cancel)).Responses;
+            found.AddRange(answers.SelectMany(answer => answer.ResponseRange.Kvs).Select(entry => AuditJson.Read(entry.Value.ToStringUtf8())));
+        }
+
+        return found;
+    }
+
+    public async Task TrimAsync(DateTimeOffset before, CancellationToken cancel)
+    {
+        while (await ReadAsync(null, AuditEntry.IdFrom(before), AtOnce, cancel) is { Count: > 0 } old) await CommitAsync(old.Select(Removal), cancel);
+    }
+
+    public ValueTask DisposeAsync()
+    {
+        if (connection.IsValueCreated) connection.Value.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    private static string Of(string thing) => $"t/{Uri.EscapeDataString(thing)}/";
+
+    private TxnRequest Put(AuditEntry entry)
+    {
+        var put = new TxnRequest();
+        if (entry.Outcome == AuditOutcome.Unknown) put.Unchanged(Key(Entries, entry.Id), 0);
+        put.Put(Key(Entries, entry.Id), ByteString.CopyFromUtf8(AuditJson.ToText(entry)));
+        put.Put(Key(Of(entry.Thing), entry.Id), ByteString.CopyFromUtf8(entry.Id));
+        return put;
+    }
+
+    private TxnRequest Removal(AuditEntry entry)
+    {
+        var removal = new TxnRequest();
+        removal.Delete(Key(Entries, entry.Id));
+        removal.Delete(Key(Of(entry.Thing), entry.Id));
+        return removal;
+    }
+
+    private Task<TxnResponse> CommitAsync(IEnumerable<TxnRequest> parts, CancellationToken cancel) =>
+        connection.Value.TxnAsync(What, new TxnRequest { Success = { parts.Select(part => new RequestOp { RequestTxn = part }) } }, cancel);
+
+    private async Task<(List<string> Values, long Revision)> ValuesAsync(string folder, string? before, int limit, CancellationToken cancel)
+    {
+        // Inverted, a NUL is the highest byte: it leads behind all that begins so.
+        var range = new RangeRequest { Key = Key(folder, before is null ? "" : before + '\0'), RangeEnd = Key(folder, "\0"), Limit = limit };
+        var answer = await connection.Value.RangeAsync(What, range, cancel);
+        return ([.. answer.Kvs.Select(found => found.Value.ToStringUtf8())], answer.Header.Revision);
+    }
+
+    private ByteString Key(string folder, string id) =>
+        ByteString.CopyFrom([.. Encoding.UTF8.GetBytes($"{settings.KeyPrefix}audit/{folder}"), .. Encoding.ASCII.GetBytes(id).Select(b => (byte)(255 - b))]);
+}

@@ -1,0 +1,63 @@
+using Dcron.Actors.History.Packs;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
+using Dcron.Storage.Sql;
+using Etcdserverpb;
+using Mvccpb;
+
+namespace Dcron.Storage.Etcd;
+
+// What it takes to join attempts that have keys of their own with packs.
+public sealed partial class EtcdExecutionStore
+{
+    private const int JobsPerTransaction = 50;
+
+    public IPackStore Packs => packs;
+
+    public IComparer<ExecutionId> OrderOf(ExecutionQuery query) => query.Job is null ? EtcdHistorySearch.OrderOfAll : HistorySearch.Order;
+
+    public Task<Page<RecordedExecution>> CandidatesAsync(ExecutionQuery query, ExecutionId? behind, int limit, CancellationToken cancel)
+    {
+        var rest = query with { Outcomes = [], Trigger = null };
+        bool Fits(AttemptRecord a) => (query.Outcomes.IsEmpty || query.Outcomes.Contains(a.Result.Outcome)) && a.Trigger == (query.Trigger ?? a.Trigger);
+        return ExplainedAsync(() => search.FindAsync(query, e => rest.Matches(e) && e.Attempts.Any(Fits), behind, limit, cancel));
+    }
+
+    public Task CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel) => ExplainedAsync(() => search.CountAsync(chart, asked, cancel));
+
+    public Task<HashSet<ExecutionId>> IdsAsync(IReadOnlyCollection<JobId>? jobs, long from, long through, CancellationToken cancel) =>
+        ExplainedAsync(async () =>
+        {
+            RangeRequest Range(string job) => new() { Key = keys.AttemptsFrom(job, from), RangeEnd = keys.AttemptsFrom(job, through + 1), KeysOnly = true };
+            if (jobs is not null) return [.. await OfJobsAsync(jobs, Range, kv => EtcdHistoryKeys.IdOf(keys.PathOfAttempt(kv.Key)), cancel)];
+            var (ids, start, end) = (new HashSet<ExecutionId>(), keys.NewestFrom(through), keys.NewestFrom(from - 1));
+            await foreach (var kv in reader.KeysAsync(start, end, descending: false, cancel, EtcdHistoryReader.SmallRows))
+                if (keys.OfEntry(kv.Key) is (false, var path)) ids.Add(EtcdHistoryKeys.IdOf(path));
+            return ids;
+        });
+
+    public async Task<Dictionary<JobId, (int Count, long Oldest)>> CountSkipsAsync(IReadOnlyCollection<JobId> jobs, CancellationToken cancel)
+    {
+        RangeRequest Range(string job) => new() { Key = keys.Skips(job), RangeEnd = EtcdHistoryKeys.EndOf(keys.Skips(job)) };
+        var skips = await ExplainedAsync(() => OfJobsAsync(jobs, Range, kv => EtcdHistoryValues.Skip(kv.Value), cancel));
+        return skips.GroupBy(skip => skip.Job, skip => skip.At).ToDictionary(job => JobId.Of(job.Key), job => (job.Count(), job.Min()));
+    }
+
+    public Task<IReadOnlyCollection<JobId>> TrimThroughAsync(IReadOnlyCollection<ExecutionId> newest, int most, CancellationToken cancel) =>
+        ExplainedAsync(() => trimming.TrimThroughAsync(newest, most, cancel));
+
+    private async Task<List<T>> OfJobsAsync<T>(IEnumerable<JobId> jobs, Func<string, RangeRequest> range, Func<KeyValue, T> read, CancellationToken cancel)
+    {
+        var found = new List<T>();
+        foreach (var some in jobs.Chunk(JobsPerTransaction))
+        {
+            var request = new TxnRequest();
+            foreach (var job in some) request.Read(range(job.Value));
+            found.AddRange((await connection.TxnAsync("Read of the history", request, cancel)).Responses.SelectMany(r => r.ResponseRange.Kvs).Select(read));
+        }
+
+        return found;
+    }
+}

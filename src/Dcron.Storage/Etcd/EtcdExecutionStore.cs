@@ -1,0 +1,166 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using Akka.Persistence.Etcd.Client;
+using Dcron.Actors.History;
+using Dcron.Actors.History.Packs;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Storage.Sql;
+
+namespace Dcron.Storage.Etcd;
+
+/// <summary>
+/// The history in etcd, under <c>h/</c> of the key prefix, ordered by job and due time. Safe for use by several nodes at once. A batch is
+/// several transactions: each attempt is written with its output or not at all, and a batch that failed half-way is repeated by its sender.
+/// </summary>
+public sealed partial class EtcdExecutionStore : IRowStore
+{
+    // How far the history may outgrow its bound, per node, before it is measured again.
+    private const int Slack = 20;
+    private const int AtOnce = 4;
+
+    private readonly EtcdSettings settings;
+    private readonly EtcdConnection connection;
+    private readonly EtcdHistoryKeys keys;
+    private readonly EtcdSchema schema;
+    private readonly EtcdHistoryWriter writer;
+    private readonly EtcdHistoryReader reader;
+    private readonly EtcdHistorySearch search;
+    private readonly EtcdHistoryTrimming trimming;
+    private readonly EtcdHistoryEviction eviction;
+    private readonly EtcdPackStore packs;
+    private readonly TimeProvider clock;
+    private readonly long maxBytes;
+    private long unmeasured;
+    private long packedWhenMeasured;
+
+    /// <param name="settings">The section <c>akka.persistence.etcd</c>.</param>
+    /// <param name="maxBytes">The jobs with the most history lose some when all of it is larger; packs may take half of that.</param>
+    public EtcdExecutionStore(EtcdSettings settings, long maxBytes, TimeProvider clock)
+    {
+        (this.settings, this.maxBytes, this.clock) = (settings, maxBytes, clock);
+        connection = new EtcdConnection(settings, clock);
+        keys = new EtcdHistoryKeys(settings.KeyPrefix + "h/");
+        schema = new EtcdSchema(connection, keys);
+        writer = new EtcdHistoryWriter(connection, keys);
+        reader = new EtcdHistoryReader(connection, keys);
+        search = new EtcdHistorySearch(connection, keys, reader);
+        trimming = new EtcdHistoryTrimming(connection, keys, reader);
+        eviction = new EtcdHistoryEviction(connection, keys, reader, trimming);
+        packs = new EtcdPackStore(connection, keys, reader, schema, maxBytes / 2);
+        unmeasured = maxBytes;
+    }
+
+    public HistoryEviction? LastEviction { get; private set; }
+
+    /// <exception cref="StoreUnavailableException">etcd does not serve, or a newer release has made the history; the message says what to do.</exception>
+    public Task InitializeAsync(CancellationToken cancel) => ExplainedAsync(async () =>
+    {
+        var found = await schema.OpenAsync(cancel);
+        return EtcdSchema.FormatOf(found) ?? throw new StoreUnavailableException(
+            $"The history in {settings} has schema version {found}, made by a newer dcrond; this one knows version {EtcdSchema.VersionOf(StoreFormat.V3)}. "
+            + "Run the newer release, or use another akka.persistence.etcd.key-prefix.");
+    });
+
+    public Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) => ExplainedAsync(() => schema.ReadFormatAsync(cancel));
+
+    public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => ExplainedAsync(() => schema.RaiseAsync(format, cancel));
+
+    public async Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
+    {
+        try
+        {
+            await WriteRowsAsync(attempts, skips, cancel);
+        }
+        catch (StoreUnavailableException e) when (e.InnerException is EtcdException { Fault: EtcdFault.TooLarge } fault)
+        {
+            throw new RecordRefusedException(e.Message, fault);
+        }
+    }
+
+    private Task<bool> WriteRowsAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel) => ExplainedAsync(async () =>
+    {
+        var attemptRows = attempts.GroupBy(a => a.Id).Select(g => AttemptRow.Of(g.Aggregate(Evidence.Better)));
+        var skipRows = skips.GroupBy(s => (s.Job, s.After, s.Through, s.Suffix)).Select(g => SkipRow.Of(g.Last())).ToList();
+        unmeasured += await writer.WriteAsync(attemptRows, skipRows, cancel);
+        if (unmeasured + packs.Bytes - packedWhenMeasured > maxBytes / Slack) await StayBelowAsync(cancel);
+        return true;
+    });
+
+    /// <exception cref="FormatException">The cursor is none.</exception>
+    public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
+    {
+        try
+        {
+            var behind = cursor is null ? (ExecutionCursor?)null : ExecutionCursor.Parse(cursor);
+            return ExplainedAsync(() => reader.ListAsync(job, behind, limit, cancel));
+        }
+        catch (FormatException e)
+        {
+            return Task.FromException<Page<RecordedExecution>>(e);
+        }
+    }
+
+    /// <exception cref="FormatException">The cursor is none.</exception>
+    public Task<Page<RecordedExecution>> SearchAsync(ExecutionQuery query, string? cursor, int limit, CancellationToken cancel)
+    {
+        var behind = cursor is null ? (ExecutionId?)null : ExecutionId.Parse(cursor);
+        return ExplainedAsync(() => search.FindAsync(query, query.Matches, behind, limit, cancel));
+    }
+
+    public async Task<HistoryChart> ChartAsync(ReadChart asked, CancellationToken cancel) =>
+        (await ExplainedAsync(() => search.CountAsync(new ChartBuilder(asked.From, asked.To, asked.Step), asked, cancel))).Build();
+
+    public Task<RecordedExecution?> FindAsync(ExecutionId id, CancellationToken cancel) => ExplainedAsync(() => reader.FindAsync(id, cancel));
+
+    public Task<RecordedRange> ReadRangeAsync(JobId job, DateTimeOffset after, DateTimeOffset through, CancellationToken cancel) =>
+        ExplainedAsync(() => reader.ReadRangeAsync(job, after, through, cancel));
+
+    public Task<IReadOnlyCollection<JobId>> TrimAsync(IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel) =>
+        ExplainedAsync<IReadOnlyCollection<JobId>>(async () =>
+        {
+            var more = new ConcurrentBag<JobId>();
+            await Parallel.ForEachAsync(jobs, new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel }, async (job, c) =>
+            {
+                if (await trimming.TrimAsync(job.Key, job.Value, now, most, c) >= most) more.Add(job.Key);
+            });
+            return [.. more];
+        });
+
+    public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel) =>
+        ExplainedAsync(() => trimming.TrimOlderAsync(before, most, cancel));
+
+    public ValueTask DisposeAsync()
+    {
+        connection.Dispose();
+        return ValueTask.CompletedTask;
+    }
+
+    /// <summary>Takes over how far another store had trimmed; no more than fit into a transaction.</summary>
+    internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) => trimming.MarkAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
+
+    // A twentieth more than needed goes, so that not each batch has to do it.
+    private async Task StayBelowAsync(CancellationToken cancel)
+    {
+        var room = maxBytes - packs.Bytes;
+        if (await eviction.EvictAsync(room, room - (maxBytes / Slack), cancel) is [_, ..] jobs)
+            LastEviction = new HistoryEviction(clock.GetUtcNow(), $"older output or runs of {NameList.Some(jobs)}");
+        (unmeasured, packedWhenMeasured) = (0, maxBytes - room);
+    }
+
+    internal static async Task<T> ExplainedAsync<T>(Func<Task<T>> work)
+    {
+        try
+        {
+            return await work();
+        }
+        catch (EtcdException e)
+        {
+            throw new StoreUnavailableException(string.Create(CultureInfo.InvariantCulture, $"The history in etcd: {e.Message}"), e);
+        }
+    }
+}

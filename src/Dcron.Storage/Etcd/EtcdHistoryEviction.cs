@@ -1,0 +1,114 @@
+using Akka.Persistence.Etcd.Client;
+using Dcron.Core.History;
+using Etcdserverpb;
+using Google.Protobuf;
+
+namespace Dcron.Storage.Etcd;
+
+/// <summary>Keeps the attempts and skips in etcd within a size, by the plan of <see cref="HistoryShares"/>.</summary>
+internal sealed class EtcdHistoryEviction(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdHistoryTrimming trimming)
+{
+    public const string OutputRemoved = "[output removed: the history reached dcron.history.etcd.max-size]\n";
+
+    private const string What = "Trimming of the history";
+
+    // An index entry has only the total size. Beyond this most of it is taken for output, until the record has been read.
+    private const int LargeEntry = 1_500, UsualRecord = 500;
+
+    // Three operations each, and a record may have 128 KiB: the transaction is also cut by size.
+    private const int RowsPerTransaction = 40, BytesPerTransaction = 1_000_000;
+    private const int RowsPerStep = 2_000;
+
+    /// <summary>Does nothing up to <paramref name="most"/> bytes. Beyond that, it reduces the history to <paramref name="keep"/> bytes.</summary>
+    /// <returns>The jobs that lost something, the largest loss first.</returns>
+    public async Task<IReadOnlyList<string>> EvictAsync(long most, long keep, CancellationToken cancel)
+    {
+        var jobs = await MeasureAsync(cancel);
+        if (jobs.Sum(job => job.Bytes) <= most) return [];
+        var before = jobs.ToDictionary(job => job.Name, job => job.Bytes, StringComparer.Ordinal);
+
+        // Again where removing output gained less than was estimated.
+        while (jobs.Sum(job => job.Bytes) > keep)
+        {
+            var (doomed, withOutput) = (new List<ByteString>(), new List<(JobHistory Job, int Index)>());
+            foreach (var (job, cut) in jobs.Zip(HistoryShares.Plan([.. jobs.Select(job => job.Entries)], keep)))
+            {
+                doomed.AddRange(job.Keys.Skip(cut.Records).Reverse());
+                job.Keys.RemoveRange(cut.Records, job.Keys.Count - cut.Records);
+                job.Entries.RemoveRange(cut.Records, job.Entries.Count - cut.Records);
+                withOutput.AddRange(Enumerable.Range(cut.Outputs, cut.Records - cut.Outputs).Where(i => job.Entries[i].OutputBytes > 0).Select(i => (job, i)));
+            }
+
+            foreach (var some in doomed.Chunk(RowsPerStep)) await trimming.DeleteEntriesAsync(some, cancel);
+            foreach (var some in withOutput.Chunk(RowsPerTransaction)) await RemoveOutputAsync(some, cancel);
+        }
+
+        return [.. jobs.Where(job => job.Bytes < before[job.Name]).OrderByDescending(job => before[job.Name] - job.Bytes).Select(job => job.Name)];
+    }
+
+    private async Task<List<JobHistory>> MeasureAsync(CancellationToken cancel)
+    {
+        var jobs = new Dictionary<string, JobHistory>(StringComparer.Ordinal);
+        await foreach (var kv in reader.KeysAsync(keys.Newest, EtcdHistoryKeys.EndOf(keys.Newest), descending: false, cancel, EtcdHistoryReader.SmallRows))
+        {
+            var (isSkip, path) = keys.OfEntry(kv.Key);
+            var ((name, due), size) = (EtcdHistoryKeys.DueOf(isSkip, path), EtcdHistoryValues.SizeOf(kv.Value).Size);
+            if (!jobs.TryGetValue(name, out var job)) jobs[name] = job = new JobHistory(name);
+            var output = !isSkip && size > LargeEntry ? size - UsualRecord : 0;
+            job.Keys.Add(kv.Key);
+            job.Entries.Add(new HistoryEntry(due / 1000, !isSkip, size - output + KeyBytes(kv.Key), output));
+        }
+
+        return [.. jobs.Values];
+    }
+
+    // A record that another node has replaced or deleted meanwhile is left to the next measurement.
+    private async Task RemoveOutputAsync((JobHistory Job, int Index)[] entries, CancellationToken cancel)
+    {
+        var (read, write) = (new TxnRequest(), new TxnRequest());
+        foreach (var (job, index) in entries) read.Read(new RangeRequest { Key = keys.Attempt(keys.OfEntry(job.Keys[index]).Path) });
+        var found = await connection.TxnAsync(What, read, cancel);
+        foreach (var ((job, index), response) in entries.Zip(found.Responses))
+        {
+            var (key, entry) = (job.Keys[index], job.Entries[index]);
+            job.Entries[index] = entry with { OutputBytes = 0 };
+            if (response.ResponseRange.Kvs is not [var kv]) continue;
+
+            var size = entry.RecordBytes + entry.OutputBytes - KeyBytes(key);
+            if (size > kv.Value.Length) size = AddRemoval(write, key, kv, size - kv.Value.Length);
+            job.Entries[index] = entry with { RecordBytes = size + KeyBytes(key), OutputBytes = 0 };
+            if (write.CalculateSize() <= BytesPerTransaction) continue;
+            await connection.TxnAsync(What, write, cancel);
+            write = new TxnRequest();
+        }
+
+        if (write.Success.Count > 0) await connection.TxnAsync(What, write, cancel);
+    }
+
+    /// <returns>The size of the record that stays.</returns>
+    private int AddRemoval(TxnRequest request, ByteString entry, Mvccpb.KeyValue record, long outputBytes)
+    {
+        var row = EtcdHistoryValues.Attempt(record.Value);
+        row = row with { Output = OutputRemoved, OutputCut = row.OutputCut + outputBytes };
+        var (value, outputs) = (EtcdHistoryValues.Of(row).Value, keys.Outputs(EtcdHistoryKeys.Path(row) + "/"));
+        request.Unchanged(record.Key, record.ModRevision);
+        request.Put(record.Key, value);
+        request.Put(entry, EtcdHistoryValues.Entry(row, value.Length));
+        request.Delete(outputs, EtcdHistoryKeys.EndOf(outputs));
+        return value.Length;
+    }
+
+    private static int KeyBytes(ByteString key) => 3 * key.Length;
+
+    /// <summary>The index entries of one job and their keys, newest first.</summary>
+    private sealed class JobHistory(string name)
+    {
+        public string Name => name;
+
+        public List<ByteString> Keys { get; } = [];
+
+        public List<HistoryEntry> Entries { get; } = [];
+
+        public long Bytes => Entries.Sum(entry => entry.RecordBytes + entry.OutputBytes);
+    }
+}

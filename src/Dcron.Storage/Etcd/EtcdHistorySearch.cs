@@ -1,0 +1,119 @@
+using System.Runtime.CompilerServices;
+using Akka.Persistence.Etcd.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
+using Dcron.Storage.Sql;
+using Etcdserverpb;
+using Google.Protobuf;
+
+namespace Dcron.Storage.Etcd;
+
+/// <summary>
+/// Finds and counts executions across jobs in etcd, by entries that say of each attempt what that takes: the attempts themselves are read
+/// only of what was found. Within one job, where there are none, it reads the attempts.
+/// </summary>
+internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
+{
+    private const int MaxLookedAt = 100_000;
+    private const int PerTransaction = 100;
+
+    /// <summary>Looking into an output takes a request, and counts as so many entries.</summary>
+    private const int OutputCost = 500;
+
+    /// <summary>As the keys of the entries sort.</summary>
+    public static readonly Comparer<ExecutionId> OrderOfAll = Comparer<ExecutionId>.Create((a, b) =>
+        a.Due != b.Due ? b.Due.CompareTo(a.Due)
+        : a.Job != b.Job ? string.CompareOrdinal(a.Job.Value + "/", b.Job.Value + "/") : string.CompareOrdinal(a.Suffix, b.Suffix));
+
+    public async Task<Page<RecordedExecution>> FindAsync(
+        ExecutionQuery query, Func<RecordedExecution, bool> matches, ExecutionId? behind, int limit, CancellationToken cancel)
+    {
+        var found = new List<RecordedExecution>();
+        var (looked, last) = (0, default(ExecutionId));
+        await foreach (var execution in NewestFirstAsync(query.Job, behind, query.From, query.To, EtcdHistoryReader.Rows, cancel))
+        {
+            var fits = matches(execution);
+            if (fits && query.Output is not null)
+            {
+                looked += OutputCost;
+                fits = await reader.FindAsync(execution.Id, cancel) is { } whole && query.MatchesOutput(whole);
+            }
+
+            if (fits) found.Add(execution);
+            if (found.Count > limit) return new Page<RecordedExecution>([.. await WholeAsync(found[..limit], cancel)], found[limit - 1].Id.ToString());
+            last = execution.Id;
+            if (++looked >= MaxLookedAt) return new Page<RecordedExecution>([.. await WholeAsync(found, cancel)], last.ToString());
+        }
+
+        return new Page<RecordedExecution>([.. await WholeAsync(found, cancel)], null);
+    }
+
+    public async Task<ChartBuilder> CountAsync(ChartBuilder chart, ReadChart asked, CancellationToken cancel)
+    {
+        var except = asked.Except.ToHashSet();
+        await foreach (var execution in NewestFirstAsync(asked.Job, null, asked.From, chart.End, EtcdHistoryReader.SmallRows, cancel))
+            if (!except.Contains(execution.Id)) chart.Add(execution);
+        return chart;
+    }
+
+    // The attempts of an execution are neighbours.
+    private async IAsyncEnumerable<RecordedExecution> NewestFirstAsync(
+        JobId? job, ExecutionId? behind, DateTimeOffset? from, DateTimeOffset? to, int page, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var attempts = new List<AttemptRow>();
+        await foreach (var row in job is { } one ? OfJobAsync(one.Value, behind, from, to, cancel) : OfAllAsync(behind, from, to, page, cancel))
+        {
+            if (attempts is [var first, ..] && (first.Job, first.Due, first.Suffix) != (row.Job, row.Due, row.Suffix))
+            {
+                yield return EtcdHistoryReader.Group(attempts)[0];
+                attempts.Clear();
+            }
+
+            attempts.Add(row);
+        }
+
+        if (attempts.Count > 0) yield return EtcdHistoryReader.Group(attempts)[0];
+    }
+
+    private async IAsyncEnumerable<AttemptRow> OfAllAsync(ExecutionId? behind, DateTimeOffset? from, DateTimeOffset? to, int page, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var start = behind is { } execution ? EtcdHistoryKeys.EndOf(keys.NewestOf(isSkip: false, Path(execution)))
+            : to is { } latest ? keys.NewestFrom(latest.ToUnixTimeSeconds()) : keys.Newest;
+        var end = from is { } earliest ? keys.NewestFrom(earliest.ToUnixTimeSeconds() - 1) : EtcdHistoryKeys.EndOf(keys.Newest);
+        await foreach (var kv in reader.KeysAsync(start, end, descending: false, cancel, page))
+        {
+            var (isSkip, path) = keys.OfEntry(kv.Key);
+            if (!isSkip) yield return EtcdHistoryValues.Found(path, kv.Value);
+        }
+    }
+
+    private async IAsyncEnumerable<AttemptRow> OfJobAsync(string job, ExecutionId? behind, DateTimeOffset? from, DateTimeOffset? to, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var start = from is { } earliest ? keys.AttemptsFrom(job, earliest.ToUnixTimeSeconds()) : keys.Attempts(job);
+        var end = behind is { } execution ? keys.Attempt(Path(execution))
+            : to is { } latest ? keys.AttemptsFrom(job, latest.ToUnixTimeSeconds() + 1) : EtcdHistoryKeys.EndOf(keys.Attempts(job));
+        await foreach (var kv in reader.KeysAsync(start, end, descending: true, cancel)) yield return EtcdHistoryValues.Attempt(kv.Value);
+    }
+
+    private async Task<List<RecordedExecution>> WholeAsync(List<RecordedExecution> found, CancellationToken cancel)
+    {
+        var whole = new List<RecordedExecution>();
+        foreach (var some in found.Chunk(PerTransaction))
+        {
+            var request = new TxnRequest();
+            foreach (var start in some.Select(e => keys.Attempt(Path(e.Id))))
+                request.Success.Add(new RequestOp { RequestRange = new RangeRequest { Key = start, RangeEnd = EtcdHistoryKeys.EndOf(start) } });
+            var answer = await connection.TxnAsync("Read of the history", request, cancel);
+
+            // One that was trimmed meanwhile is not there any more.
+            foreach (var kvs in answer.Responses.Select(r => r.ResponseRange.Kvs).Where(kvs => kvs.Count > 0))
+                whole.Add(EtcdHistoryReader.Group(kvs.Select(kv => EtcdHistoryValues.Attempt(kv.Value) with { Output = "" }))[0]);
+        }
+
+        return whole;
+    }
+
+    private static string Path(ExecutionId id) => EtcdHistoryKeys.Execution(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix);
+}

@@ -1,0 +1,122 @@
+using System.Runtime.CompilerServices;
+using Akka.Persistence.Etcd.Client;
+using Dcron.Actors.History.Packs;
+using Dcron.Core.Nodes;
+using Etcdserverpb;
+using Google.Protobuf;
+using Mvccpb;
+using static Dcron.Storage.Etcd.EtcdExecutionStore;
+
+namespace Dcron.Storage.Etcd;
+
+/// <summary>Packs in etcd. Each has a small head beside its data, by which it is found and measured without being read.</summary>
+/// <param name="maxBytes">The oldest ends have to go when all packs are larger.</param>
+internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdSchema schema, long maxBytes) : IPackStore
+{
+    private const string What = "Write of the history", Reading = "Read of the history";
+    private const int FirstPage = 4;
+    private const int PacksPerTransaction = 60;
+    private const int BytesPerTransaction = 1_000_000;
+
+    /// <summary>As they were measured last, and no more than they may be.</summary>
+    public long Bytes { get; private set; }
+
+    public async Task<long?> HorizonAsync(CancellationToken cancel) => (await ReadHorizonAsync(cancel)).Due;
+
+    public async Task ExtendAsync(long horizon, CancellationToken cancel)
+    {
+        while (await ReadHorizonAsync(cancel) is var (due, revision) && (due is null || due < horizon))
+        {
+            var request = new TxnRequest();
+            request.Unchanged(keys.Horizon, revision);
+            request.Put(keys.Horizon, ByteString.CopyFromUtf8($"{horizon}"));
+            if (due is null) await ExplainedAsync(() => schema.RaiseAsync(StoreFormat.V2, cancel));
+            if ((await ExplainedAsync(() => connection.TxnAsync(What, request, cancel))).Succeeded) return;
+        }
+    }
+
+    public async IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var range = reader.KeysAsync(keys.PackHeadsFrom(shelf, Pack.SliceEnd(through)), keys.PackHeadsFrom(shelf, from - 1), descending: false, cancel);
+        await using var heads = range.GetAsyncEnumerator(cancel);
+        for (var most = shelf == Shelves.Log ? PacksPerTransaction : FirstPage; ; most = Math.Min(4 * most, PacksPerTransaction))
+        {
+            var (page, request) = (new List<Pack>(), new TxnRequest());
+            while (page.Count < most && await ExplainedAsync(() => heads.MoveNextAsync().AsTask()))
+                if (HeadOf(heads.Current).Pack is var head && head.First <= through) page.Add(head);
+            if (page.Count == 0) yield break;
+            foreach (var pack in page) request.Read(new RangeRequest { Key = keys.PackData(pack) });
+            var answer = await ExplainedAsync(() => connection.TxnAsync(Reading, request, cancel));
+
+            // One that is gone meanwhile was folded or trimmed.
+            foreach (var (pack, found) in page.Zip(answer.Responses))
+                if (found.ResponseRange.Kvs is [var kv]) yield return pack with { Data = kv.Value.Memory, Version = kv.ModRevision };
+        }
+    }
+
+    // Each transaction holds only if all old packs that it and the later ones touch are as they were read.
+    public Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel) => ExplainedAsync(async () =>
+    {
+        var untouched = old.ToDictionary(pack => pack.Id);
+        var steps = new Queue<Pack>([.. fresh, .. old.ExceptBy(fresh.Select(p => p.Id), p => p.Id).Select(p => p with { Data = default })]);
+        while (steps.Count > 0)
+        {
+            var request = new TxnRequest();
+            foreach (var pack in untouched.Values) request.Unchanged(keys.PackHead(pack), pack.Version);
+            for (var (count, bytes) = (0, 0); count < PacksPerTransaction && steps.TryPeek(out var pack); count++)
+            {
+                if ((bytes += pack.Data.Length) > BytesPerTransaction && count > 0) break;
+                Add(request, steps.Dequeue());
+                untouched.Remove(pack.Id);
+            }
+
+            if (!(await connection.TxnAsync(What, request, cancel)).Succeeded) return false;
+        }
+
+        return true;
+    });
+
+    public Task<long?> ExcessAsync(CancellationToken cancel) => ExplainedAsync<long?>(async () =>
+    {
+        var sizes = new Dictionary<long, long>();
+        var (start, end) = (keys.PackHeadsFrom(0, Pack.Latest), keys.PackHeadsFrom(Shelves.Log, Pack.Latest));
+        await foreach (var kv in reader.KeysAsync(start, end, descending: false, cancel, EtcdHistoryReader.SmallRows))
+        {
+            var (pack, size) = HeadOf(kv);
+            sizes[pack.Last] = sizes.GetValueOrDefault(pack.Last) + size + (2 * kv.Key.Length);
+        }
+
+        var kept = 0L;
+        Bytes = Math.Min(maxBytes, sizes.Values.Sum());
+        if (sizes.Values.Sum() <= maxBytes) return null;
+
+        // A tenth is left for the last runs of jobs that have none later.
+        foreach (var (due, size) in sizes.OrderByDescending(second => second.Key))
+            if ((kept += size) > maxBytes - (maxBytes / 10)) return due;
+        return null;
+    });
+
+    private void Add(TxnRequest request, Pack pack)
+    {
+        if (pack.Data.IsEmpty)
+        {
+            request.Delete(keys.PackHead(pack));
+            request.Delete(keys.PackData(pack));
+            return;
+        }
+
+        request.Put(keys.PackHead(pack), ByteString.CopyFromUtf8($"{pack.Shelf} {pack.First} {pack.Last} {pack.Id} {pack.Data.Length}"));
+        request.Put(keys.PackData(pack), UnsafeByteOperations.UnsafeWrap(pack.Data));
+    }
+
+    private static (Pack Pack, long Size) HeadOf(KeyValue head)
+    {
+        var numbers = Array.ConvertAll(head.Value.ToStringUtf8().Split(' '), long.Parse);
+        return (new Pack((int)numbers[0], numbers[1], numbers[2], numbers[3], default), numbers[4]);
+    }
+
+    private async Task<(long? Due, long Revision)> ReadHorizonAsync(CancellationToken cancel) =>
+        (await ExplainedAsync(() => connection.RangeAsync(Reading, new RangeRequest { Key = keys.Horizon }, cancel))).Kvs is [var kv]
+            ? (long.Parse(kv.Value.Span), kv.ModRevision)
+            : (null, 0);
+}

@@ -1,0 +1,55 @@
+using System.Globalization;
+using Akka.Persistence.Etcd.Client;
+using Dcron.Core.Nodes;
+using Etcdserverpb;
+using Google.Protobuf;
+
+namespace Dcron.Storage.Etcd;
+
+/// <summary>The schema version of the history in etcd, which stands for the storage format of the whole store.</summary>
+internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys)
+{
+    private const string What = "Start of the history";
+
+    /// <summary>Release 0.1.0 wrote version 2, so the version is one ahead of the format.</summary>
+    public static string VersionOf(StoreFormat format) => ((int)format + 1).ToString(CultureInfo.InvariantCulture);
+
+    /// <returns>Null for a version that this release does not know.</returns>
+    public static StoreFormat? FormatOf(string version) =>
+        Enum.GetValues<StoreFormat>().Cast<StoreFormat?>().FirstOrDefault(format => VersionOf(format!.Value) == version);
+
+    /// <summary>Reads before it creates: an etcd at its quota refuses any transaction that might write, yet its history can be read.</summary>
+    public async Task<string> OpenAsync(CancellationToken cancel)
+    {
+        while (true)
+        {
+            if ((await ReadAsync(cancel)).Version is { } found) return found;
+            await TryWriteAsync(StoreFormat.V1, revision: 0, cancel);
+        }
+    }
+
+    public async Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) => AtLeast((await ReadAsync(cancel)).Version);
+
+    public async Task<bool> RaiseAsync(StoreFormat format, CancellationToken cancel)
+    {
+        while (await ReadAsync(cancel) is var (version, revision) && AtLeast(version) < format)
+            if (await TryWriteAsync(format, revision, cancel)) return true;
+        return false;
+    }
+
+    // An unknown version is that of a newer release, and must not be overwritten.
+    private static StoreFormat AtLeast(string? version) => version is null ? StoreFormat.V1 : FormatOf(version) ?? StoreFormat.V3;
+
+    private async Task<(string? Version, long Revision)> ReadAsync(CancellationToken cancel) =>
+        (await connection.RangeAsync(What, new RangeRequest { Key = keys.Version }, cancel)).Kvs is [var kv]
+            ? (kv.Value.ToStringUtf8(), kv.ModRevision)
+            : (null, 0);
+
+    private async Task<bool> TryWriteAsync(StoreFormat format, long revision, CancellationToken cancel)
+    {
+        var request = new TxnRequest();
+        request.Unchanged(keys.Version, revision);
+        request.Put(keys.Version, ByteString.CopyFromUtf8(VersionOf(format)));
+        return (await connection.TxnAsync("Write of the store's version", request, cancel)).Succeeded;
+    }
+}

@@ -1,0 +1,11 @@
+namespace Dcron.Storage.EtcdMembers;
+
+/// <summary>The settings of the etcd that the nodes run.</summary>
+public static class ManagedEtcdKeys
+{
+    public const string Section = "dcron.store.etcd";
+    public const string RunKey = $"{Section}.run";
+    public const string ProgramKey = $"{Section}.program";
+    public const string ClientPortKey = $"{Section}.client-port";
+    public const string PeerPortKey = $"{Section}.peer-port";
+}

@@ -1,0 +1,90 @@
+using System.Net;
+using System.Net.Security;
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Storage.EtcdMembers;
+
+/// <summary>
+/// The store's authority, which is not the cluster's: etcd lets in whoever has a certificate of it, and executors must not. Each scheduler node has
+/// the key and signs for itself, so it needs nobody to come back, however long it was off.
+/// </summary>
+public static class StoreCertificates
+{
+    private const int AuthorityYears = 50;
+    private const string ServerUse = "1.3.6.1.5.5.7.3.1", ClientUse = "1.3.6.1.5.5.7.3.2";
+
+    private static readonly TimeSpan Lifetime = TimeSpan.FromDays(90);
+    private static readonly TimeSpan RenewAhead = TimeSpan.FromDays(30);
+
+    /// <returns>Certificate and key, PEM.</returns>
+    public static string NewAuthority(DateTimeOffset now)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var request = new CertificateRequest($"CN=Dcron store {RandomNumberGenerator.GetHexString(16)}", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(X509BasicConstraintsExtension.CreateForCertificateAuthority(0));
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.KeyCertSign, critical: true));
+        request.CertificateExtensions.Add(new X509SubjectKeyIdentifierExtension(request.PublicKey, critical: false));
+        using var authority = request.CreateSelfSigned(now.AddDays(-1), now.AddYears(AuthorityYears));
+        return Pem(authority, key);
+    }
+
+    /// <summary>Renews the certificate where it is missing, ends soon, or is of another address or authority. etcd reads it at each handshake.</summary>
+    /// <returns>The name of the authority, which etcd reads at its start only.</returns>
+    public static string Renew(StoreFolder folder, string host, DateTimeOffset now)
+    {
+        using var authority = TryRead(folder.Authority) ?? throw new StartException(
+            NodeExitCode.Store,
+            $"{folder.Authority} holds no certificate with its key. Copy it from another scheduler node, or see 'dcrond store new-authority'.");
+        using var present = TryRead(folder.Certificate);
+        var serves = present?.Issuer == authority.Subject && present.NotAfter.ToUniversalTime() - RenewAhead > now.UtcDateTime && present.MatchesHostname(host);
+        if (serves && File.Exists(folder.Trusted)) return authority.Subject;
+
+        StoreFolder.Write(folder.Trusted, authority.ExportCertificatePem() + "\n");
+        StoreFolder.Write(folder.Certificate, Issue(authority, host, now));
+        return authority.Subject;
+    }
+
+    public static SslClientAuthenticationOptions OfClient(StoreFolder folder)
+    {
+        var policy = new X509ChainPolicy { TrustMode = X509ChainTrustMode.CustomRootTrust, RevocationMode = X509RevocationMode.NoCheck };
+        policy.DisableCertificateDownloads = true;
+        policy.CustomTrustStore.ImportFromPemFile(folder.Trusted);
+        return new SslClientAuthenticationOptions { CertificateChainPolicy = policy, LocalCertificateSelectionCallback = (_, _, _, _, _) => Own(folder) };
+    }
+
+    private static X509Certificate2 Own(StoreFolder folder) => folder.ClientCertificate.Get(folder.Certificate);
+
+    private static string Issue(X509Certificate2 authority, string host, DateTimeOffset now)
+    {
+        using var key = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+        var names = new SubjectAlternativeNameBuilder();
+        if (IPAddress.TryParse(host, out var address)) names.AddIpAddress(address);
+        else names.AddDnsName(host);
+        var request = new CertificateRequest("CN=Dcron store member", key, HashAlgorithmName.SHA256);
+        request.CertificateExtensions.Add(names.Build());
+        request.CertificateExtensions.Add(new X509KeyUsageExtension(X509KeyUsageFlags.DigitalSignature, critical: true));
+        request.CertificateExtensions.Add(new X509EnhancedKeyUsageExtension([new Oid(ServerUse), new Oid(ClientUse)], critical: false));
+
+        // From the authority's beginning on: what was signed while this clock was ahead is good for the others all the same.
+        var (from, last) = (new DateTimeOffset(authority.NotBefore), new DateTimeOffset(authority.NotAfter));
+        var until = new DateTimeOffset(Math.Clamp((now + Lifetime).UtcTicks, (from + Lifetime).UtcTicks, last.UtcTicks), TimeSpan.Zero);
+        using var certificate = request.Create(authority, from, until, RandomNumberGenerator.GetBytes(16));
+        return Pem(certificate, key);
+    }
+
+    private static X509Certificate2? TryRead(string file)
+    {
+        try
+        {
+            return X509Certificate2.CreateFromPemFile(file);
+        }
+        catch (Exception e) when (e is CryptographicException or ArgumentException or FileNotFoundException)
+        {
+            return null;
+        }
+    }
+
+    private static string Pem(X509Certificate2 certificate, ECDsa key) => $"{certificate.ExportCertificatePem()}\n{key.ExportPkcs8PrivateKeyPem()}\n";
+}

@@ -1,0 +1,38 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Dcron.Actors.History.Packs;
+using Dcron.Actors.Upgrades;
+using Dcron.Storage.Etcd;
+using Dcron.Storage.Options;
+using Dcron.Storage.Sql;
+
+namespace Dcron.Storage.Factories;
+
+/// <summary>Opens the history where the configuration says.</summary>
+public static class HistoryStore
+{
+    public static PackedHistory Of(StorageOptions config) => new(RowsOf(config), TimeProvider.System);
+
+    /// <summary>The history of a scheduler node, whose version stands for the format of the whole store.</summary>
+    public static IServiceCollection AddHistoryStore(this IServiceCollection services, StorageOptions config)
+    {
+        if (!config.IsScheduler) return services;
+        var history = Of(config);
+        return services.AddSingleton(history).AddSingleton(s => new FormatGate(
+            history.Rows,
+            () => RolesIn(Cluster.Get(s.GetRequiredService<ActorSystem>())),
+            s.GetRequiredService<ILogger<FormatGate>>(),
+            TimeProvider.System));
+    }
+
+    // A node that has left forgets the others one by one, which is not their consent.
+    private static IEnumerable<IReadOnlySet<string>> RolesIn(Cluster cluster) =>
+        cluster.SelfMember.Status == MemberStatus.Up ? cluster.State.Members.Select(member => member.Roles) : [];
+
+    private static IRowStore RowsOf(StorageOptions config) => config.History switch
+    {
+        null => new EtcdExecutionStore(config.Etcd!.Settings, config.Etcd.HistoryMaxBytes, TimeProvider.System),
+        { IsSqlite: true } => SqlExecutionStore.OnSqlite(config.DataDir),
+        { } sql => SqlExecutionStore.OnPostgreSql(sql.ConnectionString),
+    };
+}

@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using Dcron.Core.Membership;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Storage.Formats;
+
+/// <summary>A <see cref="MemberList"/> as etcd and PostgreSQL keep it: JSON, to which members are only ever added.</summary>
+internal sealed record StoredList(string Cluster, string Name, long Number, IReadOnlyList<StoredNode> Members, IReadOnlyList<StoredChange> Changes)
+{
+    private static readonly JsonSerializerOptions Json = new(JsonSerializerDefaults.Web) { DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault };
+
+    public static string Write(MemberList list) => JsonSerializer.Serialize(
+        new StoredList(list.Cluster, list.Name, list.Number, [.. list.Members.Select(StoredNode.Of)], [.. list.Changes.Select(StoredChange.Of)]), Json);
+
+    public static MemberList Read(string text)
+    {
+        var stored = JsonSerializer.Deserialize<StoredList>(text, Json) ?? throw new JsonException("The list of scheduler nodes is null.");
+        return new MemberList(stored.Cluster, stored.Name, stored.Number, StoredNode.Read(stored.Members), [.. stored.Changes.Select(c => c.Read())]);
+    }
+
+    public static string WriteBeat(ListBeat beat) => JsonSerializer.Serialize(new StoredBeat(StoredNode.Of(beat.Node), beat.Count, beat.Belongs), Json);
+
+    public static ListBeat ReadBeat(string text)
+    {
+        var stored = JsonSerializer.Deserialize<StoredBeat>(text, Json) ?? throw new JsonException("A sign of life of a scheduler node is null.");
+        return new ListBeat(stored.Node.Read(), stored.Count, stored.Belongs);
+    }
+}
+
+/// <param name="Process">Tells one process of the node from the next.</param>
+internal sealed record StoredNode(long Process, string Name, string Address)
+{
+    public static StoredNode Of(ListedNode node) => new(node.Process.Value, node.Name, node.Address);
+
+    public static ImmutableArray<ListedNode> Read(IEnumerable<StoredNode>? nodes) => [.. (nodes ?? []).Select(n => n.Read())];
+
+    public ListedNode Read() => new(new Incarnation(Process), Name, Address);
+}
+
+internal sealed record StoredChange(string Id, int Kind, string By, string? Why, DateTimeOffset At, IReadOnlyList<StoredNode>? Nodes, long Number, bool Free)
+{
+    public static StoredChange Of(ListChange change) =>
+        new(change.Id, (int)change.Kind, change.By, change.Why, change.At, [.. change.Nodes.Select(StoredNode.Of)], change.Number, change.Free);
+
+    public ListChange Read() => new(Id, (ListChangeKind)Kind, By, Why ?? "", At, StoredNode.Read(Nodes)) { Number = Number, Free = Free };
+}
+
+internal sealed record StoredBeat(StoredNode Node, long Count, bool Belongs);

@@ -1,0 +1,26 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Dcron.Core.Executions;
+
+namespace Dcron.Storage.Formats;
+
+/// <summary>What a run by hand was asked for with, as the history keeps it: JSON, to which members are only ever added.</summary>
+internal sealed record StoredRequest(bool Forced, IReadOnlyDictionary<string, string>? Environment, IReadOnlyList<string>? Arguments, string? By = null, string? InPlaceOf = null)
+{
+    public static string Write(RunRequest request) =>
+        JsonSerializer.Serialize(new StoredRequest(request.Forced, request.Overrides.Environment, request.Overrides.Arguments, request.By, request.InPlaceOf));
+
+    /// <summary>The same without what was given for the run, and a word of that.</summary>
+    public static string Shorten(string text)
+    {
+        var request = Read(text);
+        return Write(request with { Overrides = RunOverrides.None with { Arguments = ["(too long to be kept here)"] } });
+    }
+
+    public static RunRequest Read(string text)
+    {
+        var stored = JsonSerializer.Deserialize<StoredRequest>(text) ?? throw new JsonException("The request of a run in the history is null.");
+        var environment = (stored.Environment ?? ImmutableSortedDictionary<string, string>.Empty).ToImmutableSortedDictionary(StringComparer.Ordinal);
+        return new RunRequest(stored.Forced, new RunOverrides(environment, [.. stored.Arguments ?? []])) { By = stored.By ?? "", InPlaceOf = stored.InPlaceOf };
+    }
+}

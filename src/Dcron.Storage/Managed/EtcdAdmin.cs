@@ -1,0 +1,142 @@
+using System.Collections.Concurrent;
+using System.Security.Authentication;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Options;
+using Etcdserverpb;
+using Google.Protobuf;
+using Grpc.Core;
+using Grpc.Net.Client;
+
+namespace Dcron.Storage.Managed;
+
+/// <summary>Asks etcd about its members and changes them. Nothing is repeated here: whoever is refused looks again first.</summary>
+/// <param name="timeout">Of each request, including the TLS handshake; null: that of a running node, which asks again every second.</param>
+public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = null) : IDisposable
+{
+    /// <summary>A command asks only once, from a process that has just started, and its verdict may lead to a recovery.</summary>
+    public static readonly TimeSpan CommandTimeout = TimeSpan.FromSeconds(10);
+
+    // Which node stands behind a peer address, as "name key". Beside the key prefix, which holds what the cluster has stored and no more.
+    private const string Notes = "dcron-store/nodes/", EndOfNotes = "dcron-store/nodes0";
+
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Reconnect = TimeSpan.FromMilliseconds(200);
+
+    private readonly ConcurrentDictionary<string, GrpcChannel> channels = new();
+
+    // The voter that answered the last look.
+    private string serving = settings.ClientUrl;
+
+    /// <summary>Why the last look did not believe a member; null: it had no such trouble.</summary>
+    public string? Distrust { get; private set; }
+
+    private Cluster.ClusterClient Cluster => new(To(serving));
+
+    /// <summary>The members by name; null: no majority of them answers.</summary>
+    public async Task<IReadOnlyList<StoreMember>?> LookAsync(CancellationToken cancel)
+    {
+        Distrust = null;
+        foreach (var url in settings.Known.Last.Voters.Prepend(serving).Append(settings.ClientUrl).Distinct())
+        {
+            try
+            {
+                // A member tells its list also when it is behind, but a read only when it is not. The notes that count are no older than the list:
+                // else a new member might be taken for the revoked one that had its address.
+                await ReadNotesAsync(url, cancel);
+                serving = url;
+                var listed = await Cluster.MemberListAsync(new MemberListRequest(), Soon(cancel));
+                var notes = await ReadNotesAsync(url, cancel);
+                var members = await Task.WhenAll(listed.Members.Select(m => AskAsync(m, notes.GetValueOrDefault(m.PeerURLs[0]), cancel)));
+                return [.. members.OrderBy(m => m.Name, StringComparer.Ordinal)];
+            }
+            catch (RpcException e)
+            {
+                cancel.ThrowIfCancellationRequested();
+                if (e.GetBaseException() is AuthenticationException)
+                    Distrust = $"The certificate of {url} is refused: see that it has the same store/authority.pem as this node, and the same time.";
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>Null: it does not answer.</summary>
+    public async Task<StatusResponse?> StatusAsync(string url, CancellationToken cancel)
+    {
+        try
+        {
+            return await MaintenanceOf(url).StatusAsync(new StatusRequest(), Soon(cancel));
+        }
+        catch (RpcException)
+        {
+            cancel.ThrowIfCancellationRequested();
+            return null;
+        }
+    }
+
+    public Maintenance.MaintenanceClient MaintenanceOf(string url) => new(To(url));
+
+    public async Task NoteSelfAsync(string name, string key, CancellationToken cancel) =>
+        await new KV.KVClient(To(serving)).PutAsync(new PutRequest { Key = Bytes(Notes + settings.PeerUrl), Value = Bytes($"{name} {key}") }, Soon(cancel));
+
+    public async Task AddSelfAsync(CancellationToken cancel) =>
+        await Cluster.MemberAddAsync(new MemberAddRequest { PeerURLs = { settings.PeerUrl }, IsLearner = true }, Soon(cancel));
+
+    public async Task MoveHereAsync(StoreMember member, CancellationToken cancel) =>
+        await Cluster.MemberUpdateAsync(new MemberUpdateRequest { ID = member.Id, PeerURLs = { settings.PeerUrl } }, Soon(cancel));
+
+    public async Task PromoteAsync(StoreMember member, CancellationToken cancel) =>
+        await Cluster.MemberPromoteAsync(new MemberPromoteRequest { ID = member.Id }, Soon(cancel));
+
+    public async Task RemoveAsync(StoreMember member, CancellationToken cancel) =>
+        await Cluster.MemberRemoveAsync(new MemberRemoveRequest { ID = member.Id }, Soon(cancel));
+
+    public void Dispose()
+    {
+        foreach (var channel in channels.Values) channel.Dispose();
+    }
+
+    // gRPC holds a deadline against the machine's clock.
+    public static CallOptions Within(TimeSpan time, CancellationToken cancel) =>
+        new(deadline: (TimeProvider.System.GetUtcNow() + time).UtcDateTime, cancellationToken: cancel);
+
+    private CallOptions Soon(CancellationToken cancel) => Within(timeout ?? DefaultTimeout, cancel);
+
+    private static ByteString Bytes(string text) => ByteString.CopyFromUtf8(text);
+
+    private async Task<Dictionary<string, string[]>> ReadNotesAsync(string url, CancellationToken cancel)
+    {
+        var read = await new KV.KVClient(To(url)).RangeAsync(new RangeRequest { Key = Bytes(Notes), RangeEnd = Bytes(EndOfNotes) }, Soon(cancel));
+        return read.Kvs.ToDictionary(n => n.Key.ToStringUtf8()[Notes.Length..], n => n.Value.ToStringUtf8().Split(' ', 2));
+    }
+
+    private async Task<StoreMember> AskAsync(Member member, string[]? note, CancellationToken cancel)
+    {
+        var url = member.ClientURLs.FirstOrDefault();
+        var status = url is null ? null : await StatusAsync(url, cancel);
+        var name = member.Name.Length > 0 ? member.Name : note?[0] ?? $"{member.ID:x}";
+        return new StoreMember(member.ID, name, member.PeerURLs[0], url, !member.IsLearner)
+        {
+            Answers = status is { Leader: not 0 } && status.Header.MemberId == member.ID,
+            Version = status is null ? null : EtcdProgram.VersionOf(status.Version),
+            Key = note is [var noted, var key] && noted == name ? key : "",
+        };
+    }
+
+    private GrpcChannel To(string url) => channels.GetOrAdd(url, Open);
+
+    private GrpcChannel Open(string url) => GrpcChannel.ForAddress(url, new GrpcChannelOptions
+    {
+        HttpHandler = new SocketsHttpHandler
+        {
+            SslOptions = StoreCertificates.OfClient(settings.Folder),
+            ConnectTimeout = timeout ?? DefaultTimeout,
+            // A connection to a machine that lost its power stays open, and would be asked in vain long after that is back.
+            PooledConnectionLifetime = TimeSpan.FromSeconds(30),
+            UseProxy = false,
+        },
+        DisposeHttpClient = true,
+        InitialReconnectBackoff = Reconnect,
+        MaxReconnectBackoff = Reconnect * 5,
+    });
+}

@@ -1,0 +1,102 @@
+using System.Security.Cryptography;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Options;
+using Etcdserverpb;
+using Grpc.Core;
+using ILogger = Serilog.ILogger;
+
+namespace Dcron.Storage.Managed;
+
+/// <summary>What an operator of etcd does from time to time: a snapshot a day, giving back free pages, an eye on the disk.</summary>
+public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, EtcdAdmin admin, ILogger log)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(10);
+
+    /// <summary>Oldest first.</summary>
+    public static string[] SnapshotsIn(StoreFolder folder) =>
+        Directory.Exists(folder.Snapshots) ? [.. Directory.GetFiles(folder.Snapshots, "????-??-??.db").Order(StringComparer.Ordinal)] : [];
+
+    /// <summary>A member serves nobody while it defragments, so each has its own ten minutes. A lock could not be written where it is needed most.</summary>
+    public static bool IsTurnOf(int member, int members, DateTimeOffset now)
+    {
+        var minute = now.ToUnixTimeSeconds() / 60;
+        return members == 1 || (minute / 10 % members == member && minute % 10 < 5);
+    }
+
+    /// <summary>Null: there is room.</summary>
+    public string? DiskTrouble()
+    {
+        var disk = new DriveInfo(settings.Folder.Root);
+        return disk.AvailableFreeSpace < Math.Min(disk.TotalSize / 10, 2 * quota)
+            ? $"The disk of {settings.Folder.Root} is more than 90 % full, and etcd ends when it is full: make room."
+            : null;
+    }
+
+    /// <summary>Takes today's, unless it is there. A learner gives none, so its node asks a voter.</summary>
+    public async Task SnapshotAsync(IReadOnlyList<StoreMember> members, DateTimeOffset now, CancellationToken cancel)
+    {
+        var file = Path.Combine(settings.Folder.Snapshots, $"{now.UtcDateTime:yyyy-MM-dd}.db");
+        var giver = members.Where(m => m is { Votes: true, Answers: true }).MaxBy(m => m.ClientUrl == settings.ClientUrl);
+        if (settings.Snapshots == 0 || giver is null || File.Exists(file)) return;
+
+        StoreFolder.Create(settings.Folder.Snapshots);
+        var size = (await admin.StatusAsync(giver.ClientUrl!, cancel))?.DbSize;
+        if (new DriveInfo(settings.Folder.Snapshots).AvailableFreeSpace < 2 * size) throw new IOException("a snapshot would leave etcd too little of the disk");
+        var part = Path.Combine(settings.Folder.Snapshots, "part");
+        try
+        {
+            await FetchAsync(giver.ClientUrl!, part, cancel);
+            File.Move(part, file);
+        }
+        finally
+        {
+            File.Delete(part);
+        }
+
+        foreach (var old in SnapshotsIn(settings.Folder).Where(f => f != file).SkipLast(settings.Snapshots - 1)) File.Delete(old);
+        log.Information("A snapshot of the store is in {File:l}", file);
+    }
+
+    /// <summary>etcd holds its quota against the size of its file, which never shrinks by itself; and its alarm stays until somebody ends it.</summary>
+    public async Task DefragmentAsync(IReadOnlyList<StoreMember> members, DateTimeOffset now, CancellationToken cancel)
+    {
+        var voters = members.Where(m => m.Votes).ToList();
+        var place = voters.FindIndex(m => m.ClientUrl == settings.ClientUrl);
+        if (place < 0 || await admin.StatusAsync(settings.ClientUrl, cancel) is not { } status) return;
+
+        var (own, options) = (admin.MaintenanceOf(settings.ClientUrl), EtcdAdmin.Within(Patience, cancel));
+        var alarmed = status.Errors.Any(e => e.Contains("NOSPACE", StringComparison.Ordinal));
+        var size = status.DbSize;
+        var isDue = status.DbSizeInUse < size / 2 && voters.TrueForAll(m => m.Answers) && IsTurnOf(place, voters.Count, now);
+        // Without writes etcd does not count anew what is in use.
+        if (size > quota / 2 && (alarmed || isDue))
+        {
+            await own.DefragmentAsync(new DefragmentRequest(), options);
+            size = (await own.StatusAsync(new StatusRequest(), options)).DbSize;
+            log.Information("The store's file is defragmented: {Free} MiB of it were free", (status.DbSize - size) >> 20);
+        }
+
+        if (!alarmed || size > quota * 0.8) return;
+        // Also those of others, who may be gone. Who is still full raises it again.
+        foreach (var alarm in (await own.AlarmAsync(new AlarmRequest(), options)).Alarms.Where(a => a.Alarm == AlarmType.Nospace))
+            await own.AlarmAsync(
+                new AlarmRequest { Action = AlarmRequest.Types.AlarmAction.Deactivate, MemberID = alarm.MemberID, Alarm = alarm.Alarm }, options);
+    }
+
+    // The last message is the hash of all before it.
+    private async Task FetchAsync(string url, string path, CancellationToken cancel)
+    {
+        await using var file = StoreFolder.CreateFile(path);
+        using var hash = IncrementalHash.CreateHash(HashAlgorithmName.SHA256);
+        using var call = admin.MaintenanceOf(url).Snapshot(new SnapshotRequest(), EtcdAdmin.Within(Patience, cancel));
+        var last = ReadOnlyMemory<byte>.Empty;
+        await foreach (var part in call.ResponseStream.ReadAllAsync(cancel))
+        {
+            hash.AppendData(last.Span);
+            await file.WriteAsync(last = part.Blob.Memory, cancel);
+        }
+
+        if (!last.Span.SequenceEqual(hash.GetCurrentHash())) throw new IOException($"the snapshot of {url} does not fit its hash");
+        file.Flush(flushToDisk: true);
+    }
+}

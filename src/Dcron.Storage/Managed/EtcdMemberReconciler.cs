@@ -1,0 +1,94 @@
+using Dcron.Core.Trust;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Options;
+using Grpc.Core;
+using ILogger = Serilog.ILogger;
+
+namespace Dcron.Storage.Managed;
+
+/// <summary>What the store has to know of the cluster's certificates.</summary>
+/// <param name="OwnKey">The fingerprint by which this node would be revoked; empty: it has none.</param>
+public sealed record Revocations(Func<string> OwnKey, Func<string, bool> IsRevoked)
+{
+    public static Revocations Of(StorageOptions config) => config.Trust is { } trust
+        ? new(() => NodeKeys.Of(trust.Certificate), key => trust.Present.Cluster.WithKey(key)?.RevokedAt is not null)
+        : new(() => "", _ => false);
+
+    /// <summary>Why the store cannot do without a node now; null: it can, or the asked node runs no member and cannot tell.</summary>
+    public static async Task<string?> ObjectionAsync(StorageOptions asked, string name, CancellationToken cancel)
+    {
+        if (asked.Etcd?.Managed is not { } settings) return null;
+        using var admin = new EtcdAdmin(settings);
+        return await admin.LookAsync(cancel) is { } members
+            ? MemberRules.AgainstRevoking(members, name)
+            : StoreReport.WithoutMajority(settings.Known.Last).Text;
+    }
+}
+
+/// <summary>
+/// Looks at the members and takes the step that <see cref="MemberRules"/> asks for. Every scheduler node does, and keeps nothing between two looks:
+/// so whatever is cut short by a crash is finished by the next look of any of them.
+/// </summary>
+internal sealed class EtcdMemberReconciler(string name, ManagedEtcdSettings settings, EtcdAdmin admin, Revocations revocations, ILogger log)
+{
+    /// <summary>This node has asked to remove its own learner. Its data is obsolete once the member list no longer has it.</summary>
+    public bool IsRelocating { get; set; }
+
+    public bool IsRevoked => revocations.OwnKey() is { Length: > 0 } key && revocations.IsRevoked(key);
+
+    /// <summary>Null: no majority answers.</summary>
+    public async Task<IReadOnlyList<StoreMember>?> LookAsync(CancellationToken cancel)
+    {
+        if (await admin.LookAsync(cancel) is not { } members) return null;
+        string[] voters = [.. members.Where(m => m.Votes).Select(m => m.ClientUrl).OfType<string>()];
+        settings.Known.Keep(new Remembered(voters, members.Count, members.Min(m => m.Version)) { Votes = Own(members)?.Votes ?? settings.Known.Last.Votes });
+        return [.. members.Select(m => m with { IsRevoked = m.Key.Length > 0 && revocations.IsRevoked(m.Key) })];
+    }
+
+    /// <param name="enters">This node has no data of etcd.</param>
+    /// <returns>The step that was taken, or why it was not; null: there is nothing to do.</returns>
+    public async Task<MemberStep?> StepAsync(IReadOnlyList<StoreMember> members, bool enters, CancellationToken cancel)
+    {
+        var (key, belongs) = (revocations.OwnKey(), !IsRevoked);
+        var relocation = belongs && settings.Folder.HasData ? MemberRules.Relocate(members, name, settings.PeerUrl) : null;
+        IsRelocating |= relocation is not null;
+        var step = relocation ?? MemberRules.Tend(members) ?? (enters && belongs ? MemberRules.Enter(members, name, settings.PeerUrl) : null);
+        try
+        {
+            if (belongs && Own(members) is { Answers: true } own) await KeepOwnAsync(own, key, cancel);
+            await TakeAsync(step, key, cancel);
+            return step;
+        }
+        catch (RpcException e) when (!cancel.IsCancellationRequested)
+        {
+            return new MemberStep.Wait($"etcd says '{e.Status.Detail}'. It is asked again");
+        }
+    }
+
+    public StoreMember? Own(IReadOnlyList<StoreMember> members) => members.FirstOrDefault(m => m.Name == name && m.ClientUrl == settings.ClientUrl);
+
+    private async Task KeepOwnAsync(StoreMember own, string key, CancellationToken cancel)
+    {
+        var moved = own.Votes && own.PeerUrl != settings.PeerUrl;
+        if (moved || own.Key != key) await admin.NoteSelfAsync(name, key, cancel);
+        if (moved) await admin.MoveHereAsync(own, cancel);
+    }
+
+    private async Task TakeAsync(MemberStep? step, string key, CancellationToken cancel)
+    {
+        switch (step)
+        {
+            case MemberStep.AddSelf:
+                await admin.NoteSelfAsync(name, key, cancel);
+                await admin.AddSelfAsync(cancel);
+                break;
+            case MemberStep.Promote(var learner):
+                await admin.PromoteAsync(learner, cancel);
+                break;
+            case MemberStep.Remove(var member, var why):
+                await admin.RemoveAsync(member, cancel);
+                log.Information("The member {Member:l} at {Peer:l} is removed from the store: {Why:l}", member.Name, member.PeerUrl, why);
+                break;
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using System.ComponentModel;
+using System.Diagnostics;
+using System.Text.RegularExpressions;
+using Dcron.Core.Primitives;
+using Dcron.Storage.EtcdMembers;
+
+namespace Dcron.Storage.Managed;
+
+/// <summary>The etcd that is installed on this machine.</summary>
+public sealed partial record EtcdProgram(string File, Version Version)
+{
+    private const string Install = "Install it (Debian, Ubuntu: 'apt install etcd-server etcd-client && systemctl disable --now etcd'; Fedora: "
+        + $"'dnf install etcd'; macOS: 'brew install etcd'; else https://etcd.io), or name the program in {ManagedEtcdKeys.ProgramKey}.";
+
+    // The first that knows learners.
+    private static readonly Version Oldest = new(3, 4);
+
+    // Earlier releases of 3.5 can keep removed members in their database, which come back under 3.6.
+    private static readonly Version SafeBefore36 = new(3, 5, 26);
+
+    /// <exception cref="StartException">There is none that will do.</exception>
+    public static async Task<EtcdProgram> FindAsync(string name)
+    {
+        var file = Locate(name) ?? throw Unfit($"This node keeps its store in etcd, but the program '{name}' is not found. {Install}");
+        var (_, said) = await RunAsync(file, ["--version"]);
+        if (VersionLine().Match(said) is not { Success: true } line) throw Unfit($"{file} --version does not answer as etcd does, but '{said}'. {Install}");
+        var version = Version.Parse(line.Groups["version"].Value);
+        return version >= Oldest
+            ? new EtcdProgram(file, version)
+            : throw Unfit($"{file} is etcd {version.ToString(2)}; Dcron needs {Oldest} or later. {Install}");
+    }
+
+    /// <summary>The version that a member reports, without a pre-release suffix.</summary>
+    public static Version? VersionOf(string text) => Version.TryParse(text.Split('-', '+')[0], out var version) ? version : null;
+
+    /// <summary>Without what the environment says to some other etcd, to systemd, or about the way out: members are neighbours.</summary>
+    public static ProcessStartInfo Call(string file, IEnumerable<string> arguments)
+    {
+        var call = new ProcessStartInfo(file, arguments) { UseShellExecute = false };
+        foreach (var name in call.Environment.Keys.Where(n => n != "ETCD_UNSUPPORTED_ARCH" && NotForEtcd().IsMatch(n)).ToList()) call.Environment.Remove(name);
+        return call;
+    }
+
+    /// <param name="store">Of the store that this one is to join; null: not known.</param>
+    /// <exception cref="StartException">The two do not work together.</exception>
+    public void CheckFits(Version? store)
+    {
+        if (store is null || (Version.Major == store.Major && Version.Minor - store.Minor is 0 or 1)) return;
+        throw Unfit($"{File} is etcd {Version.ToString(2)}, but the cluster's store runs etcd {store.ToString(2)}: "
+            + $"a new member needs that or the release after it. Install it from https://etcd.io, and name it in {ManagedEtcdKeys.ProgramKey}.");
+    }
+
+    /// <param name="oldest">The oldest etcd among the members; null: not known.</param>
+    /// <returns>Null: this program is a safe upgrade from it.</returns>
+    public string? UpgradeWarning(Version? oldest) => Version >= new Version(3, 6) && oldest is { Major: 3, Minor: 5 } && oldest < SafeBefore36
+        ? $"{File} is etcd {Version}, but a member was last seen with etcd {oldest}. Upgrade every member to {SafeBefore36} or a later 3.5 release "
+            + "before 3.6, or removed members can reappear and break the quorum."
+        : null;
+
+    /// <summary>Makes the data folder of a new store from a snapshot, by the tool that comes with etcd.</summary>
+    /// <exception cref="StartException">There is no such tool, or it refuses the file.</exception>
+    public async Task RestoreAsync(string snapshot, IEnumerable<string> arguments)
+    {
+        // From 3.6 on only the first can.
+        string[] names = ["etcdutl", "etcdctl"];
+        var tool = names.Select(n => Path.Combine(Path.GetDirectoryName(File)!, n)).Concat(names).Select(Locate).FirstOrDefault(f => f is not null)
+            ?? throw Unfit("This needs etcdutl or etcdctl, and neither is found. They come with etcd (Debian, Ubuntu: 'apt install etcd-client').");
+        var (succeeded, said) = await RunAsync(tool, ["snapshot", "restore", snapshot, .. arguments]);
+        if (!succeeded) throw new StartException(NodeExitCode.Store, $"{tool} cannot restore {snapshot}: {said.Split('\n')[^1]}. Try another snapshot.");
+    }
+
+    private static string? Locate(string name)
+    {
+        var file = OperatingSystem.IsWindows() && !Path.HasExtension(name) ? name + ".exe" : name;
+        var folders = Path.GetFileName(name) != name
+            ? ["."]
+            : (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
+        return folders.Select(folder => Path.GetFullPath(Path.Combine(folder, file))).FirstOrDefault(System.IO.File.Exists);
+    }
+
+    private static async Task<(bool Succeeded, string Said)> RunAsync(string file, string[] arguments)
+    {
+        var call = Call(file, arguments);
+        call.RedirectStandardInput = call.RedirectStandardOutput = call.RedirectStandardError = true;
+        try
+        {
+            using var process = Process.Start(call)!;
+            process.StandardInput.Close();
+            var said = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
+            await process.WaitForExitAsync();
+            return (process.ExitCode == 0, string.Concat(said).Trim());
+        }
+        catch (Win32Exception e)
+        {
+            throw Unfit($"{file} cannot be run: {new Win32Exception(e.NativeErrorCode).Message}. {Install}");
+        }
+    }
+
+    private static StartException Unfit(string message) => new(NodeExitCode.Configuration, message);
+
+    [GeneratedRegex(@"etcd Version: (?<version>\d{1,4}\.\d{1,4}(?:\.\d{1,4})?)", RegexOptions.NonBacktracking)]
+    private static partial Regex VersionLine();
+
+    [GeneratedRegex("^ETCD|^DCRON_|^NOTIFY_SOCKET$|_PROXY$", RegexOptions.NonBacktracking | RegexOptions.IgnoreCase)]
+    private static partial Regex NotForEtcd();
+}

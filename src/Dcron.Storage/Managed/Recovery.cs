@@ -1,0 +1,193 @@
+using System.Net.Sockets;
+using Dcron.Core.Primitives;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Options;
+using Grpc.Core;
+
+namespace Dcron.Storage.Managed;
+
+/// <summary>Makes a stopped node the only member of its store, where the majority is gone for good. It works on a copy, and keeps what was there.</summary>
+public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvider clock)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan ConnectWithin = TimeSpan.FromSeconds(10);
+
+    private readonly ManagedEtcdSettings settings = ManagedEtcdSettings.Of(config);
+
+    public RestoreOptions Options { get; init; } = new();
+
+    private StoreFolder Folder => settings.Folder;
+
+    private string Work => Folder.Data + ".new";
+
+    /// <param name="snapshot">Null: from the member's own data.</param>
+    /// <param name="agrees">Asked before anything is changed.</param>
+    /// <exception cref="StartException">Nothing is changed; the message says why.</exception>
+    public async Task RunAsync(string? snapshot, Func<string, bool> agrees, CancellationToken cancel)
+    {
+        if (snapshot is not null && !File.Exists(snapshot)) throw Missing(snapshot);
+        if (snapshot is not null) CreateMissingFiles();
+        using var held = Folder.Lock();
+        var program = await EtcdProgram.FindAsync(settings.Program);
+        var process = new EtcdProcess(config, program, StoreCertificates.Renew(Folder, settings.Host, clock.GetUtcNow()));
+        var source = snapshot ?? Folder.Database;
+        if (!File.Exists(source)) throw Missing(source);
+        await RefuseIfItServesAsync(cancel);
+        var question = $"""
+            {config.Name} becomes the only member of the store, with {snapshot ?? "the data that it had when it last heard the others"}.
+            What was stored later is lost, and tokens that were revoked since work again.
+            {Options.Description}
+            All other scheduler nodes must be stopped or gone. If they are only cut off from here, every job will run twice.
+            """;
+        if (!agrees(question)) throw new StartException(NodeExitCode.Usage, "Nothing is changed. To go on answer 'yes', or add --yes.");
+
+        await EtcdProcess.StopLeftAsync(Folder);
+        EtcdProcess.CheckPorts(config);
+        // etcd cannot make a learner the only member, but its database is as good as a snapshot.
+        var restores = snapshot is not null || !settings.Known.Last.Votes;
+        try
+        {
+            DeleteWork();
+            if (restores) await program.RestoreAsync(source, RestoreArguments(hasHash: snapshot is not null));
+            else CopyData();
+            await TryAsync(process, restores ? [] : ["--force-new-cluster"], cancel);
+            // To etcd this is another cluster. A former member that comes back must not write now to this one and now to its own.
+            if (restores) StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
+            // First, so that no crash leaves the older data without it.
+            Options.Record(config, clock.GetUtcNow());
+            Switch(program);
+        }
+        finally
+        {
+            DeleteWork();
+        }
+    }
+
+    private StartException Missing(string source) =>
+        new(NodeExitCode.Store, $"There is no {source}. Name a snapshot with --snapshot; this node keeps them in {Folder.Snapshots}.");
+
+    // A replacement machine has only the snapshot. The member does not found a store, so the node cannot start empty if the recovery fails.
+    private void CreateMissingFiles()
+    {
+        StoreFolder.Create(Folder.Root);
+        if (!File.Exists(Folder.Authority)) StoreFolder.Write(Folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
+        if (!File.Exists(Folder.Members)) settings.Known.Keep(new Remembered([settings.ClientUrl], 1, null));
+    }
+
+    private async Task RefuseIfItServesAsync(CancellationToken cancel)
+    {
+        using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
+        var serves = await admin.LookAsync(cancel) is { } members ? members.Any(m => m.Name != config.Name) : await MostListenAsync(cancel);
+        if (!serves) return;
+        throw new StartException(
+            NodeExitCode.Store,
+            $"The store has its majority, and needs no recovery. If this node's data is damaged, delete {Folder.Data} and start dcrond: it gets a new copy. "
+            + "To go back to a snapshot, stop all scheduler nodes first.");
+    }
+
+    // A store that is slow, or in an election, answers no look either, and a recovery would throw its members out for good.
+    private async Task<bool> MostListenAsync(CancellationToken cancel)
+    {
+        var voters = settings.Known.Voters;
+        var listening = await Task.WhenAll(voters.Where(voter => voter != new Uri(settings.ClientUrl)).Select(ListensAsync));
+        return 2 * listening.Count(listens => listens) > voters.Count;
+
+        async Task<bool> ListensAsync(Uri voter)
+        {
+            using var client = new TcpClient();
+            try
+            {
+                await client.ConnectAsync(voter.DnsSafeHost, voter.Port, cancel).AsTask().WaitAsync(ConnectWithin, clock, cancel);
+                return true;
+            }
+            catch (Exception e) when (e is SocketException or TimeoutException)
+            {
+                return false;
+            }
+        }
+    }
+
+    private string[] RestoreArguments(bool hasHash) =>
+    [
+        $"--data-dir={Work}", $"--name={config.Name}", $"--initial-cluster={config.Name}={settings.PeerUrl}", $"--initial-cluster-token={Guid.NewGuid():N}",
+        $"--initial-advertise-peer-urls={settings.PeerUrl}", $"--skip-hash-check={!hasHash}",
+    ];
+
+    private void CopyData()
+    {
+        StoreFolder.Create(Work);
+        foreach (var file in Directory.GetFiles(Folder.Data, "*", SearchOption.AllDirectories))
+        {
+            var copy = Path.Combine(Work, Path.GetRelativePath(Folder.Data, file));
+            StoreFolder.Create(Path.GetDirectoryName(copy)!);
+            File.Copy(file, copy);
+            using var written = File.OpenWrite(copy);
+            written.Flush(flushToDisk: true);
+        }
+    }
+
+    private async Task TryAsync(EtcdProcess process, string[] how, CancellationToken cancel)
+    {
+        process.Start(Work, how);
+        try
+        {
+            using var admin = new EtcdAdmin(settings);
+            var began = clock.GetTimestamp();
+            while (!await IsAloneAsync(admin, cancel))
+            {
+                if (process.Pid is null || clock.GetElapsedTime(began) > Patience)
+                {
+                    throw new StartException(
+                        NodeExitCode.Store,
+                        $"etcd does not start with this data ({process.LastWords()}). Nothing is changed. Try another node, or --snapshot.");
+                }
+
+                await Task.Delay(TimeSpan.FromMilliseconds(200), clock, cancel);
+            }
+        }
+        finally
+        {
+            await process.StopAsync();
+        }
+    }
+
+    private async Task<bool> IsAloneAsync(EtcdAdmin admin, CancellationToken cancel)
+    {
+        if (await admin.StatusAsync(settings.ClientUrl, cancel) is not { } own || await admin.LookAsync(cancel) is not { } members) return false;
+        if (members.Any(m => m.Votes && m.Id != own.Header.MemberId)) return false;
+        try
+        {
+            // etcd forces out the other voters, but leaves a learner that has been there for long.
+            foreach (var learner in members.Where(m => !m.Votes)) await admin.RemoveAsync(learner, cancel);
+            return members is [{ Answers: true }];
+        }
+        catch (RpcException)
+        {
+            return false;
+        }
+    }
+
+    private void Switch(EtcdProgram program)
+    {
+        if (Directory.Exists(Folder.Data))
+        {
+            var before = $"{Folder.Data}.before-{clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
+            Directory.Move(Folder.Data, before);
+            output.WriteLine($"What this member had is kept in {before}; delete it when all is well.");
+        }
+
+        Directory.Move(Work, Folder.Data);
+        settings.Known.Keep(new Remembered([settings.ClientUrl], 1, program.Version) { Votes = true });
+        output.WriteLine($"""
+            {config.Name} is the store's only member. Next:
+              1. Start dcrond here, and look through 'dcron token list'.
+              2. For each other scheduler node, and each lost executor: 'dcron node invite', and there, with an empty data folder, 'dcrond join ... --replace'.
+                 For each that does not come back: 'dcron node revoke NAME'.
+            """);
+    }
+
+    private void DeleteWork()
+    {
+        if (Directory.Exists(Work)) Directory.Delete(Work, recursive: true);
+    }
+}

@@ -1,0 +1,79 @@
+using System.Data.Common;
+using Dcron.Storage.Options;
+using Npgsql;
+using ILogger = Serilog.ILogger;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>
+/// A node that vanishes or freezes within a transaction keeps its locks until PostgreSQL finds out, which takes two hours by default; whoever takes
+/// over waits for them. So scheduler nodes end a session of Dcron's own that has gone silent and is in the way of another. PostgreSQL's timeout for idle
+/// transactions would not do: it misses a statement that was half sent, and poolers refuse the option that sets it.
+/// </summary>
+public sealed class AbandonedTransactions : IAsyncDisposable
+{
+    private const string Statement = """
+        WITH ours AS MATERIALIZED (
+          SELECT * FROM pg_stat_activity WHERE datname = current_database() AND usename = session_user AND starts_with(application_name, $1)),
+        abandoned AS MATERIALIZED (
+          SELECT pid, client_addr FROM ours
+          WHERE xact_start IS NOT NULL AND wait_event_type = 'Client' AND state_change < clock_timestamp() - $2
+            AND pid IN (SELECT unnest(pg_blocking_pids(pid)) FROM ours WHERE wait_event_type = 'Lock'))
+        SELECT coalesce(host(client_addr), 'its own machine') FROM abandoned WHERE pg_terminate_backend(pid)
+        """;
+
+    private static readonly TimeSpan Apart = TimeSpan.FromSeconds(1);
+
+    private readonly CancellationTokenSource stop = new();
+    private readonly Task watching;
+
+    /// <param name="silentFor">Null: five seconds, which is less than it takes to find a node silent.</param>
+    public AbandonedTransactions(StorageOptions config, ILogger log, TimeSpan? silentFor = null)
+    {
+        SqlStore?[] stores = config.IsScheduler ? [config.Journal, config.History] : [];
+        var databases = stores.Where(store => store is { IsPostgreSql: true }).Select(store => store!.ConnectionString).Distinct();
+        watching = Task.WhenAll(databases.Select(database => WatchAsync(database, silentFor ?? TimeSpan.FromSeconds(5), log)));
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await stop.CancelAsync();
+        await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        stop.Dispose();
+    }
+
+    private async Task WatchAsync(string connectionString, TimeSpan silentFor, ILogger log)
+    {
+        // A pool of its own: all connections of another may be waiting for that very lock.
+        await using var database = NpgsqlDataSource.Create(new NpgsqlConnectionStringBuilder(connectionString)
+        {
+            MinPoolSize = 0, MaxPoolSize = 1, Timeout = 2, CommandTimeout = 2, CancellationTimeout = -1,
+        });
+        using var timer = new PeriodicTimer(Apart, TimeProvider.System);
+        var hasComplained = false;
+        while (await timer.WaitForNextTickAsync(stop.Token))
+        {
+            try
+            {
+                await EndAsync(database, silentFor, log);
+            }
+            catch (Exception e) when (e is DbException or TimeoutException or IOException or System.Net.Sockets.SocketException)
+            {
+                // That the store is away is said by those who need it.
+                if (hasComplained || e is not PostgresException { IsTransient: false }) continue;
+                hasComplained = true;
+                log.Warning("Transactions that dead nodes leave open in PostgreSQL cannot be ended, and may hold up a takeover: {Reason:l}", e.Message);
+            }
+        }
+    }
+
+    private async Task EndAsync(NpgsqlDataSource database, TimeSpan silentFor, ILogger log)
+    {
+        await using var command = database.CreateCommand(Statement);
+        command.Parameters.Add(new NpgsqlParameter { Value = PostgreSqlStart.ApplicationName });
+        command.Parameters.Add(new NpgsqlParameter { Value = silentFor });
+        await using var ended = await command.ExecuteReaderAsync(stop.Token);
+        while (await ended.ReadAsync(stop.Token))
+            log.Warning("A node at {Address:l} left a transaction open in PostgreSQL that others waited for. It was rolled back.", ended.GetString(0));
+    }
+}

@@ -1,0 +1,152 @@
+using System.Data.Common;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>The tables of the history and their version. Each version is one list of statements, appended and never changed.</summary>
+internal static class HistorySchema
+{
+    /// <summary>What the first release made, with which the list begins.</summary>
+    private const int First = 4;
+
+    /// <summary>The first release lives with these tables, so a store of its making says so only once the journal is beyond that release.</summary>
+    private const int Compressed = 5;
+
+    /// <summary>The tables of version 5 once ends are packed, which a release that knows no later one would miss without a word.</summary>
+    private const int Packed = 6;
+
+    /// <summary>The same tables once the store may hold what release 0.2.0 cannot read.</summary>
+    private const int Format3 = 7;
+
+    // The primary key serves pages of one job, newest first, read backwards; the columns that a list needs stand before the output,
+    // so that a list never reads the pages on which output overflows. One index is for all that looks across jobs, with all that counting
+    // needs: each more would make every write slower. What did not succeed is little, and has one of its own. (text) is the database's text
+    // type that compares by code point.
+    private static string[][] VersionsOf(HistoryDatabase database) =>
+    [
+        [
+            """
+            CREATE TABLE dcron_attempts (
+              job (text) NOT NULL, due bigint NOT NULL, suffix (text) NOT NULL, node (text) NOT NULL, number integer NOT NULL,
+              evidence integer NOT NULL, trigger integer NOT NULL, revision bigint NOT NULL, outcome integer NOT NULL, exit_code integer,
+              reason text NOT NULL, started bigint, finished bigint NOT NULL, planned bigint, request (text), output_cut bigint NOT NULL, output text NOT NULL,
+              PRIMARY KEY (job, due, suffix, node, number))
+            """,
+            "CREATE INDEX dcron_attempts_due ON dcron_attempts (due, job, suffix, node, outcome, trigger, started, finished)",
+            "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
+            """
+            CREATE TABLE dcron_skips (
+              job (text) NOT NULL, through bigint NOT NULL, after bigint NOT NULL, suffix (text) NOT NULL,
+              reason text NOT NULL, schedule text NOT NULL, timezone text, at bigint NOT NULL,
+              PRIMARY KEY (job, through, after, suffix))
+            """,
+            "CREATE INDEX dcron_skips_at ON dcron_skips (at)",
+            "CREATE TABLE dcron_trimmed (job (text) NOT NULL PRIMARY KEY, through bigint NOT NULL)",
+        ],
+        [.. database.ReadsThroughOutput ? WithStartsBeforeOutput : ["ALTER TABLE dcron_attempts ADD COLUMN to_start bigint", "DROP INDEX dcron_attempts_due"], ByDueTimeWithStarts],
+    ];
+
+    private const string ByDueTimeWithStarts =
+        "CREATE INDEX dcron_attempts_due ON dcron_attempts (due, job, suffix, node, outcome, trigger, started, finished, to_start)";
+
+    // A column that is added comes last, where a list would read it by way of every output. With the old table go its indexes.
+    private static readonly string[] WithStartsBeforeOutput =
+    [
+        "ALTER TABLE dcron_attempts RENAME TO dcron_attempts_4",
+        """
+        CREATE TABLE dcron_attempts (
+          job (text) NOT NULL, due bigint NOT NULL, suffix (text) NOT NULL, node (text) NOT NULL, number integer NOT NULL,
+          evidence integer NOT NULL, trigger integer NOT NULL, revision bigint NOT NULL, outcome integer NOT NULL, exit_code integer,
+          reason text NOT NULL, started bigint, finished bigint NOT NULL, to_start bigint, planned bigint, request text, output_cut bigint NOT NULL, output text NOT NULL,
+          PRIMARY KEY (job, due, suffix, node, number))
+        """,
+        """
+        INSERT INTO dcron_attempts (job, due, suffix, node, number, evidence, trigger, revision, outcome, exit_code, reason, started, finished, planned, request, output_cut, output)
+        SELECT job, due, suffix, node, number, evidence, trigger, revision, outcome, exit_code, reason, started, finished, planned, request, output_cut, output FROM dcron_attempts_4
+        """,
+        "DROP TABLE dcron_attempts_4",
+        "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
+    ];
+
+    // What the release before can live with has a version of its own, which that does not read: its nodes start beside new ones.
+    private static string[][] AdditionsOf(HistoryDatabase database) =>
+    [
+        [
+            "CREATE TABLE dcron_horizon (id integer NOT NULL PRIMARY KEY, due bigint NOT NULL)",
+            """
+            CREATE TABLE dcron_packs (
+              shelf integer NOT NULL, last_due bigint NOT NULL, id bigint NOT NULL, first_due bigint NOT NULL, version bigint NOT NULL, data bytea NOT NULL,
+              PRIMARY KEY (shelf, last_due, id))
+            """,
+            .. database.ReadsThroughOutput ? WithUsageBeforeOutput : ["ALTER TABLE dcron_attempts ADD COLUMN cpu bigint, ADD COLUMN peak_memory bigint"],
+        ],
+    ];
+
+    private static readonly string[] WithUsageBeforeOutput =
+    [
+        "ALTER TABLE dcron_attempts RENAME TO dcron_attempts_5",
+        """
+        CREATE TABLE dcron_attempts (
+          job (text) NOT NULL, due bigint NOT NULL, suffix (text) NOT NULL, node (text) NOT NULL, number integer NOT NULL,
+          evidence integer NOT NULL, trigger integer NOT NULL, revision bigint NOT NULL, outcome integer NOT NULL, exit_code integer,
+          reason text NOT NULL, started bigint, finished bigint NOT NULL, to_start bigint, planned bigint, cpu bigint, peak_memory bigint,
+          request text, output_cut bigint NOT NULL, output text NOT NULL,
+          PRIMARY KEY (job, due, suffix, node, number))
+        """,
+        """
+        INSERT INTO dcron_attempts
+        SELECT job, due, suffix, node, number, evidence, trigger, revision, outcome, exit_code, reason, started, finished, to_start, planned, NULL, NULL,
+          request, output_cut, output FROM dcron_attempts_5
+        """,
+        "DROP TABLE dcron_attempts_5",
+        "CREATE INDEX dcron_attempts_unsuccessful ON dcron_attempts (due, job, suffix) WHERE outcome > 1",
+        ByDueTimeWithStarts,
+    ];
+
+    public static async Task<StoreFormat> ReadFormatAsync(HistoryDatabase database, CancellationToken cancel) =>
+        await database.QueryAsync("SELECT version FROM dcron_schema WHERE part = 'history'", row => row.GetInt32(0), cancel) switch
+        {
+            [>= Format3] => StoreFormat.V3,
+            [>= Compressed] => StoreFormat.V2,
+            _ => StoreFormat.V1,
+        };
+
+    public static Task RaiseFormatAsync(DbTransaction transaction, StoreFormat format, CancellationToken cancel) =>
+        MarkAsync(transaction, format switch { StoreFormat.V1 => First, StoreFormat.V2 => Compressed, _ => Format3 }, cancel);
+
+    public static Task MarkPackedAsync(DbTransaction transaction, CancellationToken cancel) => MarkAsync(transaction, Packed, cancel);
+
+    private static Task MarkAsync(DbTransaction transaction, int version, CancellationToken cancel) =>
+        transaction.ExecuteAsync("UPDATE dcron_schema SET version = @version WHERE part = 'history' AND version < @version", cancel, ("version", version));
+
+    /// <summary>Brings the database to the present version, within the transaction given.</summary>
+    /// <exception cref="StoreUnavailableException">A newer release has made it.</exception>
+    public static async Task UpgradeAsync(DbTransaction transaction, HistoryDatabase database, CancellationToken cancel)
+    {
+        await transaction.ExecuteAsync("CREATE TABLE IF NOT EXISTS dcron_schema (part varchar(40) NOT NULL PRIMARY KEY, version integer NOT NULL)", cancel);
+        var (found, added) = (await VersionAsync(transaction, "history", cancel), await VersionAsync(transaction, "history-additions", cancel));
+        if (found > Format3)
+        {
+            throw new StoreUnavailableException(
+                $"The history in {database.Where} has schema version {found}, made by a newer dcrond; this one knows version {Format3}. "
+                + "Run the newer release, or use another database.");
+        }
+
+        // A store with additions has the tables of version 5, whatever it says.
+        var (tables, additions) = (added > 0 ? Compressed : found, AdditionsOf(database));
+        foreach (var statement in VersionsOf(database).Skip(tables - First + 1).Concat(additions.Skip(added)).SelectMany(statements => statements))
+            await transaction.ExecuteSlowAsync(statement.Replace("(text)", database.TextType), cancel);
+        if (found < First) await NoteAsync(transaction, "history", Compressed, cancel);
+        if (added < additions.Length) await NoteAsync(transaction, "history-additions", additions.Length, cancel);
+    }
+
+    private static async Task<int> VersionAsync(DbTransaction transaction, string part, CancellationToken cancel) =>
+        Convert.ToInt32(await transaction.ScalarAsync("SELECT version FROM dcron_schema WHERE part = @part", cancel, ("part", part)) ?? 0);
+
+    private static async Task NoteAsync(DbTransaction transaction, string part, int version, CancellationToken cancel)
+    {
+        await transaction.ExecuteAsync("DELETE FROM dcron_schema WHERE part = @part", cancel, ("part", part));
+        await transaction.ExecuteAsync("INSERT INTO dcron_schema (part, version) VALUES (@part, @version)", cancel, ("part", part), ("version", version));
+    }
+}

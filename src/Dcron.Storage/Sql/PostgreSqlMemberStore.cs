@@ -1,0 +1,124 @@
+using System.Collections.Immutable;
+using Dcron.Core.Membership;
+using Dcron.Storage.Formats;
+using Npgsql;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>The list of scheduler nodes in PostgreSQL: one row for the list, and one for each node's sign of life.</summary>
+internal sealed class PostgreSqlMemberStore : IMemberStore
+{
+    // Any number will do, so long as nothing else in the database takes the same advisory lock.
+    private const long TablesLock = 0x6463726f6f;
+
+    private const string CreateTables =
+        """
+        CREATE TABLE IF NOT EXISTS dcron_cluster (id integer PRIMARY KEY CHECK (id = 1), cluster text NOT NULL, number bigint NOT NULL, list text NOT NULL);
+        CREATE TABLE IF NOT EXISTS dcron_beats (node text PRIMARY KEY, beat text NOT NULL);
+        ALTER TABLE dcron_beats ADD COLUMN IF NOT EXISTS taken bigint NOT NULL DEFAULT 1;
+        """;
+
+    private const string PutBeat =
+        """
+        INSERT INTO dcron_beats (node, beat) VALUES ($1, $2)
+        ON CONFLICT (node) DO UPDATE SET beat = excluded.beat, taken = dcron_beats.taken + 1 RETURNING taken
+        """;
+
+    // A sign of life that is lost with the server's power is no loss: the next one comes in a second.
+    private const string WithoutFlush = "SELECT set_config('synchronous_commit', 'off', true)";
+
+    private const string NothingButThese =
+        @"SELECT NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = ANY (current_schemas(false)) AND tablename NOT LIKE 'dcron\_%')";
+
+    private readonly NpgsqlDataSource source;
+
+    public PostgreSqlMemberStore(string connectionString)
+    {
+        var settings = new NpgsqlConnectionStringBuilder(connectionString) { MinPoolSize = 0, MaxPoolSize = 3, Timeout = 2, CommandTimeout = 2 };
+        source = NpgsqlDataSource.Create(settings);
+        Where = PostgreSqlAddress.Describe(settings);
+    }
+
+    public string Where { get; }
+
+    public async Task<StoredMembers> LookAsync(ListBeat? own, CancellationToken cancel)
+    {
+        try
+        {
+            return await ReadAsync(own, cancel);
+        }
+        catch (PostgresException e) when (e.SqlState is PostgresErrorCodes.UndefinedTable or PostgresErrorCodes.UndefinedColumn)
+        {
+            await CreateTablesAsync(cancel);
+            return await ReadAsync(own, cancel);
+        }
+    }
+
+    public async Task<bool> TryReplaceAsync(MemberList next, ImmutableArray<string> forgotten, CancellationToken cancel)
+    {
+        const string first = "INSERT INTO dcron_cluster (id, cluster, number, list) VALUES (1, $1, $2, $3) ON CONFLICT DO NOTHING";
+        const string further = "UPDATE dcron_cluster SET number = $2, list = $3 WHERE cluster = $1 AND number = $2 - 1";
+        if (await RunAsync(next.Number == 1 ? first : further, cancel, next.Cluster, next.Number, StoredList.Write(next)) != 1) return false;
+        if (!forgotten.IsEmpty) await RunAsync("DELETE FROM dcron_beats WHERE node = ANY ($1)", cancel, (object)forgotten.ToArray());
+        return true;
+    }
+
+    public ValueTask DisposeAsync() => source.DisposeAsync();
+
+    private async Task<StoredMembers> ReadAsync(ListBeat? own, CancellationToken cancel)
+    {
+        await using var connection = await source.OpenConnectionAsync(cancel);
+        await using var batch = new NpgsqlBatch(connection);
+        if (own is not null)
+        {
+            batch.BatchCommands.Add(Command(WithoutFlush));
+            batch.BatchCommands.Add(Command(PutBeat, own.Node.Name, StoredList.WriteBeat(own)));
+        }
+
+        batch.BatchCommands.Add(Command("SELECT list FROM dcron_cluster"));
+        batch.BatchCommands.Add(Command("SELECT beat FROM dcron_beats"));
+        batch.BatchCommands.Add(Command(NothingButThese));
+        await using var rows = await batch.ExecuteReaderAsync(cancel);
+        var taken = own is null ? 0 : await TakenAsync(rows, cancel);
+        var lists = await TextsAsync(rows, cancel);
+        var beats = await TextsAsync(rows, cancel);
+        await rows.ReadAsync(cancel);
+        var isNew = lists.Count == 0 && rows.GetBoolean(0);
+        return new StoredMembers(lists is [var list] ? StoredList.Read(list) : null, [.. beats.Select(StoredList.ReadBeat)], isNew, taken);
+    }
+
+    private static async Task<long> TakenAsync(NpgsqlDataReader rows, CancellationToken cancel)
+    {
+        // Past what the setting answers.
+        await rows.NextResultAsync(cancel);
+        await rows.ReadAsync(cancel);
+        var taken = rows.GetInt64(0);
+        await rows.NextResultAsync(cancel);
+        return taken;
+    }
+
+    private static async Task<List<string>> TextsAsync(NpgsqlDataReader rows, CancellationToken cancel)
+    {
+        var texts = new List<string>();
+        while (await rows.ReadAsync(cancel)) texts.Add(rows.GetString(0));
+        await rows.NextResultAsync(cancel);
+        return texts;
+    }
+
+    // Nodes that start together would else create them at the same moment, which one of them is refused.
+    private Task CreateTablesAsync(CancellationToken cancel) => RunAsync($"SELECT pg_advisory_xact_lock({TablesLock}); {CreateTables}", cancel);
+
+    private async Task<int> RunAsync(string sql, CancellationToken cancel, params object[] values)
+    {
+        await using var command = source.CreateCommand(sql);
+        foreach (var value in values) command.Parameters.Add(new NpgsqlParameter { Value = value });
+        return await command.ExecuteNonQueryAsync(cancel);
+    }
+
+    private static NpgsqlBatchCommand Command(string sql, params object[] values)
+    {
+        var command = new NpgsqlBatchCommand(sql);
+        foreach (var value in values) command.Parameters.Add(new NpgsqlParameter { Value = value });
+        return command;
+    }
+}

@@ -1,0 +1,69 @@
+using System.Data.Common;
+using System.Text.Json;
+using Akka.Configuration;
+using Dcron.Storage.Options;
+using Npgsql;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>What a node that is about to run adds to its settings for PostgreSQL.</summary>
+public static class PostgreSqlStart
+{
+    public const string ApplicationName = "dcrond";
+
+    private static readonly (string Section, string Table)[] Plugins =
+        [("akka.persistence.journal.sql", "journal"), ("akka.persistence.snapshot-store.sql", "snapshot")];
+
+    /// <summary>Tells its sessions from those of people and backups, for <see cref="AbandonedTransactions"/>. A name that is set already stays.</summary>
+    public static StorageOptions WithNamedSessions(StorageOptions config)
+    {
+        foreach (var (section, _) in PluginsOf(config)) config = With(config, $"{section}.connection-string", Named(ConnectionOf(config, section)));
+        return config with { Journal = Named(config.Journal), History = Named(config.History) };
+    }
+
+    /// <summary>
+    /// Keeps the plugins from making tables that are there. They would lock them whole to find that out: behind a backup or any open transaction,
+    /// and with every write of the scheduler behind them.
+    /// </summary>
+    public static async Task<StorageOptions> WithTablesLeftAloneAsync(StorageOptions config, CancellationToken cancel)
+    {
+        foreach (var (section, table) in PluginsOf(config))
+        {
+            var hasOwnTables = config.Hocon.HasPath($"{section}.table-mapping") || config.Hocon.HasPath($"{section}.default");
+            if (!hasOwnTables && await HasAsync(ConnectionOf(config, section), table, cancel)) config = With(config, $"{section}.auto-initialize", "off");
+        }
+
+        return config;
+    }
+
+    private static IEnumerable<(string Section, string Table)> PluginsOf(StorageOptions config) => Plugins.Where(plugin =>
+        config.IsScheduler && config.Journal is not null
+        && config.Hocon.GetString($"{plugin.Section}.provider-name", "").StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal));
+
+    private static string ConnectionOf(StorageOptions config, string section) => config.Hocon.GetString($"{section}.connection-string");
+
+    private static SqlStore? Named(SqlStore? store) =>
+        store is { IsPostgreSql: true } ? store with { ConnectionString = Named(store.ConnectionString) } : store;
+
+    private static string Named(string connectionString) => $"Application Name={ApplicationName};{connectionString}";
+
+    private static StorageOptions With(StorageOptions config, string key, string value) =>
+        config with { Hocon = ConfigurationFactory.ParseString($"{key} = {JsonSerializer.Serialize(value)}").WithFallback(config.Hocon) };
+
+    private static async Task<bool> HasAsync(string connectionString, string table, CancellationToken cancel)
+    {
+        try
+        {
+            await using var connection = new NpgsqlConnection(connectionString);
+            await connection.OpenAsync(cancel);
+            await using var command = new NpgsqlCommand("SELECT true FROM pg_tables WHERE schemaname = current_schema() AND tablename = $1", connection);
+            command.Parameters.Add(new NpgsqlParameter { Value = table });
+            return await command.ExecuteScalarAsync(cancel) is true;
+        }
+        catch (Exception e) when (e is DbException or TimeoutException)
+        {
+            // The store has gone away since it was checked. The plugin waits for it, and looks by itself.
+            return false;
+        }
+    }
+}

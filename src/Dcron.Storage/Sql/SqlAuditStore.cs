@@ -1,0 +1,112 @@
+using System.Data.Common;
+using System.Net.Sockets;
+using Dcron.Actors.Audit;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Audit;
+using Microsoft.Data.Sqlite;
+using Npgsql;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>The audit as one table, in PostgreSQL or in an SQLite file of its own.</summary>
+internal sealed class SqlAuditStore : IAuditStore
+{
+    // Any number will do, so long as nothing else in the database takes the same advisory lock.
+    private const long TableLock = 0x6463726f61;
+
+    private const string Insert = "INSERT INTO dcron_audit (id, thing, entry) VALUES (@id, @thing, @entry) ON CONFLICT (id) DO ";
+
+    private readonly DbDataSource source;
+    private readonly string where;
+    private readonly string create;
+    private volatile bool isMade;
+
+    private SqlAuditStore(DbDataSource source, string where, string first, string textType)
+    {
+        (this.source, this.where) = (source, where);
+        create = $"""
+            {first};
+            CREATE TABLE IF NOT EXISTS dcron_audit (id {textType} NOT NULL PRIMARY KEY, thing {textType} NOT NULL, entry text NOT NULL);
+            CREATE INDEX IF NOT EXISTS dcron_audit_thing ON dcron_audit (thing, id)
+            """;
+    }
+
+    public static SqlAuditStore OnSqlite(string dataDir)
+    {
+        var file = Path.Combine(dataDir, "audit.db");
+        var source = SqliteFactory.Instance.CreateDataSource(new SqliteConnectionStringBuilder { DataSource = file }.ToString());
+        return new(source, file, "PRAGMA journal_mode = WAL", "text");
+    }
+
+    public static SqlAuditStore OnPostgreSql(string connectionString)
+    {
+        var settings = new NpgsqlConnectionStringBuilder(connectionString) { MinPoolSize = 0, MaxPoolSize = 4 };
+        var where = PostgreSqlAddress.Describe(settings);
+        return new(NpgsqlDataSource.Create(settings), where, $"SELECT pg_advisory_xact_lock({TableLock})", "text COLLATE \"C\"");
+    }
+
+    public Task WriteAsync(IReadOnlyList<AuditEntry> entries, CancellationToken cancel) => InTransactionAsync(async transaction =>
+    {
+        // In one order, so that a write and its repetition by way of another node cannot wait for each other.
+        foreach (var entry in entries.OrderBy(entry => entry.Id, StringComparer.Ordinal))
+        {
+            var sql = entry.IsVoid ? "DELETE FROM dcron_audit WHERE id = @id"
+                : Insert + (entry.Outcome == AuditOutcome.Unknown ? "NOTHING" : "UPDATE SET entry = excluded.entry");
+            await transaction.ExecuteAsync(sql, cancel, ("id", entry.Id), ("thing", entry.Thing), ("entry", AuditJson.ToText(entry)));
+        }
+    }, cancel);
+
+    public async Task<IReadOnlyList<AuditEntry>> ReadAsync(string? thing, string? before, int limit, CancellationToken cancel)
+    {
+        var sql = $"SELECT entry FROM dcron_audit WHERE id < @before {(thing is null ? "" : "AND thing = @thing")} ORDER BY id DESC LIMIT @limit";
+        (string, object)[] values = [("before", before ?? "~"), ("thing", StoredText.Of(thing ?? "")), ("limit", limit)];
+        List<string> found = [];
+        await InTransactionAsync(async transaction => found = await transaction.QueryAsync(sql, row => row.GetString(0), cancel, values), cancel);
+        return found.ConvertAll(AuditJson.Read);
+    }
+
+    // In steps: changes wait while SQLite deletes.
+    public async Task TrimAsync(DateTimeOffset before, CancellationToken cancel)
+    {
+        const string some = "DELETE FROM dcron_audit WHERE id IN (SELECT id FROM dcron_audit WHERE id < @id ORDER BY id LIMIT 2000) RETURNING 1";
+        var id = AuditEntry.IdFrom(before);
+        for (var more = true; more;)
+            await InTransactionAsync(async transaction => more = (await transaction.QueryAsync(some, _ => 1, cancel, ("id", id))).Count > 0, cancel);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await using (var connection = source.CreateConnection())
+        {
+            if (connection is SqliteConnection sqlite) SqliteConnection.ClearPool(sqlite);
+        }
+
+        await source.DisposeAsync();
+    }
+
+    private async Task InTransactionAsync(Func<DbTransaction, Task> work, CancellationToken cancel)
+    {
+        try
+        {
+            await using var connection = await source.OpenConnectionAsync(cancel);
+            if (connection is SqliteConnection) await RunAsync(connection, "PRAGMA synchronous = FULL", cancel);
+            if (!isMade) await RunAsync(connection, create, cancel);
+            isMade = true;
+            await using var transaction = await connection.BeginTransactionAsync(cancel);
+            await work(transaction);
+            await transaction.CommitAsync(cancel);
+        }
+        catch (Exception fault) when (fault is DbException or SocketException or TimeoutException)
+        {
+            isMade = false;
+            throw new StoreUnavailableException($"The audit in {where} failed: {fault.Message}", fault);
+        }
+    }
+
+    private static async Task RunAsync(DbConnection connection, string sql, CancellationToken cancel)
+    {
+        await using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        await command.ExecuteNonQueryAsync(cancel);
+    }
+}

@@ -1,0 +1,64 @@
+using System.Data.Common;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>Statements in the dialect both databases share, run in a transaction.</summary>
+internal static class SqlCommands
+{
+    public static async Task ExecuteAsync(this DbTransaction transaction, string sql, CancellationToken cancel, params (string Name, object Value)[] parameters)
+    {
+        await using var command = transaction.Command(sql, parameters);
+        await command.ExecuteNonQueryAsync(cancel);
+    }
+
+    /// <summary>However long it takes, as an index over a long history may.</summary>
+    public static async Task ExecuteSlowAsync(this DbTransaction transaction, string sql, CancellationToken cancel)
+    {
+        await using var command = transaction.Command(sql, []);
+        command.CommandTimeout = 0;
+        await command.ExecuteNonQueryAsync(cancel);
+    }
+
+    public static async Task<object?> ScalarAsync(this DbTransaction transaction, string sql, CancellationToken cancel, params (string Name, object Value)[] parameters)
+    {
+        await using var command = transaction.Command(sql, parameters);
+        return await command.ExecuteScalarAsync(cancel);
+    }
+
+    public static async Task<List<T>> QueryAsync<T>(
+        this DbTransaction transaction, string sql, Func<DbDataReader, T> read, CancellationToken cancel, params (string Name, object Value)[] parameters)
+    {
+        await using var command = transaction.Command(sql, parameters);
+        return await command.RowsAsync(read, cancel);
+    }
+
+    public static async Task<List<T>> RowsAsync<T>(this DbCommand command, Func<DbDataReader, T> read, CancellationToken cancel)
+    {
+        await using var reader = await command.ExecuteReaderAsync(cancel);
+        var rows = new List<T>();
+        while (await reader.ReadAsync(cancel)) rows.Add(read(reader));
+        return rows;
+    }
+
+    private static DbCommand Command(this DbTransaction transaction, string sql, (string Name, object Value)[] parameters)
+    {
+        var command = transaction.Connection!.Command(sql, parameters);
+        command.Transaction = transaction;
+        return command;
+    }
+
+    public static DbCommand Command(this DbConnection connection, string sql, (string Name, object Value)[] parameters)
+    {
+        var command = connection.CreateCommand();
+        command.CommandText = sql;
+        foreach (var (name, value) in parameters)
+        {
+            var parameter = command.CreateParameter();
+            parameter.ParameterName = name;
+            parameter.Value = value;
+            command.Parameters.Add(parameter);
+        }
+
+        return command;
+    }
+}

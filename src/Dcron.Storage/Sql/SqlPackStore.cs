@@ -1,0 +1,76 @@
+using System.Data.Common;
+using System.Runtime.CompilerServices;
+using Dcron.Actors.History.Packs;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>Packs as rows of <c>dcron_packs</c>, and the horizon as the one row of <c>dcron_horizon</c>.</summary>
+internal sealed class SqlPackStore(HistoryDatabase database) : IPackStore
+{
+    private const int FirstPage = 4;
+    private const int LargestPage = 128;
+    private const int PerStatement = 64;
+
+    private const string Page =
+        """
+        SELECT first_due, last_due, id, version, data FROM dcron_packs
+        WHERE shelf = @shelf AND last_due >= @from AND last_due <= @last AND (last_due < @last OR id < @id) AND first_due <= @through
+        ORDER BY last_due DESC, id DESC LIMIT @most
+        """;
+
+    public async Task<long?> HorizonAsync(CancellationToken cancel) =>
+        await database.QueryAsync("SELECT due FROM dcron_horizon", r => r.GetInt64(0), cancel) is [var due] ? due : null;
+
+    public Task ExtendAsync(long horizon, CancellationToken cancel) => database.WriteAsync(async transaction =>
+    {
+        await HistorySchema.MarkPackedAsync(transaction, cancel);
+        await transaction.ExecuteAsync(
+            "INSERT INTO dcron_horizon (id, due) VALUES (1, @due) ON CONFLICT (id) DO UPDATE SET due = excluded.due WHERE excluded.due > dcron_horizon.due",
+            cancel, ("due", horizon));
+        return true;
+    }, cancel);
+
+    public async IAsyncEnumerable<Pack> ReadAsync(int shelf, long from, long through, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        var (last, id) = (Pack.SliceEnd(through), long.MaxValue);
+        for (var most = shelf == Shelves.Log ? LargestPage : FirstPage; ; most = Math.Min(4 * most, LargestPage))
+        {
+            var page = await database.QueryAsync(
+                Page, r => new Pack(shelf, r.GetInt64(0), r.GetInt64(1), r.GetInt64(2), r.GetFieldValue<byte[]>(4)) { Version = r.GetInt64(3) }, cancel,
+                ("shelf", shelf), ("from", from), ("through", through), ("last", last), ("id", id), ("most", most));
+            foreach (var pack in page) yield return pack;
+            if (page.Count < most) yield break;
+            (last, id) = (page[^1].Last, page[^1].Id);
+        }
+    }
+
+    public Task<bool> ReplaceAsync(IReadOnlyList<Pack> old, IReadOnlyList<Pack> fresh, CancellationToken cancel) => database.WriteAsync(async transaction =>
+    {
+        if (old.Count > 0 && !await TryDeleteAsync(transaction, old, cancel)) return false;
+        foreach (var some in fresh.Chunk(PerStatement))
+        {
+            var values = string.Join(", ", some.Select((p, i) => $"({p.Shelf}, {p.Last}, {p.Id}, {p.First}, {p.Version + 1}, @d{i})"));
+            await transaction.ExecuteAsync(
+                $"INSERT INTO dcron_packs (shelf, last_due, id, first_due, version, data) VALUES {values}",
+                cancel, [.. some.Select((p, i) => ($"d{i}", (object)p.Data.ToArray()))]);
+        }
+
+        return true;
+    }, cancel);
+
+    public Task<long?> ExcessAsync(CancellationToken cancel) => Task.FromResult<long?>(null);
+
+    private static async Task<bool> TryDeleteAsync(DbTransaction transaction, IReadOnlyList<Pack> old, CancellationToken cancel)
+    {
+        await transaction.SaveAsync("untouched", cancel);
+        var deleted = await transaction.QueryAsync(
+            $"""
+            DELETE FROM dcron_packs WHERE shelf = @shelf AND last_due BETWEEN @from AND @through AND id IN ({string.Join(", ", old.Select(p => p.Id))})
+            RETURNING id, version
+            """,
+            r => (r.GetInt64(0), r.GetInt64(1)), cancel, ("shelf", old[0].Shelf), ("from", old.Min(p => p.Last)), ("through", old.Max(p => p.Last)));
+        if (deleted.ToHashSet().SetEquals(old.Select(p => (p.Id, p.Version)))) return true;
+        await transaction.RollbackAsync("untouched", cancel);
+        return false;
+    }
+}

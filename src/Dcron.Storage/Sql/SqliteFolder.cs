@@ -1,0 +1,83 @@
+using Dcron.Core.Primitives;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Options;
+using Microsoft.Data.Sqlite;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>The SQLite files of a data folder as something that may move: who has them open, and whether they have moved.</summary>
+public sealed class SqliteFolder(string dataDir)
+{
+    private const int Busy = 5;
+
+    public string Journal { get; } = Path.Combine(dataDir, "journal.db");
+
+    /// <summary>Says where they went.</summary>
+    public string Moved { get; } = Path.Combine(dataDir, "journal.db.moved");
+
+    public string? MovedTo => File.Exists(Moved) && File.Exists(Journal) ? File.ReadAllText(Moved).Trim() : null;
+
+    /// <summary>Null: there is nothing that a node on another store would leave behind.</summary>
+    public string? LeftBehind => File.Exists(Journal) && MovedTo is null
+        ? $"{Journal} holds the jobs that this node had on SQLite. Take them along, 'dcron store copy --data-dir {dataDir}', or move that file away."
+        : null;
+
+    /// <exception cref="StartException">The node would start without its jobs, or with jobs that run elsewhere now.</exception>
+    public static void CheckStart(StorageOptions config)
+    {
+        var folder = new SqliteFolder(config.DataDir);
+        if (config.Etcd?.Managed is not null && folder.LeftBehind is { } left) throw new StartException(NodeExitCode.Configuration, left);
+        if (!IsUsedBy(config) || folder.MovedTo is not { } target) return;
+        throw new StartException(
+            NodeExitCode.Configuration,
+            $"This node has moved to {target}, but its settings name SQLite: its jobs would run twice. Start it with the settings that the copy was "
+            + $"made with. To go back, without what has happened since, delete {folder.Moved}.");
+    }
+
+    /// <summary>For as long as a node runs: a connection that stays open, by which a copy knows of it. Null: it is not on these files.</summary>
+    public static IDisposable? Hold(StorageOptions config) =>
+        IsUsedBy(config) && new SqliteFolder(config.DataDir) is var folder && File.Exists(folder.Journal) ? folder.Open("PRAGMA schema_version") : null;
+
+    /// <summary>The journal, which no node can open until this is closed.</summary>
+    /// <exception cref="StartException">A node has it.</exception>
+    public SqliteConnection OpenAlone()
+    {
+        try
+        {
+            // A node of an earlier release may have no connection open while it is idle.
+            foreach (var file in Directory.GetFiles(dataDir, "*.starts.lock")) File.Open(file, FileMode.Open, FileAccess.ReadWrite, FileShare.None).Dispose();
+            return Open("PRAGMA locking_mode = EXCLUSIVE", "BEGIN EXCLUSIVE", "COMMIT");
+        }
+        catch (Exception e) when (e is IOException or SqliteException { SqliteErrorCode: Busy })
+        {
+            throw new StartException(NodeExitCode.Store, $"{dataDir} is in use, by its node or by another copy. Stop the node, and copy again.", e);
+        }
+    }
+
+    public void NoteMove(string target) => StoreFolder.Write(Moved, target + "\n");
+
+    private static bool IsUsedBy(StorageOptions config) => config.IsScheduler && config.Journal is { IsSqlite: true };
+
+    private SqliteConnection Open(params string[] first)
+    {
+        var how = new SqliteConnectionStringBuilder { DataSource = Journal, Mode = SqliteOpenMode.ReadWrite, Pooling = false, DefaultTimeout = 1 };
+        var connection = new SqliteConnection(how.ToString());
+        try
+        {
+            connection.Open();
+            // One by one: of several in one command, those behind the first answer fail unheard.
+            foreach (var statement in first)
+            {
+                using var command = new SqliteCommand(statement, connection);
+                command.ExecuteNonQuery();
+            }
+
+            return connection;
+        }
+        catch
+        {
+            connection.Dispose();
+            throw;
+        }
+    }
+}

@@ -1,0 +1,189 @@
+using System.Data.Common;
+using Akka.Persistence.Etcd.Client;
+using Akka.Persistence.Etcd.Housekeeping;
+using Dcron.Actors.Executor.Starts;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Membership;
+using Dcron.Core.Primitives;
+using Dcron.Storage.Copy;
+using Dcron.Storage.Factories;
+using Dcron.Storage.Options;
+using Etcdserverpb;
+using Google.Protobuf;
+using Microsoft.Data.Sqlite;
+using Npgsql;
+
+namespace Dcron.Storage;
+
+/// <summary>Opens the stores once before the node starts, so that one that cannot be opened is said in one sentence and not by a journal that retries.</summary>
+public static class StoreCheck
+{
+    /// <returns>What is to be mended one day, though the node can start.</returns>
+    /// <exception cref="StartException">The data folder or a database cannot be used.</exception>
+    public static async Task<IReadOnlyCollection<string>> RunAsync(StorageOptions config, CancellationToken cancel)
+    {
+        if (!config.IsScheduler) return [];
+        var warnings = await ReachAsync(config, cancel);
+        await CheckNoCopyAsync(config, cancel);
+        await CheckClusterAsync(config, cancel);
+        await PrepareHistoryAsync(config, cancel);
+        return warnings;
+    }
+
+    /// <summary>The part of <see cref="RunAsync"/> that writes nothing to a server.</summary>
+    public static async Task<IReadOnlyCollection<string>> ReachAsync(StorageOptions config, CancellationToken cancel)
+    {
+        var warnings = new HashSet<string>(StringComparer.Ordinal);
+        if (config.Journal is { IsSqlite: true } || config.History is { IsSqlite: true }) CreateFolder(config.DataDir);
+        // One that the node runs itself has been waited for, and is mended only while the node lives.
+        if (config.Etcd is { Managed: null } etcd) await AskAsync(etcd, cancel);
+        if (config.Journal is { } journal && await OpenAsync(journal, "journal", cancel) is { } ofJournal) warnings.Add(ofJournal);
+        if (config.History is { } history && await OpenAsync(history, "history", cancel) is { } ofHistory) warnings.Add(ofHistory);
+        return warnings;
+    }
+
+    /// <summary>Says of a failed start that it was the data folder's; null: it was something else.</summary>
+    public static StartException? Explain(Exception fault)
+    {
+        for (var cause = fault; cause is not null; cause = cause.InnerException)
+            if (cause is StartsUnusableException) return new StartException(NodeExitCode.Store, cause.Message, fault);
+        return null;
+    }
+
+    private static async Task CheckNoCopyAsync(StorageOptions config, CancellationToken cancel)
+    {
+        try
+        {
+            foreach (var target in CopyTarget.Of(config, withHistory: true))
+            {
+                if (await target.ReadMarkAsync(cancel) is { } source)
+                    throw new StartException(NodeExitCode.Store, $"{target.Where} holds an unfinished copy of {source}. Run 'dcron store copy' there again.");
+            }
+        }
+        catch (Exception e) when (e is StoreUnavailableException or EtcdException)
+        {
+            throw new StartException(NodeExitCode.Store, e.Message, e);
+        }
+    }
+
+    private static async Task CheckClusterAsync(StorageOptions config, CancellationToken cancel)
+    {
+        await using var store = MemberStore.Of(config);
+        if (store is null) return;
+        try
+        {
+            var own = config.Hocon.GetString("dcron.cluster.name");
+            if ((await store.LookAsync(own: null, cancel)).List is { Members.IsEmpty: false } found && found.Name != own)
+                throw new StartException(NodeExitCode.Store, $"{store.Where}: {MemberList.OfAnother(found.Name, own)}.");
+        }
+        catch (Exception e) when (e is DbException or EtcdException or TimeoutException)
+        {
+            throw new StartException(NodeExitCode.Store, $"The list of scheduler nodes cannot be read ({store.Where}): {e.Message}", e);
+        }
+    }
+
+    private static async Task PrepareHistoryAsync(StorageOptions config, CancellationToken cancel)
+    {
+        var history = HistoryStore.Of(config);
+        await using var opened = (IAsyncDisposable)history;
+        try
+        {
+            await history.InitializeAsync(cancel);
+        }
+        catch (StoreUnavailableException e)
+        {
+            throw new StartException(NodeExitCode.Store, e.Message, e);
+        }
+    }
+
+    // A member that is away is no reason not to start: the others serve.
+    private static async Task AskAsync(EtcdStore etcd, CancellationToken cancel)
+    {
+        await UntilItServesAsync(etcd.Settings, cancel);
+        var health = await EtcdHealth.CheckAsync(etcd.Settings, cancel);
+        if (health.Condition == EtcdCondition.Unhealthy)
+            throw new StartException(NodeExitCode.Store, $"The {(etcd.HasJournal ? "journal" : "history")} in etcd cannot be used. {health.Description}");
+    }
+
+    // Members that start together with this node elect a leader first. A call waits for that as long as its deadline lets it; a health check does not.
+    private static async Task UntilItServesAsync(EtcdSettings settings, CancellationToken cancel)
+    {
+        using var connection = new EtcdConnection(settings, TimeProvider.System);
+        try
+        {
+            await connection.RangeAsync("Start", new RangeRequest { Key = ByteString.CopyFromUtf8(settings.KeyPrefix), KeysOnly = true }, cancel);
+        }
+        catch (EtcdException)
+        {
+            // The health check says it, and all else that is wrong.
+        }
+    }
+
+    private static void CreateFolder(string folder)
+    {
+        try
+        {
+            Directory.CreateDirectory(folder);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StartException(NodeExitCode.Store, $"The data folder {folder} cannot be created: {e.Message.TrimEnd('.')}. Set dcron.data-dir to a folder that this user may write.", e);
+        }
+    }
+
+    private static async Task<string?> OpenAsync(SqlStore store, string what, CancellationToken cancel)
+    {
+        try
+        {
+            await using DbConnection connection = store.IsSqlite ? new SqliteConnection(store.ConnectionString) : new NpgsqlConnection(store.ConnectionString);
+            await connection.OpenAsync(cancel);
+            if (!store.IsSqlite) return await CheckEncodingAsync(connection, cancel);
+            await PrepareSqliteAsync(connection, cancel);
+            return null;
+        }
+        // SQLite calls it an I/O error when the index of its log finds no room.
+        catch (SqliteException e) when (e.SqliteExtendedErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_IOERR_SHMSIZE)
+        {
+            var file = new SqliteConnectionStringBuilder(store.ConnectionString).DataSource;
+            throw new StartException(NodeExitCode.Store, $"The {what} cannot be opened: the disk of {file} is full. Make room, and start the node again.", e);
+        }
+        catch (Exception e) when (e is DbException or ArgumentException or IOException or TimeoutException)
+        {
+            throw new StartException(NodeExitCode.Store,
+                $"The {what} cannot be opened ({store.Provider}, {Redaction.HideInConnectionString(store.ConnectionString)}): {e.Message}", e);
+        }
+    }
+
+    // Write-ahead logging is a property of the file and stays. How far a commit is synced is one of each connection: FULL is what
+    // SQLite opens with, and a power cut then loses no commit. A build of SQLite that opens with less is refused.
+    private static async Task PrepareSqliteAsync(DbConnection connection, CancellationToken cancel)
+    {
+        var mode = await AskAsync(connection, "PRAGMA journal_mode=WAL", cancel);
+        if (mode != "wal") throw new IOException($"it does not take write-ahead logging (journal_mode is {mode})");
+        var synchronous = await AskAsync(connection, "PRAGMA synchronous", cancel);
+        if (synchronous is not ("2" or "3")) throw new IOException($"it opens with synchronous={synchronous}; expected 2 (FULL)");
+        // Takes the write lock and gives it back: a read-only file or folder is found out here.
+        await AskAsync(connection, "BEGIN IMMEDIATE", cancel);
+        await AskAsync(connection, "ROLLBACK", cancel);
+    }
+
+    // SQL_ASCII keeps whatever bytes it is given. Every other encoding but UTF8 refuses some of what jobs write. A new store is not begun
+    // there; one that is in use goes on, without the output that has no room.
+    private static async Task<string?> CheckEncodingAsync(DbConnection connection, CancellationToken cancel)
+    {
+        var encoding = await AskAsync(connection, "SHOW server_encoding", cancel);
+        if (encoding is "UTF8" or "SQL_ASCII") return null;
+        var name = connection.Database;
+        var problem = $"the encoding of database {name} is {encoding}, which has no room for every letter that jobs write. Make another, 'createdb -E UTF8 -T template0 {name}_utf8'";
+        var isEmpty = await AskAsync(connection, "SELECT count(*) FROM pg_tables WHERE schemaname = ANY (current_schemas(false))", cancel) == "0";
+        if (isEmpty) throw new IOException($"{problem}, and name it in dcron.postgresql.connection-string.");
+        return $"PostgreSQL: {problem}, stop all nodes, take along what is there, 'pg_dump {name} | psql {name}_utf8', and name it in dcron.postgresql.connection-string.";
+    }
+
+    private static async Task<string?> AskAsync(DbConnection connection, string sql, CancellationToken cancel)
+    {
+        await using var command = connection.CreateCommand();
+        command.CommandText = sql;
+        return (await command.ExecuteScalarAsync(cancel))?.ToString();
+    }
+}

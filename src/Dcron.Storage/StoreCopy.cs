@@ -1,0 +1,144 @@
+using System.Data.Common;
+using Akka.Persistence.Etcd.Client;
+using Dcron.Actors.History;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Wire;
+using Dcron.Core.Primitives;
+using Dcron.Storage.Copy;
+using Dcron.Storage.EtcdMembers;
+using Dcron.Storage.Managed;
+using Dcron.Storage.Options;
+using Dcron.Storage.Sql;
+using Microsoft.Data.Sqlite;
+using Serilog.Core;
+
+namespace Dcron.Storage;
+
+/// <summary>
+/// Moves a stopped node from the SQLite files of its data folder to the store that its settings name. The move counts from the moment when it is noted
+/// beside those files: until then the node can start on SQLite alone, and after it on the new store alone.
+/// </summary>
+public sealed class StoreCopy(StorageOptions config, TextWriter output)
+{
+    private static readonly TimeSpan StartPatience = TimeSpan.FromMinutes(1);
+
+    private readonly SqliteFolder folder = new(config.DataDir);
+
+    private string Source => $"{config.DataDir} of node {config.Name}";
+
+    /// <exception cref="StartException">It has not moved; the message says what to do.</exception>
+    public async Task RunAsync(CancellationToken cancel)
+    {
+        CheckCall();
+        try
+        {
+            await using var journal = folder.OpenAlone();
+            var withHistory = HistoryCopy.IsNeeded(config);
+            if (withHistory) await HistoryCopy.PrepareAsync(config, cancel);
+            await using var etcd = await StartEtcdAsync();
+            if (etcd is not null) await UntilItServesAsync(etcd, cancel);
+            foreach (var warning in await StoreCheck.ReachAsync(config, cancel)) output.WriteLine(warning);
+
+            var targets = CopyTarget.Of(config, withHistory);
+            if (folder.MovedTo is null)
+            {
+                await ClaimAsync(targets, cancel);
+                await CopyAsync(journal, withHistory, cancel);
+                folder.NoteMove(targets[0].Where);
+            }
+            else if (folder.MovedTo != targets[0].Where || await targets[0].IsEmptyAsync(cancel))
+            {
+                throw Refused($"This node has moved to {folder.MovedTo} already. To copy what it had before that once more, delete {folder.Moved}.");
+            }
+
+            foreach (var target in targets.Reverse()) await target.UnmarkAsync(CancellationToken.None);
+            output.WriteLine($"{config.Name} has moved to {folder.MovedTo}.");
+            output.WriteLine($"Start dcrond with these settings. What was copied stays in {config.DataDir} as well, unused.");
+        }
+        catch (Exception e) when (e is StoreUnavailableException or EtcdException or DbException or TimeoutException or RecordRefusedException)
+        {
+            throw new StartException(
+                NodeExitCode.Store, $"{e.Message}\nThe copy is not finished, and SQLite still has everything. Mend that, and copy again.", e);
+        }
+    }
+
+    private static StartException Refused(string message) => new(NodeExitCode.Store, message);
+
+    private void CheckCall()
+    {
+        if (!config.IsScheduler || config.Journal is { IsSqlite: true })
+        {
+            throw new StartException(NodeExitCode.Configuration, $"""
+                These settings name no store to copy to. Give the node the role scheduler and one of the following, and copy with its settings:
+                  an etcd that dcrond runs   {ManagedEtcdKeys.RunKey} = on
+                  an etcd of your own        include "etcd.conf", and akka.persistence.etcd.endpoints
+                  PostgreSQL                 include "postgresql.conf", and dcron.postgresql.connection-string
+                """);
+        }
+
+        if (!File.Exists(folder.Journal))
+            throw new StartException(
+                NodeExitCode.Configuration, $"There is no {folder.Journal} that this user may read. Name the node's folder with --data-dir.");
+    }
+
+    private async Task<ManagedEtcd?> StartEtcdAsync()
+    {
+        if (config.Etcd?.Managed is { } managed && !File.Exists(managed.Folder.Members))
+        {
+            var grant = StoreSetup.Found();
+            await StoreSetup.CheckAsync(config, grant);
+            StoreSetup.Write(config, grant);
+        }
+
+        return await ManagedEtcd.StartAsync(config, Revocations.Of(config), Logger.None, TimeProvider.System);
+    }
+
+    private async Task UntilItServesAsync(ManagedEtcd etcd, CancellationToken cancel)
+    {
+        using var patience = new CancellationTokenSource(StartPatience, TimeProvider.System);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancel);
+        try
+        {
+            await etcd.WhenItServesAsync(() => Task.FromResult(true), either.Token);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw Refused($"Nothing is copied. {config.Etcd!.Managed!.Known.Report?.Text} The log of etcd is {config.Etcd.Managed.Folder.Log}.");
+        }
+    }
+
+    private async Task ClaimAsync(IReadOnlyList<CopyTarget> targets, CancellationToken cancel)
+    {
+        foreach (var target in targets)
+        {
+            var mark = await target.ReadMarkAsync(cancel);
+            if (mark is null && !await target.IsEmptyAsync(cancel))
+                throw Refused($"{target.Where} is not empty, and two stores are never merged. {target.HowToEmpty}, and copy before a node starts there.");
+            if (mark == Source) output.WriteLine($"An earlier copy to {target.Where} was not finished; it begins anew.");
+        }
+
+        foreach (var target in targets)
+        {
+            await target.MarkAsync(Source, cancel);
+            if (await target.ReadMarkAsync(cancel) is var mark && mark != Source)
+                throw Refused($"{target.Where} holds an unfinished copy of {mark}. {target.HowToEmpty}.");
+            // The node may have run since, so nothing of an earlier copy can stay.
+            await target.ClearAsync(cancel);
+        }
+    }
+
+    private async Task CopyAsync(SqliteConnection source, bool withHistory, CancellationToken cancel)
+    {
+        await using var journal = new JournalCopy(source, config);
+        await using var history = withHistory ? new HistoryCopy(config) : null;
+        await using var audit = File.Exists(Path.Combine(config.DataDir, "audit.db")) ? new AuditCopy(config) : null;
+        var parts = new ICopyPart?[] { journal, history, audit }.OfType<ICopyPart>().ToList();
+        foreach (var part in parts)
+        {
+            output.WriteLine($"Copying the {part.Name}");
+            await part.WriteAsync(cancel);
+        }
+
+        foreach (var part in parts) output.WriteLine($"Checked the {part.Name}: {await part.CheckAsync(cancel)}");
+    }
+}

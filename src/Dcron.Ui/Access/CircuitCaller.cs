@@ -1,0 +1,45 @@
+using System.Security.Claims;
+using Dcron.Application.Access;
+using Dcron.Core.Identity;
+using Microsoft.AspNetCore.Components.Authorization;
+using Microsoft.AspNetCore.Components.Server.Circuits;
+
+namespace Dcron.Ui.Access;
+
+/// <summary>Binds a circuit, before anything of it is drawn, to the caller of the connection that has opened it.</summary>
+internal sealed class CircuitCaller(CallerContext access, AuthenticationStateProvider connection) : CircuitHandler
+{
+    /// <summary>Called when a lost connection comes back with another sign-in: the page has to begin anew.</summary>
+    public Action? Replaced { get; set; }
+
+    /// <summary>A circuit has services of its own, and of a request it is given the user alone.</summary>
+    public static Task CarryAsync(HttpContext http, RequestDelegate next)
+    {
+        if (http.Request.Path.StartsWithSegments("/_blazor", StringComparison.OrdinalIgnoreCase)
+            && http.RequestServices.GetRequiredService<CallerContext>() is { Caller: { } caller, From: var from })
+            http.User = new ClaimsPrincipal(new Carried(caller, from));
+        return next(http);
+    }
+
+    public override async Task OnCircuitOpenedAsync(Circuit circuit, CancellationToken cancellationToken)
+    {
+        if (await CarriedAsync() is { } carried) access.Enter(carried.Caller, carried.From, "ui");
+        // OnConnectionUpAsync is too early: Blazor tells who the new connection is of only after it.
+        connection.AuthenticationStateChanged += state => _ = CompareAsync();
+    }
+
+    private async Task CompareAsync()
+    {
+        var now = (await CarriedAsync())?.Caller ?? Caller.Anybody;
+        if ((now.Subject, now.TokenId) != (access.Caller?.Subject, access.Caller?.TokenId)) Replaced?.Invoke();
+    }
+
+    private async Task<Carried?> CarriedAsync() => (await connection.GetAuthenticationStateAsync()).User.Identity as Carried;
+
+    private sealed class Carried(Caller caller, string from) : ClaimsIdentity
+    {
+        public Caller Caller => caller;
+
+        public string From => from;
+    }
+}

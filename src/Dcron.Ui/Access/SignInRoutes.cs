@@ -1,0 +1,163 @@
+using Dcron.Actors.Audit;
+using Dcron.Actors.Protocol;
+using Dcron.Api.Authentication;
+using Dcron.Api.Http;
+using Dcron.Api.SignIn;
+using Dcron.Application.Access;
+using Dcron.Core.Access;
+using Dcron.Core.Audit;
+using Dcron.Core.Identity;
+using Dcron.Core.Trust;
+using Microsoft.AspNetCore.Http.HttpResults;
+using Microsoft.AspNetCore.Mvc;
+using static Microsoft.AspNetCore.Http.StatusCodes;
+
+namespace Dcron.Ui.Access;
+
+/// <summary>Signing in and out. These are plain pages and forms: a stranger gets no circuit, and any api node can take any step.</summary>
+internal sealed class SignInRoutes(
+    SignInSettings settings, RequestAuthentication authentication, Sessions sessions, SessionCookie cookie, OwnSite site, IAudit audit, TimeProvider clock)
+{
+    private const int MaxFormBytes = 64 << 10;
+    private const string SignInAction = AuditTally.SignIn;
+    private const string NotOurForm = "This request was not sent by a form of this node. Use the one on this page.";
+
+    // Not the API's count: a script with an old token is not to keep the people at its address out.
+    private readonly FailedAttempts failed = new(clock);
+
+    public static void Map(WebApplication app)
+    {
+        var open = app.MapGroup("").Open().ExcludeFromDescription().WithMetadata(new RequestSizeLimitAttribute(MaxFormBytes));
+        open.MapGet(SessionCookie.SignInPath, (SignInRoutes routes, HttpContext http, string? to, string? session) => routes.ShowAsync(http, to, session));
+        if (!app.Services.GetRequiredService<AccessSettings>().Required) return;
+        open.MapPost(SessionCookie.SignInPath, (SignInRoutes routes, HttpContext http, string? to) => routes.ByTokenAsync(http, to));
+        open.MapPost(SessionCookie.SignOutPath, (SignInRoutes routes, HttpContext http) => routes.SignOutAsync(http));
+        if (app.Services.GetRequiredService<SignInSettings>().People is null) return;
+        open.MapGet(
+            "/sign-in/oidc",
+            (SignInRoutes routes, OidcFlow flow, HttpContext http, string? to, string? group) => routes.ToProviderAsync(http, flow, to, group));
+        open.MapGet(OidcFlow.CallbackPath, (SignInRoutes routes, HttpContext http) => routes.FromProviderAsync(http));
+    }
+
+    private Task<IResult> ShowAsync(HttpContext http, string? to, string? session) => OrLaterAsync(http, to, async () =>
+    {
+        var proof = await authentication.IdentifyAsync(http);
+        if (proof?.Caller is not null) return GoOn(http, to);
+        var note = session switch { "ended" => "Your session has ended.", "left" => "You have signed out.", _ => null };
+        return Page(http, Status200OK, Form(to) with { Note = note, Problem = http.Connection.ClientCertificate is null ? null : proof?.Refusal });
+    });
+
+    private async Task<IResult> ByTokenAsync(HttpContext http, string? to)
+    {
+        if (!site.HasMade(http.Request) || await TokenOfAsync(http.Request) is not { } text) return Problem(http, Status403Forbidden, to, NotOurForm);
+        return await AttemptAsync(http, to, async () =>
+        {
+            // A session that was made of another would outlive its sign-out.
+            var proof = Token.TryParse(text, out var token, out _) && token.Kind != TokenFactory.KindOf(TokenUse.Api)
+                ? Proof.Refused("This is no API token. Take one that 'dcron token create' or 'dcrond init' has printed.")
+                : await authentication.CheckTokenAsync(http, text);
+            return proof.Caller is { } caller ? await BeginAsync(http, caller, to) : Refuse(http, to, proof.Refusal!);
+        });
+    }
+
+    private Task<IResult> ToProviderAsync(HttpContext http, OidcFlow flow, string? to, string? group) => AttemptAsync(http, to, async () =>
+        await flow.BeginAsync(http, OwnSite.Page(to), group) is { } problem ? Problem(http, Status503ServiceUnavailable, to, problem) : Results.Empty);
+
+    private Task<IResult> FromProviderAsync(HttpContext http) => AttemptAsync(http, null, async () => await OidcFlow.FinishAsync(http) switch
+    {
+        { Refusal: { } why, To: var to } => Refuse(http, to, why),
+        { Roles: [var only], To: var to } => await BeginAsync(http, only.Caller, to),
+        var several => Page(http, Status200OK, Form(several.To) with { Roles = several.Roles }),
+    });
+
+    private async Task<IResult> SignOutAsync(HttpContext http)
+    {
+        if (!site.HasMade(http.Request)) return Problem(http, Status403Forbidden, null, NotOurForm);
+        cookie.Remove(http);
+        try
+        {
+            await EndAsync(http);
+            return Results.Redirect($"{http.Request.PathBase}{SessionCookie.SignInPath}?session=left");
+        }
+        catch (SchedulerUnavailableException)
+        {
+            const string Half = "This browser has forgotten your session, but no scheduler answered to end it. Close your other tabs, and revoke it later.";
+            return Problem(http, Status503ServiceUnavailable, null, Half);
+        }
+    }
+
+    private async Task<IResult> BeginAsync(HttpContext http, Caller caller, string? to)
+    {
+        // Else the open pages of who was here before would go on, with no cookie left to sign them out by.
+        await EndAsync(http);
+        var session = await sessions.BeginAsync(caller, TokenUse.Web, http.RequestAborted);
+        audit.Note(Entry(http, session.Token.Caller, SignInAction).Ended(AuditOutcome.Done, $"as {caller.Standing}"));
+        cookie.Set(http, session);
+        return GoOn(http, to);
+    }
+
+    private async Task EndAsync(HttpContext http)
+    {
+        if (await cookie.AuthenticateAsync(http) is not { Caller: { } caller }) return;
+        await sessions.EndAsync(caller, CancellationToken.None);
+        audit.Note(Entry(http, caller, "session.sign-out").Done());
+    }
+
+    private async Task<IResult> AttemptAsync(HttpContext http, string? to, Func<Task<IResult>> attempt)
+    {
+        if (!failed.IsBlocked(http)) return await OrLaterAsync(http, to, attempt);
+        http.Response.Headers.RetryAfter = $"{FailedAttempts.Window.TotalSeconds:0}";
+        return Refuse(http, to, $"{FailedAttempts.Most} sign-ins from your address have failed. Wait for a minute.", Status429TooManyRequests);
+    }
+
+    private async Task<IResult> OrLaterAsync(HttpContext http, string? to, Func<Task<IResult>> step)
+    {
+        try
+        {
+            return await step();
+        }
+        catch (SchedulerUnavailableException)
+        {
+            return Problem(http, Status503ServiceUnavailable, to, "No scheduler answers, and without one nobody can sign in. Try again in a moment.");
+        }
+        catch (TokenRefusedException e)
+        {
+            return Refuse(http, to, e.Message);
+        }
+    }
+
+    private IResult Refuse(HttpContext http, string? to, string why, int status = Status403Forbidden)
+    {
+        failed.Note(http);
+        audit.Note(Entry(http, null, SignInAction).Ended(AuditOutcome.Denied, why));
+        return Problem(http, status, to, why);
+    }
+
+    private IResult Problem(HttpContext http, int status, string? to, string problem) => Page(http, status, Form(to) with { Problem = problem });
+
+    private SignInForm Form(string? to) => new(OwnSite.Page(to), settings.People?.Title);
+
+    private static IResult Page(HttpContext http, int status, SignInForm form)
+    {
+        http.Response.Headers.ContentSecurityPolicy = "frame-ancestors 'none'";
+        return new RazorComponentResult<SignInPage>(new { Form = form }) { StatusCode = status };
+    }
+
+    private static IResult GoOn(HttpContext http, string? to) => Results.Redirect(http.Request.PathBase.ToUriComponent() + OwnSite.Page(to));
+
+    private static async Task<string?> TokenOfAsync(HttpRequest request)
+    {
+        if (request.ContentType != "application/x-www-form-urlencoded") return null;
+        try
+        {
+            return (await request.ReadFormAsync(request.HttpContext.RequestAborted))["token"].ToString();
+        }
+        catch (InvalidDataException)
+        {
+            return null;
+        }
+    }
+
+    private AuditEntry Entry(HttpContext http, Caller? caller, string action) =>
+        new AuditEntry(caller.ForAudit(RequestAuthentication.AddressOf(http).ToString(), "ui"), action, "").WithTokenCreator(sessions.CreatorOf(caller));
+}

@@ -1,0 +1,15 @@
+using Dcron.Ui.Live;
+using Microsoft.AspNetCore.Components;
+
+namespace Dcron.Ui;
+
+/// <summary>The document around the pages.</summary>
+public sealed partial class App
+{
+    private Viewer viewer = Viewer.Unknown;
+
+    [CascadingParameter]
+    private HttpContext? Http { get; set; }
+
+    protected override void OnInitialized() => viewer = Viewer.Of(Http);
+}

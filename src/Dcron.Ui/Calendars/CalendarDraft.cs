@@ -1,0 +1,102 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Ui.Calendars;
+
+/// <summary>A calendar while somebody changes it: its fields as they are typed. The server's own rules say what is wrong.</summary>
+public sealed class CalendarDraft
+{
+    /// <summary>The document that it began as: what somebody else has saved since is not to be overwritten unseen.</summary>
+    public string BegunAs { get; set; } = "";
+
+    public string Description { get; set; } = "";
+
+    public string Zone { get; set; } = "";
+
+    public ISet<DateOnly> Dates { get; set; } = new HashSet<DateOnly>();
+
+    /// <summary>Days of every year, with commas between them.</summary>
+    public string Yearly { get; set; } = "";
+
+    public ISet<DayOfWeek> Weekly { get; init; } = new HashSet<DayOfWeek>();
+
+    public IList<WindowDraft> Windows { get; init; } = [];
+
+    public bool IsBlackout { get; set; }
+
+    /// <summary>Of the jobs that a blackout applies to, one on each line.</summary>
+    public string Labels { get; set; } = "";
+
+    public static CalendarDraft Of(CalendarDefinition calendar) => new()
+    {
+        BegunAs = CalendarDocument.ToJson(calendar),
+        Description = calendar.Description,
+        Zone = calendar.TimeZone ?? "",
+        Dates = calendar.Dates.ToHashSet(),
+        Yearly = string.Join(", ", calendar.Yearly),
+        Weekly = calendar.Weekly.ToHashSet(),
+        Windows =
+        [
+            .. calendar.Windows.Select(window => new WindowDraft
+            {
+                Start = window.Start.Text,
+                Duration = DurationText.Format(window.Duration),
+                Zone = window.Start.TimeZone == calendar.TimeZone ? "" : window.Start.TimeZone ?? "UTC",
+            }),
+        ],
+        IsBlackout = calendar.Blackout is not null,
+        Labels = string.Join('\n', calendar.Blackout?.Labels.Select(label => new JobLabel(label.Key, label.Value)) ?? []),
+    };
+
+    public void Toggle(DateOnly day) => _ = Dates.Remove(day) || Dates.Add(day);
+
+    public void Toggle(DayOfWeek day) => _ = Weekly.Remove(day) || Weekly.Add(day);
+
+    /// <summary>Null where there are problems.</summary>
+    public CalendarDefinition? Read(CalendarId name, out IReadOnlyList<Problem> problems)
+    {
+        var (labels, wrong) = (new JsonObject(), new List<Problem>());
+        foreach (var line in Split(IsBlackout ? Labels : "", '\n'))
+        {
+            if (!JobLabel.TryParse(line, out var label)) wrong.Add(new Problem("appliesTo", $"'{line}' is no label", "team=billing"));
+            else if (!labels.TryAdd(label.Name, label.Value)) wrong.Add(new Problem("appliesTo", $"a job has one value for '{label.Name}'; keep one line"));
+        }
+
+        var document = new JsonObject
+        {
+            ["description"] = Description,
+            ["timezone"] = Said(Zone),
+            ["dates"] = Some([.. Split(Yearly, ',', ' '), .. Dates.Select(day => $"{day:O}")]),
+            ["weekly"] = Some([.. CalendarDocument.Words(Weekly)]),
+            ["windows"] = Some([.. Windows.Select(ToJson)]),
+            ["blackout"] = IsBlackout,
+            ["appliesTo"] = labels.Count == 0 ? null : new JsonObject { ["labels"] = labels },
+        };
+        CalendarDocument.TryRead(JsonElement.Parse(document.ToJsonString()), name, out var calendar, out problems);
+        problems = [.. problems, .. wrong];
+        return problems.Count == 0 ? calendar : null;
+    }
+
+    private static JsonObject ToJson(WindowDraft window) =>
+        new() { ["start"] = Said(window.Start), ["duration"] = Said(window.Duration), ["timezone"] = Said(window.Zone) };
+
+    private static string? Said(string text) => text.Trim() is { Length: > 0 } said ? said : null;
+
+    private static JsonArray? Some(JsonNode?[] items) => items.Length == 0 ? null : new JsonArray(items);
+
+    private static string[] Split(string text, params char[] at) => text.Split(at, StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+}
+
+/// <summary>A <see cref="CalendarWindow"/> as it is typed.</summary>
+public sealed class WindowDraft
+{
+    public string Start { get; set; } = "";
+
+    public string Duration { get; set; } = "";
+
+    public string Zone { get; set; } = "";
+}

@@ -1,0 +1,69 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Core.Changes;
+using Dcron.Core.Documents;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Ui.Changes;
+
+/// <summary>An edit of many jobs as it is typed: one line for each member.</summary>
+internal sealed class EditForm
+{
+    public static readonly (string Member, string Name, string Hint)[] Fields =
+    [
+        ("tags", "Tags of the node", "dc=eu sets one, -dc takes it off"),
+        ("labels", "Labels", "team=billing, -old"),
+        ("timezone", "Time zone", "Such as Europe/Berlin"),
+        ("minute", "Minute", "0 to 59, or H for one by each name"),
+        ("timeout", "Timeout", "Such as 10m, or none"),
+        ("jitter", "Jitter", "Such as 5m, or none"),
+        ("retries", "Retries", "After the first attempt: 0 to 99"),
+        ("owner", "Owner", "Ops <ops@example.org>, or none"),
+    ];
+
+    private readonly Dictionary<string, string> lines = [];
+    private readonly List<Problem> problems = [];
+
+    /// <summary>Null: nothing is typed, or something is wrong.</summary>
+    public JobEdit? Edit { get; private set; }
+
+    public string this[string member]
+    {
+        get => lines.GetValueOrDefault(member, "");
+        set
+        {
+            lines[member] = value;
+            problems.Clear();
+            var document = new JsonObject();
+            foreach (var (name, line) in lines.Where(one => !string.IsNullOrWhiteSpace(one.Value))) Add(document, name, line.Trim());
+            JobEdit.TryRead(JsonSerializer.SerializeToElement(document), out var edit, out var found);
+            problems.AddRange(found);
+            Edit = problems.Count == 0 && edit is { Fields.Length: > 0 } ? edit : null;
+        }
+    }
+
+    /// <summary>Null: nothing is.</summary>
+    public string? WrongWith(string member) =>
+        problems.Find(problem => problem.Field.Split('.')[0].Contains(member, StringComparison.OrdinalIgnoreCase))?.Message;
+
+    private void Add(JsonObject document, string member, string line)
+    {
+        if (member is "tags" or "labels") (document[member], document[member is "tags" ? "removeTags" : "removeLabels"]) = Pairs(member, line);
+        else if (member is "owner") document[member] = OwnerText.Read(line);
+        else if (member is "retries" && int.TryParse(line, out var count)) document[member] = count;
+        else document[member] = line;
+    }
+
+    private (JsonObject Set, JsonArray Removed) Pairs(string member, string line)
+    {
+        var (set, removed) = (new JsonObject(), new JsonArray());
+        foreach (var part in line.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (part is ['-', _, ..] && !part.Contains('=')) removed.Add((JsonNode)part[1..]);
+            else if (part[0] != '-' && part.Split('=', StringSplitOptions.TrimEntries) is [{ Length: > 0 } name, var value]) set[name] = value;
+            else problems.Add(new Problem(member, $"'{part}' is neither name=value nor -name; put commas between several"));
+        }
+
+        return (set, removed);
+    }
+}

@@ -1,0 +1,43 @@
+using System.Globalization;
+using System.Text;
+using Dcron.Application.Access;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Parts;
+
+namespace Dcron.Ui.Charts;
+
+/// <summary>Draws steps of a timeline as bars, one path for each colour: a day is then a handful of elements, not a thousand. One unit wide each, 100 high in all.</summary>
+internal static class BarPaths
+{
+    // So that one failure among a thousand executions is seen.
+    private const double Least = 3;
+
+    // From the ground up: what went well carries the rest.
+    private static readonly Outcome[] Order = [Outcome.Succeeded, Outcome.Skipped, Outcome.Cancelled, Outcome.Lost, Outcome.TimedOut, Outcome.Failed];
+
+    /// <param name="most">What the highest bar stands for.</param>
+    public static IEnumerable<(string Kind, string Path)> Of(IReadOnlyList<TimelineStep> steps, int most)
+    {
+        var paths = new SortedDictionary<string, StringBuilder>(StringComparer.Ordinal);
+        for (var i = 0; i < steps.Count; i++)
+        {
+            var ground = 100.0;
+            foreach (var outcome in Order)
+                if (steps[i].Past.Outcomes.TryGetValue(outcome, out var count)) Add(OutcomeWords.Kind(outcome), i, count, ref ground);
+            if (steps[i].Planned > 0) Add("planned", i, steps[i].Planned, ref ground);
+        }
+
+        return paths.Select(p => (p.Key, p.Value.ToString()));
+
+        void Add(string kind, int place, int count, ref double ground)
+        {
+            var height = Math.Min(ground, Math.Max(Least, 100.0 * count / most));
+            if (!paths.TryGetValue(kind, out var path)) paths[kind] = path = new StringBuilder();
+            path.Append(CultureInfo.InvariantCulture, $"M{place + .12:0.##} {ground - height:0.##}h.76v{height:0.##}h-.76z");
+            ground -= height;
+        }
+    }
+
+    /// <summary>The highest bar, and at least 4: one job an hour should not look like a storm.</summary>
+    public static int Max(IReadOnlyList<TimelineStep> steps) => steps.Select(s => s.Past.Total + s.Planned).Append(4).Max();
+}

@@ -1,0 +1,39 @@
+using System.Collections.Concurrent;
+using Dcron.Application.Access;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Ui.Charts;
+
+/// <summary>Timelines as pages show them: what one of them has just read is there for all others.</summary>
+internal sealed class SharedTimeline(Timeline timeline, TimeProvider clock)
+{
+    private static readonly TimeSpan Keep = TimeSpan.FromSeconds(5);
+
+    private readonly ConcurrentDictionary<(TimeWindow, JobId?), (Task<TimelineView> View, DateTimeOffset At)> reads = new();
+
+    /// <summary>The sum of these jobs, read one after the other so that the history is not flooded.</summary>
+    public async Task<TimelineView> SumAsync(TimeWindow window, IReadOnlyList<JobId?> jobs)
+    {
+        if (jobs is [var only]) return await ReadAsync(window, only);
+        var steps = new ChartBuilder(window.From, window.To, window.Step).Build().Steps.Select(step => new TimelineStep(step, 0)).ToArray();
+        var leftOut = 0;
+        foreach (var job in jobs)
+        {
+            var one = await timeline.ReadAsync(window.From, window.To, window.Step, job, CancellationToken.None);
+            leftOut += one.JobsLeftOut;
+            foreach (var (i, step) in one.Steps.Index())
+                if (step.Past.Total + step.Planned > 0) steps[i] = StepWords.Join(steps[i], step);
+        }
+
+        return new TimelineView(window.Step, [.. steps], leftOut);
+    }
+
+    public Task<TimelineView> ReadAsync(TimeWindow window, JobId? job)
+    {
+        var now = clock.GetUtcNow();
+        foreach (var (key, read) in reads)
+            if (now - read.At > Keep || read.View.IsFaulted) reads.TryRemove(key, out _);
+        return reads.GetOrAdd((window, job), _ => (timeline.ReadAsync(window.From, window.To, window.Step, job, CancellationToken.None), now)).View;
+    }
+}

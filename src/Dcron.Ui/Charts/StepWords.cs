@@ -1,0 +1,31 @@
+using System.Collections.Immutable;
+using Dcron.Application.Access;
+using Dcron.Core.History;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+
+namespace Dcron.Ui.Charts;
+
+/// <summary>Steps of a timeline in words, and several made into one.</summary>
+internal static class StepWords
+{
+    /// <summary><c>14:05: 12 succeeded, 1 failed, 3 planned</c>.</summary>
+    public static string Of(TimelineStep step, TimeSpan width, Viewer viewer) =>
+        $"{Times.Clock(step.From, viewer, seconds: width < TimeSpan.FromMinutes(1))}: {Counts(step)}";
+
+    public static string Counts(TimelineStep step)
+    {
+        var words = step.Past.Outcomes.Select(o => $"{o.Value} {OutcomeWords.Name(o.Key).ToLowerInvariant()}").ToList();
+        if (step.Planned > 0) words.Add($"{step.Planned} planned");
+        return words.Count == 0 ? "nothing" : string.Join(", ", words);
+    }
+
+    /// <summary>Every <paramref name="many"/> steps as one. Of their lateness the worst stays.</summary>
+    public static IReadOnlyList<TimelineStep> Joined(this IEnumerable<TimelineStep> steps, int many) => [.. steps.Chunk(many).Select(Join)];
+
+    public static TimelineStep Join(params TimelineStep[] steps)
+    {
+        var outcomes = steps.SelectMany(s => s.Past.Outcomes).GroupBy(o => o.Key, o => o.Value).ToImmutableSortedDictionary(g => g.Key, g => g.Sum());
+        return new TimelineStep(new ChartStep(steps[0].From, outcomes, steps.Select(s => s.Past.Lateness).MaxBy(l => l?.P99)), steps.Sum(s => s.Planned));
+    }
+}

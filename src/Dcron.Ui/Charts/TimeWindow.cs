@@ -1,0 +1,75 @@
+using System.Globalization;
+using Dcron.Actors.Projection;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+
+namespace Dcron.Ui.Charts;
+
+/// <summary>A day, an hour or a minute of the timeline, as its address says.</summary>
+/// <param name="Step">What one bar of the finest chart stands for.</param>
+/// <param name="Date">The day in the zone of the viewer; null: it is an hour or a minute.</param>
+internal sealed record TimeWindow(DateTimeOffset From, DateTimeOffset To, TimeSpan Step, DateOnly? Date)
+{
+    private const string DayFormat = "yyyy-MM-dd";
+
+    public TimeSpan Length => To - From;
+
+    /// <summary>The window that the address names; today where it names none, and null where what it names is no time.</summary>
+    public static TimeWindow? Of(string? day, string? hour, string? minute, DateTimeOffset now, Viewer viewer)
+    {
+        if (minute is not null) return Instant(minute) is { } at ? new TimeWindow(at, at.AddMinutes(1), TimeSpan.FromSeconds(1), null) : null;
+        if (hour is not null) return Instant(hour) is { } from ? new TimeWindow(from, from.AddHours(1), TimeSpan.FromMinutes(1), null) : null;
+        if (day is null) return Day(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(now, viewer.TimeZone).Date), viewer);
+        return DateOnly.TryParseExact(day, DayFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date) && date.Year is > 1970 and < 9000 ? Day(date, viewer) : null;
+    }
+
+    public string Address => Date is { } date ? DayAddress(date) : AddressOf(From, Step);
+
+    public string Before => Date is { } date ? DayAddress(date.AddDays(-1)) : AddressOf(From - Length, Step);
+
+    public string After => Date is { } date ? DayAddress(date.AddDays(1)) : AddressOf(To, Step);
+
+    /// <summary>Where one of its steps leads: closer, until there is nothing closer.</summary>
+    public static string StepAddress(DateTimeOffset from, TimeSpan width, Viewer viewer) => width < TimeSpan.FromMinutes(1) ? AddressOf(from, TimeSpan.FromSeconds(1))
+        : width == TimeSpan.FromMinutes(1) ? "timeline?minute=" + Times.Link(from)
+        : "timeline?hour=" + Times.Link(HourOf(from, viewer));
+
+    /// <summary>The next wider one: of a minute its hour, of an hour its day.</summary>
+    public string? Wider(Viewer viewer) => Date is not null ? null
+        : Step < TimeSpan.FromMinutes(1) ? "timeline?hour=" + Times.Link(HourOf(From, viewer))
+        : DayAddress(DateOnly.FromDateTime(TimeZoneInfo.ConvertTime(From, viewer.TimeZone).Date));
+
+    // By the clock of the viewer: some zones are half an hour off the others.
+    private static DateTimeOffset HourOf(DateTimeOffset at, Viewer viewer) => at.AddMinutes(-TimeZoneInfo.ConvertTime(at, viewer.TimeZone).Minute);
+
+    public string Title(Viewer viewer) => Date is { } date ? date.ToString("dddd d MMMM yyyy", CultureInfo.InvariantCulture)
+        : Step < TimeSpan.FromMinutes(1) ? $"{Times.Date(From, viewer)}, {Times.Clock(From, viewer)}"
+        : $"{Times.Date(From, viewer)}, {Times.Clock(From, viewer)} to {Times.Clock(To, viewer)}";
+
+    /// <summary>What was due in it and still runs, the latest first; of one job or of all (null).</summary>
+    public IReadOnlyList<ExecutionView> RunningIn(JobReadModel picture, JobId? job) =>
+        [.. (job is { } one ? picture.OpenOf(one) : picture.Running.SelectMany(j => j.Open).Concat(picture.Left))
+            .Where(o => o.Id.Due >= From && o.Id.Due < To && o.Attempts.Any(a => a.State == AttemptState.Running))
+            .OrderByDescending(o => o.Id.Due).Select(o => ExecutionViews.Of(o, recorded: null, withOutput: false))];
+
+    private static string AddressOf(DateTimeOffset from, TimeSpan step) => $"timeline?{(step < TimeSpan.FromMinutes(1) ? "minute" : "hour")}={Times.Link(from)}";
+
+    private static string DayAddress(DateOnly date) => "timeline?day=" + date.ToString(DayFormat, CultureInfo.InvariantCulture);
+
+    private static TimeWindow Day(DateOnly date, Viewer viewer) => new(Midnight(date, viewer.TimeZone), Midnight(date.AddDays(1), viewer.TimeZone), TimeSpan.FromMinutes(1), date);
+
+    // In some zones clocks are set forward at midnight: such a day begins an hour later.
+    private static DateTimeOffset Midnight(DateOnly date, TimeZoneInfo zone)
+    {
+        var local = date.ToDateTime(TimeOnly.MinValue);
+        while (zone.IsInvalidTime(local)) local = local.AddMinutes(15);
+        var offset = zone.IsAmbiguousTime(local) ? zone.GetAmbiguousTimeOffsets(local).Max() : zone.GetUtcOffset(local);
+        return new DateTimeOffset(local, offset).ToUniversalTime();
+    }
+
+    private static DateTimeOffset? Instant(string text) =>
+        DateTimeOffset.TryParseExact(text, "yyyy-MM-dd'T'HH:mm'Z'", CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal | DateTimeStyles.AdjustToUniversal, out var at)
+        && at.Year is > 1970 and < 9000 ? at : null;
+}

@@ -1,0 +1,43 @@
+using Dcron.Actors.Projection;
+using Dcron.Application.Access;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Microsoft.AspNetCore.WebUtilities;
+
+namespace Dcron.Ui.Charts;
+
+/// <summary>Which executions the timeline shows. What is null does not matter.</summary>
+public sealed record TimelineFilter(JobId? Job = null, JobLabel? Label = null, Outcome? Outcome = null)
+{
+    /// <summary>The history knows no labels, so it is asked for each job of one.</summary>
+    public const int MaxJobs = 200;
+
+    public static readonly TimelineFilter None = new();
+
+    /// <param name="wrong">What of it could not be read, and so is left out; null: nothing.</param>
+    public static TimelineFilter Read(string? job, string? label, string? outcome, out string? wrong)
+    {
+        var read = new TimelineFilter(
+            JobId.TryOf(job, out var name) ? name : null,
+            JobLabel.TryParse(label ?? "", out var pair) ? pair : null,
+            Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var end) && Enum.IsDefined(end) ? end : null);
+        wrong = job is { Length: > 0 } && read.Job is null ? $"'{job}' is not a job name"
+            : label is { Length: > 0 } && read.Label is null ? $"'{label}' is no label, such as team=billing"
+            : outcome is { Length: > 0 } && read.Outcome is null ? $"'{outcome}' is no outcome"
+            : null;
+        return read;
+    }
+
+    /// <summary>What to ask the history for, one by one; null stands for all jobs.</summary>
+    public IReadOnlyList<JobId?> JobsIn(JobReadModel picture) => Label is { } label
+        ? [.. picture.Jobs.Select(job => job.Definition).Where(job => label.IsOn(job) && (Job is null || job.Name == Job)).Select(job => job.Name)]
+        : [Job];
+
+    public TimelineStep Narrow(TimelineStep step) => Outcome is { } only
+        ? new TimelineStep(step.Past with { Outcomes = step.Past.Outcomes.RemoveRange(step.Past.Outcomes.Keys.Where(other => other != only)) }, 0)
+        : step;
+
+    public string AddTo(string address) => QueryHelpers.AddQueryString(
+        address,
+        new Dictionary<string, string?> { ["job"] = Job?.Value, ["label"] = Label?.ToString(), ["outcome"] = Outcome?.ToString().ToLowerInvariant() });
+}

@@ -1,0 +1,128 @@
+using Microsoft.AspNetCore.Components;
+
+namespace Dcron.Ui.Editor;
+
+/// <summary>How the text of a field stands for what a document has there.</summary>
+public enum FieldKind
+{
+    Text,
+    Number,
+
+    /// <summary>Several texts, with commas between them.</summary>
+    Items,
+
+    /// <summary>A map, one <c>name=value</c> on each line.</summary>
+    Pairs,
+}
+
+/// <summary>A field of the document as a line (or some) to write in.</summary>
+public sealed partial class DraftField
+{
+    // As typed. It gives way only when the document says something else than it did: else a comma or an '=' would vanish while one types.
+    private string text = "";
+    private string? written;
+
+    // Without a receiver, so that nothing is drawn for each letter: that would be slower than people type.
+    private readonly EventCallback<string> typing;
+
+    public DraftField() => typing = new EventCallback<string>(receiver: null, (Action<string?>)Type);
+
+    [Parameter, EditorRequired]
+    public JobDraft Draft { get; set; } = null!;
+
+    /// <summary>Where it stands in the document, such as <c>retry.attempts</c>.</summary>
+    [Parameter, EditorRequired]
+    public string Path { get; set; } = "";
+
+    [Parameter, EditorRequired]
+    public string Label { get; set; } = "";
+
+    [Parameter]
+    public FieldKind Kind { get; set; }
+
+    [Parameter]
+    public string? Placeholder { get; set; }
+
+    [Parameter]
+    public string? Help { get; set; }
+
+    /// <summary>What to know of what is written there, though it can be saved; null: nothing.</summary>
+    [Parameter]
+    public string? Warning { get; set; }
+
+    [Parameter]
+    public int Lines { get; set; } = 1;
+
+    /// <summary>For programs to read: fixed letters, no spelling.</summary>
+    [Parameter]
+    public bool Code { get; set; }
+
+    [Parameter]
+    public bool Disabled { get; set; }
+
+    /// <summary>The id of a list of what is commonly written here.</summary>
+    [Parameter]
+    public string? Choices { get; set; }
+
+    /// <summary>Items or pairs that there are, to be suggested; the likeliest first.</summary>
+    [Parameter]
+    public IEnumerable<string> Known { get; set; } = [];
+
+    [Parameter]
+    public EventCallback Changed { get; set; }
+
+    protected override void OnParametersSet()
+    {
+        var now = Read();
+        if (now == written) return;
+        text = written = now;
+    }
+
+    // The document follows when somebody pauses, or when it is asked to be complete before that.
+    private void Type(string? typed)
+    {
+        // The document itself may have changed the text.
+        if ((typed ?? "") == text) Draft.Typed(Path);
+        else Draft.Typing(Path, () => Write(typed));
+    }
+
+    private Task ChangeAsync(string? typed)
+    {
+        Write(typed);
+        return Changed.InvokeAsync();
+    }
+
+    private void Write(string? typed)
+    {
+        Draft.Typed(Path);
+        text = typed ?? "";
+        switch (Kind)
+        {
+            case FieldKind.Number:
+                Draft.SetNumber(Path, text.Trim());
+                break;
+            case FieldKind.Items:
+                Draft.Set(Path, text.Split([',', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
+                break;
+            case FieldKind.Pairs:
+                Draft.Set(Path, [.. text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(Pair)]);
+                break;
+            default:
+                Draft.Set(Path, text);
+                break;
+        }
+
+        Draft.Begun(Path);
+        written = Read();
+    }
+
+    private string Read() => Kind switch
+    {
+        FieldKind.Items => string.Join(", ", Draft.Items(Path)),
+        FieldKind.Pairs => string.Join('\n', Draft.Pairs(Path).Select(p => $"{p.Key}={p.Value}")),
+        _ => Draft.Text(Path),
+    };
+
+    private static KeyValuePair<string, string> Pair(string line) =>
+        line.IndexOf('=', StringComparison.Ordinal) is >= 0 and var end ? new(line[..end].TrimEnd(), line[(end + 1)..].TrimStart()) : new(line, "");
+}

@@ -1,0 +1,102 @@
+using System.Text.Json.Nodes;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Ui.Access;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+using Microsoft.AspNetCore.Components;
+
+namespace Dcron.Ui.Editor;
+
+/// <summary>The form beside the YAML.</summary>
+public sealed partial class DraftForm
+{
+    private static readonly (string Kind, string Words)[] Works = [("shell", "Run a command"), ("http", "Call an address"), ("noop", "Nothing")];
+
+    private static readonly (string Text, string Words)[] Schedules =
+    [
+        ("*/5 * * * *", "every 5 minutes"), ("0 * * * *", "every hour"), ("0 3 * * *", "every night at 3"), ("0 9 * * 1-5", "weekdays at 9"), ("0 6 1 * *", "the first of the month at 6"),
+        ("H H * * *", "once a day, spread"), ("@every 90s", "every 90 seconds"), ("@manually", "only by hand"),
+    ];
+
+    private static readonly string[] Times = ["schedule", "timezone"];
+
+    // Whoever only looks at the other choices finds again what was there.
+    private readonly Dictionary<string, JsonNode> works = [];
+    private readonly Dictionary<string, JsonNode?> whens = [];
+
+    private string[] labels = [];
+    private string[] calendars = [];
+
+    [Parameter, EditorRequired]
+    public JobDraft Draft { get; set; } = null!;
+
+    [Parameter]
+    public bool IsNew { get; set; }
+
+    [Parameter]
+    public EventCallback Changed { get; set; }
+
+    [Inject]
+    private IJobProjection Jobs { get; set; } = null!;
+
+    [Inject]
+    private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private ClusterWatch Cluster { get; set; } = null!;
+
+    private IEnumerable<string> Tags => (Cluster.Current?.Members ?? []).SelectMany(node => node.Tags).Select(tag => $"{tag.Key}={tag.Value}").Distinct();
+
+    private IEnumerable<string> OtherJobs => Jobs.Current.Jobs.Select(job => job.Definition.Name.Value).Except([Draft.Text("name")]);
+
+    private string? Missing => Jobs.Current is { Complete: true } picture && Draft.MissingParents(job => picture.Find(job) is not null) is { Count: > 0 } missing
+        ? $"There is no job {string.Join(", ", missing)}: until there is, nothing starts this one"
+        : null;
+
+    private bool IsAfter => Draft.Has("after");
+
+    private bool IsLocked => Draft.Unreadable is not null;
+
+    // Once the form is there: it must not wait for suggestions, and does without them where no scheduler answers.
+    protected override Task OnAfterRenderAsync(bool firstRender) => !firstRender ? Task.CompletedTask : new PendingRequest().RunAsync(async () =>
+    {
+        labels = [.. LabelCounts.Of(Jobs.Current.Jobs).Find("", 1000).OrderByDescending(one => one.Count).Select(one => one.Label.ToString())];
+        calendars = [.. (await Client.ListCalendarsAsync(CancellationToken.None)).Select(calendar => calendar.Name.Value)];
+        StateHasChanged();
+    });
+
+    private static string Pressed(bool pressed) => pressed ? "true" : "false";
+
+    private Task AtTimes() => IsAfter ? Switch(["after"], Times) : Task.CompletedTask;
+
+    private Task AfterJobs() => IsAfter ? Task.CompletedTask : Switch(Times, ["after"]);
+
+    private Task Switch(string[] from, string[] to)
+    {
+        var members = new JsonObject();
+        foreach (var name in from)
+        {
+            whens[name] = Draft.Document[name]?.DeepClone();
+            members[name] = null;
+        }
+
+        foreach (var name in to) members[name] = whens.GetValueOrDefault(name)?.DeepClone();
+        if (to is ["after"]) members["after"] ??= new JsonObject();
+        return Take(members);
+    }
+
+    private Task Work(string kind)
+    {
+        var now = Draft.Text("work.kind");
+        if (now == kind) return Task.CompletedTask;
+        if (Draft.Document["work"] is { } before) works[now] = before.DeepClone();
+        return Take(new JsonObject { ["work"] = works.TryGetValue(kind, out var earlier) ? earlier.DeepClone() : new JsonObject { ["kind"] = kind } });
+    }
+
+    private Task Take(JsonObject members)
+    {
+        Draft.Take(members);
+        return Changed.InvokeAsync();
+    }
+}

@@ -1,0 +1,24 @@
+namespace Dcron.Ui.Editor;
+
+/// <summary>What to offer below a field of several entries, where the browser's own list of suggestions would replace them all.</summary>
+internal static class Suggesting
+{
+    private const int Max = 4;
+
+    /// <summary>Entries that complete the last one, else further ones; each with the text that the field has once it is taken.</summary>
+    public static List<(string Entry, string Text)> For(string text, FieldKind kind, IEnumerable<string> known)
+    {
+        var between = kind == FieldKind.Pairs ? "\n" : ", ";
+        var written = text.Split(between[0], StringSplitOptions.TrimEntries);
+        var completing = known.Contains(written[^1]) ? [] : After(written[..^1], written[^1]);
+        return completing.Count > 0 ? completing : After(written, "");
+
+        List<(string, string)> After(string[] kept, string begun) =>
+        [
+            .. known.Where(entry => entry.Contains(begun, StringComparison.OrdinalIgnoreCase) && !kept.Any(other => NameOf(other) == NameOf(entry)))
+                .Take(Max).Select(entry => (entry, string.Join(between, kept.Where(other => other.Length > 0).Append(entry)))),
+        ];
+    }
+
+    private static string NameOf(string entry) => entry.Split('=')[0];
+}

@@ -1,0 +1,118 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Application.Access;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+using Dcron.Ui.Jobs;
+using Dcron.Ui.Live;
+using Microsoft.AspNetCore.Components;
+using Microsoft.JSInterop;
+using MudBlazor;
+
+namespace Dcron.Ui.Import;
+
+/// <summary>Makes jobs of the lines of a crontab, after showing what they become.</summary>
+public sealed partial class CrontabImport
+{
+    private const int MaxShown = 200;
+    private const string Example = "*/5 * * * *  /usr/local/bin/invoices\n0 3 * * *    /usr/local/bin/backup --all";
+
+    private string text = "";
+    private string zone = "UTC";
+    private string prefix = "";
+    private string? wrongZone;
+    private bool? system;
+    private Crontab? read;
+
+    [CascadingParameter]
+    private Viewer Viewer { get; set; } = Viewer.Unknown;
+
+    [Inject]
+    private CallerContext CallerContext { get; set; } = null!;
+
+    [Inject]
+    private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private IJobProjection Projection { get; set; } = null!;
+
+    [Inject]
+    private IDialogService Dialogs { get; set; } = null!;
+
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
+    [Inject]
+    private TimeProvider Clock { get; set; } = null!;
+
+    [Inject]
+    private IJSRuntime Script { get; set; } = null!;
+
+    // What was pasted elsewhere, and turned out to be several lines, comes along.
+    protected override void OnInitialized()
+    {
+        zone = Viewer.Zone;
+        if (Navigation.HistoryEntryState is { Length: > 0 } pasted) Read(pasted);
+    }
+
+    protected override async Task OnAfterRenderAsync(bool firstRender)
+    {
+        if (!firstRender || await Script.InvokeAsync<KeptText?>("dcron.kept", "dcron-crontab") is not { Text.Length: > 0 } kept) return;
+        Read(kept.Text);
+        StateHasChanged();
+    }
+
+    private sealed record KeptText(string Text);
+
+    private void Read(string? typed)
+    {
+        text = typed ?? "";
+        wrongZone = null;
+        try
+        {
+            var letters = prefix.ToLowerInvariant().Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+            read = CrontabReader.Read(text, new CrontabOptions(system, new string([.. letters]), TimeZone: zone.Trim() is "" ? null : zone.Trim()));
+        }
+        catch (ArgumentException)
+        {
+            (read, wrongZone) = (null, "Nobody knows this zone; Europe/Berlin is one");
+        }
+    }
+
+    private void ReadIn(string? typed)
+    {
+        zone = typed ?? "";
+        Read(text);
+    }
+
+    private void ReadNamed(string? typed)
+    {
+        prefix = typed ?? "";
+        Read(text);
+    }
+
+    private bool Overwrites(JobDefinition job) =>
+        Projection.Current.Find(job.Name) is { } known && JobDocument.ToJson(known.Definition) != JobDocument.ToJson(Own(job));
+
+    // A crontab knows no labels, and who is limited to some can put no job without them.
+    private JobDefinition Own(JobDefinition job) =>
+        job with { Labels = job.Labels.SetItems(CallerContext.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value))) };
+
+    private void ReadWithUsers(bool names)
+    {
+        system = names;
+        Read(text);
+    }
+
+    private async Task ImportAsync()
+    {
+        var puts = read!.Jobs.Select(job => new JobCommand.Put(Own(job.Definition)));
+        var commands = new ManyCommands([.. puts.Select(put => new ManyCommands.One(put.Job, cancel => Client.SendAsync(put, cancel)))]);
+        // The dialog stays when the page below it has turned into a list of jobs.
+        var dialog = await Dialogs.ShowAsync<ImportDialog>("Import the crontab", new DialogParameters<ImportDialog> { { d => d.Commands, commands } });
+        await dialog.Result;
+        Navigation.NavigateTo("jobs");
+    }
+}

@@ -1,0 +1,56 @@
+using Dcron.Actors.Protocol;
+using Dcron.Application.Dkron;
+using Dcron.Application.Migration;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Jobs;
+using Microsoft.AspNetCore.Components;
+using MudBlazor;
+
+namespace Dcron.Ui.Import;
+
+/// <summary>Copies the jobs of a running Dkron, after showing what differs.</summary>
+public sealed partial class DkronImport
+{
+    private const int MaxShown = 200;
+
+    private string address = "";
+    private string? wrong;
+    private bool looking;
+    private bool disabled = true;
+    private IReadOnlyList<DkronImporter.Judged>? found;
+
+    [Inject]
+    private DkronImporter Dkron { get; set; } = null!;
+
+    [Inject]
+    private IDialogService Dialogs { get; set; } = null!;
+
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
+    private IReadOnlyList<DkronJob> Acceptable => [.. (found ?? []).Where(j => j.Refusal is null).Select(j => j.Job)];
+
+    private async Task LookAsync()
+    {
+        (wrong, found, looking) = (null, null, true);
+        try
+        {
+            found = await Dkron.LookAsync(address, CancellationToken.None);
+        }
+        catch (Exception e) when (e is DkronRefusal or SchedulerUnavailableException)
+        {
+            wrong = e.Message;
+        }
+
+        looking = false;
+    }
+
+    private async Task CopyAsync()
+    {
+        // One after the other: a job is refused while its parent is not there.
+        var commands = new ManyCommands([.. Acceptable.Select(job => new ManyCommands.One(JobId.Of(job.Name), cancel => Dkron.CopyAsync(job, disabled, cancel)))], atATime: 1);
+        var dialog = await Dialogs.ShowAsync<ImportDialog>("Copy the jobs", new DialogParameters<ImportDialog> { { d => d.Commands, commands } });
+        await dialog.Result;
+        Navigation.NavigateTo("jobs");
+    }
+}

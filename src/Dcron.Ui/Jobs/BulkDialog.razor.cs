@@ -1,0 +1,41 @@
+using Dcron.Core.Changes;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+using Microsoft.AspNetCore.Components;
+
+namespace Dcron.Ui.Jobs;
+
+/// <summary>Says what will happen to how many jobs, does it, and tells what became of each.</summary>
+public sealed partial class BulkDialog
+{
+    private static readonly (int Hours, string Words)[] Lengths = [(0, "Until somebody resumes them"), (1, "1 hour"), (4, "4 hours"), (24, "1 day"), (168, "1 week")];
+
+    private string reason = "";
+    private int length;
+
+    [CascadingParameter]
+    private Viewer Viewer { get; set; } = Viewer.Unknown;
+
+    [Inject]
+    private TimeProvider Clock { get; set; } = null!;
+
+    [Parameter, EditorRequired]
+    public BulkKind Kind { get; set; }
+
+    [Parameter, EditorRequired]
+    public IReadOnlyList<JobView> Jobs { get; set; } = [];
+
+    private IReadOnlyList<JobId> Names => [.. Jobs.Select(job => job.Definition.Name)];
+
+    private DateTimeOffset? Until => length == 0 ? null : DateTimeOffset.FromUnixTimeSeconds(Clock.GetUtcNow().AddHours(length).ToUnixTimeSeconds());
+
+    private Proposal Proposed => Kind switch
+    {
+        BulkKind.Pause => Proposal.Pause(Jobs, reason.Trim(), Viewer.Name, Until),
+        BulkKind.Resume => Proposal.Resume(Jobs),
+        BulkKind.Delete => Proposal.Delete(Jobs),
+        _ => throw new InvalidOperationException($"{Kind} has a dialog of its own."),
+    };
+}

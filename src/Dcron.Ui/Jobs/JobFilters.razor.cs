@@ -1,0 +1,63 @@
+using System.Globalization;
+using Dcron.Actors.Projection;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+using Microsoft.AspNetCore.Components;
+
+namespace Dcron.Ui.Jobs;
+
+/// <summary>Which jobs are shown: what is typed, what is chosen, and each choice again to be taken back.</summary>
+public sealed partial class JobFilters
+{
+    private const int MaxListed = 30;
+
+    private LabelCounts labels = LabelCounts.None;
+    private string labelText = "";
+    private string nodeText = "";
+
+    [Parameter, EditorRequired]
+    public JobQuery Query { get; set; } = JobQuery.All;
+
+    [Parameter]
+    public EventCallback<JobQuery> Changed { get; set; }
+
+    [Parameter]
+    public RenderFragment? ChildContent { get; set; }
+
+    [Inject]
+    private IJobProjection Jobs { get; set; } = null!;
+
+    [Inject]
+    private ClusterWatch Cluster { get; set; } = null!;
+
+    private IEnumerable<NodeView> Executors => (Cluster.Current?.Members ?? []).Where(member => member.Roles.Contains(NodeRoles.Executor));
+
+    private IEnumerable<(string Words, JobQuery Without)> Chips
+    {
+        get
+        {
+            if (Query.State is { } state) yield return (state.Capital(), Query with { State = null });
+            if (Query.Outcome is { } outcome)
+            {
+                var word = Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var known) ? OutcomeWords.Name(known).ToLowerInvariant() : outcome;
+                yield return ($"Last {word}", Query with { Outcome = null });
+            }
+
+            if (Query.Label is { } label) yield return (label.ToString(), Query with { Label = null });
+            if (Query.Node is { } node) yield return ($"On node {node}", Query with { Node = null });
+        }
+    }
+
+    private Task Type(string? typed) => Set(Query with { Text = typed is { Length: > 0 } ? typed : null });
+
+    private Task Set(JobQuery query) => Changed.InvokeAsync(query);
+
+    private void CountLabels(bool open)
+    {
+        if (open) (labels, labelText) = (LabelCounts.Of(Jobs.Current.Jobs), "");
+    }
+
+    private static string Number(int count) => count.ToString("N0", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+using System.Text;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Microsoft.AspNetCore.Components;
+
+namespace Dcron.Ui.Jobs;
+
+/// <summary>What the job is defined as, and was before.</summary>
+public sealed partial class JobSource
+{
+    private ImmutableArray<EarlierDefinition> earlier = [];
+    private string? problem;
+    private (JobId Job, long Revision)? read;
+
+    [Inject]
+    private IDcronClient Client { get; set; } = null!;
+
+    [Parameter, EditorRequired]
+    public JobView Job { get; set; } = null!;
+
+    /// <summary>The earlier revision to compare with; null: none.</summary>
+    [Parameter]
+    public long? Revision { get; set; }
+
+    private EarlierDefinition? Compared => earlier.FirstOrDefault(one => one.Revision == Revision);
+
+    private string Source => JobDocument.ToJson(Job.Definition);
+
+    private string Page => "jobs/" + Uri.EscapeDataString(Job.Definition.Name.Value);
+
+    protected override async Task OnParametersSetAsync()
+    {
+        var latest = (Job.Definition.Name, Job.Revision);
+        if (read == latest) return;
+        read = latest;
+        try
+        {
+            (earlier, problem) = (await Client.ListEarlierAsync(Job.Definition.Name, CancellationToken.None) ?? [], null);
+        }
+        catch (SchedulerUnavailableException e)
+        {
+            // The page is drawn again every few seconds, and then this is tried again.
+            (problem, read) = (e.Message, null);
+        }
+    }
+
+    private string Address(EarlierDefinition? one) => $"{Page}?tab=definition{(one is null ? "" : $"&revision={one.Revision}")}";
+
+    private static string SourceOf(EarlierDefinition one) => Encoding.UTF8.GetString(one.Document.AsSpan());
+}

@@ -1,0 +1,70 @@
+using Dcron.Actors.Projection;
+using Dcron.Core.Jobs;
+using Microsoft.AspNetCore.Components.Web.Virtualization;
+
+namespace Dcron.Ui.Jobs;
+
+/// <summary>
+/// The jobs that one browser looks at. What is said of each is always the latest; their places change less often than they could, and hardly at
+/// all while somebody reaches for one of them.
+/// </summary>
+internal sealed class ShownJobs(IJobProjection jobs, TimeProvider clock)
+{
+    /// <summary>Drawn with the page itself, before any browser says how much of the list it has room for.</summary>
+    public const int First = 40;
+
+    private static readonly TimeSpan PaceWhenHeld = TimeSpan.FromMinutes(1);
+
+    private JobReadModel order = JobReadModel.Empty;
+    private long ordered;
+
+    public JobQuery Query { get; private set; } = JobQuery.All;
+
+    public IReadOnlyList<JobView> Top { get; private set; } = [];
+
+    /// <summary>How many jobs the query finds.</summary>
+    public int Total { get; private set; }
+
+    /// <summary>Nobody should have to aim at a row that moves.</summary>
+    public bool Held { get; set; }
+
+    public void Show(JobQuery query)
+    {
+        if (query == Query && order.Version > 0) return;
+        Query = query;
+        Order();
+    }
+
+    /// <summary>Takes over the places of the latest picture when it is time to. True: they may have changed.</summary>
+    public bool Follow()
+    {
+        var latest = jobs.Current;
+        // To find the places of a hundred thousand jobs takes some milliseconds, for each who looks.
+        var pace = !order.Complete ? TimeSpan.Zero : Held ? PaceWhenHeld : TimeSpan.FromSeconds(latest.Count / 50_000d);
+        if (latest.Version == order.Version || clock.GetElapsedTime(ordered) < pace) return false;
+        Order();
+        return true;
+    }
+
+    /// <summary>As it is now; as it was, where it has been deleted since.</summary>
+    public JobView Latest(JobView job) => jobs.Current.Find(job.Definition.Name) ?? job;
+
+    /// <summary>Every job that the query finds, now.</summary>
+    public IReadOnlyList<JobView> All() => Total == 0 ? [] : jobs.Current.Select(Query, 0, int.MaxValue).Items;
+
+    /// <summary>Those after <see cref="Top"/>.</summary>
+    public ValueTask<ItemsProviderResult<JobView>> RestAsync(ItemsProviderRequest request)
+    {
+        var rest = Math.Max(0, Total - First);
+        var items = request.Count == 0 || rest == 0 ? [] : order.Select(Query, First + request.StartIndex, request.Count).Items;
+        return ValueTask.FromResult(new ItemsProviderResult<JobView>(items, rest));
+    }
+
+    private void Order()
+    {
+        order = jobs.Current;
+        ordered = clock.GetTimestamp();
+        var selection = order.Select(Query, 0, First);
+        (Top, Total) = (selection.Items, selection.Total);
+    }
+}

@@ -1,0 +1,92 @@
+using Dcron.Application.Access;
+using Dcron.Ui.Live;
+using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Web;
+using Microsoft.JSInterop;
+using MudBlazor;
+
+namespace Dcron.Ui.Layout;
+
+/// <summary>What surrounds every page: search, the way to the other pages, colours, the zone of times, keys.</summary>
+public sealed partial class MainLayout : IDisposable
+{
+    private static readonly (string Choice, string Words)[] Themes = [("system", "As the system"), ("light", "Light"), ("dark", "Dark")];
+
+    private DotNetObjectReference<MainLayout>? self;
+    private ErrorBoundary? boundary;
+    private string theme = "system";
+    private bool dark;
+    private bool helping;
+
+    [CascadingParameter]
+    private Viewer Viewer { get; set; } = Viewer.Unknown;
+
+    [Inject]
+    private CallerContext CallerContext { get; set; } = null!;
+
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
+    [Inject]
+    private IJSRuntime Script { get; set; } = null!;
+
+    [Inject]
+    private IDialogService Dialogs { get; set; } = null!;
+
+    private string ZoneWord => Viewer.Zone == "UTC" ? "UTC" : Viewer.Zone[(Viewer.Zone.LastIndexOf('/') + 1)..].Replace('_', ' ');
+
+    private string OtherZone => Viewer.Zone == "UTC" ? "this browser's zone" : "UTC";
+
+    protected override void OnInitialized() => (theme, dark) = (Viewer.Theme, Viewer.Dark);
+
+    // A page that failed must not keep the next one from being shown.
+    protected override void OnParametersSet() => boundary?.Recover();
+
+    protected override async Task OnAfterRenderAsync(bool firstRender)
+    {
+        if (!firstRender) return;
+        self = DotNetObjectReference.Create(this);
+        await Script.InvokeVoidAsync("dcron.watch", self);
+        await Script.InvokeVoidAsync("dcron.keys", self);
+    }
+
+    [JSInvokable]
+    public Task SystemThemeChanged(bool isDark) => PaintAsync(isDark);
+
+    [JSInvokable]
+    public async Task KeyPressed(string chord)
+    {
+        if (chord == "/") await Script.InvokeVoidAsync("dcron.focus", "#find");
+        else if (chord == "?") await HelpAsync();
+        else if (Place.Of(CallerContext.Caller).FirstOrDefault(p => chord[^1] == p.Key) is { } place) Navigation.NavigateTo(place.Address);
+    }
+
+    private async Task ChooseAsync(string choice)
+    {
+        theme = choice;
+        await PaintAsync(await Script.InvokeAsync<bool>("dcron.theme", choice));
+    }
+
+    private async Task PaintAsync(bool isDark)
+    {
+        dark = isDark;
+        await Script.InvokeVoidAsync("dcron.paint", isDark);
+        StateHasChanged();
+    }
+
+    private async Task SwitchZone() => await Script.InvokeVoidAsync("dcron.zone", Viewer.Zone == "UTC" ? "" : "UTC");
+
+    private async Task HelpAsync()
+    {
+        if (helping) return;
+        helping = true;
+        await (await Dialogs.ShowAsync<KeysDialog>("Keys")).Result;
+        helping = false;
+    }
+
+    private Task NameAsync() => Dialogs.ShowAsync<NameDialog>("Who you are");
+
+    private void Recover() => boundary?.Recover();
+
+    public void Dispose() => self?.Dispose();
+}

@@ -1,0 +1,27 @@
+using System.Runtime.CompilerServices;
+using Dcron.Application.Access;
+using Dcron.Application.Events;
+using Dcron.Core.Identity;
+using Dcron.Ui.Charts;
+using Dcron.Ui.Live;
+using Dcron.Ui.Now;
+
+namespace Dcron.Ui.Layout;
+
+/// <summary>What many pages look at together is shared only among callers who see the same, and is read through their <see cref="CallerView"/>.</summary>
+internal sealed class SharedViews(CallerViews sights, UpdateRing ring, TimeProvider clock, ILoggerFactory logs)
+{
+    private readonly ConditionalWeakTable<CallerView, Views> bySight = [];
+
+    /// <summary>Those of the caller whose page has these services.</summary>
+    public static Views Of(IServiceProvider page) => page.GetRequiredService<SharedViews>().Of(page.GetRequiredService<CallerContext>().Demand(Right.See));
+
+    private Views Of(Caller caller) => bySight.GetValue(sights.Of(caller), sight =>
+    {
+        var cluster = new ClusterWatch(sight.Client, ring, clock, logs.CreateLogger<ClusterWatch>()) { SeesAllJobs = !caller.IsLimited };
+        var now = new NowWatch(sight.Jobs, cluster, sight.Client, sight.Timeline, ring, clock, logs.CreateLogger<NowWatch>());
+        return new Views(cluster, now, new SharedTimeline(sight.Timeline, clock));
+    });
+
+    public sealed record Views(ClusterWatch Cluster, NowWatch Now, SharedTimeline Timelines);
+}

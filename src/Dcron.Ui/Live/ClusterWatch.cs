@@ -1,0 +1,71 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Events;
+using Dcron.Core.Health;
+using Dcron.Core.Updates;
+
+namespace Dcron.Ui.Live;
+
+/// <summary>The cluster as the pages of this node show it. Asked for again when an update tells that it has changed, once for all who look.</summary>
+internal sealed class ClusterWatch(IDcronClient client, UpdateRing ring, TimeProvider clock, ILogger<ClusterWatch> log) : SharedWatch(clock, log)
+{
+    private static readonly TimeSpan Retry = TimeSpan.FromSeconds(2);
+
+    // No update reports pauses, stalls or the state of the journal.
+    private static readonly TimeSpan Anew = TimeSpan.FromSeconds(10);
+
+    /// <summary>False: who look are limited to labels, so a job that they do not see may well be there.</summary>
+    public required bool SeesAllJobs { get; init; }
+
+    /// <summary>As last heard; null: not heard yet.</summary>
+    public ClusterView? Current { get; private set; }
+
+    public ImmutableArray<Stall> Stalls => Current?.Stalls ?? [];
+
+    /// <summary>Why nobody could be asked; null: somebody could.</summary>
+    public string? Problem { get; private set; }
+
+    /// <summary>For whoever has just changed something of which no update tells.</summary>
+    public Task LookAsync() => AskAsync(CancellationToken.None);
+
+    protected override async Task FollowAsync(CancellationToken ended)
+    {
+        var place = ring.Last;
+        while (true)
+        {
+            await AskAsync(ended);
+            if (Problem is null) place = await NewsAsync(place, ended);
+            else await Task.Delay(Retry, Clock, ended);
+        }
+    }
+
+    private async Task<long> NewsAsync(long place, CancellationToken ended)
+    {
+        var anew = Task.Delay(Anew, Clock, ended);
+        while (true)
+        {
+            var found = ring.After(place, int.MaxValue, out var missed, out var changed);
+            if (found.Count > 0) place = found[^1].Number;
+            if (missed || found.Any(f => f.Update is Update.TermBegan or Update.NodeUp or Update.NodeGone or Update.SchedulerSilent)) return place;
+            if (await Task.WhenAny(changed, anew) != anew) continue;
+            await anew;
+            return place;
+        }
+    }
+
+    private async Task AskAsync(CancellationToken ended)
+    {
+        try
+        {
+            Current = await client.ShowClusterAsync(ended);
+            Problem = null;
+        }
+        catch (SchedulerUnavailableException e)
+        {
+            Problem = e.Message;
+        }
+
+        Tell();
+    }
+}

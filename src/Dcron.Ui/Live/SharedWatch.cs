@@ -1,0 +1,77 @@
+namespace Dcron.Ui.Live;
+
+/// <summary>Something that many pages of this node look at together: it is followed once for all of them, and only while somebody looks.</summary>
+internal abstract class SharedWatch(TimeProvider clock, ILogger log)
+{
+    private static readonly TimeSpan AfterFault = TimeSpan.FromSeconds(5);
+
+    private readonly Lock gate = new();
+    private readonly HashSet<Func<Task>> watchers = [];
+    private CancellationTokenSource? watching;
+
+    protected TimeProvider Clock => clock;
+
+    /// <summary>Calls it whenever there is something new, until what is returned is disposed of.</summary>
+    public IDisposable Watch(Func<Task> changed)
+    {
+        lock (gate)
+        {
+            watchers.Add(changed);
+            if (watching is null)
+            {
+                watching = new CancellationTokenSource();
+                _ = UntilNobodyLooksAsync(watching.Token);
+            }
+        }
+
+        return new Watcher(this, changed);
+    }
+
+    /// <summary>Goes on until it is cancelled.</summary>
+    protected abstract Task FollowAsync(CancellationToken ended);
+
+    protected void Tell()
+    {
+        Func<Task>[] told;
+        lock (gate) told = [.. watchers];
+        foreach (var changed in told) _ = changed();
+    }
+
+    private async Task UntilNobodyLooksAsync(CancellationToken ended)
+    {
+        while (!ended.IsCancellationRequested)
+        {
+            try
+            {
+                await FollowAsync(ended);
+            }
+            catch (OperationCanceledException) when (ended.IsCancellationRequested)
+            {
+                // Nobody looks any more.
+            }
+            catch (Exception e)
+            {
+                // Else open pages would show what they have for ever, as if it were so.
+                log.LogError(e, "{Watch}, which keeps open pages up to date, has failed by a fault of Dcron; it begins anew in {Seconds} s", GetType().Name, AfterFault.TotalSeconds);
+                await Task.Delay(AfterFault, clock, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    private void Leave(Func<Task> changed)
+    {
+        lock (gate)
+        {
+            watchers.Remove(changed);
+            if (watchers.Count > 0 || watching is null) return;
+            watching.Cancel();
+            watching.Dispose();
+            watching = null;
+        }
+    }
+
+    private sealed class Watcher(SharedWatch shared, Func<Task> changed) : IDisposable
+    {
+        public void Dispose() => shared.Leave(changed);
+    }
+}

@@ -1,0 +1,28 @@
+using Dcron.Core.Night;
+using MudBlazor;
+
+namespace Dcron.Ui.Night;
+
+/// <summary>Colour and sign of what became of a due time. Null: nothing has yet.</summary>
+internal static class FateLooks
+{
+    public static string Kind(Fate? fate) => fate switch
+    {
+        Fate.Ran => "ok",
+        Fate.Failed => "bad",
+        Fate.NeverRan => "warn",
+        Fate.Open => "run",
+        _ => "stopped",
+    };
+
+    public static string Icon(Fate? fate) => fate switch
+    {
+        Fate.Ran => Icons.Material.Rounded.Check,
+        Fate.Failed => Icons.Material.Rounded.Close,
+        Fate.NeverRan => Icons.Material.Rounded.Remove,
+        Fate.Open => Icons.Material.Rounded.PlayArrow,
+        Fate.LeftOut => Icons.Material.Rounded.Pause,
+        Fate.Unknown => Icons.Material.Rounded.QuestionMark,
+        _ => Icons.Material.Rounded.MoreHoriz,
+    };
+}

@@ -1,0 +1,123 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Application.Audit;
+using Dcron.Application.Night;
+using Dcron.Core.Definitions;
+using Dcron.Core.Night;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+using Microsoft.AspNetCore.Components;
+
+namespace Dcron.Ui.Night;
+
+/// <summary>What became of all due times of a window. The window stays as it was when the page was opened; its due times are followed.</summary>
+public sealed partial class NightPage
+{
+    private const int MaxSuggested = 200;
+
+    private static readonly string[] Usual = ["Last night", "Today", "Since Friday"];
+    private static readonly TimeSpan Calm = TimeSpan.FromMinutes(1);
+
+    // A card that is being mended stays under the eyes of whoever pressed its button.
+    private readonly Dictionary<ExecutionId, int> places = [];
+
+    private NightQuestion? question;
+    private NightReport? report;
+    private (string?, string?, string?)? asked;
+    private string? problem, typedWhen, typedLabel, typedOwner;
+    private List<string> labels = [], owners = [];
+    private DateTimeOffset readAgainAt = DateTimeOffset.MaxValue, pressedAt;
+    private int reads;
+    private bool choosing;
+
+    [SupplyParameterFromQuery(Name = "when")]
+    private string? AskedWhen { get; set; }
+
+    [SupplyParameterFromQuery(Name = "label")]
+    private string? AskedLabel { get; set; }
+
+    [SupplyParameterFromQuery(Name = "owner")]
+    private string? AskedOwner { get; set; }
+
+    [Inject]
+    private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private IJobProjection Projection { get; set; } = null!;
+
+    [Inject]
+    private AuditReader Audit { get; set; } = null!;
+
+    [Inject]
+    private TimeProvider Clock { get; set; } = null!;
+
+    [Inject]
+    private Ticker Ticker { get; set; } = null!;
+
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
+    private string LabelQuery => question?.Label is { } label ? "?label=" + Uri.EscapeDataString(label.ToString()) : "";
+
+    protected override IDisposable? Subscribe() => Ticker.Watch(() => Clock.GetUtcNow() >= readAgainAt ? ShowAsync() : Task.CompletedTask);
+
+    protected override async Task OnParametersSetAsync()
+    {
+        if (asked == (AskedWhen, AskedLabel, AskedOwner)) return;
+        asked = (typedWhen, typedLabel, typedOwner) = (AskedWhen, AskedLabel, AskedOwner);
+        (question, report, problem) = (null, null, null);
+        places.Clear();
+        JobLabel? label = JobLabel.TryParse(AskedLabel ?? "", out var read) ? read : null;
+        if (!NightWindow.TryParse(AskedWhen ?? "", Clock.GetUtcNow(), Viewer.TimeZone, out var window, out var wrong)) problem = wrong + ".";
+        else if (label is null && AskedLabel is { Length: > 0 }) problem = $"'{AskedLabel}' is half a label; say name=value, such as team=billing.";
+        else question = new NightQuestion(window) { Label = label, Owner = AskedOwner is { Length: > 0 } ? AskedOwner : null };
+        if (question is null && !choosing) Toggle();
+        // The first picture would read it all a second time.
+        if (RendererInfo.IsInteractive) await RefreshAsync();
+    }
+
+    protected override async Task RefreshAsync()
+    {
+        var (read, began) = (++reads, Clock.GetUtcNow());
+        readAgainAt = DateTimeOffset.MaxValue;
+        if (question is not { } wanted) return;
+        try
+        {
+            var jobs = await Projection.FreshAsync(CancellationToken.None);
+            var found = await new NightReader(Client, Audit.ListOfJobAsync, Clock).ReadAsync(wanted, jobs, CancellationToken.None);
+            if (read != reads) return;
+            (report, problem) = (found, null);
+            foreach (var group in found.Groups) places.TryAdd(group.Root.Place, places.Count);
+        }
+        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
+        {
+            if (read != reads) return;
+            problem = e.Message;
+        }
+
+        // The dearer a report is, the less often it is read.
+        var now = Clock.GetUtcNow();
+        readAgainAt = problem is not null || now - pressedAt < Calm ? now + (now - began)
+            : report!.Counts[Fate.Open] > 0 ? now + (Calm / 20) + (10 * (now - began))
+            : now + Calm + (100 * (now - began));
+    }
+
+    private Task FollowAsync()
+    {
+        pressedAt = Clock.GetUtcNow();
+        return RefreshAsync();
+    }
+
+    private void Toggle()
+    {
+        choosing = !choosing;
+        var jobs = Projection.Current.Jobs;
+        labels = [.. LabelCounts.Of(jobs).Find("", MaxSuggested).Select(one => one.Label.ToString())];
+        owners = [.. jobs.Select(job => job.Definition.Owner).Select(who => who.Name == "" ? who.Email : who.Name).Except([""]).Take(MaxSuggested)];
+    }
+
+    private void Ask() => Navigation.NavigateTo(NightDigest.Address(typedWhen?.Trim(), typedLabel?.Trim(), typedOwner?.Trim()));
+}

@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Health;
+using Dcron.Core.Membership;
+using Dcron.Core.Nodes;
+using Dcron.Ui.Live;
+using Microsoft.AspNetCore.Components;
+using MudBlazor;
+
+namespace Dcron.Ui.Pages;
+
+/// <summary>Who schedules, who did before, who sees whom, and how the journal does.</summary>
+public sealed partial class ClusterPage
+{
+    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(5);
+
+    private ImmutableArray<MembersSeen> seen = [];
+    private ClusterView? cluster;
+    private DateTimeOffset lookedAt;
+
+    [Inject]
+    private ClusterWatch Cluster { get; set; } = null!;
+
+    [Inject]
+    private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private TimeProvider Clock { get; set; } = null!;
+
+    [Inject]
+    private IDialogService Dialogs { get; set; } = null!;
+
+    [Inject]
+    private ISnackbar Snackbar { get; set; } = null!;
+
+    [Inject]
+    private Ticker Ticker { get; set; } = null!;
+
+    private ClusterView? Shown => cluster ?? Cluster.Current;
+
+    // Who sees whom, and how the journal does, is no news that is published.
+    protected override IDisposable? Subscribe()
+    {
+        _ = ShowAsync();
+        return Cluster.Watch(ShowAsync).And(Ticker.Watch(() => Clock.GetUtcNow() - lookedAt > BetweenLooks ? ShowAsync() : Task.CompletedTask));
+    }
+
+    protected override async Task RefreshAsync()
+    {
+        lookedAt = Clock.GetUtcNow();
+        seen = await Client.CompareMembersAsync(CancellationToken.None);
+        try
+        {
+            cluster = await Client.ShowClusterAsync(CancellationToken.None);
+        }
+        catch (SchedulerUnavailableException)
+        {
+            // The page says so by what all pages watch.
+            cluster = null;
+        }
+    }
+
+    private static string Told(ListChangeKind kind) => kind switch
+    {
+        ListChangeKind.Founded => "began the cluster",
+        ListChangeKind.TakenOut => "taken out",
+        _ => ListChange.TextOf(kind),
+    };
+
+    private async Task HandOverAsync()
+    {
+        var nodes = Shown!.Members;
+        var node = nodes.First(n => n.Name == Shown.SchedulerNode);
+        if (Departures.WhyNotHandOver(node, nodes) is { } harm)
+        {
+            await Dialogs.ShowMessageBoxAsync("Not now", harm, "All right");
+            return;
+        }
+
+        var agreed = await Dialogs.ShowMessageBoxAsync("Let another node schedule?", $"{node.Name} leaves the cluster in order and joins again at once. What has been handed to the nodes starts on time.", "Hand over", cancelText: "Cancel");
+        if (agreed != true) return;
+        var answered = await Client.LeaveAsync(node.Name, rejoin: true, "handed over in the web UI", CancellationToken.None);
+        Snackbar.Add(answered ? $"{node.Name} hands over" : $"{node.Name} does not answer; its log may tell why", answered ? Severity.Success : Severity.Error);
+    }
+}

@@ -1,0 +1,118 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+using Dcron.Ui.Runs;
+using Microsoft.AspNetCore.Components;
+using MudBlazor;
+
+namespace Dcron.Ui.Pages;
+
+/// <summary>One execution: its attempts and what they wrote.</summary>
+public sealed partial class ExecutionPage
+{
+    // For so long its record may be later than the word that it has ended.
+    private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(30);
+
+    private ExecutionView? run;
+    private JobView? job;
+    private string? problem;
+    private string? seen;
+    private bool looked;
+    private int attempts;
+    private DateTimeOffset openAt;
+    private AttemptId shown;
+
+    [Inject]
+    private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private TimeProvider Clock { get; set; } = null!;
+
+    [Inject]
+    private IJobProjection Jobs { get; set; } = null!;
+
+    [Inject]
+    private Ticker Ticker { get; set; } = null!;
+
+    [Inject]
+    private IDialogService Dialogs { get; set; } = null!;
+
+    [Parameter]
+    public string Name { get; set; } = "";
+
+    /// <summary>The attempt whose output is shown, as <c>node/number</c>.</summary>
+    [SupplyParameterFromQuery(Name = "attempt")]
+    private string? Asked { get; set; }
+
+    private string Title => $"{run!.Id.Job} at {Times.Short(run.Id.Due, Clock.GetUtcNow(), Viewer)}";
+
+    private AttemptView? Shown => Begun.FirstOrDefault(a => a.Id == shown);
+
+    private bool IsMeasured => run!.Attempts.Any(a => a.Result?.Usage is not null);
+
+    private IEnumerable<AttemptView> Begun => run!.Attempts.Where(a => a.StartedAt is not null);
+
+    protected override IDisposable? Subscribe() => Jobs.Watch(ShowAsync).And(Ticker.Watch(() => !IsOver ? ShowAsync() : Task.CompletedTask));
+
+    private bool IsOver => run is { Outcome: not null } && (run.Attempts.Length >= attempts || Clock.GetUtcNow() - openAt > RecordWithin);
+
+    protected override async Task OnParametersSetAsync()
+    {
+        // The page stays when somebody goes from one execution to another.
+        if (run is not null && ExecutionId.TryParse(Name, out var asked) && run.Id != asked) (run, job, seen, problem, looked, attempts) = (null, null, null, null, false, 0);
+        await ReadAsync();
+        looked = true;
+    }
+
+    // Asked for again when the job has moved on, until it has ended.
+    protected override async Task RefreshAsync()
+    {
+        if (IsOver) return;
+        var open = ExecutionId.TryParse(Name, out var id) ? Jobs.Current.Find(id.Job)?.Open.FirstOrDefault(o => o.Id == id) : null;
+        var now = open is null ? "" : string.Join(",", open.Attempts.Select(a => $"{a.Id.Number}{a.State}"));
+        if (open is not null) (attempts, openAt) = (Math.Max(attempts, open.Attempts.Length), Clock.GetUtcNow());
+        if (now == seen && run is not null && open is not null) return;
+        seen = now;
+        await ReadAsync();
+    }
+
+    private async Task ReadAsync()
+    {
+        var asked = Name;
+        if (!ExecutionId.TryParse(asked, out var id)) return;
+        try
+        {
+            var found = await Client.FindExecutionAsync(id, CancellationToken.None);
+            if (Name != asked) return;
+            run = found ?? run;
+            if (run is not null) Choose();
+            job = Jobs.Current.Find(id.Job);
+            problem = null;
+        }
+        catch (SchedulerUnavailableException e)
+        {
+            problem = e.Message;
+        }
+    }
+
+    // What somebody reads stays, until a further attempt begins.
+    private void Choose()
+    {
+        var begun = Begun.ToList();
+        var latest = begun.Count == 0 ? 0 : begun.Max(a => a.Id.Number);
+        if (begun.Find(a => $"{a.Id.Node}/{a.Id.Number}" == Asked) is { } asked) shown = asked.Id;
+        else if ((Shown is null || shown.Number < latest) && (begun.Find(a => a.Result is null) ?? begun.LastOrDefault()) is { } now) shown = now.Id;
+    }
+
+    private string AttemptAddress(AttemptId attempt) => $"executions/{Uri.EscapeDataString(Name)}?attempt={Uri.EscapeDataString($"{attempt.Node}/{attempt.Number}")}";
+
+    private Task KillAsync() => Dialogs.ShowAsync<KillDialog>("End this execution", new DialogParameters<KillDialog> { { d => d.Execution, run!.Id } });
+
+    private Task RunAgainAsync() =>
+        Dialogs.ShowAsync<RunDialog>($"Run {run!.Id.Job}", new DialogParameters<RunDialog> { { d => d.Job, job! }, { d => d.Given, run.Request.Overrides.Masked() }, { d => d.Again, run.InPlaceOf ?? run.Id } });
+}

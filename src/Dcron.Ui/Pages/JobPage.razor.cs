@@ -1,0 +1,151 @@
+using System.Globalization;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Audit;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Ui.Jobs;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+using Dcron.Ui.Runs;
+using Microsoft.AspNetCore.Components;
+using MudBlazor;
+
+namespace Dcron.Ui.Pages;
+
+/// <summary>One job: when it runs, how it went, and why.</summary>
+public sealed partial class JobPage
+{
+    private static readonly (string Key, string Words)[] AllTabs =
+        [("", "Overview"), ("runs", "Runs"), ("why", "Why"), ("backfill", "Backfill"), ("definition", "Definition")];
+
+    // The record of what has just ended may come a moment after the word of it.
+    private static readonly TimeSpan RecordWithin = TimeSpan.FromSeconds(3);
+
+    // Parts that could not be read are tried again when the page is drawn.
+    private const int DrawnEverySeconds = 5;
+
+    private JobView? job;
+    private string? hindrance;
+    private bool looked;
+    private string known = "";
+    private DateTimeOffset changedAt;
+    private bool recorded;
+    private int beats;
+
+    [Inject]
+    private AuditReader Audit { get; set; } = null!;
+
+    [Inject]
+    private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private ClusterWatch Cluster { get; set; } = null!;
+
+    [Inject]
+    private TimeProvider Clock { get; set; } = null!;
+
+    [Inject]
+    private IJobProjection Jobs { get; set; } = null!;
+
+    [Inject]
+    private Ticker Ticker { get; set; } = null!;
+
+    [Inject]
+    private IDialogService Dialogs { get; set; } = null!;
+
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
+    [Parameter]
+    public string Name { get; set; } = "";
+
+    [SupplyParameterFromQuery(Name = "tab")]
+    private string? AskedTab { get; set; }
+
+    [SupplyParameterFromQuery]
+    private long? Revision { get; set; }
+
+    /// <summary>The instant of which it is asked why something ran, or did not.</summary>
+    [SupplyParameterFromQuery(Name = "at")]
+    private string? AskedAt { get; set; }
+
+    private DateTimeOffset? At =>
+        DateTimeOffset.TryParse(AskedAt, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && at.Year is > 1970 and < 9000 ? at : null;
+
+    private IEnumerable<(string Key, string Words)> Tabs => AllTabs.Where(tab => tab.Key != "backfill" || job?.Backfill is not null || HasDueTimes);
+
+    private bool HasDueTimes => job?.Definition.Schedule is not (AfterSchedule or ManualSchedule or ClusterStartSchedule);
+
+    private string Tab => Tabs.Any(t => t.Key == AskedTab) ? AskedTab! : "";
+
+    private JobId Id { get; set; }
+
+    private string Segment => Uri.EscapeDataString(Name);
+
+    // Changes with every start and end: then there is something new to read in the history.
+    private string Latest => $"{known}/{recorded}";
+
+    private string Known => job is null ? "" : $"{job.Revision}/{(job.Last.IsEmpty ? "" : job.Last[0].Execution)}/{job.Last.Length}/{job.Open.Length}/{job.Runs}";
+
+    protected override IDisposable? Subscribe() => Jobs.Watch(ShowAsync).And(Ticker.Watch(() => job is { Runs: true } || !recorded || ++beats % DrawnEverySeconds == 0 ? ShowAsync() : Task.CompletedTask));
+
+    // The picture of jobs knows every job at once; the scheduler is asked for one that is newer than the picture.
+    protected override async Task OnParametersSetAsync()
+    {
+        if (!JobId.TryOf(Name, out var id))
+        {
+            (Id, job, looked) = (default, null, true);
+            return;
+        }
+
+        Id = id;
+        job = Jobs.Current.Find(id);
+        if (job is null)
+        {
+            try
+            {
+                job = await Client.FindJobAsync(id, CancellationToken.None);
+            }
+            catch (SchedulerUnavailableException)
+            {
+                // Then the picture is all that there is.
+            }
+        }
+
+        looked = true;
+        NoteChange();
+    }
+
+    private void NoteChange()
+    {
+        hindrance = job is null ? null : JobObstacles.Of(Jobs.Current, Cluster).Why(job);
+        if (Known != known) (known, changedAt, recorded) = (Known, Clock.GetUtcNow(), false);
+        else recorded |= Clock.GetUtcNow() - changedAt > RecordWithin;
+    }
+
+    protected override Task RefreshAsync()
+    {
+        if (Id.Value is null) return Task.CompletedTask;
+        // One that was created a moment ago is not in the picture yet.
+        if (Jobs.Current.Find(Id) is { } found) job = found;
+        else if (job is not null && Jobs.Current is { Complete: true, StaleSince: null } && job.UpdatedAt < Clock.GetUtcNow().AddSeconds(-10)) job = null;
+        NoteChange();
+        return Task.CompletedTask;
+    }
+
+    // How a change has ended is recorded a moment after it can be seen.
+    private bool HasSettled => Clock.GetUtcNow() - job?.UpdatedAt > RecordWithin;
+
+    private string TabAddress(string key) => $"jobs/{Segment}{(key.Length == 0 ? "" : "?tab=" + key)}";
+
+    private Task RunAsync() => Dialogs.ShowAsync<RunDialog>($"Run {Name}", new DialogParameters<RunDialog> { { d => d.Job, job! } });
+
+    private async Task AskAsync(BulkKind kind)
+    {
+        var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.Title(kind, 1), new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, [job!] } });
+        if (kind == BulkKind.Delete && await dialog.Result is { Data: true }) Navigation.NavigateTo("jobs");
+    }
+}

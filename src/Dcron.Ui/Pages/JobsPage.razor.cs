@@ -1,0 +1,157 @@
+using System.Globalization;
+using Dcron.Actors.Projection;
+using Dcron.Application.Access;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Jobs;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+using Microsoft.AspNetCore.Components;
+using Microsoft.AspNetCore.Components.Web.Virtualization;
+using MudBlazor;
+
+namespace Dcron.Ui.Pages;
+
+/// <summary>All jobs, searched and filtered; many changed at once.</summary>
+public sealed partial class JobsPage
+{
+    private readonly HashSet<JobId> picked = [];
+    private readonly Queue<string> asked = new();
+    private ShownJobs shown = null!;
+    private Virtualize<JobView>? rest;
+    private DateTimeOffset now;
+    private bool reaching;
+    private JobObstacles hindrances = JobObstacles.None;
+
+    [Inject]
+    private CallerContext CallerContext { get; set; } = null!;
+
+    [Inject]
+    private IJobProjection Jobs { get; set; } = null!;
+
+    [Inject]
+    private ClusterWatch Cluster { get; set; } = null!;
+
+    [Inject]
+    private TimeProvider Clock { get; set; } = null!;
+
+    [Inject]
+    private Ticker Ticker { get; set; } = null!;
+
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
+    [Inject]
+    private IDialogService Dialogs { get; set; } = null!;
+
+    // Asked for so that the page is told when its address changes; JobsAddress reads them.
+    [SupplyParameterFromQuery(Name = "q")]
+    private string? Text { get; set; }
+
+    [SupplyParameterFromQuery]
+    private string? Label { get; set; }
+
+    [SupplyParameterFromQuery]
+    private string? State { get; set; }
+
+    [SupplyParameterFromQuery]
+    private string? Outcome { get; set; }
+
+    [SupplyParameterFromQuery]
+    private string? Node { get; set; }
+
+    [SupplyParameterFromQuery]
+    private string? Sort { get; set; }
+
+    [SupplyParameterFromQuery]
+    private string? Order { get; set; }
+
+    private bool MayPick => CallerContext.May(Right.Operate);
+
+    private IEnumerable<BulkKind> Orders =>
+        Enum.GetValues<BulkKind>().Where(kind => kind is not (BulkKind.Edit or BulkKind.Delete) || CallerContext.May(Right.Edit));
+
+    private bool IsEmpty => Jobs.Current is { Complete: true, Count: 0 };
+
+    private string Counted => Jobs.Current.Complete ? $"{BulkWords.Jobs(Jobs.Current.Count)}, {Number(Jobs.Current.Running.Count)} running" : "";
+
+    private string Found => shown.Query == JobQuery.All with { Sort = shown.Query.Sort, Descending = shown.Query.Descending } ? "" : $"{Number(shown.Total)} of {Number(Jobs.Current.Count)}";
+
+    protected override void OnInitialized()
+    {
+        shown = new ShownJobs(Jobs, Clock);
+        hindrances = JobObstacles.Of(Jobs.Current, Cluster);
+        now = ThisSecond();
+    }
+
+    protected override Task OnParametersSetAsync()
+    {
+        // An address that this page has asked for comes back later than the next letter is typed: it says nothing new.
+        var mine = asked.Contains(Navigation.Uri);
+        while (mine && asked.Dequeue() != Navigation.Uri)
+        {
+            // Those before it were overtaken.
+        }
+
+        if (!mine) Show(JobsAddress.Read(Navigation.Uri));
+        return rest?.RefreshDataAsync() ?? Task.CompletedTask;
+    }
+
+    protected override IDisposable? Subscribe() => Jobs.Watch(ShowAsync).And(Ticker.Watch(ShowAsync));
+
+    protected override async Task RefreshAsync()
+    {
+        now = ThisSecond();
+        hindrances = JobObstacles.Of(Jobs.Current, Cluster);
+        shown.Held = reaching || picked.Count > 0;
+        if (shown.Follow() && rest is not null) await rest.RefreshDataAsync();
+    }
+
+    private void Go(JobQuery query)
+    {
+        // What is typed letter by letter is one step back, not many.
+        var typing = query with { Text = null } == shown.Query with { Text = null };
+        Show(query);
+        var address = Navigation.ToAbsoluteUri(JobsAddress.Of(query)).AbsoluteUri;
+        if (address == Navigation.Uri) return;
+        asked.Enqueue(address);
+        Navigation.NavigateTo(address, replace: typing);
+    }
+
+    private void Show(JobQuery query)
+    {
+        var before = shown.Query;
+        shown.Show(query);
+        // What is no longer in the list must not be changed with it.
+        if (picked.Count > 0 && query with { Sort = before.Sort, Descending = before.Descending } != before) picked.IntersectWith(shown.All().Select(j => j.Definition.Name));
+    }
+
+    private void Pick(JobView job, bool on)
+    {
+        if (on) picked.Add(job.Definition.Name);
+        else picked.Remove(job.Definition.Name);
+    }
+
+    private void PickTop(ChangeEventArgs change)
+    {
+        if (change.Value is true) picked.UnionWith(shown.Top.Select(j => j.Definition.Name));
+        else picked.Clear();
+    }
+
+    private void PickAll() => picked.UnionWith(shown.All().Select(j => j.Definition.Name));
+
+    private async Task OrderAsync(BulkKind kind)
+    {
+        var picture = Jobs.Current;
+        var jobs = picked.Order().Select(picture.Find).OfType<JobView>().ToList();
+        var parameters = new DialogParameters<BulkDialog> { { d => d.Kind, kind }, { d => d.Jobs, jobs } };
+        var dialog = await Dialogs.ShowAsync<BulkDialog>(BulkWords.Title(kind, jobs.Count), parameters);
+        if (await dialog.Result is { Canceled: false }) picked.Clear();
+    }
+
+    // Rows are drawn again only when this is another.
+    private DateTimeOffset ThisSecond() => DateTimeOffset.FromUnixTimeSeconds(Clock.GetUtcNow().ToUnixTimeSeconds());
+
+    private static string Number(int count) => count.ToString("N0", CultureInfo.InvariantCulture);
+}

@@ -1,0 +1,141 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Ui.Charts;
+using Dcron.Ui.Live;
+using Microsoft.AspNetCore.Components;
+
+namespace Dcron.Ui.Pages;
+
+/// <summary>A day, past and planned; closer, an hour or a minute, and what ran and will run in it.</summary>
+public sealed partial class TimelinePage
+{
+    private const int MaxListed = 50;
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan BetweenReads = TimeSpan.FromSeconds(10);
+
+    private TimeWindow? window;
+    private (TimeWindow, TimelineFilter)? drawn;
+    private TimelineFilter filter = TimelineFilter.None;
+    private IReadOnlyList<JobId?> jobs = [null];
+    private TimelineStep? sum;
+    private string? wrong;
+    private string? problem;
+    private TimelineView? view;
+    private IReadOnlyList<TimelineStep> bars = [];
+    private ImmutableArray<ExecutionView> ended = [];
+    private IReadOnlyList<ExecutionView> running = [];
+    private ImmutableArray<JobDue> due = [];
+    private DateTimeOffset readAt;
+
+    [Inject]
+    private SharedTimeline Timelines { get; set; } = null!;
+
+    [Inject]
+    private Timeline Timeline { get; set; } = null!;
+
+    [Inject]
+    private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private IJobProjection Jobs { get; set; } = null!;
+
+    [Inject]
+    private Ticker Ticker { get; set; } = null!;
+
+    [Inject]
+    private TimeProvider Clock { get; set; } = null!;
+
+    [SupplyParameterFromQuery(Name = "day")]
+    private string? DayText { get; set; }
+
+    [SupplyParameterFromQuery(Name = "hour")]
+    private string? HourText { get; set; }
+
+    [SupplyParameterFromQuery(Name = "minute")]
+    private string? MinuteText { get; set; }
+
+    [SupplyParameterFromQuery(Name = "job")]
+    private string? JobText { get; set; }
+
+    [SupplyParameterFromQuery(Name = "label")]
+    private string? LabelText { get; set; }
+
+    [SupplyParameterFromQuery(Name = "outcome")]
+    private string? OutcomeText { get; set; }
+
+    private bool IsListed => Window.Date is null || filter.Outcome is not null;
+
+    private TimeWindow Window => window ?? TimeWindow.Of(null, null, null, Clock.GetUtcNow(), Viewer)!;
+
+    private TimeSpan BarWidth => Window.Date is null ? Window.Step : TimeSpan.FromMinutes(15);
+
+    private TimeSpan Marks => Window.Date is not null ? TimeSpan.FromHours(3) : Window.Step * 15;
+
+    private string Numbers => filter.Outcome is null ? FormattableString.Invariant($"{running.Count:N0} running, {sum!.Planned:N0} planned") : "";
+
+    protected override IDisposable? Subscribe() => Ticker.Watch(() => Window.To > readAt && Clock.GetUtcNow() - readAt > BetweenReads ? ShowAsync() : Task.CompletedTask);
+
+    protected override Task OnParametersSetAsync()
+    {
+        window = TimeWindow.Of(DayText, HourText, MinuteText, Clock.GetUtcNow(), Viewer);
+        filter = TimelineFilter.Read(JobText, LabelText, OutcomeText, out wrong);
+        jobs = filter.JobsIn(Jobs.Current);
+        if (jobs.Count > TimelineFilter.MaxJobs)
+            (wrong, filter, jobs) = ($"{filter.Label} is on more than {TimelineFilter.MaxJobs} jobs, too many to count", filter with { Label = null }, [null]);
+        if (window is null) wrong = $"'{MinuteText ?? HourText ?? DayText}' is no time of the timeline";
+        return ReadAsync();
+    }
+
+    protected override Task RefreshAsync()
+    {
+        // Today is another day after midnight.
+        if (DayText is null && HourText is null && MinuteText is null) window = TimeWindow.Of(null, null, null, Clock.GetUtcNow(), Viewer);
+        return ReadAsync();
+    }
+
+    private async Task ReadAsync()
+    {
+        var (asked, only, of) = (Window, filter, jobs);
+        // A reading of many jobs takes its time, and is repeated less often.
+        readAt = Clock.GetUtcNow().AddSeconds(of.Count / 2);
+        try
+        {
+            var read = await Timelines.SumAsync(asked, of);
+            var (ran, comes) = IsListed ? await ListAsync(asked, of, only.Outcome) : ([], []);
+            if (asked != Window || only != filter) return;
+            (sum, view) = (StepWords.Join([.. read.Steps]), read with { Steps = [.. read.Steps.Select(only.Narrow)] });
+            (ended, due, problem, drawn) = (ran, comes, null, (asked, only));
+            running = only.Outcome is null ? [.. of.SelectMany(job => asked.RunningIn(Jobs.Current, job))] : [];
+            bars = asked.Date is null ? view.Steps : view.Steps.Joined((int)(BarWidth / read.Step));
+        }
+        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
+        {
+            if (asked != Window || only != filter) return;
+            problem = e.Message;
+            // What was read before is of another time, or of other jobs.
+            if (drawn != (asked, only)) view = null;
+        }
+    }
+
+    private async Task<(ImmutableArray<ExecutionView> Ended, ImmutableArray<JobDue> Due)> ListAsync(TimeWindow asked, IEnumerable<JobId?> of, Outcome? outcome)
+    {
+        var (ran, comes) = (new List<ExecutionView>(), new List<JobDue>());
+        foreach (var job in of)
+        {
+            var query = new ExecutionQuery { Job = job, From = asked.From, To = asked.To.AddSeconds(-1), Outcomes = outcome is { } one ? [one] : [] };
+            ran.AddRange((await Client.FindExecutionsAsync(query, null, MaxListed, CancellationToken.None)).Items);
+            if (outcome is null) comes.AddRange(await Timeline.DueAsync(asked.From, asked.To, job, MaxListed, CancellationToken.None));
+        }
+
+        return ([.. ran.OrderByDescending(run => run.Id.Due).Take(MaxListed)], [.. comes.OrderBy(job => job.First).Take(MaxListed)]);
+    }
+
+    private string With(string address) => filter.AddTo(address);
+}

@@ -1,0 +1,45 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Ui.Parts;
+
+/// <summary>What is said of a job's state.</summary>
+internal static class JobWords
+{
+    /// <param name="hindrance">Why it cannot run; null: it can.</param>
+    public static string Kind(JobView job, string? hindrance = null) => job.State switch
+    {
+        "quarantined" => "bad",
+        "running" => "run",
+        "paused" => "stopped",
+        _ when hindrance is not null => "warn",
+        "idle" => "skip",
+        _ => Failed(job) ? "warn" : "ok",
+    };
+
+    public static string State(JobView job, string? hindrance = null) => job.State switch
+    {
+        "quarantined" => "Quarantined",
+        "running" => "Running",
+        "paused" => "Paused",
+        _ when hindrance is not null => "Cannot run",
+        "idle" => "Idle",
+        _ => Failed(job) ? "Scheduled, last run did not succeed" : "Scheduled",
+    };
+
+    // What was skipped or ended on purpose needs no look.
+    private static bool Failed(JobView job) => job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
+
+    public static string Why(JobView job) => job.Fault ?? (job.Pause is { } pause ? Paused(pause) : job.Last is [var last, ..] ? last.Reason : "");
+
+    public static string Paused(Pause pause) => (pause.By.Length > 0 ? $"Paused by {pause.By}" : "Paused") + (pause.Reason.Length > 0 ? $": {pause.Reason}" : "");
+
+    public static string Misfires(MisfirePolicy misfire) => misfire.Policy switch
+    {
+        CatchUp.Skip => "it is skipped",
+        CatchUp.Latest => "the latest of it runs",
+        CatchUp.All => "all of it runs",
+        _ => misfire.Policy.ToString(),
+    };
+}

@@ -1,0 +1,46 @@
+using Dcron.Actors.Projection;
+using Dcron.Core.Definitions;
+using Microsoft.AspNetCore.Http.Extensions;
+using Microsoft.AspNetCore.WebUtilities;
+
+namespace Dcron.Ui.Parts;
+
+/// <summary>Which jobs the page shows, as its address says it: so a view can be sent to somebody else, and is there again after a restart.</summary>
+internal static class JobsAddress
+{
+    private static readonly (string Word, JobSort Sort)[] Sorts = [("name", JobSort.Name), ("next", JobSort.Next), ("last", JobSort.Last), ("state", JobSort.State)];
+
+    public static string Of(JobQuery query)
+    {
+        var parts = new QueryBuilder();
+        Add("q", query.Text);
+        Add("label", query.Label?.ToString());
+        Add("state", query.State);
+        Add("outcome", query.Outcome?.ToLowerInvariant());
+        Add("node", query.Node);
+        if (query.Sort != JobSort.Name) parts.Add("sort", Sorts.First(s => s.Sort == query.Sort).Word);
+        if (query.Descending) parts.Add("order", "desc");
+        return "jobs" + parts;
+
+        void Add(string name, string? value)
+        {
+            if (!string.IsNullOrEmpty(value)) parts.Add(name, value);
+        }
+    }
+
+    /// <summary>What the address does not say, or says in a way that nobody understands, does not matter.</summary>
+    public static JobQuery Read(string address)
+    {
+        var parts = QueryHelpers.ParseQuery(new Uri(address, UriKind.Absolute).Query);
+        return new JobQuery(
+            Text("q"),
+            Text("label") is { } text && JobLabel.TryParse(text, out var label) ? label : null,
+            Text("state"),
+            Text("outcome"),
+            Text("node"),
+            Sorts.FirstOrDefault(s => s.Word == Text("sort")).Sort,
+            Text("order") == "desc");
+
+        string? Text(string name) => parts.TryGetValue(name, out var values) && values[^1] is { Length: > 0 } value ? value : null;
+    }
+}

@@ -1,0 +1,25 @@
+using Dcron.Core.Primitives;
+
+namespace Dcron.Ui.Parts;
+
+/// <summary>How outcomes and states are called and coloured, in one place.</summary>
+internal static class OutcomeWords
+{
+    /// <summary>The class of <c>ui.css</c> that gives the colour.</summary>
+    public static string Kind(Outcome? outcome) => outcome switch
+    {
+        null => "run",
+        Outcome.Succeeded => "ok",
+        Outcome.Failed or Outcome.TimedOut => "bad",
+        Outcome.Lost => "lost",
+        Outcome.Cancelled => "stopped",
+        _ => "skip",
+    };
+
+    public static string Name(Outcome? outcome) => outcome switch
+    {
+        null => "Running",
+        Outcome.TimedOut => "Timed out",
+        { } ended => ended.ToString(),
+    };
+}

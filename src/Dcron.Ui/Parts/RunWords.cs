@@ -1,0 +1,42 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Ui.Parts;
+
+/// <summary>What is said of an execution.</summary>
+internal static class RunWords
+{
+    private static readonly AttemptState[] FurthestFirst =
+        [AttemptState.Running, AttemptState.Revoking, AttemptState.Queued, AttemptState.Waiting, AttemptState.Unplaced, AttemptState.Armed];
+
+    public static string Trigger(Trigger trigger) => trigger switch
+    {
+        Core.Primitives.Trigger.Schedule => "its schedule",
+        Core.Primitives.Trigger.CatchUp => "its schedule, caught up",
+        Core.Primitives.Trigger.Manual => "a request",
+        Core.Primitives.Trigger.After => "a job before it",
+        Core.Primitives.Trigger.Backfill => "a backfill",
+        _ => trigger.ToString(),
+    };
+
+    public static string Memory(ResourceUsage? used) => used switch
+    {
+        null => "",
+        { PeakMemory: >= 1 << 30 and { } bytes } => FormattableString.Invariant($"{bytes / (double)(1 << 30):0.#} GiB"),
+        { PeakMemory: { } bytes } => FormattableString.Invariant($"{bytes / (double)(1 << 20):0.#} MiB"),
+        _ => "not seen",
+    };
+
+    /// <summary>From the first start to the last end, or until now; null: it has not started.</summary>
+    public static TimeSpan? Length(ExecutionView run, DateTimeOffset now)
+    {
+        var started = run.Attempts.Where(a => a.StartedAt is not null).ToList();
+        if (started.Count == 0) return null;
+        var end = started.Exists(a => a.Result is null) ? now : started.Max(a => a.Result?.FinishedAt);
+        return end - started.Min(a => a.StartedAt);
+    }
+
+    /// <summary>What an open execution does, which is what the attempt does that is furthest.</summary>
+    public static AttemptState State(ExecutionView run) => FurthestFirst.FirstOrDefault(state => run.Attempts.Any(a => a.State == state), AttemptState.Ended);
+}

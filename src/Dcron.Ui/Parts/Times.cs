@@ -1,0 +1,86 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+using Dcron.Ui.Live;
+
+namespace Dcron.Ui.Parts;
+
+/// <summary>Instants and lengths of time as people read them.</summary>
+internal static partial class Times
+{
+    /// <summary>Date, time and zone.</summary>
+    public static string Full(DateTimeOffset at, Viewer viewer) => $"{In(at, viewer):yyyy-MM-dd HH:mm:ss} {Zone(at, viewer)}";
+
+    /// <summary>A sentence of the cluster, which knows no reader's zone: its instants in UTC as <see cref="Full"/> has them.</summary>
+    public static string Told(string sentence, Viewer viewer) =>
+        Instant().Replace(sentence, found => DateTimeOffset.TryParse(found.Value, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) ? Full(at, viewer) : found.Value);
+
+    /// <summary>The time alone today, the date with it on another day.</summary>
+    public static string Short(DateTimeOffset at, DateTimeOffset now, Viewer viewer)
+    {
+        var (there, here) = (In(at, viewer), In(now, viewer));
+        return there.Date == here.Date ? there.ToString("HH:mm:ss", CultureInfo.InvariantCulture)
+            : there.Year == here.Year ? there.ToString("ddd d MMM HH:mm", CultureInfo.InvariantCulture)
+            : there.ToString("d MMM yyyy HH:mm", CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>The day, without the time.</summary>
+    public static string Date(DateTimeOffset at, Viewer viewer) => In(at, viewer).ToString("ddd d MMM yyyy", CultureInfo.InvariantCulture);
+
+    /// <summary>The time of day.</summary>
+    public static string Clock(DateTimeOffset at, Viewer viewer, bool seconds = false) => In(at, viewer).ToString(seconds ? "HH:mm:ss" : "HH:mm", CultureInfo.InvariantCulture);
+
+    /// <summary><c>UTC</c>, or how far the zone is from it at that instant.</summary>
+    public static string Zone(DateTimeOffset at, Viewer viewer) =>
+        viewer.Zone is "UTC" or "Etc/UTC" ? "UTC" : In(at, viewer).ToString("'UTC'zzz", CultureInfo.InvariantCulture);
+
+    /// <summary>The zone in which a job's schedule is read; null: it is the reader's, or none matters to it.</summary>
+    public static string? OtherZone(JobView? job, Viewer viewer) =>
+        job?.Definition.Schedule is (CronSchedule or UnionSchedule) and { TimeZone: var zone } && (zone ?? "UTC") != viewer.Zone ? zone ?? "UTC" : null;
+
+    /// <summary>The instant at which the clocks of a zone show this.</summary>
+    public static DateTimeOffset Of(DateTime local, TimeZoneInfo zone) => new DateTimeOffset(local, zone.GetUtcOffset(local)).ToUniversalTime();
+
+    /// <summary><c>in 4 m</c>, <c>2 h ago</c>.</summary>
+    public static string Away(DateTimeOffset at, DateTimeOffset now)
+    {
+        // Parts of a second would only flicker.
+        var away = TimeSpan.FromSeconds((long)(at - now).TotalSeconds);
+        if (away == TimeSpan.Zero) return "now";
+        return away > TimeSpan.Zero ? $"in {Length(away)}" : $"{Length(-away)} ago";
+    }
+
+    /// <summary><c>0:07</c>, <c>12:40</c>, <c>1:02:00</c>.</summary>
+    public static string Countdown(TimeSpan left)
+    {
+        if (left < TimeSpan.Zero) left = TimeSpan.Zero;
+        return left.ToString(left.TotalHours < 1 ? @"m\:ss" : @"h\:mm\:ss", CultureInfo.InvariantCulture);
+    }
+
+    /// <summary>An instant as addresses have it: in UTC, so that a link means the same to everybody.</summary>
+    public static string Link(DateTimeOffset at) => at.UtcDateTime.ToString("yyyy-MM-dd'T'HH:mm'Z'", CultureInfo.InvariantCulture);
+
+    /// <summary>One or two units, such as <c>3.2 s</c>, <c>4 m 10 s</c>, <c>2 d 3 h</c>.</summary>
+    public static string Length(TimeSpan length)
+    {
+        var c = CultureInfo.InvariantCulture;
+        return length switch
+        {
+            { TotalMilliseconds: < 1 } => "0 s",
+            { TotalSeconds: < 1 } => string.Create(c, $"{length.TotalMilliseconds:0} ms"),
+            { TotalSeconds: < 10 } => string.Create(c, $"{length.TotalSeconds:0.#} s"),
+            { TotalMinutes: < 1 } => string.Create(c, $"{(int)length.TotalSeconds} s"),
+            { TotalHours: < 1 } => Two((int)length.TotalMinutes, "m", length.Seconds, "s"),
+            { TotalDays: < 1 } => Two((int)length.TotalHours, "h", length.Minutes, "m"),
+            _ => Two((int)length.TotalDays, "d", length.Hours, "h"),
+        };
+
+        static string Two(int many, string unit, int rest, string smaller) => rest == 0 ? $"{many} {unit}" : $"{many} {unit} {rest} {smaller}";
+    }
+
+    [GeneratedRegex(@"\b\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?Z", RegexOptions.ExplicitCapture, matchTimeoutMilliseconds: 1000)]
+    private static partial Regex Instant();
+
+    private static DateTimeOffset In(DateTimeOffset at, Viewer viewer) => TimeZoneInfo.ConvertTime(at, viewer.TimeZone);
+}

@@ -1,0 +1,176 @@
+using System.Globalization;
+using System.Text;
+
+namespace Dcron.Ui.Runs;
+
+/// <summary>
+/// Output as a terminal would show it, line by line: colours and weights of SGR codes become classes of <c>ui.css</c>, a carriage return begins
+/// the line anew, and all other control sequences are left out. Text may end anywhere, also within a sequence; more of it can follow.
+/// </summary>
+internal sealed class AnsiText
+{
+    /// <summary>Of a line that is longer, the rest is left out; three dots say so.</summary>
+    public const int MaxInLine = 10_000;
+
+    /// <summary>Of more than these the first are forgotten: whoever leaves a page open must not fill the node's memory.</summary>
+    public const int MaxLines = 20_000;
+    public const int MaxCharacters = 8_000_000;
+
+    private static readonly string[] Names = ["black", "red", "green", "yellow", "blue", "magenta", "cyan", "white"];
+
+    private readonly List<AnsiLine> lines = [];
+    private readonly List<AnsiSpan> spans = [];
+    private readonly StringBuilder text = new();
+    private readonly StringBuilder sequence = new();
+    private AnsiStyle style;
+    private bool inSequence;
+    private bool returned;
+    private int length;
+    private int characters;
+
+    /// <summary>How many lines at the beginning are forgotten.</summary>
+    public int Dropped { get; private set; }
+
+    /// <summary>Whole lines, and the last one as far as it has come.</summary>
+    public IReadOnlyList<AnsiLine> Lines => length == 0 && !returned ? lines : [.. lines, Current()];
+
+    public void Add(string part)
+    {
+        foreach (var written in part)
+        {
+            // Nodes write the pictures of control characters in their place, so that output is text wherever it goes.
+            var c = written is >= '\u2400' and <= '\u241f' ? (char)(written - '\u2400') : written;
+            if (inSequence) Continue(c);
+            else if (c == '\e') (inSequence, _) = (true, sequence.Clear());
+            else if (c == '\n') EndLine();
+            else if (c == '\r') returned = true;
+            else if (c == '\t' || !char.IsControl(c)) Put(c);
+        }
+    }
+
+    private void Put(char c)
+    {
+        if (returned)
+        {
+            spans.Clear();
+            text.Clear();
+            (returned, length) = (false, 0);
+        }
+
+        length++;
+        if (length <= MaxInLine) text.Append(c);
+        else if (length == MaxInLine + 1) text.Append('…');
+    }
+
+    private void EndLine()
+    {
+        lines.Add(Current());
+        characters += lines[^1].Length;
+        if (lines.Count > MaxLines || characters > MaxCharacters) Drop((lines.Count + 9) / 10);
+        spans.Clear();
+        text.Clear();
+        (returned, length) = (false, 0);
+    }
+
+    private void Drop(int first)
+    {
+        for (var i = 0; i < first; i++) characters -= lines[i].Length;
+        lines.RemoveRange(0, first);
+        Dropped += first;
+    }
+
+    private AnsiLine Current() => new(text.Length == 0 ? [.. spans] : [.. spans, new AnsiSpan(style.Classes, text.ToString())]);
+
+    // ESC [ parameters letter is the kind that carries colours; ESC ] text BEL names windows; ESC ( and ) choose letters by one more character;
+    // of others only the next character belongs to it.
+    private void Continue(char c)
+    {
+        sequence.Append(c);
+        if (sequence[0] == '[' && (sequence.Length == 1 || c is < '@' or > '~')) return;
+        if (sequence[0] is '(' or ')' && sequence.Length == 1) return;
+        if (sequence[0] == ']' && c != '\a' && sequence.Length < 1000) return;
+        inSequence = false;
+        if (sequence[0] != '[' || c != 'm') return;
+        if (text.Length > 0) spans.Add(new AnsiSpan(style.Classes, text.ToString()));
+        text.Clear();
+        style = style.With([.. sequence.ToString(1, sequence.Length - 2).Split(';').Select(p => int.TryParse(p, NumberStyles.None, CultureInfo.InvariantCulture, out var code) ? code : 0)]);
+    }
+
+    private readonly record struct AnsiStyle(bool Bold, bool Faint, bool Italic, bool Underlined, string? Colour, string? Ground)
+    {
+        public string Classes
+        {
+            get
+            {
+                string?[] classes =
+                [
+                    Bold ? "bold" : null, Faint ? "faint" : null, Italic ? "italic" : null, Underlined ? "underlined" : null,
+                    Colour is null ? null : "ansi-" + Colour, Ground is null ? null : "on-" + Ground,
+                ];
+                return string.Join(' ', classes.OfType<string>());
+            }
+        }
+
+        public AnsiStyle With(int[] codes)
+        {
+            var next = this;
+            for (var i = 0; i < codes.Length; i++)
+            {
+                if (codes[i] is 38 or 48)
+                {
+                    var (colour, used) = Extended(codes.AsSpan(i + 1));
+                    next = codes[i] == 38 ? next with { Colour = colour } : next with { Ground = colour };
+                    i += used;
+                    continue;
+                }
+
+                next = next.With(codes[i]);
+            }
+
+            return next;
+        }
+
+        private AnsiStyle With(int code) => code switch
+        {
+            0 => default,
+            1 => this with { Bold = true },
+            2 => this with { Faint = true },
+            3 => this with { Italic = true },
+            4 => this with { Underlined = true },
+            22 => this with { Bold = false, Faint = false },
+            23 => this with { Italic = false },
+            24 => this with { Underlined = false },
+            >= 30 and <= 37 => this with { Colour = Names[code - 30] },
+            39 => this with { Colour = null },
+            >= 40 and <= 47 => this with { Ground = Names[code - 40] },
+            49 => this with { Ground = null },
+            >= 90 and <= 97 => this with { Colour = "bright-" + Names[code - 90] },
+            >= 100 and <= 107 => this with { Ground = Names[code - 100] },
+            _ => this,
+        };
+
+        // Of 256 colours or of all: the nearest of the sixteen, which both themes can show.
+        private static (string? Colour, int Used) Extended(ReadOnlySpan<int> codes) => codes switch
+        {
+            [5, < 8 and var plain, ..] => (Names[plain], 2),
+            [5, < 16 and var bright, ..] => ("bright-" + Names[bright - 8], 2),
+            [5, < 232 and var cube, ..] => (Nearest((cube - 16) / 36 * 51, (cube - 16) / 6 % 6 * 51, (cube - 16) % 6 * 51), 2),
+            [5, _, ..] => ("white", 2),
+            [2, var red, var green, var blue, ..] => (Nearest(red, green, blue), 4),
+            _ => (null, codes.Length),
+        };
+
+        private static string Nearest(int red, int green, int blue) => Names[(red > 110 ? 1 : 0) + (green > 110 ? 2 : 0) + (blue > 110 ? 4 : 0)];
+    }
+}
+
+/// <summary>A line in parts of one style each.</summary>
+internal sealed record AnsiLine(IReadOnlyList<AnsiSpan> Spans)
+{
+    public int Length => Spans.Sum(s => s.Text.Length);
+
+    public bool Has(string text) => string.Concat(Spans.Select(s => s.Text)).Contains(text, StringComparison.OrdinalIgnoreCase);
+}
+
+/// <param name="Classes">Of <c>ui.css</c>; empty: plain.</param>
+internal readonly record struct AnsiSpan(string Classes, string Text);

@@ -1,0 +1,102 @@
+using System.Globalization;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Primitives;
+using Microsoft.AspNetCore.Components;
+using Microsoft.JSInterop;
+
+namespace Dcron.Ui.Runs;
+
+/// <summary>What an attempt writes, as it writes it.</summary>
+public sealed partial class OutputView
+{
+    private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(150);
+
+    private readonly CancellationTokenSource gone = new();
+    private readonly OutputText text = new();
+    private ElementReference screen;
+    private List<OutputLine> shown = [];
+
+    // Wrapped lines differ in height, so a virtual list cannot place them: the last ones are drawn, and more on request.
+    private int room = 500;
+    private string? wanted;
+    private string? problem;
+    private bool follow = true;
+    private bool ended;
+    private bool grown;
+
+    [Inject]
+    private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private IJSRuntime Script { get; set; } = null!;
+
+    [Inject]
+    private TimeProvider Clock { get; set; } = null!;
+
+    [Parameter, EditorRequired]
+    public AttemptId Attempt { get; set; }
+
+    private string Count => string.IsNullOrEmpty(wanted) ? text.Count : $"{shown.Count.ToString("N0", CultureInfo.InvariantCulture)} found";
+
+    protected override void OnParametersSet() => Select();
+
+    protected override bool ShouldRender()
+    {
+        Select();
+        return true;
+    }
+
+    protected override async Task OnAfterRenderAsync(bool firstRender)
+    {
+        if (firstRender) _ = ReadAsync();
+        if (!grown || !follow) return;
+        grown = false;
+        await Script.InvokeVoidAsync("dcron.scrollToEnd", screen);
+    }
+
+    private async Task FollowAgainAsync()
+    {
+        if (follow) await Script.InvokeVoidAsync("dcron.scrollToEnd", screen, true);
+    }
+
+    private void Widen() => (room, follow) = (room * 5, false);
+
+    private void Select() => shown = text.Select(wanted);
+
+    // Drawn a few times a second, however fast it comes.
+    private async Task ReadAsync()
+    {
+        var drawn = Clock.GetTimestamp();
+        try
+        {
+            await foreach (var part in Client.FollowOutputAsync(Attempt, 0, gone.Token))
+            {
+                text.Add(part);
+                grown = true;
+                if (Clock.GetElapsedTime(drawn) < Between) continue;
+                drawn = Clock.GetTimestamp();
+                await InvokeAsync(StateHasChanged);
+            }
+
+            ended = true;
+        }
+        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
+        {
+            problem = e.Message;
+        }
+        catch (OperationCanceledException)
+        {
+            return;
+        }
+
+        await InvokeAsync(StateHasChanged);
+    }
+
+    public void Dispose()
+    {
+        gone.Cancel();
+        gone.Dispose();
+    }
+}

@@ -1,0 +1,124 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
+using Microsoft.AspNetCore.Components;
+using MudBlazor;
+
+namespace Dcron.Ui.Runs;
+
+/// <summary>Runs a job now, with what is wanted for this time, and goes to the execution.</summary>
+public sealed partial class RunDialog
+{
+    // One for as long as the dialog is open: asked again after no answer, it is the same run.
+    private readonly string suffix = "m" + RandomNumberGenerator.GetHexString(8, lowercase: true);
+    private readonly Dictionary<string, string> inputs = [];
+    private string environment = "";
+    private string arguments = "";
+    private ImmutableArray<string> secrets = [];
+    private string? problem;
+    private bool overriding;
+    private bool force;
+    private bool inPlace;
+    private bool sending;
+
+    [CascadingParameter]
+    private IMudDialogInstance Dialog { get; set; } = null!;
+
+    [CascadingParameter]
+    private Viewer Viewer { get; set; } = Viewer.Unknown;
+
+    [Inject]
+    private CallerContext CallerContext { get; set; } = null!;
+
+    [Inject]
+    private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private NavigationManager Navigation { get; set; } = null!;
+
+    [Parameter, EditorRequired]
+    public JobView Job { get; set; } = null!;
+
+    /// <summary>What an earlier run was given, to begin with.</summary>
+    [Parameter]
+    public RunOverrides Given { get; set; } = RunOverrides.None;
+
+    /// <summary>The execution that is run again, for which this one can stand in; null: it is a new one.</summary>
+    [Parameter]
+    public ExecutionId? Again { get; set; }
+
+    private bool MayOverride => Job.Definition.Work is ShellWork && CallerContext.May(Right.Edit);
+
+    protected override void OnInitialized()
+    {
+        foreach (var input in Job.Definition.Inputs)
+            inputs[input.Variable] = Given.Environment.GetValueOrDefault(input.Variable, input.Default ?? "") is not SecretNames.Mask and var kept ? kept : "";
+        if (!MayOverride) return;
+        overriding = inputs.Count == 0 || Given != Given.OnlyInputs();
+        var others = Given.Environment.Where(v => !JobInput.IsVariable(v.Key)).ToList();
+        environment = string.Join('\n', others.Where(v => v.Value != SecretNames.Mask).Select(v => $"{v.Key}={v.Value}"));
+        secrets = [.. others.Where(v => v.Value == SecretNames.Mask).Select(v => v.Key)];
+        arguments = string.Join('\n', Given.Arguments);
+    }
+
+    private async Task RunAsync()
+    {
+        var variables = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
+        variables.AddRange(inputs);
+        // A default that this person may not see holds where the field is left empty.
+        variables.RemoveRange(Job.Definition.Inputs.Where(i => i.Default == SecretNames.Mask && inputs[i.Variable].Length == 0).Select(i => i.Variable));
+        foreach (var line in Lines(environment))
+        {
+            var at = line.IndexOf('=', StringComparison.Ordinal);
+            if (at <= 0)
+            {
+                problem = $"'{line}' is no variable: write NAME=VALUE.";
+                return;
+            }
+
+            variables[line[..at]] = line[(at + 1)..];
+        }
+
+        await SendAsync(new RunOverrides(variables.ToImmutable(), [.. Lines(arguments)]));
+    }
+
+    private async Task SendAsync(RunOverrides overrides)
+    {
+        (sending, problem) = (true, null);
+        try
+        {
+            var run = new JobCommand.Run(Job.Definition.Name, suffix)
+            {
+                Force = force,
+                Overrides = overrides,
+                InPlaceOf = inPlace ? Again : null,
+                By = Viewer.Name,
+            };
+            var reply = await Client.SendAsync(run, CancellationToken.None);
+            problem = Replies.WhyNot(reply);
+            if (reply is not JobReply.RunAccepted accepted) return;
+            Dialog.Close();
+            Navigation.NavigateTo("executions/" + Uri.EscapeDataString(accepted.Execution.ToString()));
+        }
+        catch (SchedulerUnavailableException e)
+        {
+            problem = e.Message;
+        }
+        finally
+        {
+            sending = false;
+        }
+    }
+
+    private static IEnumerable<string> Lines(string text) => text.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
+}

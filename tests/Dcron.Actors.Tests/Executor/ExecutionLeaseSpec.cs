@@ -1,0 +1,158 @@
+using Akka.Actor;
+using Dcron.Actors.Executor;
+using Dcron.Core.Membership;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Actors.Tests.Executor;
+
+public sealed class ExecutionLeaseSpec
+{
+    private static readonly Address A = Of("a"), B = Of("b"), C = Of("c"), D = Of("d");
+
+    private readonly SetClock clock = new() { Milliseconds = 100_000 };
+    private readonly ExecutionLease lease;
+
+    public ExecutionLeaseSpec() => lease = new ExecutionLease(TimeSpan.FromSeconds(3), clock);
+
+    public static TheoryData<string, string, bool> Cases => new()
+    {
+        { "a", "", false },
+        { "a", "a", true },
+        { "ab", "a", true }, // half of them with the lowest address lives on
+        { "ab", "b", false },
+        { "ab", "ab", true },
+        { "abc", "a", false },
+        { "abc", "bc", true },
+        { "abcd", "cd", false },
+        { "abcd", "ad", true },
+        { "abcd", "bcd", true },
+        { "abc", "ad", false }, // one that is no scheduler here has no say
+        { "", "a", false },
+    };
+
+    [Theory]
+    [MemberData(nameof(Cases))]
+    public void Takes_as_many_as_would_live_on_after_a_split(string schedulers, string confirming, bool valid)
+    {
+        var stamp = lease.Ask(Those(schedulers));
+        foreach (var by in Those(confirming)) lease.Confirm(by, stamp);
+        Assert.Equal(valid, lease.IsValid);
+    }
+
+    [Fact]
+    public void Lasts_from_the_asking_of_the_last_that_was_needed()
+    {
+        var first = lease.Ask([A, B, C]);
+        lease.Confirm(A, first);
+        clock.Milliseconds += 1000;
+        var second = lease.Ask([A, B, C]);
+        lease.Confirm(B, second);
+
+        clock.Milliseconds = first + 2999;
+        Assert.True(lease.IsValid);
+        clock.Milliseconds++;
+        Assert.False(lease.IsValid);
+
+        lease.Confirm(C, second);
+        Assert.True(lease.IsValid);
+        clock.Milliseconds = second + 3000;
+        Assert.False(lease.IsValid);
+    }
+
+    // Stopped for 25 s and thrown out meanwhile: its own scheduler part knows nothing of that yet, and the others do not answer.
+    [Fact]
+    public void Is_not_granted_by_the_scheduler_on_board_alone()
+    {
+        foreach (var by in (Address[])[A, B, C]) lease.Confirm(by, lease.Ask([A, B, C]));
+        clock.Milliseconds += 25_000;
+
+        lease.Confirm(A, lease.Ask([A, B, C]));
+        Assert.False(lease.IsValid);
+    }
+
+    [Fact]
+    public void Needs_the_word_of_no_scheduler_that_has_left()
+    {
+        lease.Confirm(C, lease.Ask([A, B, C]));
+        Assert.False(lease.IsValid);
+
+        lease.Ask([C]);
+        Assert.True(lease.IsValid);
+        lease.Ask([A, B, C]);
+        Assert.False(lease.IsValid);
+    }
+
+    [Fact]
+    public void Takes_no_confirmation_from_the_future_and_none_twice()
+    {
+        var stamp = lease.Ask([A]);
+        lease.Confirm(A, stamp + 1);
+        Assert.False(lease.IsValid);
+        lease.Confirm(A, stamp);
+        clock.Milliseconds += 10;
+        lease.Confirm(A, stamp - 500);
+        clock.Milliseconds = stamp + 2999;
+        Assert.True(lease.IsValid);
+    }
+
+    [Fact]
+    public void Is_missing_when_it_has_been_asked_for_in_vain_for_as_long_as_one_lasts()
+    {
+        Assert.False(lease.IsMissing);
+        lease.Ask([A]);
+        clock.Milliseconds += 2999;
+        Assert.False(lease.IsMissing);
+        clock.Milliseconds++;
+        Assert.True(lease.IsMissing);
+        lease.Confirm(A, lease.Ask([A]));
+        Assert.False(lease.IsMissing);
+    }
+
+    // Each says nothing (-), that it has not taken the node out (s), that it has (o), or what it has read in the store, so many tenths of a second ago.
+    [Theory]
+    [InlineData("abc", "1--", true)] // one that has just read it is enough
+    [InlineData("abc", "ss-", false)] // the third may have taken it out
+    [InlineData("abc", "sss", true)]
+    [InlineData("abc", "sso", false)]
+    [InlineData("abc", "oo1", true)] // their list is an older one
+    [InlineData("abc", "9s-", true)]
+    [InlineData("ab", "s-", false)] // half of them is not enough where there is a list
+    public void Takes_one_that_has_read_the_list_or_the_word_of_all(string schedulers, string words, bool valid)
+    {
+        var stamp = lease.Ask(Those(schedulers));
+        foreach (var (by, word) in Those(schedulers).Zip(words))
+        {
+            if (word == '-') continue;
+            lease.Confirm(by, stamp,
+                new MembershipVerdict(HasList: true, Spares: word != 'o', char.IsDigit(word) ? TimeSpan.FromMilliseconds(100 * (word - '0')) : null));
+        }
+
+        Assert.Equal(valid, lease.IsValid);
+    }
+
+    [Fact]
+    public void Counts_from_when_the_list_was_read_and_needs_the_word_of_those_that_are_joining()
+    {
+        var stamp = lease.Ask([A], [B]);
+        lease.Confirm(A, stamp, new MembershipVerdict(true, true, TimeSpan.FromSeconds(1)));
+        clock.Milliseconds = stamp + 1999;
+        Assert.True(lease.IsValid);
+        clock.Milliseconds++;
+        Assert.False(lease.IsValid);
+
+        stamp = lease.Ask([A], [B]);
+        lease.Confirm(A, stamp, new MembershipVerdict(true, true, null));
+        Assert.False(lease.IsValid);
+        lease.Confirm(B, stamp, new MembershipVerdict(true, true, null));
+        Assert.True(lease.IsValid);
+    }
+
+    private static Address Of(string host) => new("akka.tcp", "dcron", host, 4053);
+
+    private static Address[] Those(string names) => [.. names.Select(n => n switch { 'a' => A, 'b' => B, 'c' => C, _ => D })];
+
+    private sealed class SetClock : IBootClock
+    {
+        public long Milliseconds { get; set; }
+    }
+}

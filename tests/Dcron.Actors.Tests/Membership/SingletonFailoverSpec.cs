@@ -1,0 +1,52 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Akka.Cluster.Tools.Singleton;
+using Akka.Configuration;
+using Akka.TestKit.TestActors;
+using Akka.TestKit.Xunit;
+using Dcron.Actors.Membership;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Tests.Wire;
+
+namespace Dcron.Actors.Tests.Membership;
+
+/// <summary>This spec's own system is the younger of two scheduler nodes, beside an executor.</summary>
+public sealed class SingletonFailoverSpec(ITestOutputHelper output) : TestKit(Settings("scheduler"), "succession", output)
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    private readonly ActorSystem oldest = ActorSystem.Create("succession", Settings("scheduler"));
+    private readonly ActorSystem executor = ActorSystem.Create("succession", Settings("executor"));
+
+    [Fact]
+    public async Task Hands_the_scheduler_on_while_a_silent_executor_keeps_gossip_from_removing_its_node()
+    {
+        using var patience = new CancellationTokenSource(Patience);
+        var (first, cluster) = (Cluster.Get(oldest).SelfAddress, Cluster.Get(Sys));
+        var settings = ClusterSingletonManagerSettings.Create(Sys).WithRole("scheduler");
+        Sys.ActorOf(ClusterSingletonManager.Props(SimpleEchoActor.Props(), PoisonPill.Instance, settings), "scheduler");
+        var proxy = Sys.ActorOf(ClusterSingletonProxy.Props("/user/scheduler", ClusterSingletonProxySettings.Create(Sys).WithRole("scheduler")), "proxy");
+        Sys.ActorOf(Props.Create(() => new SingletonFailover("/user/scheduler", "/user/proxy"))).Tell(new MembershipMode(true));
+        foreach (var system in new[] { oldest, Sys, executor }) await Cluster.Get(system).JoinAsync(first, patience.Token);
+        await AwaitAssertAsync(() => Assert.Equal(3, cluster.State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
+        // The manager hears of members by a child, which it makes once its own node is up.
+        await AwaitAssertAsync(() => Sys.ActorSelection("/user/scheduler/*").ResolveOne(TimeSpan.FromSeconds(1), patience.Token), Patience);
+        await Task.WhenAll(oldest.Terminate(), executor.Terminate());
+
+        cluster.Down(first);
+
+        Assert.Equal("there?", await proxy.Ask<string>("there?", Patience));
+        await AwaitAssertAsync(() => Assert.Equal(MemberStatus.Down, cluster.State.Members.Single(m => m.Address == first).Status), Patience);
+    }
+
+    protected override void AfterAll()
+    {
+        Shutdown(oldest);
+        Shutdown(executor);
+        base.AfterAll();
+    }
+
+    private static Config Settings(string role) => ConfigurationFactory
+        .ParseString($"akka.cluster {{ roles = [{role}], downing-provider-class = \"\", down-removal-margin = 200ms }}\nakka.loglevel = OFF")
+        .WithFallback(StrictNode.Settings("cluster"));
+}

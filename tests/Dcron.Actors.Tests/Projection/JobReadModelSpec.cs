@@ -1,0 +1,105 @@
+using CsCheck;
+using Dcron.Actors.Projection;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using static Dcron.Actors.Tests.Projection.SomeJobs;
+
+namespace Dcron.Actors.Tests.Projection;
+
+public sealed class JobReadModelSpec
+{
+    private static readonly JobReadModel Some = Picture(
+        Job("alpha", "pg_dump --all | gzip", "Nightly BACKUP", ("team", "pay")).NextIn(30).Ended(Outcome.Failed, 5),
+        Job("bravo", null, "", ("team", "web")).NextIn(10).Ended(Outcome.Succeeded, 1).On("n1", AttemptState.Running),
+        Job("charlie").NextIn(20).Paused().On("n2", AttemptState.Running),
+        Job("delta", "backup.sh").Ended(Outcome.Succeeded, 9),
+        Job("echo").NextIn(20).On("n2", AttemptState.Armed));
+
+    [Theory]
+    [InlineData("backup", "alpha delta")]
+    [InlineData("BACKUP gzip", "alpha")]
+    [InlineData("web", "bravo")]
+    [InlineData("team=PAY", "alpha")]
+    [InlineData("harl", "charlie")]
+    [InlineData("  ", "alpha bravo charlie delta echo")]
+    [InlineData("nothing has this", "")]
+    public void Text_finds_what_has_all_of_its_words(string text, string expected) =>
+        Assert.Equal(expected, Found(JobQuery.All with { Text = text }));
+
+    [Fact]
+    public void Each_filter_leaves_out_what_does_not_fit()
+    {
+        Assert.Equal("alpha", Found(JobQuery.All with { Label = new JobLabel("team", "pay") }));
+        Assert.Equal("charlie", Found(JobQuery.All with { State = "paused" }));
+        Assert.Equal("bravo", Found(JobQuery.All with { State = "running" }));
+        Assert.Equal("bravo delta", Found(JobQuery.All with { Outcome = "succeeded" }));
+        Assert.Equal("charlie echo", Found(JobQuery.All with { Node = "n2" }));
+        Assert.Equal("", Found(JobQuery.All with { Node = "n2", State = "running" }));
+        Assert.Equal("", Found(JobQuery.All with { State = "asleep" }));
+        Assert.Equal("", Found(JobQuery.All with { Outcome = "splendid" }));
+    }
+
+    [Theory]
+    [InlineData(JobSort.Name, false, "alpha bravo charlie delta echo")]
+    [InlineData(JobSort.Name, true, "echo delta charlie bravo alpha")]
+    [InlineData(JobSort.Next, false, "bravo charlie echo alpha delta")]
+    [InlineData(JobSort.Next, true, "alpha charlie echo bravo delta")]
+    [InlineData(JobSort.Last, true, "bravo alpha delta charlie echo")]
+    [InlineData(JobSort.Last, false, "delta alpha bravo charlie echo")]
+    [InlineData(JobSort.State, false, "bravo alpha echo charlie delta")]
+    public void Order_is_by_what_is_asked_for_then_by_name_and_without_a_time_last(JobSort sort, bool descending, string expected) =>
+        Assert.Equal(expected, Found(JobQuery.All with { Sort = sort, Descending = descending }));
+
+    [Fact]
+    public void Running_jobs_are_those_with_an_attempt_that_runs_paused_or_not() => Assert.Equal("bravo charlie", Names(Some.Running));
+
+    [Fact]
+    public void A_job_is_found_by_its_name_and_another_is_not()
+    {
+        foreach (var job in Some.Jobs) Assert.Same(job, Some.Find(job.Definition.Name));
+        foreach (var name in (string[])["a", "bravo-2", "zulu"]) Assert.Null(Some.Find(JobId.Of(name)));
+    }
+
+    [Fact]
+    public void Pages_put_together_are_the_whole_list_whichever_way_they_are_asked_for() =>
+        Gen.Select(Gen.Int[0, 30], Gen.Int[0, 3], Gen.Bool, Gen.Int[1, 7], Gen.Int[0, 3]).Sample((count, sort, descending, limit, distinct) =>
+        {
+            var picture = Picture([.. Enumerable.Range(0, count).Select(i => distinct == 0 ? Job($"j{i}") : Job($"j{i}").NextIn(i % distinct).Ended(Outcome.Failed, i / distinct))]);
+            var query = JobQuery.All with { Sort = (JobSort)sort, Descending = descending };
+            var whole = Names(picture.Select(query, 0, 100).Items);
+
+            var (byOffset, byPlace) = (new List<JobView>(), new List<JobView>());
+            for (var offset = 0; offset < count; offset += limit) byOffset.AddRange(picture.Select(query, offset, limit).Items);
+            for (JobPlace? place = null; place is not null || byPlace.Count == 0;)
+            {
+                var part = picture.Select(query, place, limit);
+                Assert.Equal(count, part.Total);
+                byPlace.AddRange(part.Items);
+                if ((place = part.Next) is null) break;
+            }
+
+            Assert.Equal(whole, Names(byOffset));
+            Assert.Equal(whole, Names(byPlace));
+        });
+
+    [Theory]
+    [InlineData(false, "charlie delta")]
+    [InlineData(true, "alpha")]
+    public void A_page_goes_on_where_the_last_ended_though_that_job_is_gone(bool descending, string expected)
+    {
+        var place = new JobPlace(0, JobId.Of("bravo"));
+        var left = Picture(Job("alpha"), Job("charlie"), Job("delta"));
+        Assert.Equal(expected, Names(left.Select(JobQuery.All with { Descending = descending }, place, 10).Items));
+    }
+
+    private static JobReadModel Picture(params JobView[] jobs) => JobReadModel.Of(jobs.Reverse(), 1, complete: true, staleSince: null);
+
+    private static string Found(JobQuery query)
+    {
+        var selection = Some.Select(query, 0, 100);
+        Assert.Equal(selection.Total, selection.Items.Count);
+        return Names(selection.Items);
+    }
+}

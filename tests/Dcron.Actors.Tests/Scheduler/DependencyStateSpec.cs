@@ -1,0 +1,114 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Tests.Scheduler;
+
+/// <summary>Who runs after whom, as two partitions tell it, and as the journal has it for the next scheduler.</summary>
+public sealed class DependencyStateSpec
+{
+    private static readonly JobId Parent = JobId.Of("parent");
+    private static readonly JobId Child = JobId.Of("child");
+
+    private readonly NotedParents noted = new();
+    private readonly DependencyState follows;
+
+    public DependencyStateSpec() => follows = new DependencyState(noted);
+
+    [Fact]
+    public void In_a_new_cluster_the_partitions_hear_of_it_when_all_have_told_theirs()
+    {
+        follows.TakeOver();
+        Assert.False(follows.Take(Up(0, Child, Parent), 2));
+        Assert.Equal((false, null, null), (follows.IsComplete, follows.All, follows.TakeNews()));
+
+        Assert.True(follows.Take(Up(1), 2));
+        noted.KeepOnly(follows.Parents);
+
+        Assert.Equal([Child], follows.TakeNews()!.Followers[Parent]);
+        Assert.Null(follows.TakeNews());
+        Assert.False(follows.Take(Up(1), 2));
+    }
+
+    [Fact]
+    public void After_a_takeover_each_partition_hears_at_once_what_the_journal_has()
+    {
+        noted.Recover([new ParentsNoted(Child, [Parent])]);
+        follows.TakeOver();
+
+        Assert.Equal([Child], follows.All!.Followers[Parent]);
+        Assert.False(follows.IsComplete);
+        Assert.Null(follows.TakeNews());
+    }
+
+    [Fact]
+    public void Tells_which_parents_have_got_or_lost_a_follower()
+    {
+        Complete();
+        var reservation = follows.Reserve(Child, [Parent]);
+        Assert.Equal([Parent], follows.TakeNews()!.Changed!);
+
+        follows.Take(new ParentsSaved(Child, reservation, []));
+
+        var news = follows.TakeNews()!;
+        Assert.Equal([Parent], news.Changed!);
+        Assert.Empty(news.Followers);
+    }
+
+    [Fact]
+    public void Refuses_a_circle_with_what_is_about_to_be_saved()
+    {
+        Complete();
+        follows.Reserve(Child, [Parent]);
+
+        Assert.Contains("parent -> child -> parent", follows.Refuse(Parent, [Child])!.Reason);
+        Assert.Null(follows.Refuse(Parent, [JobId.Of("other")]));
+    }
+
+    [Fact]
+    public void The_journal_has_at_least_what_is_saved_and_forgets_the_rest_before_a_snapshot()
+    {
+        noted.Recover([]);
+        noted.Note(new ParentsNoted(Child, [Parent, JobId.Of("former")]));
+        Assert.True(noted.Has(Child, [Parent]));
+        Assert.False(noted.Has(Parent, [Child]));
+
+        noted.KeepOnly([KeyValuePair.Create(Child, ImmutableArray.Create(Parent))]);
+
+        Assert.Equal([Parent], Assert.Single(noted.All!.Value).Parents);
+    }
+
+    [Fact]
+    public void The_journal_has_none_before_it_has_had_all()
+    {
+        noted.Note(new ParentsNoted(Child, [Parent]));
+
+        Assert.Null(noted.All);
+        Assert.False(noted.Has(Child, [Parent]));
+    }
+
+    [Fact]
+    public void After_very_many_notes_a_snapshot_is_due()
+    {
+        noted.Recover([]);
+        for (var i = 0; i < 1000; i++) noted.Note(new ParentsNoted(JobId.Of($"j{i}"), [Parent]));
+        Assert.True(noted.IsSaveDue);
+
+        noted.KeepOnly([]);
+
+        Assert.False(noted.IsSaveDue);
+    }
+
+    private void Complete()
+    {
+        noted.Recover([]);
+        follows.TakeOver();
+        follows.Take(Up(0), 1);
+    }
+
+    private static PartitionUp Up(int partition) => new(partition);
+
+    private static PartitionUp Up(int partition, JobId job, params ImmutableArray<JobId> parents) =>
+        new(partition) { Parents = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty.Add(job, parents) };
+}

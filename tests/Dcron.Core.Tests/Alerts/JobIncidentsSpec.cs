@@ -1,0 +1,189 @@
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Core.Tests.Rules;
+
+namespace Dcron.Core.Tests.Alerts;
+
+public sealed class JobIncidentsSpec
+{
+    private static readonly DateTimeOffset Noon = Story.Noon;
+    private static readonly Expectations BySix = new() { DoneBy = new TimeOnly(6, 0), TimeZone = "Europe/Berlin" };
+
+    private readonly AlertState book = new("test");
+    private readonly List<Alert> told = [];
+
+    private string Kinds => string.Join(' ', told.Select(alert => alert.Kind.Word()));
+
+    [Theory]
+    [InlineData("Succeeded Succeeded", "")]
+    [InlineData("Succeeded Failed Failed Succeeded", "failed recovered")]
+    [InlineData("TimedOut Cancelled Failed", "failed")]
+    [InlineData("Lost Failed Succeeded Failed", "lost failed recovered failed")]
+    [InlineData("Failed Succeeded Succeeded Succeeded Succeeded Succeeded Succeeded", "failed recovered")]
+    public void Tells_changes_and_no_other_run_however_seldom_it_looks(string outcomes, string kinds)
+    {
+        foreach (var often in new[] { true, false })
+        {
+            var story = Story.Of("@manually");
+            foreach (var (i, outcome) in outcomes.Split(' ').Index())
+            {
+                story.At(i + 1).Run($"m{i}");
+                story.Finishes(story.Job.Open[0].Attempts[0].Id, Enum.Parse<Outcome>(outcome));
+                if (often) Look(story);
+            }
+
+            Look(story);
+            Assert.Equal(kinds, Kinds);
+            told.Clear();
+            book.Apply(new AlertEntry { Forgotten = ["j"] });
+        }
+    }
+
+    [Fact]
+    public void Tells_a_failure_after_its_last_retry_also_when_the_news_of_it_was_lost()
+    {
+        var story = Story.Of(Story.Definition("@manually") with { Retry = RetryPolicy.None with { Attempts = 2 } });
+        story.At(1).Run("m1");
+        story.Finishes(story.Job.Open[0].Attempts[0].Id, Outcome.Failed);
+        Look(story);
+        Assert.Empty(told);
+
+        story.At(20).Finishes(story.Job.Open[0].Attempts[1].Id, Outcome.Failed);
+        Look(Sight(story.Job, []), story.Now);
+        Assert.Equal("failed", Kinds);
+    }
+
+    [Fact]
+    public void Tells_what_a_broken_chain_skips_but_no_handler_that_had_nothing_to_do()
+    {
+        var chain = new Chain();
+        chain.Put("a", "@manually");
+        chain.PutAfter("b", "a");
+        chain.PutAfter("c", "b");
+        chain.PutAfter("handler", AfterOn.Failure, AfterJoin.All, "a");
+        chain.At(1).Run("a");
+        chain.Ends("a");
+        chain.Ends("b", Outcome.Failed);
+
+        foreach (var job in chain.Jobs) Look(Sight(job, chain.Events), chain.Now);
+
+        Assert.Equal(["b failed", "c did not run"], told.Select(alert => AlertWords.Headline(alert)).Order());
+        Assert.StartsWith("'b' failed", told.Single(alert => alert.Subject == "c").Cause);
+    }
+
+    [Theory]
+    [InlineData("0 13 * * *", 3650, false, "no-node")]
+    [InlineData("0 13 * * *", 5 * 3600, true, "skipped")]
+    [InlineData("*/10 * * * *", 3300, true, "")]
+    public void Tells_due_times_that_had_no_node_or_were_missed_unless_one_catches_up(string schedule, int seconds, bool hasNode, string kinds)
+    {
+        var story = Story.Of(schedule);
+        if (!hasNode) story.Nodes = [];
+
+        Look(story.At(seconds).Plan());
+
+        Assert.NotEmpty(story.Skips);
+        Assert.Equal(kinds, Kinds);
+    }
+
+    [Theory]
+    [InlineData("60s", null, "59 61 90 30", "too-long recovered")]
+    [InlineData(null, "10s", "11 2 3 10", "too-short recovered")]
+    [InlineData("usual", "usual", "100 100 100 100 900", "")]
+    [InlineData("usual", "usual", "100 90 900 110 100 190 250 100", "too-long recovered")]
+    [InlineData("usual", "usual", "100 90 110 100 100 5 95", "too-short recovered")]
+    [InlineData("usual", "usual", "2 2 2 2 2 20 0", "")]
+    public void Holds_lengths_against_a_number_or_what_is_usual(string? most, string? least, string seconds, string kinds)
+    {
+        var job = Expecting("@hourly", new Expectations { RunsAtMost = Bound(most), RunsAtLeast = Bound(least) });
+        foreach (var (i, length) in seconds.Split(' ').Select(int.Parse).Index())
+        {
+            var now = Noon.AddHours(i + 1.5);
+            Look(job = job with { Runs = job.Runs.Add(Run(job, i + 1, 0, length, now)) }, now);
+        }
+
+        Assert.Equal(kinds, Kinds);
+
+        static RunLength? Bound(string? text) => text is null ? null : text == "usual" ? RunLength.Usual : new RunLength(DurationText.Parse(text));
+    }
+
+    [Fact]
+    public void Tells_late_and_too_long_while_the_run_is_open()
+    {
+        var job = Expecting("@hourly", new Expectations { StartsWithin = TimeSpan.FromMinutes(1), RunsAtMost = new(TimeSpan.FromMinutes(5)) });
+        (int Hour, int? Delay, int? Length, int At, string Kinds)[] steps =
+        [
+            (1, null, null, 50, ""), (1, null, null, 70, "late"), (1, 80, null, 400, "too-long"), (1, 80, 500, 600, ""), (2, 1, 5, 9, "recovered recovered"),
+        ];
+        foreach (var step in steps)
+        {
+            var now = Noon.AddHours(step.Hour).AddSeconds(step.At);
+            told.Clear();
+            Look(job with { Runs = [Run(job, step.Hour, step.Delay, step.Length, now)] }, now);
+            Assert.Equal(step.Kinds, Kinds);
+        }
+    }
+
+    [Theory]
+    [InlineData("0 2 * * *", 15, "")]
+    [InlineData("0 2 * * *", 18, "overdue recovered")]
+    [InlineData("0 2 * * *", 99, "overdue")]
+    [InlineData("0 2 * * SUN", 99, "")]
+    public void Expects_the_end_of_a_chain_by_its_time_on_days_when_its_head_is_due(string head, int doneAtHour, string kinds)
+    {
+        var parent = new JobAlertFacts(Story.Definition(head) with { Name = JobId.Of("head") }, Noon, Noon, []);
+        var job = new JobAlertFacts(Story.After(AfterOn.Success, AfterJoin.All, "head") with { Expect = BySix }, Noon, Noon, []);
+        for (var now = Noon; now < Noon.AddDays(1); now = now.AddHours(1))
+        {
+            if (now == Noon.AddHours(doneAtHour)) job = job with { Last = [new(new(job.Name, Noon.AddHours(14), ""), Outcome.Succeeded, "", now)] };
+            var deadline = ExpectationRules.Deadline(job.Definition, now)!.Value;
+            Look(job with { Owed = ExpectationRules.Owed(job, deadline, new[] { parent }.ToDictionary(p => p.Name)) }, now);
+        }
+
+        Assert.Equal(kinds, Kinds);
+        Assert.All(told.Take(1), alert => Assert.Equal(Noon.AddHours(17), alert.At));
+    }
+
+    [Fact]
+    public void Expects_nothing_of_a_paused_job_and_forgets_what_is_expected_no_more()
+    {
+        var (job, deadline) = (Expecting("0 2 * * *", BySix), Noon.AddHours(17));
+        Assert.Null(ExpectationRules.Owed(job with { IsPaused = true }, deadline, new Dictionary<JobId, JobAlertFacts>()));
+
+        Look(job with { Owed = Noon.AddHours(14) }, deadline);
+        Look(Expecting("0 2 * * *", Expectations.None), deadline);
+
+        Assert.Equal("overdue", Kinds);
+        Assert.Empty(book.Watches["j"].Open);
+    }
+
+    private static JobAlertFacts Expecting(string schedule, Expectations expect) => new(Story.Definition(schedule) with { Expect = expect }, Noon, Noon, []);
+
+    private static RunTimes Run(JobAlertFacts job, int hour, int? delay, int? length, DateTimeOffset now)
+    {
+        var id = ExecutionId.Scheduled(job.Name, Noon.AddHours(hour));
+        DateTimeOffset? started = delay is null ? null : id.Due.AddSeconds(delay.Value);
+        var result = length is null ? null : new AttemptResult(Outcome.Succeeded, 0, "", started, started!.Value.AddSeconds(length.Value));
+        var attempt = new AttemptView(new AttemptId(id, "a", 1), AttemptState.Running, id.Due, started, result);
+        return RunTimes.Of(new ExecutionView(id, Trigger.Schedule, 1, [attempt]) { Outcome = result?.Outcome }, job.Definition, now);
+    }
+
+    private static JobAlertFacts Sight(JobState job, IEnumerable<JobEvent> events) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
+    {
+        Setbacks = [.. events.Where(e => e.Job == job.Name).Select(Setback.Of).OfType<Setback>()],
+    };
+
+    private void Look(Story story) => Look(Sight(story.Job, story.Events), story.Now);
+
+    private void Look(JobAlertFacts job, DateTimeOffset now)
+    {
+        var found = JobIncidents.Judge(job, book.Watches.GetValueOrDefault(job.Name.Value), Noon, now);
+        told.AddRange(found.Alerts);
+        book.Apply(found with { Alerts = [] });
+        Assert.True(JobIncidents.Judge(job, book.Watches.GetValueOrDefault(job.Name.Value), Noon, now).IsEmpty, "A new scheduler would tell it again.");
+    }
+}

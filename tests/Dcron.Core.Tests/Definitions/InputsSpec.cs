@@ -1,0 +1,96 @@
+using System.Text.Json;
+using Dcron.Core.Access;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Tests.Documents;
+using Dcron.Core.Tests.Rules;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Tests.Definitions;
+
+public sealed class InputsSpec
+{
+    private static readonly JobDefinition Job = JobDocumentSpec.Read(Document("""
+        {"name": "day", "kind": "date", "description": "Which"}, {"name": "region", "choices": ["eu", "us"], "default": "eu"},
+        {"name": "most", "kind": "number", "default": 5}, {"name": "dry_run", "kind": "boolean", "default": true},
+        {"name": "note", "default": ""}, {"name": "folder", "default": "out"}
+        """));
+
+    [Fact]
+    public void Reads_what_it_wrote() => Assert.Equal(Job, JobDocumentSpec.Read(JobDocument.ToJson(Job)));
+
+    [Theory]
+    [InlineData("""{}""", "inputs[0].name: is missing")]
+    [InlineData("""{"name": "dry-run"}""", "inputs[0].name: is not the name of an input")]
+    [InlineData("""{"name": "a"}, {"name": "a"}""", "inputs[1].name: is that of another input")]
+    [InlineData("""{"name": "a", "kind": "choice"}""", "inputs[0].choices: is missing")]
+    [InlineData("""{"name": "a", "kind": "date", "choices": ["x"]}""", "inputs[0].choices: is for the kind choice")]
+    [InlineData("""{"name": "a", "choices": ["${secret:db}"]}""", "inputs[0].choices: must not name a secret")]
+    [InlineData("""{"name": "a", "choices": ["x"], "default": "y"}""", "inputs[0].default: must be one of x")]
+    [InlineData("""{"name": "a", "kind": "secret", "default": "y"}""", "inputs[0].default: must be empty for the kind secret")]
+    [InlineData("""{"name": "a"}""", "inputs[0].default: is missing, and nobody can be asked", "@daily")]
+    [InlineData("""{"name": "a"}""", "inputs: are variables of a process", "@manually", """{"kind": "noop"}""")]
+    public void Refuses_a_document(string inputs, string told, string schedule = "@manually", string? work = null)
+    {
+        JobDocument.TryRead(JsonElement.Parse(Document(inputs, schedule, work)), null, out _, out var problems);
+
+        Assert.StartsWith(told, Assert.Single(problems).ToString());
+    }
+
+    [Theory]
+    [InlineData("""{}""", "input 'day' has to be given")]
+    [InlineData("""{"day": "2027-02-30", "region": "EU"}""", "such as 2027-01-31; input 'region' must be one of eu, us")]
+    [InlineData("""{"regoin": "eu"}""", "no input 'regoin' (did you mean 'region'?)")]
+    [InlineData("""{"most": "1,5"}""", "'most' must be a number")]
+    [InlineData("""{"most": "-"}""", "'most' must be a number")]
+    [InlineData("""{"dry_run": "yes"}""", "'dry_run' must be true or false")]
+    [InlineData("""{"folder": ""}""", "'folder' must not be empty")]
+    [InlineData("""{"note": "${secret:db}"}""", "'note' must not name a secret")]
+    public void Refuses_a_run(string inputs, string told)
+    {
+        var story = Story.Of(Job);
+
+        Assert.Contains(told, Assert.IsType<JobReply.Refused>(story.Ask(Run($$"""{"inputs": {{inputs}} }"""))).Reason);
+        Assert.Empty(story.Planned);
+    }
+
+    [Fact]
+    public void Gives_values_and_defaults_as_variables_and_leaves_the_command_alone()
+    {
+        var story = Story.Of(Job);
+
+        story.Ask(Run("""{"inputs": {"day": "2027-01-31", "most": "-0.5", "note": "$(date); \"x\""}}"""));
+
+        var work = (ShellWork)Assert.Single(story.Planned).Overrides!.Apply(Job.WorkToRun);
+        Assert.Equal(["2027-01-31", "true", "out", "-0.5", "$(date); \"x\"", "eu"], work.Environment.Values);
+        Assert.Equal(Job.Work, work with { Environment = work.Environment.Clear() });
+    }
+
+    [Fact]
+    public void Takes_back_what_is_armed_for_another_default_but_not_for_another_description()
+    {
+        Assert.False(Job.LaunchesLike(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Default = "us" }) }));
+        Assert.True(Job.LaunchesLike(Job with { Inputs = Job.Inputs.SetItem(1, Job.Inputs[1] with { Description = "Where" }) }));
+    }
+
+    [Theory]
+    [InlineData("""{"inputs": {"path": "x"}}""", Right.Operate)]
+    [InlineData("""{"inputs": {"a": "x"}, "environment": {"PATH": "x"}}""", Right.Edit)]
+    [InlineData("""{"inputs": {"a": "x"}, "arguments": ["x"]}""", Right.Edit)]
+    public void Lets_an_operator_give_inputs_and_nothing_else(string body, Right right) => Assert.Equal(right, RequiredRights.For(Run(body)));
+
+    private static JobCommand.Run Run(string body)
+    {
+        var read = RunDocument.Read(JsonElement.Parse(body), out var problems);
+        Assert.Empty(problems);
+        return new JobCommand.Run(Job.Name, "m1") { Overrides = read.Overrides };
+    }
+
+    private static string Document(string inputs, string schedule = "@manually", string? work = null)
+    {
+        work ??= """{"kind": "shell", "command": "resend", "markStderr": true}""";
+        return $$"""{"name": "j", "schedule": "{{schedule}}", "work": {{work}}, "inputs": [{{inputs}}]}""";
+    }
+}

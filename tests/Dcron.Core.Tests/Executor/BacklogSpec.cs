@@ -1,0 +1,102 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Tests.Executor;
+
+/// <summary>What waits behind a hung job. In each story one job holds all 50 slots at first.</summary>
+public sealed class BacklogSpec
+{
+    private readonly SlotsStory story = new(ExecutorCapacity.Of(50, isConfigured: true, reserved: null));
+
+    public BacklogSpec()
+    {
+        story.Runs("hung", 50);
+        story.Started.Clear();
+    }
+
+    [Theory]
+    [InlineData(CatchUp.Skip)]
+    [InlineData(CatchUp.Latest)]
+    public void Runs_only_the_latest_due_time_after_a_long_hang_and_skips_the_others(CatchUp policy)
+    {
+        var latest = Hang(600, policy);
+        Assert.Equal(61, story.Ledger.AwaitingSlot);
+
+        story.End(_ => true);
+
+        Assert.Equal(latest.Id, Assert.Single(story.Started).Attempt.Id);
+        Assert.Equal(599, story.Skipped.Count);
+        Assert.Equal("misfire: it waited 1m2s for a free slot; the job's misfire policy does not run it this late", story.Skipped[0].Reason);
+    }
+
+    [Theory]
+    [InlineData(CatchUp.Latest, 50, 50)]
+    [InlineData(CatchUp.All, 600, 600)]
+    [InlineData(CatchUp.All, 1500, MisfirePolicy.MaxCatchUp)]
+    public void Starts_what_the_policy_keeps_in_order_and_without_a_stampede(CatchUp policy, int seconds, int kept)
+    {
+        Hang(seconds, policy);
+
+        for (var i = 0; i < 300; i++)
+        {
+            story.End(_ => true);
+            story.Pass();
+        }
+
+        Assert.Equal((kept, seconds - kept), (story.Started.Count, story.Skipped.Count));
+        Assert.Equal(story.Started.Select(s => s.Attempt.StartAt).Order(), story.Started.Select(s => s.Attempt.StartAt));
+        Assert.Equal(4, story.Started.CountBy(s => s.At.ToUnixTimeSeconds()).Max(second => second.Value));
+    }
+
+    [Fact]
+    public void Keeps_a_long_overdue_attempt_open_while_the_job_is_blocked()
+    {
+        for (var minute = 0; minute < 10; minute++)
+        {
+            story.Due("report", schedule: "* * * * *");
+            story.Pass(60);
+        }
+
+        var waiting = story.Ledger.Unfinished(story.Now, JobId.Of("report")).Select(a => (story.Now - a.Since).TotalSeconds);
+        Assert.Equal([120.0, 60.0], waiting);
+    }
+
+    [Fact]
+    public void Starts_the_only_due_time_of_an_idle_job_however_late()
+    {
+        var nightly = story.Due("nightly", policy: CatchUp.Skip, schedule: "0 12 * * *");
+        story.Pass(5 * 3600);
+
+        story.End(_ => true);
+
+        Assert.Equal(nightly.Id, Assert.Single(story.Started).Attempt.Id);
+    }
+
+    [Theory]
+    [InlineData(Trigger.Manual, 0)]
+    [InlineData(Trigger.Backfill, 0)]
+    [InlineData(Trigger.CatchUp, 0)]
+    [InlineData(Trigger.After, 200)]
+    public void Bounds_dependent_runs_and_skips_nothing_that_was_asked_for(Trigger trigger, int skipped)
+    {
+        story.Runs("hung", 1200, trigger: trigger);
+
+        story.Pass(2 * 3600);
+
+        Assert.Equal((skipped, 1200 - skipped), (story.Skipped.Count, story.Ledger.AwaitingSlot));
+    }
+
+    private ArmedAttempt Hang(int seconds, CatchUp policy)
+    {
+        ArmedAttempt? latest = null;
+        for (var i = 0; i < seconds; i++)
+        {
+            latest = story.Due("hung", policy: policy);
+            story.Pass();
+        }
+
+        return latest!;
+    }
+}

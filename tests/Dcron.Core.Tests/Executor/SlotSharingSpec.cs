@@ -1,0 +1,175 @@
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using static Dcron.Core.Tests.Executor.SlotsStory;
+
+namespace Dcron.Core.Tests.Executor;
+
+public sealed class SlotSharingSpec
+{
+    [Theory]
+    [InlineData(1, null, null)]
+    [InlineData(5, null, null)]
+    [InlineData(100, null, null)]
+    [InlineData(5, "http://down/", "http://up/")]
+    [InlineData(300, "http://down/", "http://up/")]
+    [InlineData(300, "http://down:81/", "http://down:82/")]
+    [InlineData(5, "http://api/hangs", "http://api/works")]
+    [InlineData(50, "http://api/hangs", "http://api/works")]
+    public void Starts_a_healthy_job_on_time_while_others_hang(int hung, string? hungUrl, string? healthyUrl)
+    {
+        var story = new SlotsStory(Default);
+
+        for (var second = 0; second < 220; second++)
+        {
+            for (var i = 0; i < hung; i++) story.Due($"hung-{i}", hungUrl);
+            var healthy = story.Due("healthy", healthyUrl);
+            story.Start();
+            Assert.Contains(healthy.Id, story.Running.Select(a => a.Id));
+            story.End(a => JobOf(a) == "healthy");
+            story.Pass();
+        }
+
+        Assert.InRange(story.Ledger.AwaitingSlot, 1, hung * 62);
+    }
+
+    [Fact]
+    public void Lets_a_healthy_job_overlap_itself_while_another_hangs()
+    {
+        var story = new SlotsStory(Default);
+        story.Runs("hung", 300);
+
+        story.Runs("healthy", 5);
+
+        Assert.Equal(5, story.Running.Count(a => JobOf(a) == "healthy"));
+    }
+
+    [Theory]
+    [InlineData(200, false, null, null, 160)]
+    [InlineData(200, true, null, null, 200)]
+    [InlineData(200, true, null, "http://api/", 200)]
+    [InlineData(1, true, null, null, 1)]
+    [InlineData(200, false, 0, null, 200)]
+    [InlineData(50, true, 10, null, 40)]
+    [InlineData(10, true, 1000, null, 3)]
+    public void Gives_one_job_all_of_a_configured_limit_unless_a_reserve_is_set(int limit, bool configured, int? reserved, string? url, int expected)
+    {
+        var story = new SlotsStory(ExecutorCapacity.Of(limit, configured, reserved));
+
+        story.Runs("backfill", 300, url);
+
+        Assert.Equal(expected, story.Running.Count);
+    }
+
+    [Fact]
+    public void Gives_a_released_slot_to_the_job_that_holds_the_fewest()
+    {
+        var story = new SlotsStory(ExecutorCapacity.Of(3, isConfigured: true, reserved: null));
+        story.Runs("big", 10);
+        story.Pass();
+        story.Runs("small", 1);
+
+        var first = story.Running[0];
+        story.End(a => a.Id == first.Id);
+
+        Assert.Equal(["big", "big", "small"], story.Running.Select(JobOf));
+    }
+
+    [Fact]
+    public void Says_what_a_job_waits_for()
+    {
+        var (full, job, host) = (new SlotsStory(Default), new SlotsStory(Default), new SlotsStory(Default));
+        for (var i = 0; i <= 200; i++) full.Runs($"j{i}", 1);
+        job.Runs("j200", 200);
+        for (var i = 0; i <= 200; i++) host.Runs($"j{i}", 1, $"https://ada:secret@API.example:8443/{i}");
+
+        Assert.Equal("waiting for a free slot on n1, 200 of 200 in use", Reason(full));
+        Assert.Equal("waiting for a free slot on n1, 160 of 200 in use; this job holds 160, and the rest is reserved for other jobs", Reason(job));
+        Assert.EndsWith("160 of 200 in use; requests to api.example:8443 hold 160, and the rest is reserved for other work", Reason(host));
+        Assert.Null(full.Ledger.WaitReason(JobId.Of("j0"), "n1"));
+
+        static string? Reason(SlotsStory story) => story.Ledger.WaitReason(JobId.Of("j200"), "n1");
+    }
+
+    [Theory]
+    [InlineData(1500, 1024, 383, 171)]
+    [InlineData(200, 1024, 1000, 1)]
+    [InlineData(200, 4096, 383, 200)]
+    public void Has_only_as_many_slots_as_the_open_file_limit_allows(int maxRunning, long limit, long open, int expected)
+    {
+        var capacity = ExecutorCapacity.Of(maxRunning, isConfigured: true, reserved: null, new OpenFiles(limit, open));
+
+        Assert.Equal((expected, expected < maxRunning ? limit : (long?)null), (capacity.Limit, capacity.OpenFileLimit));
+    }
+
+    [Fact]
+    public void Starts_no_ops_without_allocating_even_while_a_job_hangs()
+    {
+        var story = new SlotsStory(Default);
+        story.Runs("hung", 200);
+        for (var i = 0; i < 1100; i++) story.Arm(story.Attempt($"n{i}", Trigger.Schedule) with { Work = new NoopWork() });
+        for (var i = 0; i < 100; i++) story.Ledger.TakeNext(story.Now);
+
+        var before = GC.GetAllocatedBytesForCurrentThread();
+        for (var i = 0; i < 1000; i++) story.Ledger.TakeNext(story.Now);
+        var allocated = GC.GetAllocatedBytesForCurrentThread() - before;
+
+        Assert.Equal(160 + 1100, story.Ledger.Running);
+        Assert.InRange(allocated, 0, 999);
+    }
+
+    [Fact]
+    public void Never_exceeds_the_limit_strands_a_first_attempt_or_loses_one()
+    {
+        for (var seed = 0; seed < 200; seed++) Explore(seed);
+    }
+
+    private static void Explore(int seed)
+    {
+        var random = new Random(seed);
+        var story = new SlotsStory(Capacity());
+        var (armed, disarmed) = (new List<ArmedAttempt>(), new HashSet<AttemptId>());
+        for (var step = 0; step < 300; step++)
+        {
+            var before = story.Running.Count;
+            var job = $"j{random.Next(8)}";
+            switch (random.Next(12))
+            {
+                case 0: story.Pass(random.Next(1, 50)); break;
+                case 1: story.End(_ => random.Next(4) == 0); break;
+                case 2 when armed.Count > 0: Disarm(armed[random.Next(armed.Count)].Id); break;
+                case 3 when random.Next(8) == 0: story.Ledger.Capacity = Capacity(); break;
+                case 4: armed.Add(story.Arm(story.Attempt(job, Trigger.Manual) with { Work = new NoopWork() })); break;
+                case 5: armed.Add(story.Arm(story.Attempt(job, Trigger.Manual, Url()))); break;
+                default: armed.Add(story.Arm(story.Attempt(job, Trigger.Schedule, Url()) with { StartBy = story.Now.AddSeconds(random.Next(60, 63)) })); break;
+            }
+
+            story.Start();
+            var limit = story.Ledger.Capacity.Limit;
+            Assert.True(story.Running.Count <= Math.Max(before, limit), $"seed {seed}: over the limit");
+            Assert.True(story.Running.Count == story.Ledger.SlotsInUse && story.Ledger.Armed == story.Ledger.AwaitingSlot, $"seed {seed}: wrong count");
+            var reason = story.Ledger.WaitReason(JobId.Of(job), "n1") ?? "";
+            Assert.False(reason.Contains("this job holds 0", StringComparison.Ordinal), $"seed {seed}: {reason}");
+        }
+
+        for (var round = 0; round < 1000 && story.Ledger.Armed + story.Running.Count > 0; round++)
+        {
+            story.End(_ => true);
+            story.Pass();
+        }
+
+        var settled = story.Started.Select(s => s.Attempt.Id).Concat(story.Skipped.Select(s => s.Attempt.Id)).Concat(disarmed).ToList();
+        Assert.True(settled.Count == armed.Count && settled.ToHashSet().SetEquals(armed.Select(a => a.Id)), $"seed {seed}: lost or doubled");
+        Assert.True(story.Skipped.TrueForAll(s => s.Attempt.Trigger == Trigger.Schedule), $"seed {seed}: a manual run was skipped");
+
+        ExecutorCapacity Capacity() => ExecutorCapacity.Of(random.Next(1, 60), random.Next(2) == 0, random.Next(3) == 0 ? random.Next(20) : null);
+
+        string? Url() => random.Next(2) == 0 ? null : $"http://h{random.Next(3)}/";
+
+        void Disarm(AttemptId id)
+        {
+            if (story.Ledger.FindArmed(id) is not null && story.Ledger.Disarm(id, 1) is Report.Disarmed) disarmed.Add(id);
+        }
+    }
+}

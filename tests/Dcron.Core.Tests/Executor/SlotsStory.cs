@@ -1,0 +1,109 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Tests.Executor;
+
+/// <summary>A ledger driven as its executor drives it. Attempts run until the test ends them.</summary>
+internal sealed class SlotsStory(ExecutorCapacity capacity)
+{
+    public static readonly ExecutorCapacity Default = ExecutorCapacity.Of(ExecutorCapacity.DefaultLimit, isConfigured: false, reserved: null);
+
+    private int serial;
+
+    public ExecutorLedger Ledger { get; } = new() { Capacity = capacity };
+    public DateTimeOffset Now { get; private set; } = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
+    public List<ArmedAttempt> Running { get; } = [];
+    public List<DueStart> Started { get; } = [];
+    public List<SkippedAttempt> Skipped { get; } = [];
+
+    public static string JobOf(ArmedAttempt attempt) => attempt.Id.Execution.Job.Value;
+
+    /// <summary>A due time of a job, with the deadline that the scheduler gives it.</summary>
+    public ArmedAttempt Due(string job, string? url = null, CatchUp policy = CatchUp.Latest, string schedule = "* * * * * *")
+    {
+        var attempt = Attempt(job, Trigger.Schedule, url) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Now), "n1", 1) };
+        var definition = new JobDefinition
+        {
+            Name = JobId.Of(job),
+            Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(job)),
+            Work = attempt.Work,
+            Misfire = MisfirePolicy.Default with { Policy = policy },
+        };
+        return Arm(attempt with { StartBy = Misfires.LatestStart(definition, Now) });
+    }
+
+    public ArmedAttempt Attempt(string job, Trigger trigger, string? url = null) => new(
+        new AttemptId(new ExecutionId(JobId.Of(job), Now, $"r{++serial}"), "n1", 1), Now, trigger, 1,
+        url is null ? new ShellWork { Command = "true" } : new HttpWork { Url = url }, null, TimeSpan.Zero, HistoryPolicy.Default);
+
+    public ArmedAttempt Arm(ArmedAttempt attempt)
+    {
+        Ledger.Arm(attempt);
+        return attempt;
+    }
+
+    public void Runs(string job, int count, string? url = null, Trigger trigger = Trigger.Manual)
+    {
+        for (var i = 0; i < count; i++) Arm(Attempt(job, trigger, url));
+        Start();
+    }
+
+    public void Start()
+    {
+        while (Ledger.TakeNext(Now) is { } start)
+        {
+            Started.Add(start);
+            if (start.Attempt.Work is NoopWork) Finish(start.Attempt, Outcome.Succeeded);
+            else Running.Add(start.Attempt);
+        }
+
+        ConcludeSkipped();
+    }
+
+    public void End(Func<ArmedAttempt, bool> which)
+    {
+        foreach (var attempt in Running.Where(which).ToList())
+        {
+            Running.Remove(attempt);
+            Finish(attempt, Outcome.Succeeded);
+        }
+
+        Start();
+    }
+
+    /// <summary>Time passes; the executor wakes only when the ledger asks for it.</summary>
+    public void Pass(int seconds = 1)
+    {
+        var until = Now.AddSeconds(seconds);
+        while (Ledger.NextStart is { } next && next < until)
+        {
+            Now = Instants.Later(Now, next);
+            Start();
+        }
+
+        Now = until;
+        Ledger.TrimBacklogs(Now);
+        ConcludeSkipped();
+    }
+
+    private void ConcludeSkipped()
+    {
+        foreach (var skip in Ledger.TakeSkipped())
+        {
+            Skipped.Add(skip);
+            Finish(skip.Attempt, Outcome.Skipped);
+        }
+    }
+
+    private void Finish(ArmedAttempt attempt, Outcome outcome)
+    {
+        Ledger.Finish(attempt.Id, new AttemptResult(outcome, null, "", null, Now));
+        Ledger.AcknowledgedByScheduler(attempt.Id);
+        Ledger.AcknowledgedByHistory(attempt.Id);
+    }
+}

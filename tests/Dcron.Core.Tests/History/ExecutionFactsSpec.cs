@@ -1,0 +1,145 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Tests.History;
+
+public sealed class ExecutionFactsSpec
+{
+    private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
+    private static readonly ExecutionId Id = ExecutionId.Scheduled(JobId.Of("a"), Noon);
+
+    // What the history has | what the scheduler says | what is told of it.
+    [Theory]
+    [InlineData("", "", "nothing")]
+    [InlineData("", "open", "open")]
+    [InlineData("n1/1 Failed", "open n1/1 Failed", "open")] // a retry is to come
+    [InlineData("n1/1 Succeeded", "open n1/1 Succeeded", "open")] // another node runs still
+    [InlineData("n1/1 Failed", "closed n1/1 Failed, n1/2 Succeeded", "Succeeded")] // the second record is on its way
+    [InlineData("n1/1 Succeeded", "closed n1/1 Succeeded, n2/1 Failed", "Failed")]
+    [InlineData("", "closed n1/1 Succeeded", "Succeeded")]
+    [InlineData("n1/1 Failed, n1/2 Succeeded", "closed n1/1 Failed, n1/2 Succeeded", "Succeeded")]
+    [InlineData("n1/1 Failed, n1/2 Succeeded", "", "Succeeded")]
+    [InlineData("n1/1 Succeeded", "closed n1/1 Lost", "Succeeded")] // a witness that came back outweighs the conclusion
+    public void Tells_an_outcome_only_of_what_is_closed_and_then_that_of_all_attempts(string recorded, string known, string told)
+    {
+        var word = known.Split(' ')[0];
+        var view = ExecutionFacts.Of(Recorded(recorded), word == "open" ? Known(known[4..]) : null, word == "closed" ? Known(known[6..]) : null);
+
+        Assert.Equal(told, view is null ? "nothing" : view.Outcome?.ToString() ?? "open");
+    }
+
+    [Fact]
+    public void Does_not_take_output_that_is_on_its_way_for_none()
+    {
+        var view = ExecutionFacts.Of(Recorded("n1/1 Failed"), open: null, Known("n1/1 Failed, n1/2 Succeeded"))!;
+
+        Assert.Equal(["out", null], view.Attempts.Select(a => a.Output));
+    }
+
+    // Attempts end, are reported and are recorded in any order, while somebody asks without a pause: first the history, then the scheduler.
+    [Fact]
+    public void Never_tells_an_outcome_that_changes_nor_loses_an_execution_whatever_comes_first()
+    {
+        for (var seed = 0; seed < 2000; seed++)
+        {
+            var random = new Random(seed);
+            var attempts = Run(random);
+            var last = Outcomes.Of(attempts);
+            var (reported, recorded) = (new HashSet<int>(), new HashSet<int>());
+            var forgotten = false;
+            while (!forgotten)
+            {
+                var read = Recorded(attempts.Where((_, i) => recorded.Contains(i)));
+                if (random.Next(2) == 0) Happen();
+                var known = Known(attempts.Where((_, i) => reported.Contains(i)));
+                var isClosed = reported.Count == attempts.Count;
+                var view = ExecutionFacts.Of(read, isClosed ? null : known, isClosed && !forgotten ? known : null);
+
+                Assert.True(view is not null, $"seed {seed}: it vanished");
+                Assert.True(isClosed ? view.Outcome == last : view.Outcome is null, $"seed {seed}: {view.Outcome} was told of what ends as {last}");
+                Happen();
+            }
+
+            // The history has all, and had it when it was read, before the scheduler forgets.
+            void Happen()
+            {
+                var to = random.Next(3);
+                if (to == 0) reported.Add(random.Next(attempts.Count));
+                else if (to == 1) recorded.Add(random.Next(attempts.Count));
+                else if (reported.Count == attempts.Count && recorded.Count == attempts.Count) forgotten = true;
+            }
+        }
+    }
+
+    [Fact]
+    public void Shows_what_has_just_ended_in_its_place_in_the_list_before_it_is_recorded()
+    {
+        var page = ExecutionFacts.PageOf(
+            new Page<RecordedExecution>([At(0, "n1/1 Failed"), At(-2, "n1/1 Succeeded")], "more"),
+            [Known("") with { Id = At(1, "").Id }],
+            [Ended(0, "n1/1 Failed, n1/2 Succeeded"), Ended(-1, "n1/1 TimedOut"), Ended(-9, "n1/1 Lost")], // the last one belongs to a later page
+            behind: null,
+            limit: 10);
+
+        Assert.Equal(["open", "Succeeded", "TimedOut", "Succeeded"], page.Items.Select(e => e.Outcome?.ToString() ?? "open"));
+        Assert.Equal(ExecutionCursor.Behind(At(-2, "").Id).ToString(), page.Next);
+    }
+
+    [Fact]
+    public void Accounts_for_what_has_just_ended_before_it_is_recorded()
+    {
+        var range = ExecutionFacts.Whole(new RecordedRange([At(0, "n1/1 Failed")], []), [Ended(0, "n1/1 Failed, n1/2 Succeeded"), Ended(-1, "n1/1 Lost"), Ended(-9, "n1/1 Lost")], Noon.AddMinutes(-5), Noon);
+
+        Assert.Equal([(Noon.AddMinutes(-1), 1), (Noon, 2)], range.Executions.Select(e => (e.Id.Due, e.Attempts.Length)));
+    }
+
+    [Fact]
+    public void Does_not_take_a_jitter_for_lateness_before_the_record_is_there()
+    {
+        var started = new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(81), Noon.AddSeconds(90));
+        var ended = Known("") with { Attempts = [new AttemptView(new AttemptId(Id, "n1", 1), AttemptState.Ended, Noon.AddSeconds(80), started.StartedAt, started)] };
+
+        var range = ExecutionFacts.Whole(new RecordedRange([], []), [ended], Noon.AddMinutes(-5), Noon);
+
+        Assert.Equal(TimeSpan.FromSeconds(1), Lateness.Of(Assert.Single(range.Executions)));
+    }
+
+    private static List<(string Node, int Number, Outcome Outcome)> Run(Random random)
+    {
+        Outcome[] ends = [Outcome.Succeeded, Outcome.Failed, Outcome.TimedOut, Outcome.Lost];
+        return [.. Enumerable.Range(1, random.Next(1, 4)).SelectMany(node => Enumerable.Range(1, random.Next(1, 4)).Select(number => ($"n{node}", number, ends[random.Next(ends.Length)])))];
+    }
+
+    private static RecordedExecution At(int minute, string attempts)
+    {
+        var id = ExecutionId.Scheduled(Id.Job, Noon.AddMinutes(minute));
+        return new RecordedExecution(id, [.. (Recorded(attempts)?.Attempts ?? []).Select(a => a with { Id = a.Id with { Execution = id } })]);
+    }
+
+    private static ExecutionView Ended(int minute, string attempts)
+    {
+        var id = ExecutionId.Scheduled(Id.Job, Noon.AddMinutes(minute));
+        return Known(attempts) with { Id = id, Attempts = [.. Known(attempts).Attempts.Select(a => a with { Id = a.Id with { Execution = id } })] };
+    }
+
+    private static List<(string, int, Outcome)> Parse(string attempts) =>
+        [.. attempts.Split(',', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries).Select(a => (a[..2], a[3] - '0', Enum.Parse<Outcome>(a[5..])))];
+
+    private static RecordedExecution? Recorded(string attempts) => Recorded(Parse(attempts));
+
+    private static RecordedExecution? Recorded(IEnumerable<(string Node, int Number, Outcome Outcome)> attempts)
+    {
+        var records = attempts.Select(a => new AttemptRecord(new AttemptId(Id, a.Node, a.Number), Trigger.Schedule, 1, Result(a.Outcome), "out", 0, HistoryPolicy.Default)).ToImmutableArray();
+        return records.IsEmpty ? null : new RecordedExecution(Id, records);
+    }
+
+    private static ExecutionView Known(string attempts) => Known(Parse(attempts));
+
+    private static ExecutionView Known(IEnumerable<(string Node, int Number, Outcome Outcome)> attempts) => new(Id, Trigger.Schedule, 1,
+        [.. attempts.Select(a => new AttemptView(new AttemptId(Id, a.Node, a.Number), AttemptState.Ended, Noon, Noon, Result(a.Outcome)))]);
+
+    private static AttemptResult Result(Outcome outcome) => new(outcome, null, "", Noon, Noon.AddSeconds(1));
+}

@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Tests.Rules;
+
+namespace Dcron.Core.Tests.History;
+
+/// <summary>Late is what starts after it was to start; what was meant to wait is not.</summary>
+public sealed class LatenessSpec
+{
+    private static readonly DateTimeOffset Noon = Story.Noon;
+    private static readonly ExecutionId Execution = ExecutionId.Scheduled(JobId.Of("j"), Noon);
+
+    [Fact]
+    public void Is_that_of_the_first_attempt_that_started() =>
+        Assert.Equal(TimeSpan.FromSeconds(2), Lateness.Of(new RecordedExecution(Execution, [Record(1, toStart: 0, started: null), Record(2, 90, 92), Record(3, 150, 151)])));
+
+    // As in a history that was written before it was kept.
+    [Fact]
+    public void Counts_from_the_due_time_where_nothing_else_is_known() =>
+        Assert.Equal(TimeSpan.FromSeconds(92), Lateness.Of(new RecordedExecution(Execution, [Record(1, null, 92)])));
+
+    [Fact]
+    public void Is_not_known_of_what_never_started() => Assert.Null(Lateness.Of(new RecordedExecution(Execution, [Record(1, 0, null)])));
+
+    [Theory]
+    [InlineData(OverlapPolicy.Allow, 20, null, null)]
+    [InlineData(OverlapPolicy.Allow, 20, 30, 30)]
+    [InlineData(OverlapPolicy.Queue, 20, null, 20)]
+    [InlineData(OverlapPolicy.Queue, 20, 30, 30)]
+    [InlineData(OverlapPolicy.Queue, 40, 30, 40)]
+    [InlineData(OverlapPolicy.Queue, -20, null, null)]
+    [InlineData(OverlapPolicy.Allow, 20, -30, null)]
+    public void A_wait_for_a_turn_or_a_slot_is_none(OverlapPolicy overlap, int lastEnded, int? askedForSlot, int? turn)
+    {
+        var job = Story.Definition("@every 60s") with { Overlap = overlap };
+        ImmutableArray<LastOutcome> last = [new(Execution, Outcome.Succeeded, "", Noon.AddSeconds(lastEnded))];
+
+        Assert.Equal(At(turn), PendingPlacement.TurnAt(job, last, At(askedForSlot), Noon));
+    }
+
+    private static AttemptRecord Record(int number, int? toStart, int? started) => new(
+        new AttemptId(Execution, "a", number), Trigger.Schedule, 1, new AttemptResult(Outcome.Succeeded, 0, "", At(started), Noon.AddMinutes(9)), "", 0, HistoryPolicy.Default) { ToStartAt = At(toStart) };
+
+    private static DateTimeOffset? At(int? second) => second is { } s ? Noon.AddSeconds(s) : null;
+}

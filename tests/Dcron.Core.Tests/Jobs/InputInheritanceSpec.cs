@@ -1,0 +1,113 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Core.Tests.Rules;
+
+namespace Dcron.Core.Tests.Jobs;
+
+public sealed class InputInheritanceSpec
+{
+    private static readonly JobInput DryRun = new("dry_run", InputKind.Boolean) { Default = "false" };
+    private static readonly JobInput Note = new("note", InputKind.Text) { Default = "" };
+    private static readonly JobInput Password = new("db_password", InputKind.Text) { Default = "" };
+
+    [Theory]
+    [InlineData("dry_run=true note=a", "", "dry_run=true note=a")]
+    [InlineData("dry_run=true note=a", "dry_run=false", "dry_run=false note=a")]
+    [InlineData("dry_run=true removed=a", "", "dry_run=true")]
+    [InlineData("db_password=***", "db_password=x", "db_password=x")]
+    [InlineData(null, "dry_run=true note=a db_password=x", "dry_run=true note=a db_password=x")]
+    public void A_rerun_inherits_what_it_is_not_given(string? replaced, string requested, string expected)
+    {
+        var job = Story.Definition("@manually") with { Inputs = [DryRun, Note, Password] };
+
+        Assert.Equal((Values(expected), null), InputInheritance.ForRerun(job, replaced is null ? null : Values(replaced), Values(requested)));
+    }
+
+    [Fact]
+    public void A_rerun_is_refused_where_the_values_are_masked_or_unknown()
+    {
+        var job = Story.Definition("@manually") with { Inputs = [DryRun, Password] };
+
+        Assert.Contains("give input 'db_password' again", InputInheritance.ForRerun(job, Values("db_password=***"), RunOverrides.None).Refusal);
+        Assert.Contains("give input 'dry_run' explicitly", InputInheritance.ForRerun(job, null, Values("db_password=x")).Refusal);
+        Assert.NotNull(InputInheritance.ForRerun(job, RunOverrides.Omitted, RunOverrides.None).Refusal);
+    }
+
+    [Fact]
+    public void Inputs_reach_each_dependent_job_that_declares_them_and_no_other()
+    {
+        var chain = Start("dry_run=true note=a", DryRun);
+
+        chain.Ends("first");
+        Assert.Null(Assert.Single(chain.Find("middle").Open).Overrides);
+        chain.Ends("middle");
+
+        Assert.Equal(Values("dry_run=true"), Assert.Single(chain.Find("last").Open).Overrides);
+    }
+
+    [Fact]
+    public void Inputs_survive_a_failure_and_a_rerun_in_the_middle_of_the_chain()
+    {
+        var chain = Start("dry_run=true", DryRun);
+        chain.Ends("first");
+        var failed = chain.Find("middle").Open[0].Id;
+        chain.Ends("middle", Outcome.Failed);
+
+        chain.RunAgain(failed);
+        chain.Ends("middle");
+
+        Assert.Equal(Values("dry_run=true"), Assert.Single(chain.Find("last").Open).Overrides);
+    }
+
+    [Fact]
+    public void Inputs_pass_a_skipped_job_and_wait_for_the_end_of_a_pause()
+    {
+        var chain = Start("dry_run=true", DryRun);
+        chain.Ask(new JobCommand.Put(Story.After(AfterOn.Done, AfterJoin.All, "middle") with
+        {
+            Name = JobId.Of("last"),
+            Inputs = [DryRun],
+            Misfire = chain.Find("last").Definition.Misfire with { Policy = CatchUp.All },
+        }));
+        chain.At(1).Ask(new JobCommand.Pause(JobId.Of("last"), ""));
+        chain.Ask(new JobCommand.Run(JobId.Of("first"), "m2") { Overrides = Values("dry_run=true"), Force = true });
+
+        chain.End(chain.Find("first").Open[^1], Outcome.Failed);
+        chain.Ask(new JobCommand.Resume(JobId.Of("last")));
+
+        Assert.Equal(Values("dry_run=true"), Assert.Single(chain.Find("last").Open).Overrides);
+    }
+
+    [Theory]
+    [InlineData("note=many", "note", InputKind.Number, "input 'note' must be a number")]
+    [InlineData("db_password=hunter2", "db_password", InputKind.Text, "input 'db_password' cannot be passed on")]
+    public void A_dependent_job_is_skipped_rather_than_run_with_its_default(string given, string name, InputKind kind, string reason)
+    {
+        var chain = Start(given, new JobInput(name, kind) { Default = "1" });
+
+        chain.Ends("first");
+        chain.Ends("middle");
+
+        Assert.Contains(reason, Assert.Single(chain.FatesOf("last", 0, "first")));
+        Assert.DoesNotContain(chain.Events.OfType<JobEvent.ParentEnded>(), end => end.Inputs!.Environment.ContainsValue("hunter2"));
+    }
+
+    private static Chain Start(string given, JobInput ofLast)
+    {
+        var chain = new Chain();
+        chain.Ask(new JobCommand.Put(Story.Definition("@manually") with { Name = JobId.Of("first"), Inputs = [DryRun, Note, Password] }));
+        chain.PutAfter("middle", "first");
+        chain.Ask(new JobCommand.Put(Story.After(AfterOn.Success, AfterJoin.All, "middle") with { Name = JobId.Of("last"), Inputs = [ofLast] }));
+        Assert.IsType<JobReply.RunAccepted>(chain.Ask(new JobCommand.Run(JobId.Of("first"), "first") { Overrides = Values(given) }));
+        return chain;
+    }
+
+    private static RunOverrides Values(string pairs) => RunOverrides.None with
+    {
+        Environment = RunOverrides.None.Environment.AddRange(pairs.Split(' ', StringSplitOptions.RemoveEmptyEntries)
+            .Select(pair => pair.Split('=')).Select(pair => KeyValuePair.Create(JobInput.VariableOf(pair[0]), pair[1]))),
+    };
+}

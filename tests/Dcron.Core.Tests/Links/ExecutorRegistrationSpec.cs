@@ -1,0 +1,147 @@
+using System.Collections.Immutable;
+using Dcron.Core.Links;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Tests.Links;
+
+/// <summary>
+/// One linked executor and three hubs, of which the first is the scheduler's own. A letter says how each hub stands: it Hears it, Misses it, finds its
+/// port Closed, has its Farewell, wants it Down, is Behind the roll, is silent (?), or is out of the cluster (-).
+/// </summary>
+public sealed class ExecutorRegistrationSpec
+{
+    internal static readonly LinkedNode Web =
+        new(new Incarnation(1L << 40), "web", "", ImmutableSortedDictionary<string, string>.Empty, "1", TimeSpan.FromSeconds(3));
+
+    private static readonly LinkedNode Next = Web with { Process = new Incarnation(1L << 41) };
+
+    private readonly List<Absence> ends = [];
+    private ExecutorRegistration call = New();
+    private Incarnation? route;
+    private int second;
+
+    [Theory]
+    [InlineData("HHH 60", "by 0")]
+    [InlineData("MHH 60", "by 1")]
+    [InlineData("MMH 1, MHH 1", "by 2")]
+    [InlineData("MMH 1, HMH 1", "by 0")]
+    [InlineData("MHH 1, M?H 5", "by 2")]
+    [InlineData("MMM 6", "unheard")]
+    [InlineData("MMM 7", "barred")]
+    [InlineData("MMM 6, HMM 1, MMM 6", "unheard")]
+    [InlineData("MMM 7, HHH 1", "barred")]
+    // Its work moves a warrant after the last hub has stopped confirming it.
+    [InlineData("MMM 10", "barred")]
+    [InlineData("MMM 11", "gone")]
+    [InlineData("MMM 7, MM? 60", "barred")]
+    [InlineData("MMM 7, MMB 60", "barred")]
+    [InlineData("MMM 7, MM? 60, MM- 3", "barred")]
+    [InlineData("MMM 7, MM? 60, MM- 4", "gone")]
+    [InlineData("MMM 10, takeover, MMM 3", "barred")]
+    [InlineData("MMM 10, takeover, MMM 4", "gone")]
+    // The scheduler may be the one that is cut off.
+    [InlineData("M?? 60", "unheard")]
+    [InlineData("M?? 60, MMM 6", "unheard")]
+    [InlineData("M?? 60, M-- 1", "barred")]
+    [InlineData("MMM 6, takeover, MMM 6", "unheard")]
+    [InlineData("CCM 1", "stopped")]
+    [InlineData("CMM 1", "unheard")]
+    [InlineData("CCH 60", "by 2")]
+    [InlineData("CC? 60", "unheard")]
+    [InlineData("MFM 1", "stopped")]
+    [InlineData("HDH 1", "barred")]
+    public void Judges_by_what_the_hubs_tell(string story, string expected)
+    {
+        Admit(Web);
+        foreach (var part in story.Split(", "))
+        {
+            if (part.Split(' ') is [var hubs, var seconds]) Pass(hubs, int.Parse(seconds));
+            else TakeOver();
+        }
+
+        Assert.Equal(expected, Standing);
+    }
+
+    [Fact]
+    public void Waits_for_the_executors_own_warrant_where_that_is_longer()
+    {
+        Admit(Web with { Warrant = TimeSpan.FromSeconds(20) });
+        Pass("MMM", 27);
+        Assert.Equal("barred", Standing);
+        Pass("MMM", 1);
+        Assert.Equal("gone", Standing);
+    }
+
+    [Theory]
+    [InlineData("MMM", true)]
+    [InlineData("MMH", false)]
+    public void Gives_a_name_to_a_new_process_only_when_nobody_hears_the_old(string hubs, bool isReplaced)
+    {
+        Admit(Web);
+        Pass(hubs, 1, new LinkCall(Next, 0, 0));
+        Assert.Equal((isReplaced ? Next : Web).Process, call.Roll.Admitted["web"].Process);
+        Assert.Equal(isReplaced, Standing == "barred");
+    }
+
+    [Fact]
+    public void Admits_one_of_two_that_call_by_one_name()
+    {
+        Pass("HHH", 3, new LinkCall(Web, 0, 0), new LinkCall(Next, 0, 0));
+        Assert.Single(call.Roll.Nodes);
+    }
+
+    [Fact]
+    public void Bars_one_that_comes_back_with_its_ticket_and_gives_no_ticket_twice()
+    {
+        Admit(Web);
+        var admitted = call.Roll.Nodes[Web.Process];
+        Pass("MMM", 11);
+        TakeOver();
+        Pass("MMM", 1, new LinkCall(admitted, 1, 0));
+        Assert.Equal("the cluster went on without it", call.Roll.Barred[Web.Process]);
+        Assert.NotEqual(admitted.Ticket, call.Roll.Nodes[Web.Process].Ticket);
+    }
+
+    [Fact]
+    public void Bars_one_that_has_obeyed_a_later_term_than_the_store_knows()
+    {
+        Admit(Web);
+        Pass("MMM", 1, new LinkCall(Web with { Ticket = 1 }, Term: 8, 0));
+        Assert.Contains("restore", call.Roll.Barred[Web.Process]);
+    }
+
+    private string Standing => ends is [var end] ? (end.StoppedBy is null ? "gone" : "stopped")
+        : call.Roll.Barred.ContainsKey(Web.Process) ? "barred"
+        : route is { } hub ? $"by {hub}" : "unheard";
+
+    private static ExecutorRegistration New() => new(new Incarnation(0), term: 7, TimeSpan.FromSeconds(3), new LinkTimeouts(Silent: 4, Absent: 5));
+
+    private void Admit(LinkedNode node) => Pass("HHH", 2, new LinkCall(node, 0, 0));
+
+    private void TakeOver()
+    {
+        var whole = call.Roll.Whole();
+        call = New();
+        call.Apply(whole);
+    }
+
+    private void Pass(string hubs, int seconds, params ImmutableArray<LinkCall> calls)
+    {
+        call.Await(hubs.Index().Where(hub => hub.Item != '-').Select(hub => new Incarnation(hub.Index)));
+        for (var end = second + seconds; second < end; second++)
+        {
+            call.Tick();
+            foreach (var (index, how) in hubs.Index().Where(hub => hub.Item != '?'))
+            {
+                ImmutableArray<Absence> absent = how is 'H' or 'D' ? [] : [new(Web.Process, how is 'C' or 'F' ? DateTimeOffset.UnixEpoch : null, how == 'F')];
+                call.Note(
+                    new ConnectionsReport(new Incarnation(index), how == 'B' ? 1 : call.Roll.Version, calls, absent, how == 'D' ? [new(Web.Process, "")] : []));
+            }
+
+            foreach (var (_, hub) in call.TakeRoutes()) route = hub;
+            if (call.Decide(TimeSpan.FromSeconds(second), listNumber: 0) is not { } step) continue;
+            call.Apply(step.Change);
+            ends.AddRange(step.Ends);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Tests.Primitives;
+
+public sealed class InstantsSpec
+{
+    [Theory]
+    [InlineData("2026-12-24T07:00:00Z", "2026-12-24T07:00:00Z")]
+    [InlineData("2026-12-24t07:00:00z", "2026-12-24T07:00:00Z")]
+    [InlineData("2026-12-24 08:00:00+01:00", "2026-12-24T07:00:00Z")]
+    [InlineData("2026-12-24T02:30:00.5-04:30", "2026-12-24T07:00:00.5Z")]
+    [InlineData("2026-12-24T07:00:00.123456789Z", "2026-12-24T07:00:00.1234567Z")]
+    [InlineData("2026-12-24T07:00:00-00:00", "2026-12-24T07:00:00Z")]
+    public void Reads_what_RFC_3339_allows_and_writes_it_in_UTC(string text, string written)
+    {
+        Assert.True(Instants.TryParse(text, out var at));
+        Assert.Equal((TimeSpan.Zero, written), (at.Offset, Instants.ExactText(at)));
+        Assert.StartsWith(Instants.Text(at)[..^1], written, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Names_the_earliest_and_the_latest_of_those_that_there_are()
+    {
+        var (noon, later) = (DateTimeOffset.UnixEpoch.AddHours(12), DateTimeOffset.UnixEpoch.AddHours(13));
+
+        Assert.Equal((noon, later), (Instants.Earlier(later, noon), Instants.Later(noon, later)));
+        Assert.Equal((noon, later), (Instants.Earliest(null, later, noon), Instants.Latest(null, later, noon)));
+        Assert.Null(Instants.Earliest(null, null));
+        Assert.Null(Instants.Latest());
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("")]
+    [InlineData("2026-12-24")]
+    [InlineData("2026-12-24T07:00:00")]
+    [InlineData("2026-12-24T07:00Z")]
+    [InlineData("2026-02-30T07:00:00Z")]
+    [InlineData("2026-12-24T25:00:00Z")]
+    [InlineData("2026-12-24T07:00:00 Z")]
+    [InlineData("2026-12-24T07:00:00.Z")]
+    [InlineData("0001-01-01T00:00:00+01:00")]
+    [InlineData("9999-12-31T23:59:59-14:00")]
+    public void Refuses_what_names_no_instant(string? text) => Assert.False(Instants.TryParse(text, out _));
+}

@@ -1,0 +1,143 @@
+using System.Collections.Immutable;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Tests.Rules;
+
+/// <summary>Jobs that run after each other, and a clock. What one has to say reaches the others at once. The clock starts where that of <see cref="Story"/> does.</summary>
+internal sealed class Chain
+{
+    private readonly Dictionary<JobId, JobState> jobs = [];
+    private int runs;
+
+    public DateTimeOffset Now { get; private set; } = Story.Noon;
+
+    public List<JobEvent> Events { get; } = [];
+
+    public List<NodeInfo> Nodes { get; } = [Story.Node("a", 1)];
+
+    public IEnumerable<JobState> Jobs => jobs.Values;
+
+    /// <summary>A chain of the usual kind: extract at each full minute, and each of the others after the one before it.</summary>
+    public static Chain OfFour()
+    {
+        var chain = new Chain();
+        chain.Put("extract", "@every 60s");
+        chain.PutAfter("transform", "extract");
+        chain.PutAfter("load", "transform");
+        chain.PutAfter("report", "load");
+        return chain;
+    }
+
+    public void Put(string name, string schedule) => Ask(new JobCommand.Put(Story.Definition(schedule) with { Name = JobId.Of(name) }));
+
+    public void PutAfter(string name, params string[] parents) => PutAfter(name, AfterOn.Success, AfterJoin.All, parents);
+
+    public void PutAfter(string name, AfterOn on, AfterJoin join, params string[] parents) =>
+        Ask(new JobCommand.Put(Story.After(on, join, parents) with { Name = JobId.Of(name) }));
+
+    public JobReply Ask(JobCommand command)
+    {
+        var decision = JobDecisions.Decide(jobs.GetValueOrDefault(command.Job), command, Context);
+        Take(command.Job, decision);
+        foreach (var id in jobs.GetValueOrDefault(command.Job)?.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).Select(a => a.Id).ToList() ?? [])
+            Rule(command.Job, d => Results.Disarmed(d, id));
+        Spread();
+        return decision.Reply!;
+    }
+
+    /// <summary>Runs a job for the due time of one of its executions.</summary>
+    public JobReply RunAgain(ExecutionId replaced) => Ask(new JobCommand.Run(replaced.Job, $"m{++runs}") { InPlaceOf = replaced });
+
+    public JobReply Run(string job) => Ask(new JobCommand.Run(JobId.Of(job), $"m{++runs}"));
+
+    public Chain At(double seconds)
+    {
+        Now = Story.Noon.AddSeconds(seconds);
+        foreach (var job in jobs.Keys.ToList()) Rule(job, _ => { });
+        Spread();
+        return this;
+    }
+
+    /// <summary>What is open of the job ends.</summary>
+    public void Ends(string job, Outcome outcome = Outcome.Succeeded)
+    {
+        foreach (var open in jobs[JobId.Of(job)].Open) End(open, outcome);
+    }
+
+    public void End(OpenExecution open, Outcome outcome)
+    {
+        foreach (var attempt in open.Attempts)
+            Rule(open.Id.Job, d => Results.Finish(d, attempt.Id, new AttemptResult(outcome, null, "", outcome == Outcome.Skipped ? null : Now, Now)));
+        Spread();
+    }
+
+    /// <summary>Every job asks whether what it waits for will yet come.</summary>
+    public void Inquire()
+    {
+        foreach (var job in jobs.Values.ToList())
+        {
+            foreach (var (parent, join) in Joins.Awaited(job))
+            {
+                var inquiry = new Inquiry(job.Name, parent, join.Due, join.Suffix);
+                while (inquiry?.Next is { } asked) inquiry = inquiry.Ask(jobs.GetValueOrDefault(asked), Context);
+                if (inquiry is not null) Rule(job.Name, d => Joins.HearNothing(d, parent, join.Due, join.Suffix, inquiry.Cause!));
+            }
+        }
+
+        Spread();
+    }
+
+    public JobState Find(string job) => jobs[JobId.Of(job)];
+
+    public ExecutionId Id(string job, double due, string suffix = "") => new(JobId.Of(job), Story.Noon.AddSeconds(due), suffix);
+
+    /// <summary>What became of a job's due time, in words: each plan and each skip with its reason.</summary>
+    public IEnumerable<string> FatesOf(string job, double due, string suffix = "") => Events.Where(e => e.Job.Value == job).Select(e => e switch
+    {
+        JobEvent.ExecutionPlanned x when x.Execution == Id(job, due, suffix) => "runs",
+        JobEvent.JoinSkipped x when x.Execution == Id(job, due, suffix) => x.Reason,
+        _ => "",
+    }).Where(fate => fate.Length > 0);
+
+    private PlanningContext Context => new(Now, TimeSpan.Zero, TimeSpan.FromSeconds(10), Nodes)
+    {
+        Followers = jobs.Values.Where(j => !j.Deleted).SelectMany(j => j.Parents.Select(parent => (parent, j.Name)))
+            .GroupBy(e => e.parent, e => e.Name).ToImmutableDictionary(g => g.Key, g => g.Order().ToImmutableArray()),
+    };
+
+    private void Rule(JobId job, Action<Decision> rule)
+    {
+        if (!jobs.TryGetValue(job, out var state)) return;
+        var decision = new Decision(state, Context);
+        rule(decision);
+        Planning.Plan(decision);
+        Take(job, decision);
+    }
+
+    private void Take(JobId job, Decision decision)
+    {
+        Events.AddRange(decision.Events);
+        if (decision.State is { } state) jobs[job] = state;
+        else jobs.Remove(job);
+    }
+
+    private void Spread()
+    {
+        while (jobs.Values.FirstOrDefault(j => !j.ParentOutbox.Undelivered.IsEmpty) is { } parent)
+        {
+            var (outbox, name) = (parent.ParentOutbox, parent.Name);
+            foreach (var follower in outbox.Undelivered.SelectMany(u => u.Followers).Distinct())
+            {
+                Rule(follower, d => Joins.Hear(d, name, outbox.Epoch, outbox.Undelivered.RemoveAll(u => !u.Followers.Contains(follower))));
+                Take(name, Joins.Told(jobs[name], Context, follower, outbox.Undelivered[^1].Number));
+                Rule(name, _ => { });
+                if (!jobs.ContainsKey(name)) break;
+            }
+        }
+    }
+}

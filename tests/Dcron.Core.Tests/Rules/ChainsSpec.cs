@@ -1,0 +1,305 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Tests.Rules;
+
+/// <summary>What becomes of a due time all the way down a chain.</summary>
+public sealed class ChainsSpec
+{
+    [Fact]
+    public void What_comes_after_a_failure_is_skipped_at_any_depth_and_names_what_began_it()
+    {
+        var chain = Chain.OfFour().At(60);
+        chain.Ends("extract");
+
+        chain.Ends("transform", Outcome.Failed);
+
+        Assert.Equal(["after: 'transform' failed, so 'load' did not run"], chain.FatesOf("load", 60));
+        Assert.Equal(["after: 'transform' failed, so 'report' did not run"], chain.FatesOf("report", 60));
+        Assert.Equal((chain.Id("report", 60), Outcome.Skipped), (chain.Find("report").Last[0].Execution, Assert.Single(chain.Find("report").Recent)));
+    }
+
+    // The table of the manual.
+    [Theory]
+    [InlineData(Outcome.Succeeded, "success done")]
+    [InlineData(Outcome.Failed, "failure done")]
+    [InlineData(Outcome.TimedOut, "failure done")]
+    [InlineData(Outcome.Lost, "failure done")]
+    [InlineData(Outcome.Cancelled, "done")]
+    public void What_runs_after_a_parent_that_ran(Outcome outcome, string runs)
+    {
+        var chain = WithFollowersOf("load", Chain.OfFour()).At(60);
+        chain.Ends("extract");
+        chain.Ends("transform");
+
+        chain.Ends("load", outcome);
+
+        Assert.Equal(runs, RunsAfter(chain));
+    }
+
+    [Fact]
+    public void After_a_parent_that_was_skipped_in_the_middle_of_a_chain_only_what_asks_for_done_runs()
+    {
+        var chain = WithFollowersOf("load", Chain.OfFour()).At(60);
+
+        chain.Ends("extract", Outcome.Failed);
+
+        Assert.Equal("done", RunsAfter(chain));
+        Assert.Equal(["after: 'extract' failed, so 'on-failure' did not run: it runs on failure"], chain.FatesOf("on-failure", 60));
+    }
+
+    [Fact]
+    public void After_a_chain_that_did_not_begin_nothing_runs_and_nothing_is_amiss()
+    {
+        var chain = WithFollowersOf("load", Chain.OfFour()).At(30);
+        chain.Ask(new JobCommand.Pause(JobId.Of("extract"), ""));
+        chain.At(200).Ask(new JobCommand.Resume(JobId.Of("extract")));
+
+        Assert.Equal("", RunsAfter(chain, 60));
+        Assert.Contains("'extract' was skipped (misfire: the job was paused", Assert.Single(chain.FatesOf("report", 60)));
+        Assert.Empty(chain.Find("report").Recent);
+    }
+
+    [Fact]
+    public void Where_the_first_job_finds_no_node_all_that_comes_after_it_is_skipped_and_says_so()
+    {
+        var chain = Chain.OfFour();
+        chain.Nodes.Clear();
+
+        chain.At(60).At(75);
+
+        foreach (var job in (string[])["transform", "load", "report"])
+        {
+            Assert.StartsWith("after: 'extract' was skipped (no eligible node", Assert.Single(chain.FatesOf(job, 60)));
+            Assert.Equal([Outcome.Skipped], chain.Find(job).Recent);
+        }
+    }
+
+    // The latest due time is caught up; the others are left behind.
+    [Fact]
+    public void What_an_outage_kept_from_running_is_an_execution_of_each_job_that_comes_after()
+    {
+        var chain = Chain.OfFour().At(200);
+
+        Assert.Contains($"'extract' was skipped (misfire: {Planning.Unavailable}", Assert.Single(chain.FatesOf("report", 60)));
+        Assert.Equal([chain.Id("report", 60)], chain.Find("report").Last.Select(l => l.Execution));
+    }
+
+    [Fact]
+    public void What_an_earlier_release_skipped_is_replayed_as_it_was()
+    {
+        var chain = Chain.OfFour();
+        var skipped = new JobEvent.DueTimesSkipped(JobId.Of("extract"), chain.Now, chain.Now, Story.Noon.AddSeconds(60), "no node")
+        {
+            Followers = [JobId.Of("transform")],
+            Told = [Story.Noon.AddSeconds(60)],
+        };
+
+        var after = JobState.Apply(chain.Find("extract"), skipped)!;
+
+        Assert.True(Assert.Single(after.ParentOutbox.Undelivered).Cause!.Expected);
+    }
+
+    [Fact]
+    public void Where_there_was_nothing_to_do_no_execution_is_skipped()
+    {
+        var chain = Chain.OfFour();
+        chain.PutAfter("alert", AfterOn.Failure, AfterJoin.All, "extract");
+        chain.At(60).Ends("extract");
+
+        Assert.Equal(["after: 'extract' succeeded, so 'alert' did not run: it runs on failure"], chain.FatesOf("alert", 60));
+        Assert.Empty(chain.Find("alert").Recent);
+    }
+
+    [Theory]
+    [InlineData(AfterJoin.All, 1)]
+    [InlineData(AfterJoin.Any, 0)]
+    public void Of_several_parents_any_waits_for_the_last_hope(AfterJoin join, int skippedAtOnce)
+    {
+        var chain = Chain.OfFour();
+        chain.PutAfter("stock", AfterOn.Success, join, "load", "extract", "slow");
+        chain.Put("slow", "@every 60s");
+        chain.At(60).Ends("extract", Outcome.Failed);
+
+        Assert.Equal(skippedAtOnce, chain.FatesOf("stock", 60).Count());
+        chain.Ends("slow", Outcome.Failed);
+
+        Assert.Contains("failed, so 'stock' did not run", Assert.Single(chain.FatesOf("stock", 60)));
+    }
+
+    [Theory]
+    [InlineData("gone", "there is no job 'gone'")]
+    [InlineData("daily", "'daily' is not due then")]
+    [InlineData("after-gone", "there is no job 'gone'")]
+    [InlineData("paused", "'paused' is paused")]
+    [InlineData("deleted", "there is no job 'deleted'")]
+    [InlineData("after-daily", "'daily' is not due then")]
+    public void Does_not_wait_for_a_parent_that_has_nothing_to_say(string parent, string why)
+    {
+        var chain = Chain.OfFour();
+        chain.Put("daily", "@daily");
+        chain.PutAfter("after-gone", "gone");
+        chain.PutAfter("after-daily", "daily");
+        chain.Put("deleted", "@every 1h");
+        chain.Ask(new JobCommand.Put(Story.Definition("@every 60s") with { Name = JobId.Of("paused"), Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)) }));
+        chain.Ask(new JobCommand.Pause(JobId.Of("paused"), ""));
+        chain.PutAfter("stock", "extract", parent);
+        chain.At(60).Ends("extract");
+        if (parent == "deleted") chain.Ask(new JobCommand.Delete(JobId.Of(parent)));
+
+        Assert.Empty(chain.FatesOf("stock", 60));
+        chain.Inquire();
+
+        Assert.Equal([$"after: {why}, so 'stock' did not run"], chain.FatesOf("stock", 60));
+    }
+
+    [Fact]
+    public void Waits_for_a_parent_whose_own_parents_still_run_or_that_is_to_catch_up()
+    {
+        var chain = Chain.OfFour();
+        chain.Put("slow", "@every 60s");
+        chain.PutAfter("after-slow", "slow");
+        chain.Put("paused", "@every 60s");
+        chain.Ask(new JobCommand.Pause(JobId.Of("paused"), ""));
+        chain.PutAfter("one", "extract", "after-slow");
+        chain.PutAfter("two", "extract", "paused");
+        chain.At(60).Ends("extract");
+
+        chain.Inquire();
+        Assert.Empty(chain.FatesOf("one", 60).Concat(chain.FatesOf("two", 60)));
+        chain.Ends("slow");
+        chain.Ends("after-slow");
+        chain.Ask(new JobCommand.Resume(JobId.Of("paused")));
+        chain.Ends("paused");
+
+        Assert.Equal(["runs", "runs"], chain.FatesOf("one", 60).Concat(chain.FatesOf("two", 60)));
+    }
+
+    // A parent that is paused for good says at its resume what it skipped meanwhile.
+    [Fact]
+    public void What_a_silent_parent_says_later_begins_nothing_anew()
+    {
+        var chain = Chain.OfFour();
+        chain.Put("slow", "@every 60s");
+        chain.Ask(new JobCommand.Put(Story.Definition("@every 60s") with { Name = JobId.Of("paused"), Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.FromHours(1)) }));
+        chain.Ask(new JobCommand.Pause(JobId.Of("paused"), ""));
+        chain.PutAfter("stock", AfterOn.Success, AfterJoin.Any, "extract", "slow", "paused");
+        chain.At(60).Ends("extract", Outcome.Failed);
+        chain.Inquire();
+        chain.Ends("slow");
+
+        chain.Ask(new JobCommand.Resume(JobId.Of("paused")));
+
+        Assert.Equal(["runs"], chain.FatesOf("stock", 60));
+    }
+
+    [Fact]
+    public void A_run_by_hand_in_the_middle_does_not_keep_those_waiting_that_need_more_than_it()
+    {
+        var chain = WithStock().At(60);
+        chain.Ends("extract");
+        chain.Ends("transform");
+
+        chain.Run("load");
+        chain.Ends("load");
+        chain.Inquire();
+
+        Assert.Equal(["after: 'extract' has no part in this run, so 'stock' did not run"], chain.FatesOf("stock", 60, "m1"));
+    }
+
+    [Fact]
+    public void A_run_in_place_of_a_failed_one_brings_back_all_that_hung_on_it()
+    {
+        var chain = WithStock().At(60);
+        chain.Ends("extract");
+        chain.Ends("transform", Outcome.Failed);
+        Assert.Single(chain.FatesOf("stock", 60));
+
+        chain.At(90).RunAgain(chain.Id("transform", 60));
+        foreach (var job in (string[])["transform", "load", "report", "stock"]) chain.Ends(job);
+
+        foreach (var job in (string[])["load", "report", "stock"]) Assert.Equal("runs", chain.FatesOf(job, 60).Last());
+        Assert.Equal([Outcome.Succeeded, Outcome.Skipped], chain.Find("report").Recent);
+    }
+
+    [Fact]
+    public void What_has_run_for_a_due_time_does_not_run_for_it_again()
+    {
+        var chain = WithStock().At(60);
+        foreach (var job in (string[])["extract", "transform", "load", "stock", "report"]) chain.Ends(job);
+
+        foreach (var again in (string[])["transform", "extract", "load", "transform"])
+        {
+            chain.RunAgain(chain.Id(again, 60));
+            chain.Ends(again);
+        }
+
+        foreach (var job in (string[])["load", "report", "stock"]) Assert.Equal(["runs"], chain.FatesOf(job, 60));
+    }
+
+    [Fact]
+    public void A_second_failure_changes_nothing_and_a_third_run_goes_on()
+    {
+        var chain = Chain.OfFour().At(60);
+        chain.Ends("extract");
+        chain.Ends("transform", Outcome.Failed);
+
+        chain.RunAgain(chain.Id("transform", 60));
+        chain.Ends("transform", Outcome.TimedOut);
+        Assert.Single(chain.FatesOf("load", 60));
+        chain.RunAgain(chain.Id("transform", 60));
+        chain.Ends("transform");
+
+        Assert.Equal("runs", chain.FatesOf("load", 60).Last());
+    }
+
+    [Fact]
+    public void A_follower_can_be_run_for_a_due_time_that_it_was_skipped_for_and_is_not_run_again_by_its_parent()
+    {
+        var chain = Chain.OfFour().At(60);
+        chain.Ends("extract");
+        chain.Ends("transform", Outcome.Failed);
+
+        chain.RunAgain(chain.Id("load", 60));
+        chain.Ends("load");
+        Assert.Equal("runs", chain.FatesOf("report", 60).Last());
+        chain.RunAgain(chain.Id("transform", 60));
+        chain.Ends("transform");
+
+        Assert.Single(chain.FatesOf("load", 60));
+        Assert.Equal(2, chain.FatesOf("report", 60).Count());
+    }
+
+    [Fact]
+    public void Refuses_to_take_the_place_of_what_is_open_is_due_later_or_belongs_to_another_job()
+    {
+        var chain = Chain.OfFour().At(60);
+
+        Assert.Contains("still open", Refusal(chain.RunAgain(chain.Id("extract", 60))));
+        Assert.Contains("due later", Refusal(chain.RunAgain(chain.Id("extract", 120))));
+        Assert.Contains("no execution of job", Refusal(chain.Ask(new JobCommand.Run(JobId.Of("load"), "m9") { InPlaceOf = chain.Id("extract", 0) })));
+    }
+
+    private static string Refusal(JobReply reply) => Assert.IsType<JobReply.Refused>(reply).Reason;
+
+    private static Chain WithStock()
+    {
+        var chain = Chain.OfFour();
+        chain.PutAfter("stock", "load", "extract");
+        return chain;
+    }
+
+    private static Chain WithFollowersOf(string parent, Chain chain)
+    {
+        foreach (var on in Enum.GetValues<AfterOn>()) chain.PutAfter("on-" + Word(on), on, AfterJoin.All, parent);
+        return chain;
+    }
+
+    private static string RunsAfter(Chain chain, double due = 60) =>
+        string.Join(' ', Enum.GetValues<AfterOn>().Select(Word).Where(word => chain.FatesOf("on-" + word, due).Contains("runs")));
+
+    private static string Word(AfterOn on) => on.ToString().ToLowerInvariant();
+}

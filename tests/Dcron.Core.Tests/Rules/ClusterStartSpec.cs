@@ -1,0 +1,35 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Core.Tests.Rules;
+
+public sealed class ClusterStartSpec
+{
+    [Fact]
+    public void A_reboot_job_runs_once_when_the_cluster_starts()
+    {
+        var story = Story.Of("@reboot");
+        var decision = JobDecisions.ClusterStarted(story.Job, new PlanningContext(story.Now, TimeSpan.Zero, TimeSpan.Zero, story.Nodes), TimeSpan.Zero);
+
+        Assert.Equal(Trigger.Schedule, Assert.IsType<JobEvent.ExecutionPlanned>(Assert.Single(decision.Events)).Trigger);
+        Assert.Empty(JobDecisions.ClusterStarted(Story.Of("@every 1s").Job, new PlanningContext(story.Now, TimeSpan.Zero, TimeSpan.Zero, story.Nodes), TimeSpan.Zero).Events);
+    }
+
+    // The power failed while it ran: that it runs no more is known only after a while.
+    [Fact]
+    public void A_reboot_job_that_forbids_overlap_waits_until_it_is_known_that_the_last_one_has_ended()
+    {
+        var story = Story.Of(Story.Definition("@reboot") with { Overlap = OverlapPolicy.Skip });
+        story.Run("m1");
+        var before = story.Job.Open.Single().Attempts.Single().Id;
+
+        story.At(5).StartCluster(TimeSpan.FromSeconds(20));
+        Assert.Equal(2, story.At(6).Plan().Job.Open.Length);
+        story.At(18).Finishes(before, Outcome.Lost);
+
+        var open = story.Job.Open.Single();
+        Assert.Equal((Trigger.Schedule, AttemptPhase.Armed), (open.Trigger, open.Attempts.Single().Phase));
+    }
+}

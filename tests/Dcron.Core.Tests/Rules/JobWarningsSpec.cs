@@ -1,0 +1,49 @@
+using System.Collections.Immutable;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Tests.Rules;
+
+public sealed class JobWarningsSpec
+{
+    [Theory]
+    [InlineData("", "a:up", null)]
+    [InlineData("gpu=a100", "a:up b:up:gpu=a100", null)]
+    [InlineData("gpu=a100", "a:up b:up:gpu=t4", "target: none of 2 executors has gpu=a100")]
+    [InlineData("gpu=a100", "a:up b:down:gpu=a100", "target: none of 1 executors has gpu=a100")]
+    [InlineData("gpu=a100", "a:up b:drained:gpu=a100", "target: no node can run it now: b is taken out of work")]
+    [InlineData("gpu=a100", "a:unreachable:gpu=a100 b:drained:gpu=a100", "target: no node can run it now: a is unreachable, b is taken out of work")]
+    [InlineData("gpu=a100", "a:joining:gpu=a100", null)]
+    [InlineData("", "a:api", "target: no executor is up")]
+    [InlineData("gpu=a100", "", null)] // no node is known yet, not even this one
+    public void Says_when_no_node_can_run_the_job(string tags, string nodes, string? warning)
+    {
+        var known = nodes.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(Node).ToList();
+        Assert.True(ScheduleParser.TryParse("@manually", null, JobId.Of("train"), out var schedule, out _));
+
+        Assert.Equal(warning is null ? [] : [warning], (IEnumerable<string>)JobWarnings.Of(Target.AnyOneNode with { Tags = Tags(tags) }, schedule, known, _ => true));
+    }
+
+    [Fact]
+    public void Names_each_job_that_it_runs_after_and_that_is_not_there()
+    {
+        var after = new AfterSchedule([JobId.Of("extract"), JobId.Of("load"), JobId.Of("stock")], AfterOn.Success, AfterJoin.All);
+
+        var warnings = JobWarnings.Of(Target.AnyOneNode, after, [Node("a:up")], job => job.Value == "load");
+
+        Assert.Equal(["after: no job 'extract' yet", "after: no job 'stock' yet"], warnings);
+    }
+
+    // name:status:tags, where 'api' is a node that runs no work.
+    private static NodeView Node(string text)
+    {
+        var parts = text.Split(':');
+        var view = new NodeView(parts[0], "", [parts[1] == "api" ? NodeRoles.Api : NodeRoles.Executor], Tags(parts.ElementAtOrDefault(2) ?? ""), parts[1] is "api" or "drained" ? "up" : parts[1], null, null, null, null);
+        return parts[1] == "drained" ? view with { Drain = new Drain(parts[0], "", "", DateTimeOffset.UnixEpoch) } : view;
+    }
+
+    private static ImmutableSortedDictionary<string, string> Tags(string text) =>
+        text.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(t => t.Split('=')).ToImmutableSortedDictionary(t => t[0], t => t[1], StringComparer.Ordinal);
+}

@@ -1,0 +1,189 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Core.Tests.Rules;
+
+/// <summary>A job under a limit, from its due time to its node.</summary>
+public sealed class LimitedJobsSpec
+{
+    private static readonly SlotLimits OneDb = new(0, [(new JobLabel("pool", "db"), 1)]);
+    private static readonly JobDefinition Limited = Story.Definition("@every 60s") with { Labels = Story.Definition("@every 60s").Labels.Add("pool", "db") };
+
+    [Fact]
+    public void Is_not_armed_ahead_and_waits_at_its_due_time()
+    {
+        var story = Of(Limited);
+        Assert.Equal(Story.Noon.AddSeconds(60), story.WakeAt);
+        Assert.Empty(story.At(59).Plan().Job.Open);
+
+        var attempt = story.At(60).Plan().Job.Open.Single().Attempts.Single();
+
+        Assert.Equal(AttemptPhase.Unplaced, attempt.Phase);
+        Assert.Equal("it waits for a slot of pool=db", PendingPlacement.Why(story.Job, story.PlanningContext, story.Job.Open.Single(), attempt));
+        Assert.Equal(
+            new JobSlots(Limited.Name, ["pool=db"], 0, 0, [new SlotRequest(attempt.Id, Story.Noon.AddSeconds(60), 1)]),
+            story.Slots.Change(Limited.Name, story.Job, story.PlanningContext));
+        Assert.Null(story.Slots.Change(Limited.Name, story.Job, story.PlanningContext));
+    }
+
+    [Fact]
+    public void Is_placed_when_it_has_a_slot_and_takes_it_until_it_is_over()
+    {
+        var story = Of(Limited);
+        var waiting = story.At(60).Plan().Job.Open.Single().Attempts.Single();
+        story.Slots.Give(waiting.Id);
+        story.Plan();
+        story.Slots.TakeBack();
+
+        var placed = story.Job.Open.Single().Attempts.Single();
+        Assert.Equal(("a", AttemptPhase.Armed), (placed.Id.Node, placed.Phase));
+        Assert.Equal(1, story.Slots.Change(Limited.Name, story.Job, story.PlanningContext)?.Taken);
+        story.Finishes(placed.Id, Outcome.Succeeded);
+        Assert.Equal(0, story.Slots.Change(Limited.Name, story.Job, story.PlanningContext)?.Taken);
+    }
+
+    [Fact]
+    public void Waits_for_a_slot_as_long_as_it_takes_and_for_a_node_only_for_its_grace()
+    {
+        var story = Of(Limited);
+        story.At(60).Plan();
+        for (var t = 61; t <= 110; t++)
+        {
+            story.At(t).Plan();
+            story.Slots.Change(Limited.Name, story.Job, story.PlanningContext);
+        }
+
+        Assert.Empty(story.Ends);
+        story.Nodes.Clear();
+        Assert.Empty(story.At(119).Plan().Ends);
+        Assert.Equal(Outcome.Skipped, Assert.Single(story.At(120.1).Plan().Ends).Outcome);
+    }
+
+    [Fact]
+    public void A_retry_keeps_the_slot()
+    {
+        var story = Of(Limited with { Retry = RetryPolicy.None with { Attempts = 2 } });
+        var waiting = story.At(60).Plan().Job.Open.Single().Attempts.Single();
+        story.Slots.Give(waiting.Id);
+        story.Plan();
+        story.Slots.TakeBack();
+        story.Slots.Change(Limited.Name, story.Job, story.PlanningContext);
+
+        story.Finishes(story.First(60), Outcome.Failed);
+
+        Assert.Null(story.Slots.Change(Limited.Name, story.Job, story.PlanningContext));
+    }
+
+    [Fact]
+    public void A_run_that_somebody_asks_for_waits_for_a_slot_too()
+    {
+        var story = Of(Limited);
+
+        Assert.IsType<JobReply.RunAccepted>(story.At(5).Run("m1"));
+
+        Assert.Equal(AttemptPhase.Unplaced, story.Plan().Job.Open.Single().Attempts.Single().Phase);
+    }
+
+    [Fact]
+    public void Other_jobs_do_not_know_of_limits()
+    {
+        var story = Of(Story.Definition("@every 60s"));
+
+        Assert.Equal([60.0], story.At(50).Plan().OpenDues);
+        Assert.Null(story.Slots.Change(story.Job.Name, story.Job, story.PlanningContext));
+    }
+
+    [Fact]
+    public void A_pause_takes_it_out_of_the_queue()
+    {
+        var story = Of(Limited);
+        story.At(60).Plan();
+        story.Slots.Change(Limited.Name, story.Job, story.PlanningContext);
+        story.At(61).Pause();
+
+        Assert.Empty(story.Job.Open);
+        Assert.Empty(story.Slots.Change(Limited.Name, story.Job, story.PlanningContext)!.Waiting);
+    }
+
+    // Their starts are drawn apart: one that starts late must not keep those after it from being looked at.
+    [Fact]
+    public void Loses_none_whose_jitter_is_longer_than_the_time_between_them()
+    {
+        var story = Of(Limited with { Jitter = TimeSpan.FromMinutes(5), Misfire = new MisfirePolicy(CatchUp.Skip, TimeSpan.Zero) });
+        for (var t = 1; t <= 1500; t++)
+        {
+            story.At(t).Plan();
+            foreach (var request in story.Slots.Change(Limited.Name, story.Job, story.PlanningContext)?.Waiting ?? []) Assert.True(request.From <= story.Now);
+        }
+
+        Assert.Empty(story.Skips);
+        Assert.Equal(25, story.Planned.Count());
+        Assert.All(story.Job.Open, open => Assert.Equal(story.Job.Definition.StartOf(open.Due), open.Attempts[0].StartAt));
+    }
+
+    [Fact]
+    public void Is_not_looked_at_before_its_start()
+    {
+        var story = Of(Limited with { Schedule = Story.Definition("@every 1h").Schedule, Jitter = TimeSpan.FromMinutes(5) });
+        var start = story.At(3600).Plan().Job.Open.Single().Attempts.Single().StartAt;
+        Assert.InRange(start, Story.Noon.AddSeconds(3602), Story.Noon.AddSeconds(3900));
+
+        Assert.Equal(start, story.WakeAt);
+        story.At(Story.Seconds(start)).Plan();
+        Assert.Single(story.Slots.Change(Limited.Name, story.Job, story.PlanningContext)!.Waiting);
+        Assert.Equal(start.AddSeconds(1), story.WakeAt);
+    }
+
+    [Fact]
+    public void Is_forgotten_when_it_is_placed()
+    {
+        var story = Of(Limited);
+        var waiting = story.At(60).Plan().Job.Open.Single().Attempts.Single();
+        story.Slots.Change(Limited.Name, story.Job, story.PlanningContext);
+        Assert.NotNull(story.Slots.AskedAt(waiting.Id));
+
+        story.Slots.Give(waiting.Id);
+        story.Plan();
+        story.Slots.TakeBack();
+        story.Slots.Change(Limited.Name, story.Job, story.PlanningContext);
+
+        Assert.Null(story.Slots.AskedAt(waiting.Id));
+    }
+
+    [Fact]
+    public void No_more_than_a_thousand_wait()
+    {
+        var story = Of(Limited with { Schedule = Story.Definition("@every 1s").Schedule });
+        for (var t = 1; t <= 1005; t++) story.At(t).Plan();
+
+        Assert.Equal(1000, story.Job.Open.Length);
+        Assert.All(story.Skips, skip => Assert.Equal("1000 executions of the job wait already, and no more may", skip.Reason));
+        Assert.Equal(5, story.Skips.Count());
+        Assert.IsType<JobReply.Refused>(story.Run("m1"));
+    }
+
+    // A slot would be of no use to it: nothing is placed before the answer.
+    [Fact]
+    public void Asks_for_no_slot_while_it_is_revoked()
+    {
+        var story = Of(Limited);
+        var first = story.At(60).Plan().Job.Open.Single().Attempts.Single();
+        story.Slots.Give(first.Id);
+        story.Plan();
+        story.Slots.TakeBack();
+        story.At(61).Put(Limited with { Timeout = TimeSpan.FromMinutes(1) });
+        Assert.True(story.Job.Revoking);
+        story.At(62).Run("m1");
+
+        Assert.Equal((1, 0), story.Slots.Change(Limited.Name, story.Job, story.PlanningContext) is { } slots ? (slots.Taken, slots.Waiting.Length) : default);
+    }
+
+    private static Story Of(JobDefinition job)
+    {
+        var story = new Story { Slots = new SlotState(OneDb) };
+        story.Put(job);
+        return story;
+    }
+}

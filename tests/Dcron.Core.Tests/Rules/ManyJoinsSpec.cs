@@ -1,0 +1,43 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Tests.Rules;
+
+/// <summary>More due times wait for a parent than are remembered.</summary>
+public sealed class ManyJoinsSpec
+{
+    private static readonly JobDefinition AfterBoth = Story.After(AfterOn.Success, AfterJoin.All, "a", "b");
+
+    [Fact]
+    public void Forgets_the_oldest_of_many_joins_with_the_reason_and_never_runs_it()
+    {
+        var story = Story.Of(AfterBoth).At(10_000);
+        for (var i = 1; i <= DependencyInbox.MaxJoins + 3; i++) story.Hears("a", i, number: i);
+
+        Assert.Equal(DependencyInbox.MaxJoins, story.Job.FollowerInbox.Joins.Length);
+        Assert.Equal(3, Skips(story).Count());
+        Assert.All(Skips(story), skip => Assert.Contains("'b' had not ended", skip.Reason));
+
+        story.Hears("b", 2);
+        Assert.Empty(story.Planned);
+        Assert.Equal(3, Skips(story).Count());
+        story.Hears("b", 4, number: 2);
+        Assert.Single(story.Planned);
+    }
+
+    // Several runs by hand within one second, and an end that comes after a hundred later ones: each gets its word.
+    [Fact]
+    public void Forgets_none_of_many_joins_in_silence()
+    {
+        var story = Story.Of(AfterBoth).At(10_000);
+        foreach (var suffix in (string[])["m1", "m2", "m3"]) story.Hears("a", 1, number: suffix[1] - '0', suffix: suffix);
+        for (var i = 1; i <= DependencyInbox.MaxJoins; i++) story.Hears("a", 10 + i, number: 3 + i);
+        Assert.Equal(["m1", "m2", "m3"], Skips(story).Select(s => s.Suffix));
+
+        story.Hears("a", 9, number: 1000);
+        Assert.Equal((Story.Noon.AddSeconds(9), DependencyInbox.MaxJoins), (Skips(story).Last().Due, story.Job.FollowerInbox.Joins.Count(j => !j.Settled)));
+    }
+
+    private static IEnumerable<JobEvent.JoinSkipped> Skips(Story story) => story.Events.OfType<JobEvent.JoinSkipped>();
+}

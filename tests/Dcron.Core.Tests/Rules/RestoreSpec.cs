@@ -1,0 +1,53 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Tests.Rules;
+
+public sealed class RestoreSpec
+{
+    [Fact]
+    public void Brings_a_job_back_with_its_pause_and_its_revisions_and_makes_up_for_nothing()
+    {
+        var story = Story.Of("* * * * *");
+        story.Put(Story.Definition("*/2 * * * *"));
+        story.Ask(new JobCommand.Pause(JobId.Of("j"), "it deletes too much") { By = "ada" });
+        var deleted = DeletedJob.Of(story.Job, story.Now);
+        story.Delete();
+
+        var reply = story.At(600).Ask(new JobCommand.Put(Story.Definition("*/2 * * * *")) { Expected = JobVersion.Absent, Paused = deleted.Pause, Restores = deleted });
+
+        Assert.Equal((JobChange.Created, 3L), (((JobReply.Accepted)reply).Change, ((JobReply.Accepted)reply).Revision));
+        Assert.Equal(("it deletes too much", "ada"), (story.Job.Pause!.Reason, story.Job.Pause.By));
+        Assert.Equal([1L], story.Job.EarlierDefinitions.Select(e => e.Revision));
+        Assert.Equal(3, story.Job.Revision);
+        Assert.DoesNotContain(story.Planned, p => p.At > Story.Noon);
+        story.Resume();
+        Assert.DoesNotContain(story.Planned, p => p.Execution.Due <= story.Now);
+    }
+
+    [Fact]
+    public void Pauses_a_job_that_is_put_before_it_can_run_and_leaves_a_pause_as_it_is()
+    {
+        var story = new Story();
+        var pause = new Pause(default, "imported as paused");
+
+        story.Ask(new JobCommand.Put(Story.Definition("* * * * *")) { Paused = pause });
+        Assert.Empty(story.Planned);
+        Assert.Equal("imported as paused", story.Job.Pause?.Reason);
+
+        story.Ask(new JobCommand.Put(Story.Definition("* * * * *")) { Paused = new Pause(default, "again") });
+        Assert.Equal("imported as paused", story.Job.Pause?.Reason);
+    }
+
+    [Fact]
+    public void Pauses_a_job_that_is_there_and_says_so()
+    {
+        var story = Story.Of("@hourly");
+
+        var reply = story.Ask(new JobCommand.Put(Story.Definition("@hourly")) { Paused = new Pause(default, "imported as paused") });
+
+        Assert.Equal((JobChange.Updated, 1L), (((JobReply.Accepted)reply).Change, story.Job.Revision));
+        Assert.NotNull(story.Job.Pause);
+    }
+}

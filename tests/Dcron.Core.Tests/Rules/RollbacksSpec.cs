@@ -1,0 +1,143 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Tests.Rules;
+
+/// <summary>The store holds the state of noon. The rollback is noticed at second 100, so the missing window ends at second 117.</summary>
+public sealed class RollbacksSpec
+{
+    private static readonly StoreRollback Rollback = StoreRollback.Of(Story.Noon.AddSeconds(100), armAhead: TimeSpan.FromSeconds(15));
+    private static readonly JobDefinition Plain = Story.Definition("*/10 * * * * *");
+    private static readonly JobDefinition Eager = Plain with { Misfire = Plain.Misfire with { Policy = CatchUp.All } };
+
+    [Theory]
+    [InlineData(CatchUp.All)]
+    [InlineData(CatchUp.Latest)]
+    [InlineData(CatchUp.Skip)]
+    public void The_missing_window_is_skipped_whatever_the_misfire_policy(CatchUp policy)
+    {
+        var story = RolledBack(Story.Of(Plain with { Misfire = Plain.Misfire with { Policy = policy } }), at: 105).Plan();
+
+        Assert.Equal([120], PlannedDues(story));
+        var skip = Assert.Single(story.Skips);
+        Assert.Equal((10, 117, Rollbacks.Reason), (Story.Seconds(skip.After), Story.Seconds(skip.Through), skip.Reason));
+    }
+
+    [Fact]
+    public void Downtime_after_the_window_follows_the_misfire_policy() =>
+        Assert.Equal([120, 130, 140, 150, 160], PlannedDues(RolledBack(Story.Of(Eager), at: 150).Plan()));
+
+    [Fact]
+    public void An_at_least_once_job_catches_up()
+    {
+        var story = RolledBack(Story.Of(Eager with { OnLost = OnLost.Rerun }), at: 105).Plan();
+
+        Assert.Empty(story.Skips);
+        Assert.Equal(20, PlannedDues(story)[0]);
+    }
+
+    [Fact]
+    public void A_job_that_was_paused_may_have_been_resumed_in_the_window()
+    {
+        var story = Story.Of(Eager);
+        story.Pause();
+        story.DisarmsAll();
+
+        RolledBack(story, at: 130).Resume();
+
+        Assert.Equal([120, 130, 140], PlannedDues(story));
+    }
+
+    [Fact]
+    public void A_job_created_after_the_rollback_is_not_affected()
+    {
+        var story = RolledBack(new Story(), at: 105);
+
+        story.Put(Plain);
+
+        Assert.Equal([110, 120], PlannedDues(story));
+    }
+
+    [Theory]
+    [InlineData("unknown to its executor")]
+    [InlineData("unknown to the next process")]
+    [InlineData("revoked by a drain")]
+    [InlineData("on a node that is gone")]
+    public void An_armed_attempt_is_lost_instead_of_armed_again(string how)
+    {
+        var story = Story.Of(Eager);
+        if (how == "revoked by a drain") story.Drains("a");
+        var attempt = story.Job.Open[0].Attempts[0];
+        story.Nodes = [Story.Node("a", 2)];
+        var decision = new Decision(story.Job, RolledBack(story, at: 105).PlanningContext);
+
+        if (how == "unknown to its executor") Assert.False(Results.ArmAgain(decision, attempt));
+        else if (how == "revoked by a drain") Results.Disarmed(decision, attempt.Id);
+        else if (how == "on a node that is gone") Results.NodeGone(decision, attempt.On, stoppedBy: null, waits: false);
+        else Results.NodeIsBack(decision, attempt.On, _ => false);
+
+        Assert.Empty(decision.State!.Open);
+        Assert.Equal((Outcome.Lost, Rollbacks.Reason), (decision.State.Last[0].Outcome, decision.State.Last[0].Reason));
+    }
+
+    [Fact]
+    public void An_attempt_that_waited_for_a_node_is_lost()
+    {
+        var story = Story.Of(Eager);
+        story.Leaves("a");
+        story.Nodes = [Story.Node("b", 2)];
+
+        RolledBack(story, at: 105).Plan();
+
+        Assert.Equal([120], story.OpenDues);
+        Assert.Equal(Outcome.Lost, Assert.Single(story.Ends).Outcome);
+    }
+
+    [Fact]
+    public void An_attempt_that_still_runs_reports_its_result()
+    {
+        var story = RolledBack(Story.Of(Eager), at: 105).Plan();
+
+        story.Finishes(story.First(10), Outcome.Succeeded);
+
+        Assert.Equal(Outcome.Succeeded, Assert.Single(story.Ends).Outcome);
+    }
+
+    [Theory]
+    [InlineData(60, "", false)]
+    [InlineData(60, "b1", true)]
+    [InlineData(120, "", true)]
+    public void A_dependent_job_is_not_repeated_by_a_parent_that_catches_up(int due, string suffix, bool runs)
+    {
+        var story = RolledBack(Story.Of(Story.After(AfterOn.Success, AfterJoin.All, "a")), at: 125);
+
+        story.Hears("a", due, suffix: suffix);
+
+        Assert.Equal(runs, story.Planned.Any());
+        Assert.Equal(!runs, story.Events.OfType<JobEvent.JoinSkipped>().Any(skip => skip.Reason == Rollbacks.Reason));
+    }
+
+    [Fact]
+    public void A_backfill_from_before_the_rollback_is_cancelled()
+    {
+        var story = Story.Of("@daily");
+        DateTimeOffset[] due = [Story.Noon.AddHours(-36), Story.Noon.AddHours(-12)];
+        story.Ask(new JobCommand.Backfill(story.Job.Name, "b1", 1, due[0], due[1], [.. due], MaxParallel: 1));
+
+        RolledBack(story, at: 105).Plan();
+
+        Assert.Equal(1, story.Job.Backfill!.Cancelled);
+    }
+
+    private static Story RolledBack(Story story, double at)
+    {
+        story.Events.Clear();
+        story.Rollback = Rollback;
+        return story.At(at);
+    }
+
+    private static double[] PlannedDues(Story story) => [.. story.Planned.Select(planned => Story.Seconds(planned.Execution.Due))];
+}

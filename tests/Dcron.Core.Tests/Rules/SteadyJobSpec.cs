@@ -1,0 +1,140 @@
+using System.Collections;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Core.Tests.Rules;
+
+/// <summary>A steady job is a short cut: beside the rules, step by step, it comes to the same events and the same state.</summary>
+public sealed class SteadyJobSpec
+{
+    private static readonly string[] Schedules = ["* * * * * *", "@every 2s", "*/7 * * * * *"];
+
+    [Fact]
+    public void Whatever_it_does_the_rules_do_too()
+    {
+        var (steady, declined) = (0, 0);
+        for (var seed = 0; seed < 100; seed++)
+        {
+            var random = new Random(seed);
+            var twins = new Twins(StoryOf(random));
+            for (var step = 0; step < 60; step++) twins.Step(random);
+            (steady, declined) = (steady + twins.SteadyEvents, declined + twins.Declined);
+        }
+
+        Assert.True(steady > 2000 && declined > 50, $"Too little was tried: {steady} events of steady jobs, and {declined} times that the rules took over.");
+    }
+
+    [Theory]
+    [InlineData("* * * * * *", true)]
+    [InlineData("@every 5s", true)]
+    [InlineData("@every 15s", false)]
+    [InlineData("@daily", false)]
+    public void Only_a_job_with_several_executions_armed_is_steady(string schedule, bool isSteady)
+    {
+        var story = Story.Of(schedule);
+
+        Assert.Equal(isSteady, SteadyJob.Of(story.Job, story.PlanningContext) is not null);
+    }
+
+    [Fact]
+    public void Takes_no_end_from_a_process_that_does_not_have_the_attempt()
+    {
+        var story = Story.Of("* * * * * *").At(1);
+        var job = SteadyJob.Of(story.Job, story.PlanningContext)!;
+
+        Assert.Null(job.Succeed(new Incarnation(99), story.First(1), Result(Outcome.Succeeded, story.Now), story.PlanningContext));
+        Assert.Same(story.Job, job.State);
+    }
+
+    private static AttemptResult Result(Outcome outcome, DateTimeOffset at) => new(outcome, 0, "", at.AddMilliseconds(-5), at.AddMilliseconds(-1));
+
+    private static Story StoryOf(Random random)
+    {
+        var story = new Story { Nodes = [Story.Node("a", 1), Story.Node("b", 2)], Runaway = new RunawayLimits(1, random.Next(4) * 20) };
+        story.Put(Story.Definition(Schedules[random.Next(Schedules.Length)]) with
+        {
+            Overlap = random.Next(2) == 0 ? OverlapPolicy.Allow : (OverlapPolicy)random.Next(4),
+            Jitter = TimeSpan.FromSeconds(random.Next(2) * 3),
+            Retry = RetryPolicy.None with { Attempts = random.Next(1, 3), Delay = TimeSpan.FromSeconds(1) },
+            ExpiresAt = random.Next(5) == 0 ? Story.Noon.AddSeconds(30) : null,
+        });
+        return story;
+    }
+
+    // By all that can be set, so that a field which is added to the state and forgotten by the short cut is found.
+    private static void AssertSame(object? ruled, object? steady, string path)
+    {
+        if (Equals(ruled, steady)) return;
+        if (ruled is IList some && steady is IList others && some.Count == others.Count)
+            for (var i = 0; i < some.Count; i++) AssertSame(some[i], others[i], path);
+        else if (ruled is JobState or OpenExecution or JobEvent && ruled.GetType() == steady?.GetType())
+            foreach (var part in ruled.GetType().GetProperties().Where(p => p.CanWrite)) AssertSame(part.GetValue(ruled), part.GetValue(steady), part.Name);
+        else
+            Assert.Fail($"{path}: the rules have {ruled}, the steady job {steady}.");
+    }
+
+    private sealed class Twins(Story story)
+    {
+        private SteadyJob? job;
+
+        public int SteadyEvents { get; private set; }
+
+        public int Declined { get; private set; }
+
+        public void Step(Random random)
+        {
+            story.Now += TimeSpan.FromMilliseconds(random.Next(90) switch { 0 => 20_000, 1 => -3000, 2 => 90_000, _ => random.Next(1500) });
+            job ??= SteadyJob.Of(story.Job, story.PlanningContext);
+            story.Events.Clear();
+            var armed = story.Job.Open.SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Armed).ToList();
+            switch (random.Next(50))
+            {
+                case 0: Disturb(() => story.Run($"m{random.Next()}")); break;
+                case 1: Disturb(() => story.Put(story.Job.Definition with { Description = $"{random.Next()}" })); break;
+                case 2: story.Nodes = story.Nodes.Count == 2 ? [story.Nodes[0]] : [story.Nodes[0], Story.Node("b", 2)]; break;
+                case 3 when armed.Count > 0: End(armed[0], Outcome.Failed); break;
+                case 4 when armed.Count > 0: End(armed[random.Next(armed.Count)], Outcome.Succeeded); break;
+                case > 10 when armed.MinBy(a => a.Id.Execution.Due) is { } first && first.StartAt <= story.Now: End(first, Outcome.Succeeded); break;
+                default:
+                    story.Plan();
+                    Compare([]);
+                    break;
+            }
+        }
+
+        private void Disturb(Action act)
+        {
+            act();
+            job = null;
+        }
+
+        private void End(OpenAttempt attempt, Outcome outcome)
+        {
+            var result = Result(outcome, story.Now);
+            story.EndsAs(attempt.Id, result);
+            if (job?.Succeed(attempt.On, attempt.Id, result, story.PlanningContext)?.ToEvents() is var (finished, ended)) Compare([finished, ended]);
+            else Decline();
+        }
+
+        private void Compare(List<JobEvent> events)
+        {
+            if (job is null) return;
+            while (job.Plan(story.PlanningContext) is { } planned) events.Add(planned);
+            SteadyEvents += events.Count;
+            var isWhole = job.NextDue > story.PlanningContext.Horizon;
+            AssertSame(isWhole ? story.Events : story.Events.Take(events.Count).ToList(), events, "events");
+            if (isWhole) AssertSame(story.Job, job.State, "state");
+            else Decline();
+        }
+
+        private void Decline()
+        {
+            if (job is not null) Declined++;
+            job = null;
+        }
+    }
+}

@@ -1,0 +1,113 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Tests.Rules;
+
+/// <summary>A node that is stopped, for an upgrade or since the cluster threw it out, costs a job no more than one that crashes.</summary>
+public sealed class StopsSpec
+{
+    private static readonly JobDefinition EveryMinute = Story.Definition("@every 60s");
+
+    public static TheoryData<OnLost, int> Policies => new() { { OnLost.Mark, 1 }, { OnLost.Mark, 3 }, { OnLost.Rerun, 1 }, { OnLost.Rerun, 3 } };
+
+    [Theory]
+    [MemberData(nameof(Policies))]
+    public void What_a_stop_cuts_off_goes_on_as_after_a_crash(OnLost onLost, int attempts)
+    {
+        var (crashed, stopped) = (Running(onLost, attempts, Story.Node("b", 2)), Running(onLost, attempts, Story.Node("b", 2)));
+        crashed.At(70).Leaves("a");
+        stopped.Drains("a");
+        stopped.At(70).EndsAs(stopped.First(60), new AttemptResult(Outcome.Lost, 143, CutOff.Reason("a"), stopped.Now, stopped.Now));
+
+        Assert.Equal(Shape(crashed), Shape(stopped));
+        Assert.Equal(onLost == OnLost.Rerun, stopped.Job.Open.Length == 1);
+    }
+
+    [Fact]
+    public void What_a_node_of_the_first_release_calls_cancelled_since_it_stopped_is_lost()
+    {
+        var story = Running(OnLost.Rerun, 1);
+        story.EndsAs(story.First(60), new AttemptResult(Outcome.Cancelled, null, "the node stopped before it had ended", story.Now, story.Now));
+
+        var result = story.Events.OfType<JobEvent.AttemptFinished>().Single().Result;
+        Assert.Equal((Outcome.Lost, "node a was stopped while it ran"), (result.Outcome, result.Reason));
+        Assert.Single(story.Job.Open);
+    }
+
+    [Fact]
+    public void What_is_due_while_the_only_node_does_its_last_work_waits_for_it_to_come_back()
+    {
+        var story = Running(OnLost.Mark, 1);
+        story.Drains("a");
+        for (var second = 115; second <= 145; second++) StillStopping(story, second);
+        Assert.Empty(story.Skips);
+
+        // It has left, and its next process is there within the time that jobs wait for a node.
+        story.At(154).Plan();
+        story.Nodes.Add(Story.Node("a", 7));
+        story.At(154.5).Plan();
+
+        Assert.Equal(new Incarnation(7), story.Job.Open.Single(o => o.Due == Story.Noon.AddSeconds(120)).Attempts.Single().On);
+    }
+
+    [Fact]
+    public void What_had_been_armed_on_the_only_node_waits_as_well()
+    {
+        var story = Story.Of(EveryMinute);
+        story.At(50).Plan();
+        story.Drains("a");
+        story.DisarmsAll();
+        for (var second = 51; second <= 90; second++) StillStopping(story, second);
+
+        Assert.Equal([60], story.OpenDues);
+        Assert.Empty(story.Ends);
+    }
+
+    [Fact]
+    public void When_the_node_does_not_come_back_its_work_is_skipped()
+    {
+        var story = Running(OnLost.Mark, 1);
+        story.Drains("a");
+        for (var second = 115; second <= 145; second++) StillStopping(story, second);
+        story.At(154).Plan();
+        Assert.Empty(story.Skips);
+        story.At(155).Plan();
+
+        Assert.Equal([120], story.Skips.Select(s => Story.Seconds(s.Through)));
+    }
+
+    [Fact]
+    public void A_node_that_could_not_run_the_job_anyway_holds_nothing_up()
+    {
+        var story = Story.Of(EveryMinute with { Target = Target.AnyOneNode with { Tags = Story.Node("", 0, ("gpu", "a100")).Tags } });
+        for (var second = 50; second <= 70; second++) StillStopping(story, second);
+
+        Assert.Equal([60], story.Skips.Select(s => Story.Seconds(s.Through)));
+    }
+
+    private static void StillStopping(Story story, double second)
+    {
+        story.Stopped = [new StoppedNode(Story.Node("a", 1), Story.Noon.AddSeconds(second))];
+        story.At(second).Plan();
+    }
+
+    private static Story Running(OnLost onLost, int attempts, params NodeInfo[] others)
+    {
+        var story = Story.Of(EveryMinute with { OnLost = onLost, Retry = RetryPolicy.None with { Attempts = attempts } });
+        story.At(50).Plan();
+        story.At(61).Starts(story.First(60));
+        story.Nodes.AddRange(others);
+        return story;
+    }
+
+    private static string Shape(Story story) => string.Join('\n', story.Events.Where(e => e is not JobEvent.AttemptsRevoked).Select(e => e switch
+    {
+        JobEvent.AttemptFinished x => $"{x.At:O} {x.Attempt} {x.Result.Outcome}",
+        JobEvent.AttemptPlanned x => $"{x.At:O} {x.Execution} {x.Attempt}",
+        JobEvent.ExecutionEnded x => $"{x.At:O} {x.Execution} {x.Outcome}",
+        _ => $"{e.At:O} {e.GetType().Name}",
+    }));
+}

@@ -1,0 +1,48 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Tests.Rules;
+
+public sealed class TiedJobsSpec
+{
+    private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
+
+    [Fact]
+    public void Names_the_jobs_that_no_other_working_node_can_run()
+    {
+        JobView[] jobs = [Job("anywhere"), Job("ssd", "disk=ssd"), Job("eu", "dc=eu"), Job("nowhere", "gpu=a100")];
+        var (own, other, drained) = (Node("n1", "disk=ssd", "dc=eu"), Node("n2", "dc=eu"), Node("n3", "disk=ssd") with { Drain = new Drain("n3", "", "", Noon) });
+
+        Assert.Equal(["ssd"], Tied(own, other, drained));
+        Assert.Equal(["anywhere", "eu", "ssd"], Tied(own, drained, other with { Status = "unreachable" }));
+        Assert.Equal(["anywhere", "eu", "ssd"], Tied(own, other with { Roles = ["scheduler"] }));
+        Assert.Empty(Tied(other, own));
+
+        IEnumerable<string> Tied(params NodeView[] nodes) => TiedJobs.To(nodes[0], nodes, jobs).Select(j => j.Value);
+    }
+
+    [Fact]
+    public void Says_what_becomes_of_them()
+    {
+        Assert.Null(TiedJobs.Warn("n1", []));
+        Assert.Equal("No other node can run ssd: it does not run until n1 is undrained.", TiedJobs.Warn("n1", ["ssd"]));
+    }
+
+    private static NodeView Node(string name, params string[] tags) =>
+        new(name, "127.0.0.1:1", [NodeRoles.Executor], Tags(tags), "up", Armed: 0, Running: 0, Queued: 0, ClockOffset: null);
+
+    private static JobView Job(string name, params string[] tags)
+    {
+        var job = JobId.Of(name);
+        var definition = new JobDefinition { Name = job, Schedule = ScheduleParser.Parse("@daily", null, job), Work = new NoopWork(), Target = new Target(Tags(tags), 1) };
+        return new JobView(definition, 1, Noon, Noon, null, Noon, [], [], []);
+    }
+
+    private static ImmutableSortedDictionary<string, string> Tags(string[] tags) => tags.Select(t => t.Split('=')).ToImmutableSortedDictionary(t => t[0], t => t[1]);
+}

@@ -1,0 +1,136 @@
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json.Nodes;
+using Dcron.Application.Alerts.Channels;
+using Dcron.Core.Alerts;
+using Dcron.Node.Tests.Api;
+using Dcron.Node.Tests.EndToEnd;
+using Dcron.Node.Tests.Hosting.Configuration;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Dcron.Node.Tests.Application.Alerts;
+
+/// <summary>From the settings to what a server on loopback gets.</summary>
+public sealed class ChannelsSpec : IDisposable
+{
+    private const string Output = "psql: \"vat_rate\" <b>fehlt</b> für ``` <!channel>\n.\n{{ .Id }}";
+    private const string Link = "https://example.org/cron/executions/load.20261124T020000Z";
+
+    private static readonly Alert Failed = new(AlertKind.Failed, "load", FakeClient.Now, "exit code 3")
+    {
+        Execution = "load.20261124T020000Z",
+        Output = Output,
+        Downstream = ["report"],
+    };
+
+    private readonly WebhookReceiver receiver = new();
+
+    private string Body => Assert.Single(receiver.Taken).TrimStart();
+
+    public void Dispose() => receiver.Dispose();
+
+    [Fact]
+    public async Task A_webhook_gets_JSON_that_is_signed_with_its_time()
+    {
+        await PostAsync("type = webhook, secret = hush, headers = [\"Authorization: Bearer x\"]");
+
+        var (alert, headers) = (JsonNode.Parse(Body)!["alerts"]![0]!, receiver.Headers);
+        Assert.Equal(["failed", "load", "exit code 3", Output, Link], "kind job cause output link".Split(' ').Select(name => $"{alert[name]}"));
+        var signature = HMACSHA256.HashData("hush"u8, Encoding.UTF8.GetBytes($"{headers["X-Dcron-Timestamp"]}.{Body}"));
+        Assert.Equal("sha256=" + Convert.ToHexStringLower(signature), headers["X-Dcron-Signature"]);
+        Assert.Equal(("d1", "application/json", "Bearer x"), (headers["X-Dcron-Delivery"], headers["Content-Type"], headers["Authorization"]));
+    }
+
+    [Fact]
+    public async Task Slack_gets_a_text_in_which_the_output_mentions_nobody()
+    {
+        await PostAsync("type = slack");
+
+        var text = $"{JsonNode.Parse(Body)!["text"]}";
+        Assert.StartsWith($"*<{Link}|load failed>* (prod)\nCause: exit code 3", text);
+        Assert.Contains("für ''' &lt;!channel&gt;", text);
+    }
+
+    [Fact]
+    public async Task Teams_gets_a_card_that_is_small_enough_however_many_fail()
+    {
+        await PostAsync("type = teams", [.. Enumerable.Range(0, 1000).Select(i => Failed with { Cause = $"code {i}", Output = new string('x', 1500) })]);
+
+        var card = JsonNode.Parse(Body)!["attachments"]![0]!["content"]!;
+        Assert.Equal(("AdaptiveCard", "load failed (prod)"), ($"{card["type"]}", $"{card["body"]![0]!["inlines"]![0]!["text"]}"));
+        Assert.Contains("And 994 more", Body);
+        Assert.InRange(Body.Length, 1, 28_000);
+    }
+
+    [Fact]
+    public async Task A_template_gets_values_that_fit_its_type_of_content()
+    {
+        await PostAsync("""type = http, method = PUT, body = "[\"{{ .Action }} {{ .Output }}\"]" """);
+        Assert.Equal("trigger " + Output, $"{JsonNode.Parse(Body)![0]}");
+
+        receiver.Taken.Clear();
+        await PostAsync("""type = http, body = "t={{ .Title }}", headers = "content-type: application/x-www-form-urlencoded" """);
+        Assert.Equal("t=load%20failed", Body);
+    }
+
+    [Theory]
+    [InlineData(204, DeliveryState.Delivered)]
+    [InlineData(302, DeliveryState.Failed)]
+    [InlineData(404, DeliveryState.Failed)]
+    [InlineData(429, DeliveryState.Sending)]
+    [InlineData(503, DeliveryState.Sending)]
+    public async Task The_answer_says_whether_another_try_is_worth_it(int status, DeliveryState state)
+    {
+        receiver.Answers.Enqueue(status);
+
+        Assert.Equal(state, (await PostAsync("type = webhook")).State);
+    }
+
+    [Fact]
+    public async Task Mail_arrives_by_STARTTLS_and_password_or_the_receipt_says_why_not()
+    {
+        await using var server = new MailServer();
+        (string Settings, DeliveryState State, string Says)[] rows =
+        [
+            ("", DeliveryState.Delivered, "took it, not for gone@example.org"),
+            ("email.to = [\"gone@example.org\"]", DeliveryState.Failed, "550"),
+            ("smtp.password = hush", DeliveryState.Sending, "another user or password"),
+            ("smtp.ca-file = \"\"", DeliveryState.Sending, "certificate is not believed"),
+            ("smtp.security = none", DeliveryState.Sending, "smtp.security"),
+        ];
+        foreach (var (settings, state, says) in rows)
+        {
+            var receipt = await SendAsync(
+                [Failed], server.Settings, """dcron.alerts.email.to = ["gone@example.org", "ops@example.org"]""", $"dcron.alerts {{ {settings} }}");
+            Assert.Contains(says, receipt.Detail);
+            Assert.Equal(state, receipt.State);
+        }
+
+        var mail = await server.ReadAsync("ops@example.org", "Downstream: report");
+        Assert.Equal(("[prod] load failed", "d1@example.org"), (mail.Subject, mail.MessageId));
+        Assert.Contains("<b>fehlt</b> für", mail.TextBody);
+        Assert.Contains("&lt;b&gt;fehlt", mail.HtmlBody);
+        Assert.Contains($"href=\"{Link}\"", mail.HtmlBody);
+    }
+
+    private Task<Receipt> PostAsync(string keys, Alert[]? alerts = null) =>
+        SendAsync(alerts ?? [Failed], $"dcron.alerts.channels.c {{ url = \"{receiver.Address}hush\", {keys} }}");
+
+    private static async Task<Receipt> SendAsync(Alert[] alerts, params string[] files)
+    {
+        using var loading = new Loading().Config("single.conf");
+        using var http = new HttpSender(TimeProvider.System);
+        foreach (var (i, text) in files.Index()) loading.WithFile($"{i}.conf", text);
+        var settings = loading.Load().Alerts;
+        var post = new AlertSender(settings, http, TimeProvider.System, NullLogger<AlertSender>.Instance)
+        {
+            Cluster = "prod",
+            Site = new Uri("https://example.org/cron"),
+            WriteLetter = (_, _) => throw new NotSupportedException(),
+        };
+        var delivery = new Delivery("d1", settings.Policy.Channels[0].Name, "", FakeClient.Now) { Title = AlertWords.Title(alerts, 0) };
+        var receipt = await post.SendAsync(new AlertMessage(delivery, [.. alerts]), default);
+        Assert.DoesNotContain("hush", receipt.Detail);
+        return receipt;
+    }
+}

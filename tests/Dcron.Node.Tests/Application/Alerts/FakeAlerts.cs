@@ -1,0 +1,36 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Alerts;
+using Dcron.Core.Alerts;
+using Dcron.Node.Tests.Api;
+
+namespace Dcron.Node.Tests.Application.Alerts;
+
+/// <summary>A book in which a job of team web and one of team db have failed. Tests arrive at once, but not by the channel <c>broken</c>.</summary>
+internal sealed class FakeAlerts : IAlertClient
+{
+    private static readonly AlertPolicy Policy =
+        new([new("webhook", "webhook", 60), new("broken", "slack", 60) { Jobs = ["db-*"] }], default, default, default, 1);
+
+    private readonly AlertState book = new("fake");
+
+    public FakeAlerts()
+    {
+        ImmutableArray<Alert> failed = [Failed("web"), Failed("db")];
+        var found = new AlertEntry
+        {
+            Watches = [.. failed.Select(alert => new Watch(alert.Subject, alert.At, [alert]))],
+            Alerts = [failed[0] with { Downstream = ["db-job"] }, failed[1]],
+        };
+        book.Apply(Routing.Route(book, found, Policy, FakeClient.Now));
+    }
+
+    public Task<AlertsShown> AskAsync(AlertQuestion question, CancellationToken cancel) => Task.FromResult(question is TestAlert test
+        ? AlertsShown.Of(Policy) with { Deliveries = [.. Routing.Test(book, test, Policy, FakeClient.Now).Deliveries.Select(Tried)] }
+        : AlertsShown.Of(book, Policy, (ShowAlerts)question, FakeClient.Now));
+
+    private static Delivery Tried(Delivery test) => Dispatch.Settle(
+        test, test.Channel == "broken" ? new(DeliveryState.Sending, "answered 503") : new(DeliveryState.Delivered, "answered 200"), Policy, FakeClient.Now);
+
+    private static Alert Failed(string team) =>
+        new(AlertKind.Failed, $"{team}-job", FakeClient.Now, "exit code 1") { Labels = ImmutableSortedDictionary<string, string>.Empty.Add("team", team) };
+}

@@ -1,0 +1,63 @@
+using System.Diagnostics;
+using System.Net.Http.Json;
+using Dcron.Node.Tests.Ui;
+using Microsoft.Playwright;
+
+namespace Dcron.Node.Tests.Application.Changes;
+
+/// <summary>Too dear for every run, and it leaves its jobs in the cluster: docs/changes.md has its command.</summary>
+[Collection(UiCollection.Name)]
+public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)
+{
+    private const int Count = 20_000;
+
+    [Fact(Explicit = true)]
+    public async Task Lists_edits_deletes_and_undoes_twenty_thousand_jobs()
+    {
+        var (node, hour) = (ui.Cluster.Nodes[0], (TimeProvider.System.GetUtcNow().Hour + 6) % 24);
+        var jobs = Enumerable.Range(0, Count)
+            .Select(i => new { name = $"mass-{i:00000}", schedule = $"0 {hour} * * *", work = new { kind = "noop" }, labels = new { team = $"t{i % 50}" } });
+        foreach (var some in jobs.Chunk(500)) (await node.Http.PostAsJsonAsync("/api/jobs:apply", some)).EnsureSuccessStatusCode();
+        await using var page = await ui.OpenAsync("jobs");
+
+        for (var i = 0; i < 5; i++)
+        {
+            await TimeAsync("the list, until its rows are there", () => page.Page.GotoAsync("jobs", new() { WaitUntil = WaitUntilState.Commit }), "mass-00000");
+            await TimeAsync("from then until it answers to clicks", page.UntilLiveAsync, "mass-00000");
+            await TimeAsync("a search", () => page.Page.GetByLabel("Find in name").FillAsync("mass-1777"), "mass-17779");
+            await TimeAsync("an empty page, until it answers to clicks", () => page.GoAsync("not-found"), "No page has this address");
+            await TimeAsync("the list, from another page", () => page.Page.EvaluateAsync("Blazor.navigateTo('jobs')"), "mass-00000");
+        }
+
+        await TimeAsync("the plan of a spread", () => page.Page.EvaluateAsync("Blazor.navigateTo('spread')"), "Spread this hour");
+        foreach (var (order, found, after) in new[] { ("Edit", "label=new%3D1", Count), ("Delete", "q=mass-", 0) })
+        {
+            await page.GoAsync("jobs?q=mass-");
+            await ClickAsync("Select all found");
+            await ClickAsync(order);
+            if (order == "Edit")
+            {
+                await page.Named(AriaRole.Combobox, "Labels").FillAsync("new=1");
+                await TimeAsync("the forecast", () => page.Named(AriaRole.Combobox, "Minute").FillAsync("7"), "20,000 runs of 20,000 jobs move");
+            }
+
+            await TimeAsync(order, () => ClickAsync($"{order} 20,000 jobs"), "20,000 jobs done", pace: 250);
+            Assert.Equal(after, await TotalAsync(found));
+            await TimeAsync("its undo", () => ClickAsync("Undo"), "20,000 jobs as before", pace: 250);
+            Assert.Equal(Count - after, await TotalAsync(found));
+        }
+
+        Task ClickAsync(string button) => page.Named(AriaRole.Button, button).ClickAsync();
+
+        async Task<int> TotalAsync(string query) => (await node.GetAsync("/api/jobs?limit=1&" + query)).GetProperty("total").GetInt32();
+
+        async Task TimeAsync(string what, Func<Task> act, string shows, int pace = 20)
+        {
+            var watch = Stopwatch.StartNew();
+            await act();
+            var patience = new PageWaitForFunctionOptions { PollingInterval = pace, Timeout = 300_000 };
+            await page.Page.WaitForFunctionAsync("text => document.body?.textContent.includes(text)", shows, patience);
+            output.WriteLine($"{watch.Elapsed.TotalSeconds,7:0.00} s  {what}");
+        }
+    }
+}

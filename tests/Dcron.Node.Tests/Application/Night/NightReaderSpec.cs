@@ -1,0 +1,166 @@
+using Dcron.Application.Night;
+using Dcron.Application.Search;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Night;
+using Dcron.Core.Primitives;
+using static Dcron.Core.Primitives.Outcome;
+
+namespace Dcron.Node.Tests.Application.Night;
+
+public sealed class NightReaderSpec
+{
+    private readonly PastNight night = PastNight.New();
+
+    [Fact]
+    public async Task Counts_every_due_time_once_and_tells_what_was_meant_from_what_was_not()
+    {
+        night.Job("good", "0 0,8 * * *").Ended("good", Succeeded, hour: 0).Ended("good", Failed, hour: 8)
+            .Job("slow").Ended("slow", TimedOut, "working", reason: "it took 1h")
+            .Job("homeless", "@every 2s").Skipped("homeless", "no eligible node")
+            .Job("holiday").Skipped("holiday", "calendar 'bank': a holiday")
+            .Job("resting", pause: new Pause(PastNight.Midnight, "new disk") { By = "Ada" })
+            .Job("mended").Ended("mended", Failed).Ended("mended", Succeeded, suffix: "r")
+            .Job("vanished");
+
+        var report = await night.ReadAsync();
+
+        Assert.Equal("14,406 due, 2 ran, 1 failed, 14,400 never ran, 2 left out, 1 not on record", report.Counts.ToString());
+        Assert.Equal((report.Counts.Due, "3 things need a look"), (report.Steps.Sum(step => step.Counts.Due), report.Verdict));
+        Assert.Equal(
+            [
+                "`homeless` did not run (14,400 due times): no eligible node.", "`slow` timed out: it took 1h.",
+                "`vanished` is not on record: nothing is recorded.", "`mended` was made up for.",
+                "`holiday` was left out: calendar 'bank': a holiday.", "`resting` was left out: paused by Ada: new disk.",
+            ],
+            report.Groups.Select(NightWords.Sentence));
+        Assert.Equal("Due Mon 20 Oct 03:00 · run again Mon 20 Oct 04:00 · on n1", report.Groups[3].Circumstances(PastNight.All.Window));
+        Assert.Equal([50, 1, 0, 0, 0, 0], report.Groups.Select(group => group.Reruns.Length));
+    }
+
+    [Fact]
+    public async Task Jobs_that_fail_for_one_reason_are_one_group_and_an_exit_code_is_no_reason()
+    {
+        for (var i = 100; i < 400; i++) night.Job($"j{i}").Ended($"j{i}", Failed, $"db1 refused after {i} ms");
+        night.Job("other").Ended("other", Failed, "db2 refused after 1 ms").Job("x").Ended("x", Failed).Job("y").Ended("y", Failed);
+
+        Assert.Equal(
+            ["`j100`, `j101`, `j102` and 297 more jobs failed", "`other` failed", "`x` failed", "`y` failed"],
+            (await night.ReadAsync()).Groups.Select(NightWords.Title));
+    }
+
+    [Fact]
+    public async Task The_cause_is_what_is_still_broken_whoever_owns_it()
+    {
+        night.Job("a").Job("b").Job("join", "after a b", team: "sales").Job("end", "after join", team: "sales")
+            .Ended("a", Failed, "no a").Ended("b", Failed, "no b").Broken("join", by: "a").Broken("end", by: "a");
+        var sales = PastNight.All with { Owner = "SALES" };
+        Assert.Equal("`a` failed: no a. So `join` and `end` did not run.", Assert.Single((await night.ReadAsync(sales)).Groups).Sentence());
+
+        var report = await night.Ended("a", Succeeded, suffix: "r").ReadAsync(sales);
+
+        Assert.Equal("`b` failed: no b. So `join` and `end` did not run.", Assert.Single(report.Groups).Sentence());
+        Assert.Equal("2 due, 0 ran, 0 failed, 2 never ran", report.Counts.ToString());
+    }
+
+    [Fact]
+    public async Task Of_many_jobs_only_those_are_asked_for_that_lack_a_success()
+    {
+        for (var i = 0; i < 250; i++)
+        {
+            night.Job($"daily{i}").Ended($"daily{i}", Succeeded).Job($"hourly{i}", "0 * * * *");
+            for (var hour = i == 7 ? 1 : 0; hour < 8; hour++) night.Ended($"hourly{i}", Succeeded, hour: hour);
+        }
+
+        Assert.Equal("2,250 due, 2,249 ran, 0 failed, 0 never ran, 1 not on record", (await night.ReadAsync()).Counts.ToString());
+        Assert.Equal(1, night.Accounts);
+
+        var hasty = await night.ReadAsync(patience: -1);
+        Assert.Equal((false, "Not all jobs could be counted"), (hasty.IsQuiet, hasty.Verdict));
+        Assert.Contains("247 more jobs", Assert.Single(hasty.Notes), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_letter_has_no_output_of_a_job_of_another_owner()
+    {
+        night.Job("a").Job("b", "after a", team: "sales").Ended("a", Failed, "salaries").Broken("b", by: "a");
+        var reader = new NightReader(night.Client, null, TimeProvider.System) { Masks = true };
+
+        var report = await reader.ReadAsync(PastNight.All with { Owner = "sales" }, night.Picture, default);
+
+        Assert.Null(Assert.Single(report.Groups).Comparison);
+        Assert.DoesNotContain("salaries", NightText.Of(report, null), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task What_a_job_wrote_stays_text_in_the_letter()
+    {
+        var report = await night.Job("a").Ended("a", Failed, "\e[2J<img src=x>").ReadAsync();
+
+        Assert.Contains("&lt;img src=x&gt;", NightHtml.Of(report, null), StringComparison.Ordinal);
+        Assert.DoesNotContain("<img", NightHtml.Of(report, null), StringComparison.Ordinal);
+        Assert.Contains("`a` failed: <img src=x>.", NightText.Of(report, null), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_repair_runs_only_what_is_still_broken_and_is_the_same_run_for_two_who_ask()
+    {
+        night.Job("a").Job("b", "after a").Job("fine").Job("off", pause: new Pause(PastNight.All.Window.To, ""))
+            .Ended("a", Failed).Broken("b", by: "a").Ended("fine", Succeeded).Ended("off", Failed);
+
+        var first = await RepairAsync("a", "b", "fine", "off", "none");
+
+        Assert.Equal(
+            [null, "it waits for a job before it; run the rest from there", "it has succeeded", "the job is paused; resume it first", "there is no such job"],
+            first.Select(one => one.Refusal));
+        Assert.Equal(first[0].DueTime, Assert.IsType<JobCommand.Run>(Assert.Single(night.Sent)).InPlaceOf);
+        Assert.Equal(first[0], (await RepairAsync("a"))[0]);
+        night.Ended("a", Skipped, suffix: first[0].Execution!.Value.Suffix);
+        Assert.NotEqual(first[0], (await RepairAsync("a"))[0]);
+    }
+
+    [Fact]
+    public async Task Many_due_times_of_one_job_do_not_get_in_each_others_way()
+    {
+        night.Job("alone", "0 * * * *").Skipped("alone", "no node")
+            .Job("head", "0 * * * *", overlap: "replace").Skipped("head", "no node").Job("tail", "after head");
+
+        var done = await new NightRepair(night.Client, TimeProvider.System).RunAsync((await night.ReadAsync()).Groups[0].Reruns, "", default);
+
+        Assert.True(night.Sent is [JobCommand.Backfill { Due.Length: 8, MaxParallel: 1 }, JobCommand.Run { InPlaceOf.Due.Hour: 0 }]);
+        Assert.Equal(7, done.Count(one => one.Refusal is not null));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task A_repair_keeps_the_inputs_of_each_failed_run(int failures)
+    {
+        night.Job("a", "0 3,4 * * *").Ended("a", Failed).Ended("a", failures == 2 ? Failed : Succeeded, hour: 4).Given("a", "dry_run", "true");
+
+        await new NightRepair(night.Client, TimeProvider.System).RunAsync((await night.ReadAsync()).Groups[0].Reruns, "", default);
+
+        Assert.Equal(failures, night.Sent.Count);
+        Assert.All(night.Sent, sent => Assert.Equal("true", Assert.IsType<JobCommand.Run>(sent).Overrides.Environment["DCRON_INPUT_DRY_RUN"]));
+    }
+
+    [Fact]
+    public async Task A_repair_is_refused_when_an_input_was_recorded_masked()
+    {
+        night.Job("a").Ended("a", Failed).Given("a", "token", "***");
+
+        Assert.Contains("values of its own", Assert.Single(await RepairAsync("a")).Refusal, StringComparison.Ordinal);
+        Assert.Empty(night.Sent);
+    }
+
+    [Fact]
+    public void A_search_offers_the_name_itself_first_and_a_label_last()
+    {
+        night.Job("a", team: "load").Job("unload").Job("load-sales").Job("load").Job("other");
+
+        Assert.Equal(["load", "load-sales", "unload", "a"], JobSearch.Find(night.Picture, "Load", 6).Items.Select(job => job.Definition.Name.Value));
+    }
+
+    private Task<List<Rerun>> RepairAsync(params string[] jobs) => new NightRepair(night.Client, TimeProvider.System)
+        .RunAsync(jobs.Select(job => ExecutionId.Scheduled(JobId.Of(job), PastNight.Midnight.AddHours(3))), "", default);
+}

@@ -1,0 +1,106 @@
+using System.Collections.Immutable;
+using System.Reflection;
+using System.Text.Json;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Application.Night;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Night;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Node.Tests.Application.Night;
+
+/// <summary>A history that a test writes, behind the reads of a client. Due times are accounted for by the real rules.</summary>
+public class PastNight : DispatchProxy
+{
+    public static readonly DateTimeOffset Midnight = DateTimeOffset.Parse("2025-10-20T00:00:00Z");
+    public static readonly NightQuestion All = new(new NightWindow("Last night", Midnight, Midnight.AddHours(8), TimeZoneInfo.Utc));
+
+    private readonly Dictionary<JobId, JobView> jobs = [];
+    private readonly List<RecordedExecution> runs = [];
+    private readonly List<SkipRecord> skips = [];
+
+    public IDcronClient Client => (IDcronClient)this;
+
+    public JobReadModel Picture => JobReadModel.Of(jobs.Values, 1, complete: true, staleSince: null);
+
+    public List<JobCommand> Sent { get; } = [];
+
+    public int Accounts { get; private set; }
+
+    public static PastNight New() => (PastNight)Create<IDcronClient, PastNight>();
+
+    /// <param name="when">A schedule, or <c>after a b</c>.</param>
+    public PastNight Job(string name, string when = "0 3 * * *", string team = "data", Pause? pause = null, string overlap = "allow")
+    {
+        var after = when.Split(' ') is ["after", .. var parents] ? new { jobs = parents } : null;
+        var schedule = after is null ? when : null;
+        var document = new { schedule, after, overlap, labels = new { team }, owner = new { name = team }, work = new { kind = "noop" } };
+        Assert.True(JobDocument.TryRead(JsonSerializer.SerializeToElement(document), JobId.Of(name), out var job, out var wrong), string.Join(' ', wrong));
+        jobs[job.Name] = new JobView(job, 1, Midnight.AddDays(-9), Midnight.AddDays(-9), pause, All.Window.To, [], [], []);
+        foreach (var parent in (job.Schedule as AfterSchedule)?.Jobs ?? [])
+            jobs[parent] = jobs[parent] with { Followers = jobs[parent].Followers.Add(job.Name) };
+        return this;
+    }
+
+    public PastNight Ended(string name, Outcome outcome, string output = "", int hour = 3, string suffix = "", string reason = "exit code 1")
+    {
+        var id = new ExecutionId(JobId.Of(name), Midnight.AddHours(hour), suffix);
+        var at = id.Due.AddHours(suffix.Length);
+        var result = new AttemptResult(outcome, 1, outcome == Outcome.Succeeded ? "" : reason, outcome == Outcome.Skipped ? null : at, at.AddSeconds(5));
+        runs.Add(new(id, [new(new(id, "n1", 1), suffix == "" ? Trigger.Schedule : Trigger.Backfill, 1, result, output, 0, HistoryPolicy.Default)]));
+        jobs[id.Job] = jobs[id.Job] with { Last = [new LastOutcome(id, outcome, result.Reason, at), .. jobs[id.Job].Last.Take(JobState.LastKept - 1)] };
+        return this;
+    }
+
+    /// <summary>Declares a text input with an empty default, and gives the value to all runs of the job so far.</summary>
+    public PastNight Given(string name, string input, string value)
+    {
+        var (id, declared) = (JobId.Of(name), new JobInput(input, InputKind.Text) { Default = "" });
+        var request = new RunRequest(false, RunOverrides.None with { Environment = RunOverrides.None.Environment.Add(declared.Variable, value) });
+        jobs[id] = jobs[id] with { Definition = jobs[id].Definition with { Inputs = [declared] } };
+        for (var i = 0; i < runs.Count; i++)
+            if (runs[i].Id.Job == id) runs[i] = new(runs[i].Id, [.. runs[i].Attempts.Select(attempt => attempt with { Request = request })]);
+        return this;
+    }
+
+    public PastNight Broken(string name, string by) =>
+        Ended(name, Outcome.Skipped, reason: $"after: {Cause.Of(JobId.Of(by), Outcome.Failed).Text}, so '{name}' did not run");
+
+    public PastNight Skipped(string name, string reason)
+    {
+        var job = jobs[JobId.Of(name)].Definition;
+        skips.Add(new SkipRecord(job.Name, All.Window.After, All.Window.To, reason, job.Schedule.Text, job.Schedule.TimeZone, Midnight));
+        return this;
+    }
+
+    public Task<NightReport> ReadAsync(NightQuestion? question = null, int patience = 600) =>
+        new NightReader(Client, null, TimeProvider.System) { Patience = TimeSpan.FromSeconds(patience) }.ReadAsync(question ?? All, Picture, default);
+
+    protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
+    {
+        switch (targetMethod!.Name, args)
+        {
+            case (nameof(IDcronClient.AccountAsync), [JobId job, DateTimeOffset from, DateTimeOffset to, _]):
+                Accounts++;
+                var range = new RecordedRange([.. runs.Where(run => run.Id.Job == job)], [.. skips.Where(skip => skip.Job == job)]);
+                return Task.FromResult<ImmutableArray<AccountingEntry>?>(Accounting.Of(jobs[job], range, from, to, Midnight.AddDays(1)));
+            case (nameof(IDcronClient.FindExecutionsAsync), [ExecutionQuery query, ..]):
+                return Task.FromResult(new Page<ExecutionView>([.. runs.Where(query.Matches).Reverse().Select(run => ExecutionViews.Of(run))], null));
+            case (nameof(IDcronClient.FindExecutionAsync), [ExecutionId id, _]):
+                return Task.FromResult(ExecutionViews.Of(runs.Single(run => run.Id == id)));
+            case (nameof(IDcronClient.FindJobAsync), [JobId job, _]):
+                return Task.FromResult(jobs.GetValueOrDefault(job));
+            case (nameof(IDcronClient.SendAsync), [JobCommand command, _]):
+                Sent.Add(command);
+                return Task.FromResult<JobReply>(new JobReply.Accepted(JobChange.Updated, 1, []));
+            default:
+                throw new NotSupportedException(targetMethod.Name);
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using System.Reflection;
+using System.Text.RegularExpressions;
+using ArchUnitNET.Loader;
+using Dcron.Node.Tests.Manual;
+
+namespace Dcron.Node.Tests;
+
+/// <summary>The top-level folders of each project depend on each other without a cycle. The project's own folder counts as one of them.</summary>
+public sealed partial class FolderCyclesSpec
+{
+    private const string Root = "(root)";
+
+    // Its public entry point is in its root namespace and cannot move.
+    private const string Plugin = "Akka.Persistence.Etcd";
+
+    private static readonly string Source = Path.Combine(Page.Root, "src");
+
+    public static TheoryData<string> Projects =>
+        [.. Directory.GetDirectories(Source).Where(folder => Directory.GetFiles(folder, "*.csproj").Length > 0).Select(folder => Path.GetFileName(folder))];
+
+    [Theory, MemberData(nameof(Projects))]
+    public void Has_no_cycle_between_folders(string project)
+    {
+        Assert.SkipWhen(project == "Dcron.Actors", "The scheduler still creates the actors that depend on it.");
+        var edges = (from use in Imported(project).Concat(Compiled(project))
+                     let edge = new Edge(FolderOf(project, use.From), FolderOf(project, use.To), use.Where)
+                     where edge is { From: not null, To: not null } && edge.From != edge.To && (project != Plugin || edge.To != Root)
+                     select edge).ToList();
+
+        var cycles = InCycles(edges).GroupBy(edge => $"{edge.From} -> {edge.To}").Select(pair => $"{pair.Key}: {pair.First().Where}").ToList();
+
+        Assert.True(cycles.Count == 0, $"Move a type down a layer, or invert one of these dependencies:\n{string.Join('\n', cycles)}");
+    }
+
+    [Theory, MemberData(nameof(Projects))]
+    public void Names_each_namespace_after_its_top_level_folder(string project) => Assert.All(FilesOf(project), file =>
+    {
+        if (Namespace().Match(File.ReadAllText(file)) is { Success: true } declared)
+            Assert.Equal(FolderOf(project, NamespaceOf(file)), FolderOf(project, declared.Groups["name"].Value));
+    });
+
+    [Fact]
+    public void Reports_the_edges_of_a_cycle_and_no_others()
+    {
+        Edge[] cycle = [new("a", "b", ""), new("b", "c", ""), new("c", "a", "")];
+
+        Assert.Equal(cycle, InCycles([new("above", "a", ""), .. cycle, new("c", "below", "")]));
+    }
+
+    // Removes the folders that use nothing, or that nothing uses, until only cycles and the paths between them are left.
+    private static List<Edge> InCycles(List<Edge> edges)
+    {
+        var (users, used) = (edges.Select(edge => edge.From).ToHashSet(), edges.Select(edge => edge.To).ToHashSet());
+        var left = edges.FindAll(edge => used.Contains(edge.From) && users.Contains(edge.To));
+        return left.Count == edges.Count ? left : InCycles(left);
+    }
+
+    // Constants leave no trace in the compiled code.
+    private static IEnumerable<(string From, string To, string Where)> Imported(string project) =>
+        from file in FilesOf(project)
+        from import in Using().Matches(File.ReadAllText(file))
+        select (NamespaceOf(file), import.Groups["name"].Value, Path.GetFileName(file));
+
+    // Razor components, and types of an enclosing namespace, need no using. The connectors are loaded at run time and have neither.
+    private static IEnumerable<(string From, string To, string Where)> Compiled(string project)
+    {
+        if (project == "Dcron.Connectors") return [];
+        var assembly = Assembly.Load(project switch { "Dcron.Node" => "dcrond", "Dcron.Cli" => "dcron", _ => project });
+        return from type in new ArchLoader().LoadAssembly(assembly).Build().Types
+               from dependency in type.Dependencies
+               where dependency.Target.Namespace is not null
+               select (type.Namespace.FullName, dependency.Target.Namespace.FullName, $"{type.Name} uses {dependency.Target.Name}");
+    }
+
+    private static IEnumerable<string> FilesOf(string project) => Page.Files($"src/{project}", "*.cs").Select(file => Path.Combine(Page.Root, file));
+
+    private static string NamespaceOf(string file) =>
+        Path.GetRelativePath(Source, Path.GetDirectoryName(file)!).Replace(Path.DirectorySeparatorChar, '.');
+
+    private static string? FolderOf(string project, string space) =>
+        space == project ? Root : space.StartsWith(project + ".", StringComparison.Ordinal) ? space[(project.Length + 1)..].Split('.')[0] : null;
+
+    [GeneratedRegex(@"^namespace (?<name>[\w.]+);", RegexOptions.Multiline | RegexOptions.NonBacktracking)]
+    private static partial Regex Namespace();
+
+    [GeneratedRegex(@"^using (?:static |\w+ = )?(?<name>[\w.]+);", RegexOptions.Multiline | RegexOptions.NonBacktracking)]
+    private static partial Regex Using();
+
+    private sealed record Edge(string? From, string? To, string Where);
+}

@@ -1,0 +1,98 @@
+using System.Text;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Http;
+using Dcron.Runners.Output;
+
+namespace Dcron.Runners.Tests.Http;
+
+/// <summary>What an answer says, however long it is and whatever it is written in.</summary>
+public sealed class HttpBodySpec
+{
+    private readonly HttpRunner runner = new();
+
+    // A server may do its work while it writes, and stop when nobody reads.
+    [Fact]
+    public async Task Is_read_to_its_end_and_keeps_its_head_and_its_tail()
+    {
+        var worked = false;
+        await using var server = new OneAnswerServer(async (_, to) =>
+        {
+            await to.WriteAsync("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nfirst row\n"u8.ToArray());
+            var rows = Encoding.ASCII.GetBytes(new string('y', 64 * 1024));
+            for (var i = 0; i < 200; i++) await to.WriteAsync(rows);
+            await to.WriteAsync("\nlast row"u8.ToArray());
+            worked = true;
+        });
+        var run = Runs.Of(new HttpWork { Url = server.Url, ExpectedBody = "last row$" });
+
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, run));
+
+        Assert.True(worked);
+        Assert.StartsWith("HTTP/1.1 200 OK\n\nfirst row\nyyy", run.Output.ToText(), StringComparison.Ordinal);
+        Assert.EndsWith("yyy\nlast row", run.Output.ToText(), StringComparison.Ordinal);
+        Assert.Equal(run.Output.Written - OutputBuffer.DefaultCapacity, run.Output.Cut);
+    }
+
+    [Fact]
+    public async Task Is_read_no_longer_than_the_attempt_may_take()
+    {
+        using var timeout = new CancellationTokenSource();
+        await using var server = new OneAnswerServer(async (_, to) =>
+        {
+            await to.WriteAsync("HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n"u8.ToArray());
+            while (true) await to.WriteAsync(new byte[8192]);
+        });
+        var run = Runs.Of(new HttpWork { Url = server.Url });
+        var ending = Runs.EndOf(runner, run, timeout.Token);
+        await Runs.Until(() => run.Output.Cut > 0, "more has come than is kept");
+        await timeout.CancelAsync();
+
+        Assert.Equal(RunEnd.Failed("stopped while the answer was being read", 200), await ending);
+    }
+
+    public static TheoryData<string, string, byte[], string> Answers => new()
+    {
+        { "iso-8859-1", "Grüße", Encoding.Latin1.GetBytes("Grüße"), "named" },
+        { "windows-1252", "€ 100", [0x80, .. " 100"u8], "named" },
+        { "\"windows-1251\"", "Привет", [0xCF, 0xF0, 0xE8, 0xE2, 0xE5, 0xF2], "in quotes" },
+        { "GBK", "中文", [0xD6, 0xD0, 0xCE, 0xC4], "two bytes a character" },
+        { "Shift_JIS", "日本", [0x93, 0xFA, 0x96, 0x7B], "two bytes a character" },
+        { "utf-16", "ok", [0xFF, 0xFE, (byte)'o', 0, (byte)'k', 0], "with a mark" },
+        { "iso-8859-1", "Grüße", [0xEF, 0xBB, 0xBF, .. "Grüße"u8], "the mark is right, and the header wrong" },
+        { "no-such-charset", "ü", [.. "ü"u8], "not known" },
+        { "", "ü", [.. "ü"u8], "not named" },
+        { "", "o", [.. "o"u8], "shorter than a mark" },
+        { "", "", [], "empty" },
+    };
+
+    [Theory]
+    [MemberData(nameof(Answers))]
+    public async Task Is_read_as_it_is_written(string charset, string text, byte[] bytes, string which)
+    {
+        var head = $"HTTP/1.1 200 OK\r\nConnection: close\r\nContent-Type: text/plain{(charset is "" ? "" : $"; charset={charset}")}\r\n\r\n";
+        await using var server = new OneAnswerServer(async (_, to) =>
+        {
+            await to.WriteAsync(Encoding.ASCII.GetBytes(head));
+            // In pieces, so that characters come in two.
+            foreach (var one in bytes)
+            {
+                await to.WriteAsync(new[] { one });
+                await to.FlushAsync();
+            }
+        });
+        var run = Runs.Of(new HttpWork { Url = server.Url, ExpectedBody = $"^{text}$" });
+
+        Assert.Equal((RunEnd.Succeeded(200), which), (await Runs.EndOf(runner, run), which));
+        Assert.Equal($"HTTP/1.1 200 OK\n\n{text}", run.Output.ToText());
+    }
+
+    [Fact]
+    public async Task What_lies_between_head_and_tail_of_a_long_one_is_not_matched_and_that_is_said()
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer(new string('a', 600_000) + "b" + new string('a', 600_000)));
+        var end = await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, ExpectedBody = "ab" }));
+        Assert.Equal((Outcome.Failed, "the body does not match 'ab' in its first and last 262144 bytes"), (end.Outcome, end.Reason));
+    }
+}

@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using System.Text;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Http;
+
+namespace Dcron.Runners.Tests.Http;
+
+/// <summary>Where an answer sends a request, and what goes along.</summary>
+public sealed class HttpRedirectsSpec
+{
+    private static readonly ImmutableSortedDictionary<string, string> Secrets = new Dictionary<string, string>
+    {
+        ["Authorization"] = "Bearer hush", ["Cookie"] = "session=hush", ["PRIVATE-KEY"] = "hush", ["Accept"] = "text/csv", ["Content-Type"] = "text/x",
+    }.ToImmutableSortedDictionary();
+
+    private readonly HttpRunner runner = new();
+
+    [Theory]
+    [InlineData("301 Moved", "POST", "GET")]
+    [InlineData("302 Found", "POST", "GET")]
+    [InlineData("302 Found", "PUT", "PUT")]
+    [InlineData("303 See Other", "PUT", "GET")]
+    [InlineData("303 See Other", "HEAD", "HEAD")]
+    [InlineData("307 Temporary Redirect", "POST", "POST")]
+    [InlineData("308 Permanent Redirect", "PATCH", "PATCH")]
+    public async Task To_the_same_server_all_goes_along(string status, string method, string then)
+    {
+        await using var server = Redirecting("/there", status);
+
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, Method = method, Headers = Secrets, Body = "the body" })));
+
+        var last = server.Seen[^1];
+        Assert.Equal(($"{then} /there HTTP/1.1", method == then ? "the body" : ""), (last.Line, last.Body));
+        foreach (var name in (string[])["Authorization", "Cookie", "PRIVATE-KEY", "Accept"]) Assert.Equal(Secrets[name], last.Headers[name]);
+    }
+
+    [Fact]
+    public async Task To_another_server_nothing_goes_along_that_may_be_secret_and_the_output_says_so()
+    {
+        await using var other = new OneAnswerServer(OneAnswerServer.Answer("arrived"));
+        await using var server = Redirecting(other.Url + "there", "307 Temporary Redirect");
+        var run = Runs.Of(new HttpWork { Url = server.Url.Replace("://", "://me:hush@", StringComparison.Ordinal), Method = "POST", Headers = Secrets.Remove("Authorization"), Body = "the body" });
+
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, run));
+
+        var last = Assert.Single(other.Seen);
+        Assert.Equal(("POST /there HTTP/1.1", "the body", "text/csv", "text/x", "backup"), (last.Line, last.Body, last.Headers["Accept"], last.Headers["Content-Type"], last.Headers["X-Dcron-Job"]));
+        Assert.DoesNotContain(last.Headers, h => h.Value.Contains("hush", StringComparison.Ordinal) || h.Key is "Authorization");
+        Assert.Equal($"[redirected to localhost:{other.Port}, without the headers Cookie, PRIVATE-KEY, Authorization of the job]\nHTTP/1.1 200 OK\n\narrived", run.Output.ToText());
+    }
+
+    // What came from elsewhere is not to be trusted with them either.
+    [Fact]
+    public async Task What_stayed_behind_does_not_come_again_on_the_way_back()
+    {
+        OneAnswerServer? first = null;
+        await using var other = new OneAnswerServer((_, to) => to.WriteAsync(Encoding.ASCII.GetBytes(OneAnswerServer.Answer("", "307 Back", $"Location: {first!.Url}there\r\n"))).AsTask());
+        await using var server = first = Redirecting(other.Url, "307 Away");
+
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, Headers = Secrets })));
+
+        Assert.DoesNotContain("Authorization", server.Seen[^1].Headers.Keys);
+    }
+
+    [Fact]
+    public async Task A_circle_is_given_up()
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer("", "302 Found", "Location: /\r\n"));
+        var end = await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url }));
+        Assert.Equal(302, end.ExitCode);
+        Assert.Contains("redirects are followed 10 times at most", end.Reason, StringComparison.Ordinal);
+        Assert.Equal(11, server.Seen.Count);
+    }
+
+    [Fact]
+    public async Task None_is_followed_where_the_job_expects_one()
+    {
+        await using var server = Redirecting("/there", "301 Moved");
+        Assert.Equal(RunEnd.Succeeded(301), await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, ExpectedStatus = [301] })));
+    }
+
+    private static OneAnswerServer Redirecting(string to, string status) => new((request, stream) => stream.WriteAsync(Encoding.ASCII.GetBytes(
+        request.Line.Contains("/there", StringComparison.Ordinal) ? OneAnswerServer.Answer("") : OneAnswerServer.Answer("", status, $"Location: {to}\r\n"))).AsTask());
+}

@@ -1,0 +1,212 @@
+using System.Collections.Immutable;
+using System.Text;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Http;
+
+namespace Dcron.Runners.Tests.Http;
+
+public sealed class HttpRunnerSpec
+{
+    private readonly HttpRunner runner = new();
+
+    [Fact]
+    public async Task Succeeds_with_the_status_as_exit_code_and_the_answer_as_output()
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer("hallo ü"));
+        var run = Runs.Of(new HttpWork { Url = server.Url });
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, run));
+        Assert.Equal("HTTP/1.1 200 OK\n\nhallo ü", run.Output.ToText());
+    }
+
+    [Fact]
+    public async Task Begins_the_output_with_the_remark_of_the_job()
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer("hallo"));
+        var run = Runs.Of(new HttpWork { Url = server.Url, Remark = "the headers cannot be read: the request is sent without headers" });
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, run));
+        Assert.Equal("the headers cannot be read: the request is sent without headers\nHTTP/1.1 200 OK\n\nhallo", run.Output.ToText());
+    }
+
+    [Fact]
+    public async Task Shows_the_headers_of_both_sides_when_asked_to_and_masks_secrets()
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer("hallo"));
+        var run = Runs.Of(new HttpWork { Url = server.Url + "a?b=c", Verbose = true, Headers = Headers(("Authorization", "Bearer hush"), ("X-Api-Token", "hush"), ("X-Name", "ann")) });
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, run));
+
+        var output = run.Output.ToText();
+        Assert.StartsWith($"GET {server.Url}a?b=c\n", output, StringComparison.Ordinal);
+        foreach (var line in new[] { "Authorization: ***\n", "X-Api-Token: ***\n", "X-Name: ***\n", "\nHTTP/1.1 200 OK\n", "Content-Length: 5\n" })
+            Assert.Contains(line, output, StringComparison.Ordinal);
+        Assert.EndsWith("\n\nhallo", output, StringComparison.Ordinal);
+        Assert.DoesNotContain("hush", output, StringComparison.Ordinal);
+    }
+
+    // The server keeps the connection open and closes it when the next request is about to come.
+    [Fact]
+    public async Task Asks_on_a_new_connection_each_time()
+    {
+        var idle = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var server = new OneAnswerServer(async (_, to) =>
+        {
+            await to.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n"u8.ToArray());
+            await idle.Task;
+        });
+        for (var i = 0; i < 3; i++) Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url })));
+        idle.SetResult();
+
+        Assert.Equal(3, server.Seen.Count);
+    }
+
+    [Fact]
+    public async Task Says_which_attempt_it_is()
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer(""));
+        await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url }));
+        var request = Assert.Single(server.Seen);
+        Assert.Equal("GET / HTTP/1.1", request.Line);
+        Assert.Equal("backup", request.Headers["X-Dcron-Job"]);
+        Assert.Equal("backup.20261124T070000Z", request.Headers["X-Dcron-Execution-Id"]);
+        Assert.Equal("backup.20261124T070000Z", request.Headers["Idempotency-Key"]);
+        Assert.Equal("2", request.Headers["X-Dcron-Attempt"]);
+        Assert.Equal("2026-11-24T07:00:00Z", request.Headers["X-Dcron-Due-Time"]);
+        Assert.Equal("dcron", request.Headers["User-Agent"]);
+    }
+
+    [Fact]
+    public async Task Sends_method_headers_and_body_as_the_job_says()
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer(""));
+        var work = new HttpWork
+        {
+            Method = "PATCH",
+            Url = server.Url.Replace("://", "://me:s%40fe@", StringComparison.Ordinal) + "a?b=c",
+            Headers = Headers(("Content-Type", "application/json"), ("X-Name", "ünë"), ("Idempotency-Key", "mine"), ("User-Agent", "mine too")),
+            Body = "{\"ü\":1}",
+        };
+        Assert.Equal(RunEnd.Succeeded(200), await Runs.EndOf(runner, Runs.Of(work)));
+        var request = Assert.Single(server.Seen);
+        Assert.Equal(("PATCH /a?b=c HTTP/1.1", "{\"ü\":1}"), (request.Line, request.Body));
+        Assert.Equal("application/json", request.Headers["Content-Type"]);
+        Assert.Equal("ünë", request.Headers["X-Name"]);
+        Assert.Equal("mine", request.Headers["Idempotency-Key"]);
+        Assert.Equal("mine too", request.Headers["User-Agent"]);
+        Assert.Equal("Basic " + Convert.ToBase64String("me:s@fe"u8), request.Headers["Authorization"]);
+    }
+
+    [Theory]
+    [InlineData("503 Service Unavailable", new int[0], "status 503, expected 200 to 299")]
+    [InlineData("204 No Content", new[] { 200, 201 }, "status 204, expected 200, 201")]
+    [InlineData("204 No Content", new int[0], "")]
+    [InlineData("404 Not Found", new[] { 404 }, "")]
+    public async Task Judges_the_status(string status, int[] expected, string reason)
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer("", status));
+        var end = await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, ExpectedStatus = [.. expected] }));
+        Assert.Equal(new RunEnd(reason is "" ? Outcome.Succeeded : Outcome.Failed, int.Parse(status[..3]), reason), end);
+    }
+
+    [Theory]
+    [InlineData("^ok \\d+$", "")]
+    [InlineData("^nok", "the body does not match '^nok'")]
+    [InlineData("(", "the expected body is no regular expression")]
+    [InlineData("(([o ]|[k 4])+)+x", "the body does not match")]
+    [InlineData("(o)\\1", "can be used here")]
+    public async Task Judges_the_body(string pattern, string reason)
+    {
+        var body = pattern.StartsWith("((", StringComparison.Ordinal) ? string.Concat(Enumerable.Repeat("ok 4", 20)) : "ok 42";
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer(body));
+        var end = await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url, ExpectedBody = pattern }));
+        Assert.Equal((reason is "" ? Outcome.Succeeded : Outcome.Failed, 200), (end.Outcome, end.ExitCode));
+        Assert.Contains(reason, end.Reason, StringComparison.Ordinal);
+    }
+
+    // .NET by itself would ask up to four times, and the work behind it might be done as often.
+    [Theory]
+    [InlineData("GET")]
+    [InlineData("POST")]
+    public async Task Asks_once_though_the_server_closes_without_an_answer(string method)
+    {
+        await using var server = new OneAnswerServer((_, _) => Task.CompletedTask);
+
+        Assert.Equal(Outcome.Failed, (await Runs.EndOf(runner, Runs.Of(new HttpWork { Method = method, Url = server.Url }))).Outcome);
+
+        Assert.Single(server.Seen);
+    }
+
+    [Fact]
+    public async Task Shares_no_cookies_between_jobs()
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer("", headers: "Set-Cookie: session=1\r\n"));
+        await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url }));
+        await Runs.EndOf(runner, Runs.Of(new HttpWork { Url = server.Url }));
+        Assert.DoesNotContain("Cookie", server.Seen[1].Headers.Keys);
+    }
+
+    [Fact]
+    public Task Says_that_nobody_listens() => Fails(new HttpWork { Url = "http://127.0.0.1:1/" }, "could not connect to 127.0.0.1:1: ");
+
+    [Fact]
+    public Task Says_that_a_host_is_unknown() =>
+        Fails(new HttpWork { Url = "http://no-such-host.invalid/" }, "the host of no-such-host.invalid was not found");
+
+    [Fact]
+    public async Task Says_that_the_server_hung_up()
+    {
+        await using var server = new OneAnswerServer("");
+        await Fails(new HttpWork { Url = server.Url }, "closed the connection without a whole answer");
+    }
+
+    [Fact]
+    public async Task Says_that_the_answer_broke_off()
+    {
+        await using var server = new OneAnswerServer("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf");
+        var run = Runs.Of(new HttpWork { Url = server.Url });
+        var end = await Runs.EndOf(runner, run);
+        Assert.Equal((Outcome.Failed, 200), (end.Outcome, end.ExitCode));
+        Assert.StartsWith("the answer broke off after 4 bytes", end.Reason, StringComparison.Ordinal);
+        Assert.EndsWith("half", run.Output.ToText(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("ftp://example.com", "GET", "X", "v", "is not an absolute http or https URL")]
+    [InlineData("no url", "GET", "X", "v", "is not an absolute http or https URL")]
+    [InlineData("http://localhost:1", "GE T", "X", "v", "'GE T' is not an HTTP method")]
+    [InlineData("http://localhost:1", "GET", "X Y", "v", "'X Y' is not a header's name")]
+    [InlineData("http://localhost:1", "GET", "X", "a\r\nEvil: b", "the value of the header 'X' contains a line end")]
+    public Task Refuses_what_cannot_be_sent(string url, string method, string header, string value, string reason) =>
+        Fails(new HttpWork { Url = url, Method = method, Headers = Headers((header, value)) }, reason);
+
+    [Theory]
+    [InlineData("", "stopped before the answer came", null)]
+    [InlineData("HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nhalf", "stopped while the answer was being read", 200)]
+    public async Task Ends_when_it_is_stopped(string sent, string reason, int? status)
+    {
+        using var stop = new CancellationTokenSource();
+        var waiting = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using var server = new OneAnswerServer(async (_, to) =>
+        {
+            await to.WriteAsync(Encoding.ASCII.GetBytes(sent));
+            await to.FlushAsync();
+            await waiting.Task;
+        });
+        var run = Runs.Of(new HttpWork { Url = server.Url });
+        var ending = Runs.EndOf(runner, run, stop.Token);
+        await Runs.Until(() => sent is "" ? server.Seen.Count > 0 : run.Output.Written > 0, "the request is under way");
+        await stop.CancelAsync();
+        Assert.Equal(RunEnd.Failed(reason, status), await ending);
+        waiting.SetResult();
+    }
+
+    private static ImmutableSortedDictionary<string, string> Headers(params (string Name, string Value)[] headers) =>
+        headers.ToImmutableSortedDictionary(h => h.Name, h => h.Value);
+
+    private async Task Fails(HttpWork work, string reason)
+    {
+        var end = await Runs.EndOf(runner, Runs.Of(work));
+        Assert.Equal((Outcome.Failed, null), (end.Outcome, end.ExitCode));
+        Assert.Contains(reason, end.Reason, StringComparison.Ordinal);
+    }
+}

@@ -1,0 +1,19 @@
+using Dcron.Actors.Settings;
+
+namespace Dcron.Runners.Tests;
+
+public sealed class LaunchWarmUpSpec
+{
+    [Theory]
+    [InlineData("", 0)]
+    [InlineData("allow.kinds = [http]", null)]
+    public async Task Starts_a_shell_only_where_the_node_allows_that(string rule, int? exitCode)
+    {
+        using var node = new RuledNode();
+        var settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
+
+        var end = await LaunchWarmUp.RunAsync(RunnerSet.All(node.Rules(rule)), settings.NodeName, settings.OutputLimit, TimeProvider.System);
+
+        Assert.Equal(exitCode, end.ExitCode);
+    }
+}

@@ -1,0 +1,129 @@
+using Dcron.Core.Work;
+using Dcron.Runners.Limits;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Tests.Limits;
+
+/// <summary>Rlimits are the kernel's own. A plain folder stands in for a cgroup: it shows what is written and read, not what a kernel makes of it.</summary>
+public sealed class AttemptLimitsSpec : IDisposable
+{
+    private const string InCgroup = "limits { memory = 64MiB, cpu-percent = 150, processes = 20000, cgroup = \"DATA\" }";
+
+    private readonly RuledNode node = new();
+
+    public AttemptLimitsSpec()
+    {
+        node.Write("cgroup.controllers", "cpu io memory pids\n");
+        node.Write("cgroup.procs", "");
+    }
+
+    public void Dispose() => node.Dispose();
+
+    [Fact]
+    public async Task An_attempt_is_in_its_cgroup_before_it_begins_and_has_its_input()
+    {
+        var work = InFolder("cd attempt-* && [ $(cat cgroup.procs) = $$ ] && grep -h . memory.max cpu.max pids.max ../cgroup.subtree_control && cat");
+
+        Assert.Equal(("", "67108864\n150000 100000\n20000\n+memory +cpu +pids\nfed\n"), await node.RunAsync(InCgroup, work with { Stdin = "fed\n" }));
+        Assert.Empty(node.Warnings);
+    }
+
+    [Theory]
+    [InlineData("echo oom 1 > memory.events; kill -9 $$", "killed by SIGKILL: it needed more than the 64MiB of dcron.executor.limits.memory")]
+    [InlineData("echo max 3 > pids.events; exit 2", "exit code 2: it wanted more than the 20000 of dcron.executor.limits.processes")]
+    [InlineData("echo oom 0 > memory.events; exit 2", "exit code 2")]
+    public async Task Names_the_limit_that_the_cgroup_counted(string command, string reason) =>
+        Assert.Equal((reason, ""), await node.RunAsync(InCgroup, InFolder("cd attempt-* || exit; " + command)));
+
+    [Fact]
+    public async Task Steps_aside_itself_and_removes_cgroups_that_have_become_empty()
+    {
+        node.Write("cgroup.procs", $"{Environment.ProcessId}\n");
+        Directory.CreateDirectory(Path.Combine(node.Data, "attempt-of-an-earlier-process"));
+
+        await node.RunAsync(InCgroup, InFolder("rm attempt-*/*"));
+
+        Assert.Equal($"{Environment.ProcessId}", File.ReadAllText(Path.Combine(Assert.Single(Directory.GetDirectories(node.Data)), "cgroup.procs")));
+    }
+
+    [Fact]
+    public async Task Runs_nothing_that_it_could_not_put_into_its_cgroup()
+    {
+        node.Write("gone/cgroup.procs", "");
+        node.Write("gone/cgroup.controllers", "pids");
+        var rules = node.Rules("limits { processes = 5, cgroup = \"DATA/gone\" }");
+        Directory.Delete(Path.Combine(node.Data, "gone"), recursive: true);
+        var inTheWay = node.Write("gone", "");
+
+        var (reason, _) = await node.RunAsync(rules, Runs.Of(InFolder("rm gone")));
+
+        Assert.StartsWith("not started: the limits of dcron.executor.limits could not be set", reason, StringComparison.Ordinal);
+        Assert.True(File.Exists(inTheWay));
+    }
+
+    [Theory]
+    [InlineData("0::/system.slice/dcrond.service", "/sys/fs/cgroup/system.slice/dcrond.service")]
+    [InlineData("0::/system.slice/dcrond.service/dcrond", "/sys/fs/cgroup/system.slice/dcrond.service")]
+    [InlineData("0::/", "/sys/fs/cgroup")]
+    public void Finds_the_same_cgroup_after_it_has_stepped_aside(string line, string folder) => Assert.Equal(folder, Cgroups.Find(["1:cpu:/x", line]));
+
+    [Theory]
+    [InlineData("/sys/fs/cgroup/system.slice/dcrond.service", "", true)]
+    [InlineData("/sys/fs/cgroup/user.slice/session-1.scope", "", true)]
+    [InlineData("/sys/fs/cgroup/system.slice/dcrond.service", "trusted.delegate", false)]
+    [InlineData("/sys/fs/cgroup/system.slice/dcrond.service", "user.delegate", false)]
+    [InlineData("/sys/fs/cgroup", "", false)]
+    public void Leaves_the_cgroup_of_a_unit_to_systemd_unless_it_is_delegated(string folder, string attribute, bool isLeft) =>
+        Assert.Equal(isLeft, CgroupDelegation.IsUndelegatedUnit(folder, (_, name) => name == attribute));
+
+    [Fact]
+    public async Task Enables_its_controllers_again_after_they_were_turned_off()
+    {
+        var rules = node.Rules(InCgroup);
+        node.Write("cgroup.subtree_control", "\n");
+
+        Assert.Equal(("", "+memory +cpu +pids"), await node.RunAsync(rules, Runs.Of(InFolder("cat cgroup.subtree_control"))));
+    }
+
+    [Theory]
+    [InlineData("exec sleep 600", true, "1")]
+    [InlineData("exit 1", false, "")]
+    public async Task Kills_the_whole_cgroup_only_when_the_attempt_is_stopped(string command, bool isStopped, string written)
+    {
+        using var stop = new CancellationTokenSource();
+        var run = Runs.Of(InFolder($"cd attempt-* && : >cgroup.kill && echo ready && {command}"));
+
+        var ending = RunnerSet.All(node.Rules(InCgroup)).RunAsync(run, stop.Token).AsTask();
+        await Runs.Until(() => run.Output.ToText() == "ready\n", "it has started");
+        if (isStopped) await stop.CancelAsync();
+        await ending.WaitAsync(Runs.Deadline, TimeProvider.System);
+
+        Assert.Equal(written, await File.ReadAllTextAsync(Assert.Single(Directory.GetFiles(node.Data, "cgroup.kill", SearchOption.AllDirectories))));
+    }
+
+    [Fact]
+    public async Task Falls_back_on_rlimits_and_says_what_is_lost()
+    {
+        node.Write("cgroup.controllers", "pids\n");
+        var greedy = new ShellWork { Arguments = ["dd", "if=/dev/zero", "of=/dev/null", "bs=100M", "count=1"], Environment = RuledNode.Map("LC_ALL=C") };
+
+        var (_, output) = await node.RunAsync(InCgroup + "\nlimits.processes = 0", greedy);
+
+        Assert.Contains("memory exhausted", output, StringComparison.Ordinal);
+        Assert.Matches("lacks the controller 'memory'.*cpu-percent has no effect", Assert.Single(node.Warnings));
+    }
+
+    [Fact]
+    public async Task Ends_what_has_used_up_its_time() => Assert.Equal(
+        ("killed by SIGXCPU: it used up the 1 s of dcron.executor.limits.cpu-time", ""),
+        await node.RunAsync("limits.cpu-time = 1s", InFolder("ulimit -c 0; while :; do :; done")));
+
+    [Fact]
+    public async Task Lets_a_user_start_no_more_processes()
+    {
+        var work = new ShellWork { Command = "echo began; true | true", User = Account.NodeIsRoot ? "daemon" : null };
+        Assert.Matches("^began\n.*fork", (await node.RunAsync("limits.processes = 1", work)).Output);
+    }
+
+    private ShellWork InFolder(string command) => new() { Command = command, WorkingDirectory = node.Data };
+}

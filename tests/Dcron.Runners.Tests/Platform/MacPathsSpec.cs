@@ -1,0 +1,121 @@
+using System.Runtime.InteropServices;
+using Dcron.Actors.Executor.Starts;
+using Dcron.Actors.Settings;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Limits;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Runners.Tests.Platform;
+
+/// <summary>The ways of macOS, taken on any Unix: real processes with this system's numbers and what macOS lacks, and structs as it lays them out.</summary>
+public sealed class MacPathsSpec
+{
+    private static readonly Unix AsMac = Unix.Current with { HasProc = Unix.MacOS.HasProc, HasSetpriv = Unix.MacOS.HasSetpriv };
+
+    private readonly ShellRunner runner = new() { Unix = AsMac };
+
+    public MacPathsSpec() => Assert.SkipWhen(OperatingSystem.IsWindows(), "processes of Unix");
+
+    [Fact]
+    public async Task Stops_the_process_group_and_does_not_reach_what_has_left_it()
+    {
+        using var stop = new CancellationTokenSource();
+        var run = Runs.Of(new ShellWork { Shell = "bash", Command = "sleep 600 & echo $!; set -m; sleep 600 >&- 2>&- & echo $!; wait" });
+        var ending = Runs.EndOf(runner, run, stop.Token);
+        var (within, outside) = await TwoProcessesOf(run);
+
+        await stop.CancelAsync();
+
+        await ending;
+        await Runs.Until(() => ProcessIdentity.Of(within) is null, "the group is gone");
+        Assert.NotNull(ProcessIdentity.Of(outside));
+        Assert.Equal(0, LibC.kill(outside, LibC.SigKill));
+    }
+
+    [Fact]
+    public async Task Knows_an_orphan_by_number_and_start_and_ends_its_group()
+    {
+        var run = Runs.Of(new ShellWork { Command = "echo $$; sleep 600 & echo $!; wait" });
+        var ending = Runs.EndOf(runner, run);
+        var (first, child) = await TwoProcessesOf(run);
+        var identity = ProcessIdentity.Of(first, AsMac)!.Value;
+        var attempt = StartedAttempt.Of(run.Attempt, DateTimeOffset.UnixEpoch);
+        var ended = new TaskCompletionSource<OrphanEnded>(TaskCreationOptions.RunContinuationsAsynchronously);
+        using var orphans = new Orphans(OrphanPolicy.Kill, TimeProvider.System, ended.SetResult) { Unix = AsMac };
+
+        Assert.NotNull(orphans.Take(attempt with { Process = identity with { Started = identity.Started - 1 } }));
+        Assert.Null(orphans.Take(attempt with { Process = identity }));
+
+        await Task.WhenAll(ending, ended.Task).WaitAsync(Runs.Deadline, TimeProvider.System);
+        await Runs.Until(() => ProcessIdentity.Of(child) is null, "its child is gone");
+    }
+
+    [Fact]
+    public async Task Runs_as_its_own_user_and_as_no_other()
+    {
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(runner, Runs.Of(new ShellWork { Command = "true", User = Environment.UserName })));
+        var other = await Runs.EndOf(runner, Runs.Of(new ShellWork { Command = "true", User = "daemon" }));
+        Assert.Contains("runs on macOS, where a job cannot run as another user", other.Reason);
+    }
+
+    [Fact]
+    public async Task Refuses_limits_of_memory_that_it_would_not_hold()
+    {
+        var work = new ShellWork { Command = "true" };
+        var run = Runs.Of(work);
+        var limited = run with { Rules = run.Rules with { Limits = AttemptLimits.None with { Memory = 1 << 30 } } };
+
+        Assert.Contains("limits.memory cannot be held", (await Runs.EndOf(runner, limited)).Reason);
+        Assert.Contains("cannot limit memory", (await Runs.EndOf(runner, Runs.Of(work with { MemoryLimit = 1 << 30 }))).Reason);
+    }
+
+    [Fact]
+    public void Tells_one_boot_from_another_by_the_clocks()
+    {
+        var clock = new FakeTimeProvider();
+        var first = BootId.Current(clock, new UpFor(60_000), AsMac);
+        clock.Advance(TimeSpan.FromHours(1));
+
+        Assert.True(BootId.AreSame(first, BootId.Current(clock, new UpFor(3_662_000), AsMac)));
+        Assert.False(BootId.AreSame(first, BootId.Current(clock, new UpFor(60_000), AsMac)));
+    }
+
+    [Fact]
+    public void Reads_an_account_with_the_two_fields_that_macOS_has_more()
+    {
+        nint[] texts = [.. new[] { "alice", "class", "/Users/alice" }.Select(Marshal.StringToCoTaskMemUTF8)];
+        long[] entry = [texts[0], 0, (20L << 32) | 501, 0, texts[1], 0, texts[2]];
+
+        Assert.Equal(new Account("alice", 501, 20, "/Users/alice"), Account.Read(MemoryMarshal.AsBytes(entry.AsSpan()), null, Unix.MacOS));
+        Array.ForEach(texts, Marshal.FreeCoTaskMem);
+    }
+
+    [Fact]
+    public void Reads_a_peak_in_bytes_and_microseconds_of_32_bits()
+    {
+        const long padding = -1L << 32;
+        long[] fields = [1, padding | 250_000, 2, padding | 500_000, 3 << 20, .. new long[29]];
+        var used = MemoryMarshal.Read<Rusage>(MemoryMarshal.AsBytes(fields.AsSpan()));
+
+        Assert.Equal((TimeSpan.FromSeconds(3.75), 3L << 20), (used.Cpu, used.PeakOfChild(Unix.MacOS)));
+    }
+
+    [Theory]
+    [InlineData(1, true)]
+    [InlineData(2, true)]
+    [InlineData(5, false)]
+    public void Does_not_take_a_suspended_child_for_ended(int code, bool isEnd) =>
+        Assert.Equal(isEnd, LibC.IsEnd(MemoryMarshal.AsBytes(new[] { 20, 0, code, 4711 }.AsSpan())));
+
+    private static async Task<(int, int)> TwoProcessesOf(Run run)
+    {
+        await Runs.Until(() => run.Output.ToText().Count(c => c == '\n') >= 2, "both have started");
+        var lines = run.Output.ToText().Split('\n');
+        return (int.Parse(lines[0]), int.Parse(lines[1]));
+    }
+
+    private sealed record UpFor(long Milliseconds) : IBootClock;
+}

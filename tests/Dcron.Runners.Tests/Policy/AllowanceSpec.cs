@@ -1,0 +1,179 @@
+using Akka.Configuration;
+using Akka.Event;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Executor.Copies;
+using Dcron.Actors.Settings;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Policy;
+using Dcron.Runners.Shell;
+using Dcron.Runners.Tests.Http;
+
+namespace Dcron.Runners.Tests.Policy;
+
+public sealed class AllowanceSpec : IDisposable
+{
+    private const string Refused = "not allowed on node n1: dcron.executor.allow.";
+
+    private static readonly ShellWork Echo = new() { Command = "echo ran" };
+
+    private readonly RuledNode node = new();
+
+    public void Dispose() => node.Dispose();
+
+    [Theory]
+    [InlineData("kinds = [shell]", null)]
+    [InlineData("kinds = [http]", "kinds does not allow work of kind 'shell'")]
+    [InlineData("kinds = []", "kinds")]
+    [InlineData("labels = [\"team=db\", \"team=w*\"]", null)]
+    [InlineData("labels = [\"team=db\"]", "labels does not allow this job, by its labels; it allows [team=db]")]
+    [InlineData("labels = [\"*\", \"!team=web\"]", "labels")]
+    [InlineData("users = [\"ME\"]", null)]
+    [InlineData("users = [\"*\", \"!ME\"]", "users does not allow the user")]
+    [InlineData("commands = [\"echo ran\"]", null)]
+    [InlineData("commands = [\"echo *\", echo]", "commands does not allow this command")]
+    [InlineData("programs = [\"/opt/jobs/*\"]", "programs does not allow commands for a shell")]
+    [InlineData("folders = []", null)]
+    public Task Runs_a_command_or_names_the_rule(string rule, string? refusal) =>
+        ExpectAsync(rule.Replace("ME", Environment.UserName, StringComparison.Ordinal), Echo, refusal);
+
+    [Fact]
+    public Task Refuses_a_no_op_too() => ExpectAsync("kinds = [shell]", new NoopWork(), "kinds does not allow work of kind 'noop'");
+
+    [Theory]
+    [InlineData("programs = [\"/bin/echo\"]", "echo", null)]
+    [InlineData("programs = [\"DATA/jobs/*\"]", "jobs/echo", null)]
+    [InlineData("programs = [\"DATA/jobs/*\"]", "jobs/../echo", "programs does not allow the program 'DATA/echo'")]
+    [InlineData("programs = [\"DATA/jobs/*\"]", "jobs/link", "programs does not allow the program 'DATA/echo', to which 'DATA/jobs/link' leads")]
+    [InlineData("programs = [\"DATA/jobs/link\"]", "jobs/link", null)]
+    [InlineData("programs = [\"DATA/echo\"]", "jobs/link", "programs")]
+    [InlineData("programs = [\"*\", \"!DATA/echo\"]", "jobs/link", "programs")]
+    [InlineData("commands = [\"df -h\"]", "echo", "commands does not allow the program")]
+    public Task Holds_a_program_to_its_real_path(string rule, string program, string? refusal)
+    {
+        Directory.CreateDirectory(Path.Combine(node.Data, "jobs"));
+        foreach (var copy in (string[])["echo", "jobs/echo"]) File.Copy("/bin/echo", Path.Combine(node.Data, copy));
+        File.CreateSymbolicLink(Path.Combine(node.Data, "jobs/link"), "../echo");
+        return ExpectAsync(rule, new ShellWork { Arguments = [program, "ran"], WorkingDirectory = node.Data }, refusal);
+    }
+
+    [Fact]
+    public async Task Lets_no_shell_or_variable_make_other_code_of_a_listed_command()
+    {
+        const string listed = "commands = [\"echo ran\"]";
+        await ExpectAsync(listed, Echo with { Shell = "/bin/echo" }, "commands does not allow the program");
+        await ExpectAsync(listed, Echo with { Shell = "/bin/sh", Environment = RuledNode.Map("LANG=C") }, null);
+        await ExpectAsync(listed, Echo with { Environment = RuledNode.Map("PATH=/tmp") }, "environment does not allow the variable 'PATH'");
+        await ExpectAsync(listed + ", environment = [PATH]", Echo with { Environment = RuledNode.Map("PATH=/tmp") }, null);
+        await ExpectAsync("environment = [\"APP_*\"]", Echo with { Environment = RuledNode.Map("LANG=C") }, "environment");
+    }
+
+    [Fact]
+    public async Task Gives_variables_of_the_loader_to_the_job_and_not_to_what_is_still_root()
+    {
+        Assert.SkipUnless(Account.NodeIsRoot, "needs root");
+        var work = new ShellWork { Command = "env | grep LD_LIB", User = "daemon", Environment = RuledNode.Map("LD_LIBRARY_PATH=/a \"$(b)") };
+
+        Assert.DoesNotContain("LD_LIBRARY_PATH", Launch.Of(work, Runs.Of(work), new NodeEnvironment(RuledNode.Map())).Environment.Keys);
+        Assert.Equal(("", "LD_LIBRARY_PATH=/a \"$(b)\n"), await node.RunAsync("allow.users = [\"*\", \"!root\"]", work));
+    }
+
+    [Theory]
+    [InlineData("srv", null)]
+    [InlineData("srv2", "folders does not allow the working directory 'DATA/srv2'")]
+    [InlineData("srv/out", "folders does not allow the working directory 'DATA/srv2'")]
+    public Task Holds_a_working_directory_to_the_folders(string folder, string? refusal)
+    {
+        foreach (var name in (string[])["srv/a", "srv2/a"]) node.Write(name, "");
+        Directory.CreateSymbolicLink(Path.Combine(node.Data, "srv/out"), "../srv2");
+        return ExpectAsync("folders = [\"DATA/srv\"]", Echo with { WorkingDirectory = Path.Combine(node.Data, folder) }, refusal);
+    }
+
+    [Theory]
+    [InlineData("folders = [\"DATA/srv\"]", "folders does not allow output files in 'DATA/logs'")]
+    [InlineData("users = [daemon]", "users does not allow the node's own account")]
+    public async Task Writes_no_output_file_where_it_refuses_one(string rule, string refusal)
+    {
+        var (rules, run) = (node.Rules("allow." + rule), WithOutputFile());
+
+        Assert.StartsWith(Refused + refusal, (await node.RunAsync(rules, run)).Reason, StringComparison.Ordinal);
+        await CopyAsync(run, rules);
+        Assert.Empty(Directory.GetFileSystemEntries(node.Data));
+    }
+
+    [Fact]
+    public async Task Writes_no_output_through_a_link()
+    {
+        var (other, run) = (node.Write("logs/other", "as it was"), WithOutputFile());
+        var link = File.CreateSymbolicLink(Path.Combine(node.Data, "logs", run.Attempt.Id.ToString().Replace('/', '.') + ".log"), other);
+        run.Output.Append("output");
+
+        await CopyAsync(run, NodeRules.Default);
+
+        Assert.Equal(("as it was", "output"), (File.ReadAllText(other), File.ReadAllText(link.FullName)));
+    }
+
+    [Fact]
+    public async Task Lends_no_job_the_certificate_of_the_node()
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer(""));
+        var work = new HttpWork { Url = server.Url, Tls = new HttpTls(false, null, node.Write("trust/node.pem", ""), null) };
+
+        Assert.Contains("no job may use the client certificate 'DATA/trust/node.pem'", (await node.RunAsync("", work)).Reason, StringComparison.Ordinal);
+        Assert.Equal(("", "ran\n"), await node.RunAsync("", Echo with { WorkingDirectory = node.Data }));
+    }
+
+    [Fact]
+    public void Lends_no_job_a_key_that_the_settings_name()
+    {
+        var key = node.Write("own.key", "");
+        var config = ConfigurationFactory.ParseString($"dcron.trust {{ certificate = own.pem, key = \"{key}\" }}").WithFallback(DcronSettings.Reference);
+        var run = Runs.Of(new HttpWork { Url = "https://example.test", Tls = new HttpTls(false, null, "copy.pem", key) });
+
+        Assert.Throws<NotAllowedException>(() => NodeRules.Of(RunnerSettings.Read(config), _ => null, node.Warnings.Add).Allow.CheckWork(run.Attempt));
+    }
+
+    [Theory]
+    [InlineData("https://*.example.test/*", "https://A.example.test/x?y", true)]
+    [InlineData("https://*.example.test/*", "https://other.test/.example.test/", false)]
+    [InlineData("https://*.example.test/*", "https://a.example.test@other.test/", false)]
+    [InlineData("https://*.example.test/*", "http://a.example.test/", false)]
+    [InlineData("https://example.test", "https://example.test:8443/", false)]
+    [InlineData("*://example.test:*", "https://example.test./a", true)]
+    [InlineData("https://example.test/hooks/*", "https://example.test/hooks/%2e%2e/admin", false)]
+    public void Compares_an_address_part_by_part(string pattern, string url, bool allowed) => Assert.Equal(
+        allowed ? null : typeof(NotAllowedException),
+        Record.Exception(() => node.Rules($"allow.urls = [\"{pattern}\"]").Allow.CheckUrl(new Uri(url)))?.GetType());
+
+    [Fact]
+    public async Task Sends_nothing_to_another_address_also_when_it_is_redirected()
+    {
+        await using var other = new OneAnswerServer(OneAnswerServer.Answer(""));
+        await using var first = new OneAnswerServer(OneAnswerServer.Answer("", "302 Found", $"Location: {other.Url}\r\n"));
+
+        foreach (var url in (string[])[first.Url, other.Url])
+            await ExpectAsync($"urls = [\"{first.Url}*\"]", new HttpWork { Url = url }, $"urls does not allow the address '{other.Url}'");
+
+        Assert.Equal((1, 0), (first.Seen.Count, other.Seen.Count));
+    }
+
+    private Run WithOutputFile()
+    {
+        var run = Runs.Of(Echo);
+        return run with { Attempt = run.Attempt with { CopyOutput = [new OutputCopy(OutputPlace.File, Path.Combine(node.Data, "logs"))] } };
+    }
+
+    private Task<WorkEnded> CopyAsync(Run run, NodeRules rules) =>
+        new OutputCopier(NoLogger.Instance, TimeProvider.System, new SystemLog(Path.Combine(node.Data, "log")))
+            .CopyAsync(new WorkEnded(run.Attempt, Outcome.Failed, null, "", default, run.Output), rules.Allow, CancellationToken.None);
+
+    private async Task ExpectAsync(string rules, WorkSpec work, string? refusal)
+    {
+        var (reason, output) = await node.RunAsync($"allow {{ {rules} }}", work, "team=web");
+        if (refusal is null) Assert.Equal("", reason);
+        else Assert.StartsWith(Refused + refusal, reason, StringComparison.Ordinal);
+        Assert.Equal(refusal is null ? "ran\n" : "", output);
+    }
+}

@@ -1,0 +1,43 @@
+using Dcron.Core.Connectors;
+
+namespace Dcron.Runners.Tests.Policy;
+
+/// <summary>A proxy routes a gRPC call by its Host header, so a job that could set it would get around <c>allow.urls</c>.</summary>
+public sealed class GrpcHostHeaderSpec : IDisposable
+{
+    private readonly RuledNode node = new();
+
+    public void Dispose() => node.Dispose();
+
+    [Theory]
+    [InlineData(ConnectorKind.Grpc, "x-team", true)]
+    [InlineData(ConnectorKind.Grpc, "host", false)]
+    [InlineData(ConnectorKind.Grpc, "Host", false)]
+    [InlineData(ConnectorKind.Grpc, ":authority", false)]
+    [InlineData(ConnectorKind.Nats, "host", true)]
+    public async Task Sends_no_call_that_names_another_host(string kind, string header, bool allowed)
+    {
+        var connector = new CountingConnector(kind);
+        var url = kind == ConnectorKind.Grpc ? "http://localhost:1/a.Service/Call" : "nats://localhost:1";
+        var work = new ConnectorWork { Connector = kind }.With("url", url).With(ConnectorWork.Header + header, "other.localhost");
+        var rules = node.Rules("""allow.urls = ["http://localhost:1/*", "nats://localhost:1"]""");
+
+        var end = await RunnerSet.All(rules, connector).RunAsync(Runs.Of(work), CancellationToken.None).AsTask().WaitAsync(Runs.Deadline, TimeProvider.System);
+
+        Assert.Equal(allowed ? 1 : 0, connector.Calls);
+        Assert.Matches(allowed ? "^$" : $"^not sent: work.headers.{header} ", end.Reason);
+    }
+
+    private sealed class CountingConnector(string kind) : IConnector
+    {
+        public string Kind => kind;
+
+        public int Calls { get; private set; }
+
+        public Task<int?> SendAsync(ConnectorWork work, Action<string> writeLine, CancellationToken stop)
+        {
+            Calls++;
+            return Task.FromResult<int?>(null);
+        }
+    }
+}

@@ -1,0 +1,51 @@
+using System.Collections;
+using Akka.Configuration;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Settings;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Shell;
+
+namespace Dcron.Runners.Tests.Policy;
+
+public sealed class InheritedVariablesSpec
+{
+    private const string PostgreSql = "postgresql.connection-string = \"Host=db;Username=dcron";
+
+    [Theory]
+    [InlineData("", "APP_MODE", true)]
+    [InlineData("", "INVOCATION_ID", false)]
+    [InlineData("", "CREDENTIALS_DIRECTORY", false)]
+    [InlineData("", "OTEL_EXPORTER_OTLP_ENDPOINT", true)]
+    [InlineData("", "OTEL_EXPORTER_OTLP_HEADERS", false)]
+    [InlineData("", "OTEL_EXPORTER_OTLP_TRACES_HEADERS", false)]
+    [InlineData("telemetry { traces = off, metrics = off, logs = off }", "OTEL_EXPORTER_OTLP_HEADERS", true)]
+    [InlineData("", "PGPASSWORD", true)]
+    [InlineData(PostgreSql + "\"", "PGPASSWORD", false)]
+    [InlineData(PostgreSql + ";Password=another\"", "PGPASSWORD", true)]
+    [InlineData("executor.inherit-environment = [\"LC_*\"]", "LC_TIME", true)]
+    [InlineData("executor.inherit-environment = [\"LC_*\"]", "PGPASSWORD", false)]
+    [InlineData("executor.inherit-environment = [\"*\", \"!AWS_*\"]", "AWS_REGION", false)]
+    [InlineData("executor.inherit-environment = [DCRON_SECRET_A]", "DCRON_SECRET_A", false)]
+    [InlineData("executor.inherit-environment = [OTEL_EXPORTER_OTLP_HEADERS]", "OTEL_EXPORTER_OTLP_HEADERS", false)]
+    public void A_job_inherits_what_is_listed_except_the_credentials_of_the_node(string settings, string name, bool inherited) =>
+        Assert.Equal(inherited, EnvironmentOf(settings, new Hashtable { [name] = "value" }).ContainsKey(name));
+
+    [Theory]
+    [InlineData("", null, Programs.DefaultPath)]
+    [InlineData("", "/opt/bin", "/opt/bin")]
+    [InlineData("executor.inherit-environment = []", "/opt/bin", Programs.DefaultPath)]
+    public void A_job_always_has_a_path(string settings, string? ofNode, string expected)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "needs Unix");
+        Assert.Equal(expected, EnvironmentOf(settings, ofNode is null ? [] : new Hashtable { ["PATH"] = ofNode })["PATH"]);
+    }
+
+    private static IReadOnlyDictionary<string, string> EnvironmentOf(string settings, Hashtable ofNode)
+    {
+        var config = ConfigurationFactory.ParseString($"dcron {{\nexecutor.limits.cgroup = off\n{settings}\n}}").WithFallback(DcronSettings.Reference);
+        var work = new ShellWork { Command = "exit 0" };
+        return Launch.Of(work, Runs.Of(work) with { Rules = NodeRules.Of(RunnerSettings.Read(config), _ => null, Assert.Fail) }, new NodeEnvironment(ofNode))
+            .Environment;
+    }
+}

@@ -1,0 +1,59 @@
+using System.Collections.Immutable;
+using Akka.Configuration;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Settings;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+
+namespace Dcron.Runners.Tests;
+
+/// <summary>The runners of a node with a data folder and settings of its own. It never looks for the machine's cgroups.</summary>
+internal sealed class RuledNode : IDisposable
+{
+    public RuledNode()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Linux");
+        Data = Directory.CreateTempSubdirectory("dcron-rules-").FullName;
+    }
+
+    public string Data { get; }
+
+    public Dictionary<string, string> Variables { get; } = [];
+
+    public List<string> Warnings { get; } = [];
+
+    /// <param name="pairs">Each as name=value.</param>
+    public static ImmutableSortedDictionary<string, string> Map(params string[] pairs) =>
+        pairs.Select(pair => pair.Split('=', 2)).ToImmutableSortedDictionary(pair => pair[0], pair => pair[1]);
+
+    public string Write(string name, string text)
+    {
+        var file = Path.Combine(Data, name);
+        Directory.CreateDirectory(Path.GetDirectoryName(file)!);
+        File.WriteAllText(file, text);
+        return file;
+    }
+
+    /// <param name="settings">Within <c>dcron.executor</c>; DATA stands for the folder.</param>
+    public NodeRules Rules(string settings)
+    {
+        var own = $"dcron.data-dir = \"DATA\"\ndcron.executor {{\nlimits.cgroup = off\n{settings}\n}}".Replace("DATA", Data, StringComparison.Ordinal);
+        var options = RunnerSettings.Read(ConfigurationFactory.ParseString(own).WithFallback(DcronSettings.Reference));
+        return NodeRules.Of(options, Variables.GetValueOrDefault, Warnings.Add);
+    }
+
+    /// <returns>The reason is empty for a success.</returns>
+    public Task<(string Reason, string Output)> RunAsync(string settings, WorkSpec work, params string[] labels)
+    {
+        var run = Runs.Of(work);
+        return RunAsync(Rules(settings), run with { Attempt = run.Attempt with { Labels = Map(labels) } });
+    }
+
+    public async Task<(string Reason, string Output)> RunAsync(NodeRules rules, Run run)
+    {
+        var end = await RunnerSet.All(rules).RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Runs.Deadline, TimeProvider.System);
+        return (end.Reason.Replace(Data, "DATA", StringComparison.Ordinal), run.Output.ToText());
+    }
+
+    public void Dispose() => Directory.Delete(Data, recursive: true);
+}

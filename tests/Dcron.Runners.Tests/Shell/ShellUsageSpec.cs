@@ -1,0 +1,51 @@
+using Dcron.Actors.Wire;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Runners.Shell;
+
+namespace Dcron.Runners.Tests.Shell;
+
+public sealed class ShellUsageSpec
+{
+    public ShellUsageSpec() => Assert.SkipUnless(OperatingSystem.IsLinux(), "what Linux tells of processes");
+
+    [Fact]
+    public async Task Counts_the_time_of_what_a_command_started_also_where_it_fails()
+    {
+        // Works until Linux has counted ten ticks of user time for it.
+        const string busy = "while read -r stat </proc/$$/stat; set -- $stat; [ ${14} -lt 10 ]; do :; done";
+
+        Assert.InRange((await UsageOf($"sh -c '{busy}'; exit 3")).Cpu.TotalMilliseconds, 100, 5000);
+    }
+
+    [Fact]
+    public async Task Sees_what_all_of_its_processes_hold()
+    {
+        // tail has all of it before it writes the first byte, and holds it while nobody reads on.
+        var usage = await UsageOf("head -c 24M /dev/zero | tail -c 24M | { head -c 1; sleep 10; }");
+
+        Assert.InRange(usage.PeakMemory ?? 0, 23L << 20, 48L << 20);
+        Assert.InRange(usage.Cpu.TotalSeconds, 0, 2);
+    }
+
+    [Fact]
+    public async Task Does_not_take_the_memory_of_the_node_for_that_of_a_short_command() => Assert.InRange((await UsageOf("true")).PeakMemory ?? 0, 0, 8 << 20);
+
+    [Theory]
+    [InlineData(0, null)]
+    [InlineData(1500, 5L << 30)]
+    public void Travels_with_the_result(int millis, long? bytes)
+    {
+        var result = new AttemptResult(Outcome.Succeeded, 0, "", null, DateTimeOffset.UnixEpoch) { Usage = new(TimeSpan.FromMilliseconds(millis), bytes) };
+
+        Assert.Equal(result, result.ToProto().ToCore());
+    }
+
+    private static async Task<ResourceUsage> UsageOf(string command)
+    {
+        var told = new List<ResourceUsage>();
+        await Runs.EndOf(new ShellRunner(), Runs.Of(new ShellWork { Command = command }) with { Used = told.Add });
+        return Assert.Single(told);
+    }
+}
