@@ -29,7 +29,9 @@ public sealed class StallMonitorSpec(ITestOutputHelper output) : OneNode(output)
     public async Task Detects_an_attempt_that_ignores_its_timeout_and_the_end_of_that()
     {
         var scheduler = await StartAsync(StartExecutor, "@manually");
-        await scheduler.Ask<JobReply>(new JobCommand.Run(JobId.Of("a"), "r1"), Until.Patience);
+        // A run is refused until the executor has reported to the scheduler.
+        var run = new JobCommand.Run(JobId.Of("a"), "r1");
+        await UntilAsync(scheduler, async () => await scheduler.Ask<JobReply>(run, Until.Patience) is JobReply.RunAccepted, "the run is accepted");
         await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 1), "the job runs");
 
         Assert.Equal("a", Assert.Single((await StallAsync(scheduler, StallCauses.TimeoutOverrun)).Jobs).Value);
