@@ -73,6 +73,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
 
         Assert.Contains(nameof(Intruder), error.Message);
         Assert.Equal(0, Intruder.Created);
+        Assert.Throws<SerializationException>(() => Wire.Deserialize(payload, serializer, (string?)null));
     }
 
     [Fact]
@@ -93,7 +94,7 @@ public sealed class StrictSpec(ITestOutputHelper output) : TestKit(StrictNode.Se
     public async Task Goes_on_with_a_peer_that_sends_what_it_refuses()
     {
         var careless = ActorSystem.Create("careless", ConfigurationFactory.ParseString(
-            """akka.actor { serializers.dcron = "Dcron.Actors.Wire.DcronSerializer, Dcron.Actors", serialization-bindings { "Dcron.Actors.Scheduler.TermEntered, Dcron.Actors" = dcron } }""")
+            """akka.actor { serializers.dcron = "Dcron.Actors.Wire.DcronSerializer, Dcron.Actors", serialization-bindings { "Dcron.Actors.Protocol.TermEntered, Dcron.Actors" = dcron } }""")
             .WithFallback(StrictNode.Remoting("remote")));
         try
         {
