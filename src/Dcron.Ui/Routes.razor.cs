@@ -1,6 +1,7 @@
 using System.Reflection;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Core.Identity;
 using Dcron.Ui.Access;
 using Dcron.Ui.Live;
@@ -50,7 +51,7 @@ public sealed partial class Routes : IDisposable
             CallerContext.Demand(right, new Change("request", $"page/{page.Name[..^"Page".Length].ToLowerInvariant()}"));
             return route;
         }
-        catch (AccessDeniedException e)
+        catch (RefusalException e)
         {
             return new RouteData(typeof(NotAllowed), new Dictionary<string, object?> { [nameof(NotAllowed.Why)] = e.Message });
         }

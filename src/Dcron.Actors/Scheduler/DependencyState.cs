@@ -42,9 +42,7 @@ internal sealed class DependencyState(NotedParents noted)
     public void Take(ParentsSaved saved) => graph.Settle(saved.Job, saved.Reservation, saved.Parents);
 
     /// <summary>Null: it may run after these.</summary>
-    public JobReply.Refused? Refuse(JobId job, ImmutableArray<JobId> parents) => graph.CircleOf(job, parents) is { } circle
-        ? new JobReply.Refused($"after: '{job}' would run after itself: {string.Join(" -> ", circle)}; take one of these out of the other's `after`")
-        : null;
+    public JobReply.Refused? Refuse(JobId job, ImmutableArray<JobId> parents) => graph.Refuse(job, parents);
 
     /// <summary>The job is about to be saved as running after these.</summary>
     /// <returns>To be named in the <see cref="ParentsSaved"/> that follows.</returns>

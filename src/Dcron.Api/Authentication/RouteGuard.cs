@@ -1,5 +1,6 @@
 using Dcron.Api.Http;
 using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.RateLimiting;
@@ -9,7 +10,7 @@ namespace Dcron.Api.Authentication;
 /// <summary>Holds each request to the right of its route, before a byte of its body is read. It stands behind every routing: Dkron's API has its own.</summary>
 internal static class RouteGuard
 {
-    /// <exception cref="AccessDeniedException">Each API answers it in its own way.</exception>
+    /// <exception cref="RefusalException">Each API answers it in its own way.</exception>
     public static async Task AdmitAsync(HttpContext http, RequestDelegate next)
     {
         // What is no route is answered by 404 or 405, and does nothing.
@@ -42,7 +43,7 @@ internal static class RouteGuard
         await next(http);
     }
 
-    private static AccessDeniedException RefuseStranger(HttpContext http, CallerContext access, Change asked, string? refusal)
+    private static RefusalException RefuseStranger(HttpContext http, CallerContext access, Change asked, string? refusal)
     {
         if (refusal is null) return access.Refuse(asked, CallerContext.NoCaller, ProblemKind.Unauthenticated);
         var failed = http.RequestServices.GetRequiredService<FailedAttempts>();

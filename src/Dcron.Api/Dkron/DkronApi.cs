@@ -17,8 +17,6 @@ public static class DkronApi
     public static IServiceCollection AddDkronApi(this IServiceCollection services, DkronSettings settings) => services
         .AddSingleton(settings)
         .AddSingleton<DkronSubmissions>()
-        .AddScoped<DkronJobs>()
-        .AddScoped<DkronImporter>()
         .AddScoped<DkronLiveOutput>();
 
     /// <summary>To be called before anything else that answers requests.</summary>

@@ -1,8 +1,7 @@
 using System.Diagnostics;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Authentication;
-using Dcron.Application.Access;
-using Dcron.Application.Dkron;
+using Dcron.Application.Errors;
 
 namespace Dcron.Api.Dkron;
 
@@ -46,10 +45,8 @@ internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
     {
         switch (e)
         {
-            case DkronRefusal refusal:
-                return DkronReply.Text(refusal.Status, refusal.Message);
-            case AccessDeniedException denied:
-                return DkronReply.Text(denied.Answer(http.Response).Kind.Status, denied.Message);
+            case RefusalException refusal:
+                return DkronReply.Text(refusal.Answer(http.Response).Kind.Status, refusal.Message);
             case SchedulerUnavailableException:
                 return DkronReply.Text(StatusCodes.Status503ServiceUnavailable, e.Message);
             case OperationCanceledException:

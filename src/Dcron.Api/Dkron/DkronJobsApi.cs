@@ -78,12 +78,12 @@ internal static class DkronJobsApi
     private static async Task<IResult> ToggleAsync(HttpContext http, string job, DkronJobs jobs) =>
         Answer(await jobs.ToggleAsync(job, http.RequestAborted), http.Request.PathBase + http.Request.Path);
 
-    private static async Task<IResult> RestoreAsync(HttpContext http, DkronJobs jobs)
+    private static async Task<IResult> RestoreAsync(HttpContext http, DkronImporter importer)
     {
         if (await DkronRestore.FileAsync(http.Request) is not { } file) return DkronReply.Empty(StatusCodes.Status404NotFound);
         try
         {
-            var results = await DkronRestore.RunAsync(file, jobs, http.RequestAborted);
+            var results = await DkronRestore.RunAsync(file, importer, http.RequestAborted);
             // A text that holds JSON: that is how Dkron answers it.
             return DkronReply.Json(StatusCodes.Status200OK, json => json.WriteStringValue(results));
         }

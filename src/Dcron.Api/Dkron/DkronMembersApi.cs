@@ -3,6 +3,8 @@ using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
+using Dcron.Application.Nodes;
+using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -61,10 +63,12 @@ internal static class DkronMembersApi
             ? DkronReply.Json(StatusCodes.Status200OK, json => json.WriteStringValue("I am a leader"))
             : DkronReply.Json(StatusCodes.Status404NotFound, json => json.WriteStringValue("I am a follower"));
 
-    private static async Task<IResult> LeaveAsync(HttpContext http, IDcronClient client, DkronSettings settings)
+    private static async Task<IResult> LeaveAsync(HttpContext http, IDcronClient client, NodeService service, DkronSettings settings)
     {
         var nodes = await client.ListNodesAsync(http.RequestAborted);
-        http.Response.OnCompleted(() => client.LeaveAsync(settings.NodeName, rejoin: false, "asked for through the Dkron API", CancellationToken.None));
+        // Dkron has no safety check here, and answers before it leaves.
+        var note = new OperatorNote("asked for through the Dkron API", "");
+        http.Response.OnCompleted(() => service.LeaveAsync(settings.NodeName, note, force: true, CancellationToken.None));
         return DkronReply.Json(StatusCodes.Status200OK, json =>
         {
             json.WriteStartObject();

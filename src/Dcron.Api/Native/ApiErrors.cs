@@ -2,7 +2,7 @@ using System.Diagnostics;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Authentication;
 using Dcron.Api.Http;
-using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Primitives;
 
@@ -24,7 +24,7 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         {
             ClientLeft(http.Request.Method, http.Request.Path, e.Message);
         }
-        catch (AccessDeniedException) when (http.Response.HasStarted)
+        catch (RefusalException) when (http.Response.HasStarted)
         {
             // The caller's token has ended in the middle of the answer.
             http.Abort();
@@ -60,10 +60,8 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
     {
         switch (e)
         {
-            case AccessDeniedException denied:
-                return denied.Answer(http.Response);
-            case TokenRefusedException refused:
-                return new ApiProblem(refused.Kind, refused.Message, refused.Fields);
+            case RefusalException refusal:
+                return refusal.Answer(http.Response);
             case SchedulerUnavailableException:
                 return new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message);
             case OperationCanceledException:

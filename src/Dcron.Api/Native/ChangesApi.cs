@@ -1,17 +1,10 @@
-using System.Collections.Immutable;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Application.Access;
 using Dcron.Application.Changes;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Changes;
 using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 
@@ -49,8 +42,7 @@ internal static class ChangesApi
     private static IResult List(HttpContext http, ChangeService service) =>
         QueryReader.RefuseAny(http.Request) is { } refusal ? refusal : new JsonList<MadeChange>([.. service.Recent], null, ChangeJson.Write);
 
-    private static async Task<IResult> MakeAsync(
-        HttpContext http, ChangeService service, CallerContext access, IJobProjection projection, IDcronClient client, TimeProvider clock)
+    private static async Task<IResult> MakeAsync(HttpContext http, ChangeService service, TimeProvider clock)
     {
         var (query, cancel) = (new QueryReader(http.Request, "dryRun"), http.RequestAborted);
         var isDry = query.Flag("dryRun");
@@ -58,37 +50,26 @@ internal static class ChangesApi
         using var body = await JsonBody.ReadAsync(http.Request);
         if (body.Refusal is { } badBody) return badBody;
         if (!ChangeRequest.TryRead(body.Root, clock.GetUtcNow(), out var asked, out var problems)) return ApiProblem.InvalidDocument(problems);
-        if (asked.Edit is { Fields: "" }) return ApiProblem.InvalidDocument([new Problem("set", "sets nothing", """{"timeout": "10m"}""")]);
-        access.Demand(asked.Needs);
 
-        var picture = await projection.FreshAsync(cancel);
-        if (asked.Jobs?.RemoveAll(job => picture.Find(job) is not null) is [var missing, ..]) return ApiProblem.NotFound(missing);
-        if (asked.Node is { } node && WhyNotDrained(node, await client.ListNodesAsync(cancel)) is { } noWorker) return noWorker;
-        var jobs = asked.Jobs?.Select(job => picture.Find(job)!)
-            ?? picture.Select(JobQuery.All with { Text = asked.Search, Label = asked.Label }, 0, int.MaxValue).Items;
-        var chosen = jobs.Select(job => job.Definition.Name).ToHashSet();
-        var spread = asked.Hour is { } hour ? await service.SpreadAsync(hour, job => chosen.Contains(job.Name), cancel) : null;
-        var proposal = spread?.Proposal ?? Propose(asked, jobs);
-        if (isDry) return ChangeJson.Forecast(proposal, await service.ForeseeAsync(proposal, cancel), spread, undoes: null);
-        if (asked.Fingerprint is { } seen && seen != proposal.Fingerprint())
-            return new ApiProblem(ProblemKind.Refused, "It would no longer do what the dry run showed, so nothing was done. Look at it again.");
-        return await EndAsync(service.Make(proposal, asked.By), cancel);
+        var (proposal, spread) = await service.ProposeAsync(asked, cancel);
+        if (!isDry) return await EndAsync(service.Make(proposal, asked.By, asked.Fingerprint), cancel);
+        var (foreseen, impacts) = await service.ForeseeAsync(proposal, cancel);
+        return ChangeJson.Forecast(foreseen, impacts, spread, undoes: null);
     }
 
-    private static async Task<IResult> UndoAsync(HttpContext http, string id, ChangeService service, CallerContext access)
+    private static async Task<IResult> UndoAsync(HttpContext http, string id, ChangeService service)
     {
         var query = new QueryReader(http.Request, "dryRun");
         var isDry = query.Flag("dryRun");
         if (query.Refusal is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
-        if (service.Recent.FirstOrDefault(one => id == "latest" ? one.Caller.Subject == access.Caller!.Subject : one.Id == id) is not { } change)
+        var change = service.Find(id);
+        if (isDry)
         {
-            return new ApiProblem(
-                ProblemKind.ChangeNotFound,
-                $"This node knows no change '{Excerpt.Of(id)}'. A change is undone through the node that made it, until that node restarts.");
+            var (foreseen, impacts) = await service.ForeseeAsync(change.Reverse, http.RequestAborted);
+            return ChangeJson.Forecast(foreseen, impacts, spread: null, change);
         }
 
-        if (isDry) return ChangeJson.Forecast(change.Reverse, await service.ForeseeAsync(change.Reverse, http.RequestAborted), spread: null, change);
         await service.UndoAsync(change);
         return await EndAsync(change, http.RequestAborted);
     }
@@ -98,20 +79,4 @@ internal static class ChangesApi
         await change.Latest.Ended.WaitAsync(cancel);
         return new JsonAnswer(StatusCodes.Status201Created, json => ChangeJson.Write(json, change));
     }
-
-    private static Proposal Propose(ChangeRequest asked, IEnumerable<JobView> jobs) => asked.Action switch
-    {
-        "edit" => Proposal.Edit(jobs, asked.Edit!),
-        "pause" => Proposal.Pause(jobs, asked.Reason, asked.By, asked.Until),
-        "resume" => Proposal.Resume(jobs),
-        "delete" => Proposal.Delete(jobs),
-        "calendar" => Proposal.PutCalendar(asked.Calendar!),
-        "drain" => Proposal.Drain(asked.Node!, asked.Reason, asked.By),
-        _ => throw new ArgumentOutOfRangeException(nameof(asked), asked.Action, "This action has no proposal."),
-    };
-
-    private static ApiProblem? WhyNotDrained(string name, ImmutableArray<NodeView> nodes) =>
-        nodes.FirstOrDefault(one => one.Name == name) is not { } node ? NodesApi.NotFound(name, nodes)
-        : node.Roles.Contains(NodeRoles.Executor) ? null
-        : new ApiProblem(ProblemKind.ClusterRefused, $"Node '{name}' has no role executor: it runs no work that could be drained.");
 }

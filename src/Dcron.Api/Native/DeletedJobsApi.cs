@@ -48,16 +48,13 @@ internal static class DeletedJobsApi
         return new JsonList<DeletedJob>(page.Items, page.Next is null ? null : Cursor.Write(List, page.Next), Write);
     }
 
-    private static async Task<IResult> RestoreAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
+    private static async Task<IResult> RestoreAsync(HttpContext http, string name, JobService jobs, IDcronClient client, JobWarner warner)
     {
         if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
 
-        return await JobRestore.SendAsync(job, client, http.RequestAborted) switch
+        return await jobs.RestoreAsync(job, http.RequestAborted) switch
         {
-            // The answer to a request that is repeated, perhaps.
-            JobReply.NotFound when await client.FindJobAsync(job, http.RequestAborted) is { } present =>
-                await JobsApi.AnswerAsync(http, client, warner, job, new JobReply.Accepted(JobChange.None, present.Revision, [])),
             JobReply.NotFound => new ApiProblem(
                 ProblemKind.JobNotFound,
                 $"No job '{job}' is in the trash; GET /api/jobs:deleted lists those that can be restored."),

@@ -1,12 +1,12 @@
-using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
+using Dcron.Application.Errors;
+using Dcron.Application.Nodes;
 using Dcron.Contracts.Errors;
+using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
-using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
@@ -58,54 +58,32 @@ internal static class DeparturesApi
             .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
     }
 
-    private static async Task<IResult> LeaveAsync(HttpContext http, IDcronClient client)
+    private static async Task<IResult> LeaveAsync(HttpContext http, NodeService nodes)
     {
-        var (request, refusal) = await Request.ReadAsync(http, client, "node");
-        if (refusal is not null) return refusal;
-        if (request.Node is not { } node) return request.NoNode();
-        if (request.Refuses(Departures.WhyNotLeave(node, request.Nodes)) is { } harm) return harm;
-        return await client.LeaveAsync(node.Name, rejoin: false, request.Why, http.RequestAborted)
-            ? new JsonAnswer(StatusCodes.Status202Accepted, json => Write(json, [node.Name]))
-            : new ApiProblem(ProblemKind.ClusterRefused, $"Node '{node.Name}' does not answer, so it cannot leave in order. If it is dead, let it count as such: dcron cluster down {node.Name}, or POST /api/cluster/down.");
+        var (node, note, force) = await ReadAsync(http, "node");
+        await nodes.LeaveAsync(node!, note, force, http.RequestAborted);
+        return new JsonAnswer(StatusCodes.Status202Accepted, json => Write(json, [node!]));
     }
 
-    private static async Task<IResult> DownAsync(HttpContext http, IDcronClient client)
+    private static Task<IResult> DownAsync(HttpContext http, NodeService nodes) => DownAllAsync(http, nodes, "node");
+
+    private static Task<IResult> DownUnreachableAsync(HttpContext http, NodeService nodes) => DownAllAsync(http, nodes);
+
+    private static async Task<IResult> DownAllAsync(HttpContext http, NodeService nodes, params string[] fields)
     {
-        var (request, refusal) = await Request.ReadAsync(http, client, "node");
-        if (refusal is not null) return refusal;
-        return request.Node is { } node ? await DownAllAsync(http, client, request, [node]) : request.NoNode();
+        var (node, note, force) = await ReadAsync(http, fields);
+        var downed = await nodes.DownAsync(node, note, force, http.RequestAborted);
+        return new JsonAnswer(StatusCodes.Status200OK, json => Write(json, downed));
     }
 
-    private static async Task<IResult> DownUnreachableAsync(HttpContext http, IDcronClient client)
+    private static async Task<IResult> HandOverAsync(HttpContext http, NodeService nodes)
     {
-        var (request, refusal) = await Request.ReadAsync(http, client);
-        return refusal ?? await DownAllAsync(http, client, request, [.. request.Nodes.Where(n => n.Status == "unreachable")]);
-    }
-
-    private static async Task<IResult> DownAllAsync(HttpContext http, IDcronClient client, Request request, NodeView[] down)
-    {
-        if (down.Length > 0)
-        {
-            if (request.Refuses(Departures.WhyNotDown(down, request.Nodes)) is { } harm) return harm;
-            await client.DownAsync([.. down.Select(n => n.Name)], request.Why, http.RequestAborted);
-        }
-
-        return new JsonAnswer(StatusCodes.Status200OK, json => Write(json, down.Select(n => n.Name)));
-    }
-
-    private static async Task<IResult> HandOverAsync(HttpContext http, IDcronClient client)
-    {
-        var (request, refusal) = await Request.ReadAsync(http, client);
-        if (refusal is not null) return refusal;
-        var cluster = await client.ShowClusterAsync(http.RequestAborted);
-        if (cluster.Members.FirstOrDefault(n => n.Name == cluster.SchedulerNode) is not { } node) return NodesApi.NotFound(cluster.SchedulerNode, cluster.Members);
-        if (request.Refuses(Departures.WhyNotHandOver(node, cluster.Members)) is { } harm) return harm;
-        if (!await client.LeaveAsync(node.Name, rejoin: true, request.Why, http.RequestAborted))
-            return new ApiProblem(ProblemKind.ClusterRefused, $"Node '{node.Name}' schedules, but does not answer otherwise; its log may tell why.");
+        var (_, note, force) = await ReadAsync(http);
+        var cluster = await nodes.HandOverAsync(note, force, http.RequestAborted);
         return new JsonAnswer(StatusCodes.Status202Accepted, json =>
         {
             json.WriteStartObject();
-            json.WriteString("from"u8, node.Name);
+            json.WriteString("from"u8, cluster.SchedulerNode);
             json.WriteNumber("term"u8, cluster.Term);
             json.WriteEndObject();
         });
@@ -118,23 +96,15 @@ internal static class DeparturesApi
         json.WriteEndObject();
     }
 
-    /// <summary>What is asked, and the cluster at that moment.</summary>
-    private sealed record Request(string? Name, bool Force, string Why, ImmutableArray<NodeView> Nodes)
+    /// <param name="fields"><c>node</c>, which is then required, or none.</param>
+    private static async Task<(string? Node, OperatorNote Note, bool Force)> ReadAsync(HttpContext http, params string[] fields)
     {
-        public NodeView? Node => Nodes.FirstOrDefault(n => n.Name == Name);
-
-        public static async Task<(Request Request, ApiProblem? Refusal)> ReadAsync(HttpContext http, IDcronClient client, params string[] fields)
-        {
-            var none = new Request(null, false, "", []);
-            var query = new QueryReader(http.Request, "force");
-            var force = query.Flag("force");
-            if (query.Refusal is { } refusal) return (none, refusal);
-            var body = await ReasonBody.ReadAsync(http.Request, fields);
-            return body.Refusal is { } badBody ? (none, badBody) : (new Request(body.Node, force, body.Sentence, await client.ListNodesAsync(http.RequestAborted)), null);
-        }
-
-        public ApiProblem NoNode() => Name is null ? ApiProblem.InvalidDocument([new Problem("node", "is missing; it is the name of a node as GET /api/nodes lists it", "worker-3")]) : NodesApi.NotFound(Name, Nodes);
-
-        public ApiProblem? Refuses(string? harm) => harm is null || Force ? null : new ApiProblem(ProblemKind.ClusterRefused, harm + " To do it all the same, add ?force=true.");
+        var query = new QueryReader(http.Request, "force");
+        var force = query.Flag("force");
+        if (query.Refusal is { } refusal) throw new RefusalException(refusal.Kind, refusal.Detail) { Fields = refusal.Fields };
+        var (note, body) = await NoteBody.ReadAsync(http.Request, [.. fields, "reason", "by"]);
+        if (fields.Length > 0 && body["node"] is null)
+            throw RefusalException.Invalid(new Problem("node", "is missing; it is the name of a node as GET /api/nodes lists it", "worker-3"));
+        return (body["node"], note, force);
     }
 }

@@ -1,14 +1,11 @@
 using System.Text.Json;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Contracts.Errors;
+using Dcron.Application.Nodes;
 using Dcron.Core.Health;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
-using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;
 
@@ -16,41 +13,27 @@ namespace Dcron.Api.Native;
 internal static class DrainsApi
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(24);
-    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
 
-    public static async Task<IResult> DrainAsync(HttpContext http, string name, IDcronClient client, IJobProjection jobs, TimeProvider clock, IHostApplicationLifetime lifetime)
+    public static async Task<IResult> DrainAsync(HttpContext http, string name, NodeService nodes, TimeProvider clock, IHostApplicationLifetime lifetime)
     {
         var query = new QueryReader(http.Request, "wait");
         var wait = query.DurationUpTo("wait", LongestWait);
         if (query.Refusal is { } refusal) return refusal;
-        var body = await ReasonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody) return badBody;
-        var nodes = await client.ListNodesAsync(http.RequestAborted);
-        if (nodes.FirstOrDefault(n => n.Name == name) is not { } node) return NodesApi.NotFound(name, nodes);
-        if (!node.Roles.Contains(NodeRoles.Executor)) return new ApiProblem(ProblemKind.ClusterRefused, $"Node '{name}' has no role executor: it runs no work that could be drained.");
+        var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
 
         // This node may be the one that is to stop: it does not wait for whoever waits.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
         var until = clock.GetUtcNow() + wait;
-        var answer = await client.DrainNodeAsync(new DrainNode(name, body.Reason, body.By), http.RequestAborted);
-        var tied = jobs.Current is { Complete: true } all ? TiedJobs.To(node, nodes, all.Jobs) : null;
-        var left = await client.ShowAttemptsAsync(name, http.RequestAborted);
-        while (left is not { IsEmpty: true } && clock.GetUtcNow() < until)
-        {
-            await Task.Delay(LookEvery, clock, stop.Token);
-            left = await client.ShowAttemptsAsync(name, http.RequestAborted);
-        }
-
+        var (answer, tied) = await nodes.DrainAsync(name, note, http.RequestAborted);
+        var left = await nodes.WaitUntilEmptyAsync(name, until, stop.Token);
         return new JsonAnswer(StatusCodes.Status200OK, json => Write(json, name, answer, left, tied));
     }
 
-    public static async Task<IResult> UndrainAsync(HttpContext http, string name, IDcronClient client)
+    public static async Task<IResult> UndrainAsync(HttpContext http, string name, NodeService nodes)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
-        var answer = await client.UndrainNodeAsync(name, http.RequestAborted);
-        // One that is away may be given back too, and repeating it is no fault.
-        if (answer.Drain is null && await client.ListNodesAsync(http.RequestAborted) is var nodes && nodes.All(n => n.Name != name)) return NodesApi.NotFound(name, nodes);
+        var answer = await nodes.UndrainAsync(name, http.RequestAborted);
         return new JsonAnswer(StatusCodes.Status200OK, json =>
         {
             json.WriteStartObject();

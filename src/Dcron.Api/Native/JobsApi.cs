@@ -4,6 +4,7 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Documents;
 using Dcron.Core.Identity;
@@ -122,13 +123,11 @@ internal static class JobsApi
         });
     }
 
-    private static async Task<IResult> PauseAsync(HttpContext http, string name, IDcronClient client, JobWarner warner, TimeProvider clock)
+    private static async Task<IResult> PauseAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
     {
         if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
-        var body = await PauseBody.ReadAsync(http.Request, clock);
-        if (body.Refusal is { } badBody) return badBody;
-
-        var reply = await client.SendAsync(new JobCommand.Pause(job, body.Reason) { By = body.By, Until = body.Until }, http.RequestAborted);
+        var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by", "until");
+        var reply = await client.SendAsync(new JobCommand.Pause(job, note.Reason) { By = note.By, Until = note.Until }, http.RequestAborted);
         return await AnswerAsync(http, client, warner, job, reply);
     }
 
@@ -157,12 +156,5 @@ internal static class JobsApi
             json => ViewJsonJobs.Write(json, view, accepted.Change, accepted.Unreached, warnings));
     }
 
-    /// <exception cref="InvalidOperationException">The reply belongs to another command.</exception>
-    internal static ApiProblem Refusal(JobReply reply) => reply switch
-    {
-        JobReply.NotFound missing => ApiProblem.NotFound(missing.Job),
-        JobReply.Changed changed => JobETag.Changed(changed),
-        JobReply.Refused refused => new ApiProblem(ProblemKind.Refused, refused.Reason),
-        _ => throw new InvalidOperationException($"{reply.GetType().Name} does not answer this command."),
-    };
+    internal static ApiProblem Refusal(JobReply reply) => reply is JobReply.Changed changed ? JobETag.Changed(changed) : throw RefusalException.Of(reply);
 }

@@ -5,6 +5,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
+using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
@@ -16,6 +17,8 @@ namespace Dcron.Api.Native;
 /// <summary>Pauses of every job with a label, and of all jobs.</summary>
 internal static class PausesApi
 {
+    private const int LongestLabel = 1200;
+
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/pauses", ListAsync).Needs(Right.See)
@@ -49,22 +52,22 @@ internal static class PausesApi
         return new JsonList<PauseRule>(await client.ListPausesAsync(http.RequestAborted), next: null, ViewJsonPauses.Write);
     }
 
-    private static async Task<IResult> PauseAsync(HttpContext http, IDcronClient client, TimeProvider clock)
+    private static async Task<IResult> PauseAsync(HttpContext http, IDcronClient client)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        var body = await PauseBody.ReadAsync(http.Request, clock, "label");
-        if (body.Refusal is { } badBody) return badBody;
-        if (body.Label is null) return ApiProblem.InvalidDocument([new Problem("label", "is missing; all jobs are paused by POST /api/cluster/pause", "pool=db")]);
-        if (!JobLabel.TryParse(body.Label, out var label)) return ApiProblem.InvalidDocument([new Problem("label", "must be name=value", "pool=db")]);
-        return Answer(await client.PauseJobsAsync(new SetPause(label, body.Reason, body.By, body.Until), http.RequestAborted));
+        var (note, body) = await NoteBody.ReadAsync(http.Request, "reason", "by", "until", "label");
+        if (body["label"] is not { } text)
+            return ApiProblem.InvalidDocument([new Problem("label", "is missing; all jobs are paused by POST /api/cluster/pause", "pool=db")]);
+        RefusalException.ThrowIfAny(OperatorNote.LineProblems("label", text, LongestLabel, "pool=db"));
+        if (!JobLabel.TryParse(text, out var label)) return ApiProblem.InvalidDocument([new Problem("label", "must be name=value", "pool=db")]);
+        return Answer(await client.PauseJobsAsync(new SetPause(label, note.Reason, note.By, note.Until), http.RequestAborted));
     }
 
-    private static async Task<IResult> PauseAllAsync(HttpContext http, IDcronClient client, TimeProvider clock)
+    private static async Task<IResult> PauseAllAsync(HttpContext http, IDcronClient client)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        var body = await PauseBody.ReadAsync(http.Request, clock);
-        if (body.Refusal is { } badBody) return badBody;
-        return Answer(await client.PauseJobsAsync(new SetPause(null, body.Reason, body.By, body.Until), http.RequestAborted));
+        var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by", "until");
+        return Answer(await client.PauseJobsAsync(new SetPause(null, note.Reason, note.By, note.Until), http.RequestAborted));
     }
 
     private static async Task<IResult> LiftAsync(HttpContext http, string id, IDcronClient client)

@@ -1,14 +1,11 @@
-using System.Security.Cryptography;
-using System.Text;
 using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Application.Access;
+using Dcron.Application.Jobs;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Documents;
-using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.Http.Features;
@@ -28,7 +25,7 @@ internal static class RunsApi
         "and as long as it is among the last 100 runs of the job; with another body it is refused.",
         "4b1e6d1e-release-17");
 
-    public static async Task<IResult> RunAsync(HttpContext http, string name, IDcronClient client)
+    public static async Task<IResult> RunAsync(HttpContext http, string name, JobService jobs)
     {
         if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
         if (ReadKey(http.Request, out var key) is { } badKey) return badKey;
@@ -37,14 +34,14 @@ internal static class RunsApi
 
         try
         {
-            var run = new JobCommand.Run(job, key is null ? NewSuffix() : SuffixOf(key))
+            var run = new JobCommand.Run(job, key is null ? RunSuffix.Manual() : RunSuffix.OfKey(key))
             {
                 Force = wanted.Force,
                 Overrides = wanted.Overrides,
                 InPlaceOf = wanted.InPlaceOf,
                 By = wanted.By,
             };
-            var reply = await SendAsync(client, run, http.RequestAborted);
+            var reply = await jobs.RunAsync(run, http.RequestAborted);
             return reply is JobReply.RunAccepted accepted ? Started(http, accepted.Execution) : JobsApi.Refusal(reply);
         }
         catch (SchedulerUnavailableException) when (key is null)
@@ -56,29 +53,12 @@ internal static class RunsApi
         }
     }
 
-    private static async Task<JobReply> SendAsync(IDcronClient client, JobCommand.Run run, CancellationToken cancel)
-    {
-        if (run.InPlaceOf is not { } id || id.Job != run.Job || await client.FindJobAsync(run.Job, cancel) is not { } job)
-            return await client.SendAsync(run, cancel);
-
-        var replaced = await client.FindExecutionAsync(id, cancel);
-        // A scheduled due time without a record was given nothing.
-        var given = replaced?.Request.Overrides ?? (id.Suffix.Length == 0 ? RunOverrides.None : null);
-        var (values, refusal) = InputInheritance.ForRerun(job.Definition, given, run.Overrides);
-        // The rerun of a rerun replaces the original execution.
-        return refusal is null
-            ? await client.SendAsync(run with { Overrides = values, InPlaceOf = replaced?.InPlaceOf ?? id }, cancel)
-            : new JobReply.Refused(refusal);
-    }
-
-    public static async Task<IResult> KillAsync(HttpContext http, string id, IDcronClient client, CallerContext access)
+    public static async Task<IResult> KillAsync(HttpContext http, string id, IDcronClient client, JobService jobs)
     {
         if (PathNames.Refuse(id, out ExecutionId execution) is { } badId) return badId;
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        var body = await ReasonBody.ReadAsync(http.Request);
-        if (body.Refusal is { } badBody) return badBody;
-
-        var reply = await client.SendAsync(JobCommand.Kill.Asked(execution, access.By(body.By), body.Reason), http.RequestAborted);
+        var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
+        var reply = await jobs.KillAsync(execution, note, http.RequestAborted);
         return reply switch
         {
             JobReply.KillAccepted killed => Killed(killed),
@@ -120,9 +100,6 @@ internal static class RunsApi
         return new ApiProblem(ProblemKind.BadRequest, $"The header {KeyHeader} must be given once and hold 1 to {LongestKey} visible ASCII characters, such as a UUID.");
     }
 
-    // A key is the client's to choose; part of an execution's id are letters and digits only.
-    private static string SuffixOf(string key) => "k" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(key)))[..24];
-
     private static JsonAnswer Started(HttpContext http, ExecutionId execution)
     {
         var id = execution.ToString();
@@ -134,6 +111,4 @@ internal static class RunsApi
             json.WriteEndObject();
         });
     }
-
-    internal static string NewSuffix() => "m" + RandomNumberGenerator.GetHexString(8, lowercase: true);
 }

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Dcron.Actors.Client;
 using Dcron.Application.Events;
+using Dcron.Application.Nodes;
 using Dcron.Core.Health;
 using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
@@ -13,13 +14,13 @@ namespace Dcron.Api.Ops;
 internal static class ClusterPalette
 {
     /// <param name="system">Null: this process has none.</param>
-    public static OpsPalette Of(IDcronClient client, UpdateRing updates, ActorSystem? system) => new("cluster", "the nodes of the cluster",
+    public static OpsPalette Of(IDcronClient client, NodeService nodes, UpdateRing updates, ActorSystem? system) => new("cluster", "the nodes of the cluster",
     [
         OpsCommand.Of("show", "the nodes, with status, roles and what they run", async (_, cancel) => Rows(await client.ListNodesAsync(cancel)))
             .Needs(Right.See),
         OpsCommand.Of("status", "who schedules, and whether all is well", async (_, cancel) => Status(await client.ShowClusterAsync(cancel)))
             .Needs(Right.See),
-        .. MemberCommands.OfCluster(client, system),
+        .. MemberCommands.OfCluster(nodes, system),
         new OpsCommand("tail", "nodes and schedulers as they come and go", [], (_, cancel) => OpsTail.FollowAsync(updates, updates.Last, Say, cancel))
         {
             IsEndless = true,

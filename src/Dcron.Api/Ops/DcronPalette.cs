@@ -1,8 +1,10 @@
 using System.Runtime.CompilerServices;
 using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Api.Http;
-using Dcron.Api.Native;
+using Dcron.Application.Errors;
+using Dcron.Application.Jobs;
+using Dcron.Application.Nodes;
+using Dcron.Core.Definitions;
 using Dcron.Core.History;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
@@ -15,7 +17,7 @@ public static class DcronPalette
 {
     private static readonly OpsArgument Job = new("job", "-j", "the job's name");
 
-    public static OpsPalette Of(IDcronClient client, IJobProjection jobs) => new("dcron", "the jobs of the cluster",
+    public static OpsPalette Of(IDcronClient client, NodeService nodes) => new("dcron", "the jobs of the cluster",
     [
         new OpsCommand("jobs", "all jobs, with state and next due time", [], (_, cancel) => ListAsync(client, cancel)).Needs(Right.See),
         OpsCommand.Of("run", "runs a job now", (values, cancel) => RunAsync(client, values, cancel), Job).Needs(Right.Operate),
@@ -33,7 +35,7 @@ public static class DcronPalette
             (values, cancel) => WhyAsync(client, JobOf(values), cancel),
             Job).Needs(Right.See),
         OpsCommand.Of("leader", "the node that schedules", async (_, cancel) => [(await client.ShowClusterAsync(cancel)).SchedulerNode]).Needs(Right.See),
-        .. MemberCommands.OfWork(client, jobs),
+        .. MemberCommands.OfWork(nodes),
     ]);
 
     private static JobId JobOf(OpsValues values) =>
@@ -57,25 +59,25 @@ public static class DcronPalette
 
     private static async Task<IEnumerable<string>> RunAsync(IDcronClient client, OpsValues values, CancellationToken cancel)
     {
-        var reply = await client.SendAsync(new JobCommand.Run(JobOf(values), RunsApi.NewSuffix()) { By = "ops" }, cancel);
-        return reply is JobReply.RunAccepted accepted ? [accepted.Execution.ToString()] : throw Refused(reply);
+        var reply = await client.SendAsync(new JobCommand.Run(JobOf(values), RunSuffix.Manual()) { By = "ops" }, cancel);
+        return reply is JobReply.RunAccepted accepted ? [accepted.Execution.ToString()] : throw RefusalException.Of(reply);
     }
 
     private static async Task<IEnumerable<string>> OrderAsync(IDcronClient client, JobCommand command, string done, CancellationToken cancel)
     {
-        if (await client.SendAsync(command, cancel) is var reply && reply is not JobReply.Accepted accepted) throw Refused(reply);
+        if (await client.SendAsync(command, cancel) is var reply && reply is not JobReply.Accepted accepted) throw RefusalException.Of(reply);
         string[] said = [$"{done} {command.Job}"];
         return accepted.Unreached.Count == 0 ? said : [.. said, $"not confirmed by {string.Join(", ", accepted.Unreached)}: what was armed there may still start"];
     }
 
     private static async Task<IEnumerable<string>> WhyAsync(IDcronClient client, JobId job, CancellationToken cancel)
     {
-        var answer = await client.WhyAsync(job, new WhyQuestion(null, null, null), cancel) ?? throw new OpsRefusedException($"There is no job '{job}'.");
+        var answer = await client.WhyAsync(job, new WhyQuestion(null, null, null), cancel) ?? throw RefusalException.NotFound(job);
         var rows = answer.Entries.Select(e => (string[])[TimeOf(e.Due), e.Outcome, e.Node ?? "", e.Reason]);
-        return answer.Now.Select(reason => "now: " + reason).Concat(answer.Entries.IsEmpty ? ["nothing was due yet"] : OpsTable.Lines(["DUE", "OUTCOME", "NODE", "WHY"], rows));
+        var table = answer.Entries.IsEmpty ? ["nothing was due yet"] : OpsTable.Lines(["DUE", "OUTCOME", "NODE", "WHY"], rows);
+        // Earlier releases stored reasons with control characters, which a terminal would obey.
+        return answer.Now.Select(reason => "now: " + reason).Concat(table).Select(line => OperatorNote.Clean(line, line.Length));
     }
-
-    private static OpsRefusedException Refused(JobReply reply) => new(JobsApi.Refusal(reply).Detail);
 
     private static string TimeOf(DateTimeOffset time) => Instants.Text(time);
 }

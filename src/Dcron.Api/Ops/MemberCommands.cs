@@ -2,9 +2,8 @@ using System.Collections.Immutable;
 using System.Net;
 using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
-using Dcron.Actors.Protocol;
+using Dcron.Application.Nodes;
+using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
 
@@ -13,31 +12,30 @@ namespace Dcron.Api.Ops;
 /// <summary>The commands that change who is in the cluster and who works. What would do harm is refused; only <c>dcron cluster ... --force</c> does it all the same.</summary>
 internal static class MemberCommands
 {
-    private const string By = "ops";
-
     private static readonly OpsArgument Node = new("node", "-n", "the node's name");
     private static readonly OpsArgument Reason = new("reason", "-r", "why", Required: false);
 
     /// <param name="system">Null: this process has none.</param>
-    public static ImmutableArray<OpsCommand> OfCluster(IDcronClient client, ActorSystem? system) =>
+    public static ImmutableArray<OpsCommand> OfCluster(NodeService nodes, ActorSystem? system) =>
     [
         OpsCommand.Of(
             "join",
             "makes this node join the cluster of another, when it has found none by itself",
             (values, _) => Task.FromResult(Join(system, values["address"])),
             new OpsArgument("address", "-a", "host:port of the other node")),
-        OpsCommand.Of("leave", "makes a node stop in order and leave", (values, cancel) => LeaveAsync(client, values, cancel), Node, Reason),
-        OpsCommand.Of("down", "lets a node that does not answer count as dead", (values, cancel) => DownAsync(client, values, cancel), Node, Reason),
-        OpsCommand.Of("down-unreachable", "the same for every node that does not answer", (values, cancel) => DownAsync(client, values, cancel), Reason),
+        OpsCommand.Of("leave", "makes a node stop in order and leave", (values, cancel) => LeaveAsync(nodes, values, cancel), Node, Reason),
+        OpsCommand.Of("down", "lets a node that does not answer count as dead", (values, cancel) => DownAsync(nodes, values, cancel), Node, Reason),
+        OpsCommand.Of("down-unreachable", "the same for every node that does not answer", (values, cancel) => DownAsync(nodes, values, cancel), Reason),
     ];
 
-    public static ImmutableArray<OpsCommand> OfWork(IDcronClient client, IJobProjection jobs) =>
+    public static ImmutableArray<OpsCommand> OfWork(NodeService nodes) =>
     [
-        OpsCommand.Of("drain", "takes a node out of work; what runs there may end", (values, cancel) => DrainAsync(client, jobs, values, cancel), Node, Reason),
+        OpsCommand.Of("drain", "takes a node out of work; what runs there may end", (values, cancel) => DrainAsync(nodes, values, cancel), Node, Reason),
         OpsCommand.Of(
             "undrain",
             "lets a drained node work again",
-            async (values, cancel) => (await client.UndrainNodeAsync(values["node"], cancel)).Drain is null ? [$"{values["node"]} was not drained"] : [$"undrained {values["node"]}"],
+            async (values, cancel) =>
+                (await nodes.UndrainAsync(values["node"], cancel)).Drain is null ? [$"{values["node"]} was not drained"] : [$"undrained {values["node"]}"],
             Node),
     ];
 
@@ -54,43 +52,22 @@ internal static class MemberCommands
         return [$"joining {address}; cluster status tells whether it has"];
     }
 
-    private static async Task<IEnumerable<string>> LeaveAsync(IDcronClient client, OpsValues values, CancellationToken cancel)
+    private static async Task<IEnumerable<string>> LeaveAsync(NodeService nodes, OpsValues values, CancellationToken cancel)
     {
-        var nodes = await client.ListNodesAsync(cancel);
-        var node = Find(nodes, values["node"]);
-        Refuse(Departures.WhyNotLeave(node, nodes));
-        if (!await client.LeaveAsync(node.Name, rejoin: false, Why(values), cancel))
-            throw new OpsRefusedException($"Node '{node.Name}' does not answer, so it cannot leave in order. If it is dead: cluster down -n {node.Name}.");
-        return [$"{node.Name} is leaving"];
+        await nodes.LeaveAsync(values["node"], NoteOf(values), force: false, cancel);
+        return [$"{values["node"]} is leaving"];
     }
 
-    private static async Task<IEnumerable<string>> DownAsync(IDcronClient client, OpsValues values, CancellationToken cancel)
+    private static async Task<IEnumerable<string>> DownAsync(NodeService nodes, OpsValues values, CancellationToken cancel) =>
+        (await nodes.DownAsync(values.Find("node"), NoteOf(values), force: false, cancel)).Select(node => $"{node} counts as dead")
+            .DefaultIfEmpty("every node answers");
+
+    private static async Task<IEnumerable<string>> DrainAsync(NodeService nodes, OpsValues values, CancellationToken cancel)
     {
-        var nodes = await client.ListNodesAsync(cancel);
-        NodeView[] down = values.Find("node") is { } name ? [Find(nodes, name)] : [.. nodes.Where(node => node.Status == "unreachable")];
-        if (down.Length == 0) return ["every node answers"];
-        Refuse(Departures.WhyNotDown(down, nodes));
-        await client.DownAsync([.. down.Select(node => node.Name)], Why(values), cancel);
-        return down.Select(node => $"{node.Name} counts as dead");
+        var (_, tied) = await nodes.DrainAsync(values["node"], NoteOf(values), cancel);
+        var said = $"drained {values["node"]}; cluster show tells what is left there";
+        return TiedJobs.Warn(values["node"], [.. (tied ?? []).Select(job => job.Value)]) is { } warning ? [said, warning] : [said];
     }
 
-    private static async Task<IEnumerable<string>> DrainAsync(IDcronClient client, IJobProjection jobs, OpsValues values, CancellationToken cancel)
-    {
-        var nodes = await client.ListNodesAsync(cancel);
-        var node = Find(nodes, values["node"]);
-        if (!node.Roles.Contains(NodeRoles.Executor)) throw new OpsRefusedException($"Node '{node.Name}' has no role executor: it runs no work that could be drained.");
-        await client.DrainNodeAsync(new DrainNode(node.Name, values.Find("reason") ?? "", By), cancel);
-        var said = $"drained {node.Name}; cluster show tells what is left there";
-        return TiedJobs.Warn(node.Name, [.. TiedJobs.To(node, nodes, jobs.Current.Jobs).Select(job => job.Value)]) is { } warning ? [said, warning] : [said];
-    }
-
-    private static NodeView Find(ImmutableArray<NodeView> nodes, string name) =>
-        nodes.FirstOrDefault(node => node.Name == name) ?? throw new OpsRefusedException($"There is no node '{name}'; there are {string.Join(", ", nodes.Select(node => node.Name))}.");
-
-    private static void Refuse(string? harm)
-    {
-        if (harm is not null) throw new OpsRefusedException(harm);
-    }
-
-    private static string Why(OpsValues values) => values.Find("reason") is { } reason ? $"{By}: {reason}" : By;
+    private static OperatorNote NoteOf(OpsValues values) => new(values.Find("reason") ?? "", "ops");
 }

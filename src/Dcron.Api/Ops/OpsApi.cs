@@ -1,11 +1,12 @@
 using System.Text.Json;
 using Akka.Actor;
 using Dcron.Actors.Client;
-using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Application.Events;
+using Dcron.Application.Nodes;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Identity;
 using Dcron.Core.Primitives;
@@ -30,11 +31,11 @@ internal static class OpsApi
     /// <summary>The console with all palettes of this node.</summary>
     public static OpsConsole ConsoleOf(IServiceProvider services)
     {
-        var client = services.GetRequiredService<IDcronClient>();
+        var (client, nodes) = (services.GetRequiredService<IDcronClient>(), services.GetRequiredService<NodeService>());
         return new OpsConsole(
         [
-            ClusterPalette.Of(client, services.GetRequiredService<UpdateRing>(), services.GetService<ActorSystem>()),
-            DcronPalette.Of(client, services.GetRequiredService<IJobProjection>()),
+            ClusterPalette.Of(client, nodes, services.GetRequiredService<UpdateRing>(), services.GetService<ActorSystem>()),
+            DcronPalette.Of(client, nodes),
             ActorPalette.Of(services.GetService<ActorSystem>()),
             LogPalette.Of(services.GetRequiredService<LogRing>()),
         ]);
@@ -55,7 +56,7 @@ internal static class OpsApi
             access.Demand(command.Right, new Change("request", $"ops/{command.Name}"));
             return await OpsAnswer.BeginAsync(command, values, http.RequestAborted, lifetime.ApplicationStopping);
         }
-        catch (OpsRefusedException refused)
+        catch (RefusalException refused) when (!refused.IsDenial)
         {
             return new ApiProblem(ProblemKind.OpsRefused, refused.Message);
         }

@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Dcron.Application.Errors;
+using Dcron.Contracts.Errors;
 using Dcron.Core.Identity;
 
 namespace Dcron.Api.Ops;
@@ -49,4 +51,4 @@ public sealed class OpsValues(IReadOnlyDictionary<string, string> values)
 }
 
 /// <summary>The command is none, or cannot be carried out now; the message says why, and what to do.</summary>
-public sealed class OpsRefusedException(string message) : Exception(message);
+public sealed class OpsRefusedException(string message) : RefusalException(ProblemKind.OpsRefused, message);

@@ -1,5 +1,6 @@
 using Dcron.Actors.Access;
 using Dcron.Actors.Protocol;
+using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Access;
 using Dcron.Core.Definitions;
@@ -44,12 +45,14 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
 
     public Restrictions Restrictions => settings.Restrictions;
 
+    public DateTimeOffset Now => clock.GetUtcNow();
+
     public void Enter(Caller? caller, string from, string door) => (Caller, From, Door) = (caller, from, door);
 
     public bool May(Right right) => Caller?.May(right) == true && !HasEnded();
 
     /// <param name="asked">What is told of if it is refused; null: the right alone.</param>
-    /// <exception cref="AccessDeniedException">The caller does not have it, or what they have shown counts no longer.</exception>
+    /// <exception cref="RefusalException">The caller does not have it, or what they have shown counts no longer.</exception>
     public Caller Demand(Right right, Change? asked = null)
     {
         if (Caller is not { } caller) throw Deny(NoCaller, ProblemKind.Unauthenticated);
@@ -57,7 +60,7 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
         if (tokens.Book.WhyNot(caller, clock.GetUtcNow()) is { } ended) throw Deny(ended, ProblemKind.Unauthenticated);
         return caller.May(right) ? caller : throw Deny(caller.WhyNot(right), ProblemKind.Forbidden);
 
-        AccessDeniedException Deny(string why, ProblemKind kind) => Refuse(asked ?? new Change("request", $"right/{right}"), why, kind);
+        RefusalException Deny(string why, ProblemKind kind) => Refuse(asked ?? new Change("request", $"right/{right}"), why, kind);
     }
 
     /// <summary>The one way by which a caller changes anything.</summary>
@@ -69,10 +72,10 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
     }
 
     /// <summary>Tells of a refusal, and gives what is to be thrown for it.</summary>
-    public AccessDeniedException Refuse(Change asked, string why, ProblemKind? kind = null)
+    public RefusalException Refuse(Change asked, string why, ProblemKind? kind = null)
     {
         observer?.Refused(this, asked.Action, asked.Thing, why);
-        return new AccessDeniedException(kind ?? ProblemKind.Forbidden, why);
+        return new RefusalException(kind ?? ProblemKind.Forbidden, why);
     }
 
     /// <summary>Who has paused, run or drained: the caller's name, before whatever they call themselves.</summary>
@@ -83,6 +86,15 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
         return Excerpt.Within(said.Length == 0 || said == name || said == who ? who : $"{who} ({said})", OperatorNote.LongestBy);
     }
 
+    /// <summary>The note as it is stored, with the caller's name.</summary>
+    /// <exception cref="RefusalException">It is invalid.</exception>
+    public OperatorNote Sign(OperatorNote note)
+    {
+        var signed = note with { By = By(note.By) };
+        RefusalException.ThrowIfAny(signed.Problems(Now));
+        return signed;
+    }
+
     /// <summary>The same caller within the same labels, for a step that Dcron takes by itself and of which they see nothing.</summary>
     public CallerContext As(Role role) => new(settings, tokens, clock, observer)
     {
@@ -90,6 +102,8 @@ public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, Tim
         From = From,
         Door = Door,
     };
+
+    internal CallerContext Unaudited() => new(settings, tokens, clock) { Caller = Caller, From = From, Door = Door };
 
     public void Dispose()
     {

@@ -35,6 +35,6 @@ public sealed class CallerViews(
         var access = new CallerContext(AccessSettings.Open, tokens, clock);
         access.Enter(Caller.Anybody with { Role = Role.Viewer, Labels = caller.Labels }, from: "", door: "");
         var reader = new GuardedClient(client, seen, access);
-        return new CallerView(reader, seen, new Timeline(reader, seen, clock), new JobWarner(reader, seen, clock));
+        return new CallerView(reader, seen, new Timeline(reader, seen, clock), new JobWarner(reader, seen, jobs, clock));
     }
 }

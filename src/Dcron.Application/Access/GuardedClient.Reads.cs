@@ -18,7 +18,7 @@ public sealed partial class GuardedClient
 
     private Caller Reader => access.Demand(Right.See);
 
-    public async Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) => Reader.Sees(await whole.FindJobAsync(job, cancel));
+    public async Task<JobView?> FindJobAsync(JobId job, CancellationToken cancel) => Reader.Sees(await FindAnyJobAsync(job, cancel));
 
     public async Task<DeletedJob?> FindDeletedAsync(JobId job, CancellationToken cancel) => Reader.Sees(await whole.FindDeletedAsync(job, cancel));
 

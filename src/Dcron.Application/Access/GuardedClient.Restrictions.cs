@@ -21,11 +21,4 @@ public sealed partial class GuardedClient
             _ => null,
         };
     }
-
-    private async Task DemandUnprotectedAsync(Caller caller, string pauseId, Change change, CancellationToken cancel)
-    {
-        if (!access.Restrictions.ConcernPauses(caller)) return;
-        var rule = (await whole.ListPausesAsync(cancel)).FirstOrDefault(one => one.Id == pauseId);
-        if (access.Restrictions.WhyNotChange(caller, rule) is { } why) throw access.Refuse(change, why);
-    }
 }

@@ -1,10 +1,13 @@
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
+using Dcron.Application.Errors;
+using Dcron.Contracts.Errors;
 using Dcron.Core.Access;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
@@ -12,14 +15,20 @@ using Dcron.Core.Schedules;
 namespace Dcron.Application.Access;
 
 /// <summary>
-/// The client of one <see cref="CallerContext"/>: each call asks for its right anew, and may end in an <see cref="AccessDeniedException"/>.
+/// The client of one <see cref="CallerContext"/>: each call asks for its right anew, and may end in a <see cref="RefusalException"/>.
 /// A job outside of the caller's labels is not there. This file has what changes something.
 /// </summary>
 /// <param name="jobs">As the caller sees them.</param>
 public sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] IDcronClient whole, IJobProjection jobs, CallerContext access) : IDcronClient
 {
-    /// <inheritdoc cref="CallerContext.As"/>
-    public IDcronClient As(Role role) => new GuardedClient(whole, jobs, access.As(role));
+    /// <summary>Reads a job before a change. If it is outside the caller's labels it is not found, and the attempt is audited as denied.</summary>
+    /// <param name="action">As the audit names it, such as <c>job.run</c>.</param>
+    public async Task<JobView?> FindToChangeAsync(JobId job, string action, CancellationToken cancel)
+    {
+        var (caller, found) = (Reader, await FindAnyJobAsync(job, cancel));
+        if (found is not null && !caller.Covers(found.Definition)) AuditOutsideLabels(caller, new Change(action, $"job/{job}"));
+        return caller.Sees(found);
+    }
 
     public async Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel)
     {
@@ -33,7 +42,10 @@ public sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] IDc
         }
 
         if (await WhyRestrictedAsync(caller, command, cancel) is { } restricted) throw access.Refuse(change, restricted);
-        return await access.ChangeAsync(right, change, () => whole.SendAsync(Signed(command, caller), cancel), cancel);
+        var signed = Signed(command, caller);
+        var present = caller.IsLimited || simulation is not null ? await FindAnyJobAsync(command.Job, cancel) : null;
+        if (await RefuseOutsideLabelsAsync(signed, present, change, cancel) is { } hidden) return hidden;
+        return await ApplyAsync(right, change, () => whole.SendAsync(signed, cancel), dry => dry.DecideAsync(signed, present, cancel), cancel);
     }
 
     public async Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel)
@@ -42,7 +54,9 @@ public sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] IDc
         var caller = access.Demand(Right.Edit, change);
         if (caller.IsLimited && await IsInTrashOfOthersAsync(caller, job, cancel) && await HasOwnJobAsync())
             throw access.Refuse(change, $"The history of '{job}' includes a deleted job outside the labels of '{caller.Name}'. Ask an editor of both.");
-        return await access.ChangeAsync(Right.Edit, change, DeleteAsync, cancel);
+        var present = caller.IsLimited ? await FindAnyJobAsync(job, cancel) : null;
+        if (await RefuseOutsideLabelsAsync(Signed(new JobCommand.RestartTally(job), caller), present, change, cancel) is not null) return false;
+        return await ApplyAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
 
         async Task<bool> HasOwnJobAsync() => await FindJobAsync(job, cancel) is not null || await FindDeletedAsync(job, cancel) is not null;
 
@@ -64,31 +78,38 @@ public sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] IDc
     {
         var id = PauseRule.IdOf(pause.Label);
         var (right, change) = (RequiredRights.ForPause(id), new Change("pause.set", $"pause/{id}", pause));
-        var caller = DemandPause(right, change, label => label == pause.Label);
-        await DemandUnprotectedAsync(caller, id, change, cancel);
-        var signed = pause with { By = access.By(pause.By), ByAdministrator = caller.Kind != CallerKind.Anonymous && caller.May(Right.Administer) };
-        return await access.ChangeAsync(right, change, () => whole.PauseJobsAsync(signed, cancel), cancel);
+        var caller = await DemandPauseAsync(change, id, pause.Label, cancel);
+        var signed = pause with
+        {
+            By = access.Sign(new OperatorNote(pause.Reason, pause.By, pause.Until)).By,
+            ByAdministrator = caller.Kind != CallerKind.Anonymous && caller.May(Right.Administer),
+        };
+        return await ApplyAsync(right, change, () => whole.PauseJobsAsync(signed, cancel), SimulatePause, cancel);
     }
 
     public async Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel)
     {
-        var (right, change) = (RequiredRights.ForPause(id), new Change("pause.lift", $"pause/{id}"));
-        await DemandUnprotectedAsync(DemandPause(right, change, label => PauseRule.IdOf(label) == id), id, change, cancel);
-        return await access.ChangeAsync(right, change, () => whole.LiftPauseAsync(id, cancel), cancel);
+        var change = new Change("pause.lift", $"pause/{id}");
+        await DemandPauseAsync(change, id, label: null, cancel);
+        return await ApplyAsync(RequiredRights.ForPause(id), change, () => whole.LiftPauseAsync(id, cancel), SimulatePause, cancel);
     }
 
     public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel)
     {
         var action = command switch { CalendarCommand.Delete => "calendar.delete", CalendarCommand.Import => "calendar.import", _ => "calendar.put" };
-        return access.ChangeAsync(Right.EditAll, new Change(action, $"calendar/{command.Calendar}", command), () => whole.SendAsync(command, cancel), cancel);
+        var change = new Change(action, $"calendar/{command.Calendar}", command);
+        return ApplyAsync(Right.EditAll, change, () => whole.SendAsync(command, cancel), dry => dry.DecideAsync(command, cancel), cancel);
     }
 
-    public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) =>
-        OnNodeAsync(rejoin ? "node.rejoin" : "node.leave", node, why, () => whole.LeaveAsync(node, rejoin, why, cancel), cancel);
+    public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel)
+    {
+        var change = new Change(rejoin ? "node.rejoin" : "node.leave", $"node/{node}", why);
+        return ApplyAsync(Right.Administer, change, () => whole.LeaveAsync(node, rejoin, why, cancel), simulate: null, cancel);
+    }
 
     public Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
     {
-        return OnNodeAsync("node.down", string.Join(',', nodes), why, DownThemAsync, cancel);
+        return ApplyAsync(Right.Administer, new Change("node.down", $"node/{string.Join(',', nodes)}", why), DownThemAsync, simulate: null, cancel);
 
         async Task<bool> DownThemAsync()
         {
@@ -97,29 +118,55 @@ public sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] IDc
         }
     }
 
-    public Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel) =>
-        OnNodeAsync("node.drain", drain.Node, drain, () => whole.DrainNodeAsync(drain with { By = access.By(drain.By) }, cancel), cancel);
+    public async Task<DrainAnswer> DrainNodeAsync(DrainNode drain, CancellationToken cancel)
+    {
+        var change = new Change("node.drain", $"node/{drain.Node}", drain);
+        access.Demand(Right.Administer, change);
+        var signed = drain with { By = access.Sign(new OperatorNote(drain.Reason, drain.By)).By };
+        if (!(await whole.ListNodesAsync(cancel)).Named(drain.Node).Roles.Contains(NodeRoles.Executor))
+            throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{drain.Node}' has no role executor: it runs no work that could be drained.");
+        return await ApplyAsync(Right.Administer, change, () => whole.DrainNodeAsync(signed, cancel), SimulateDrain, cancel);
+    }
 
     public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
-        OnNodeAsync("node.undrain", node, command: null, () => whole.UndrainNodeAsync(node, cancel), cancel);
+        ApplyAsync(Right.Administer, new Change("node.undrain", $"node/{node}"), () => whole.UndrainNodeAsync(node, cancel), SimulateDrain, cancel);
 
-    private Task<T> OnNodeAsync<T>(string action, string node, object? command, Func<Task<T>> act, CancellationToken cancel) =>
-        access.ChangeAsync(Right.Administer, new Change(action, $"node/{node}", command), act, cancel);
-
-    private Caller DemandPause(Right right, Change change, Func<JobLabel, bool> isOf)
+    /// <param name="label">Null: the caller has given only the id, or the pause is that of all jobs.</param>
+    private async Task<Caller> DemandPauseAsync(Change change, string id, JobLabel? label, CancellationToken cancel)
     {
-        var caller = access.Demand(right, change);
-        if (!caller.Labels.All(isOf))
-            throw access.Refuse(change, $"'{caller.Name}' is {caller.Standing}, and that pause may hold other jobs, too. Pause and resume them one by one.");
-        return caller;
+        var caller = access.Demand(RequiredRights.ForPause(id), change);
+        var isOwn = caller.Labels.All(own => label is null ? PauseRule.IdOf(own) == id : own == label);
+        if (isOwn && !access.Restrictions.ConcernPauses(caller)) return caller;
+        var rule = (await whole.ListPausesAsync(cancel)).FirstOrDefault(one => one.Id == id);
+        var name = (label ?? rule?.Label) is { } known ? $"the pause of {known}" : "that pause";
+        var why = isOwn
+            ? access.Restrictions.WhyNotChange(caller, rule)
+            : $"'{caller.Name}' is {caller.Standing}, and {name} may hold other jobs, too. Pause and resume them one by one.";
+        return why is null ? caller : throw access.Refuse(change, why);
     }
+
+    // The partition applies the same rule when it decides. Its reply hides the job, so the audit could not tell a denial from it.
+    private async Task<JobReply?> RefuseOutsideLabelsAsync(JobCommand signed, JobView? present, Change change, CancellationToken cancel)
+    {
+        if (signed.Caller is not { IsLimited: true } caller || (present is null && signed is not JobCommand.Put)) return null;
+        var reply = LabelLimits.Refuse(signed, present?.Definition, present is null ? await whole.FindDeletedAsync(signed.Job, cancel) : null);
+        if (reply is not null) AuditOutsideLabels(caller, change);
+        return reply;
+    }
+
+    private void AuditOutsideLabels(Caller caller, Change change) =>
+        _ = access.Refuse(change, $"'{caller.Name}' is {caller.Standing}, and the job is outside these labels.");
 
     // Where nobody is asked, commands travel as nodes of every release know them.
     private JobCommand Signed(JobCommand command, Caller caller) => command switch
     {
+        JobCommand.Pause pause => pause with
+        {
+            Caller = caller.Kind == CallerKind.Anonymous ? null : caller,
+            By = access.Sign(new OperatorNote(pause.Reason, pause.By, pause.Until)).By,
+        },
         _ when caller.Kind == CallerKind.Anonymous => command,
         JobCommand.Run run => run with { Caller = caller, By = access.By(run.By) },
-        JobCommand.Pause pause => pause with { Caller = caller, By = access.By(pause.By) },
         _ => command with { Caller = caller },
     };
 
@@ -134,7 +181,7 @@ public sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] IDc
         if (!caller.IsLimited || job.Schedule is not AfterSchedule after) return null;
         var before = (await FindJobAsync(job.Name, cancel))?.Definition.Schedule as AfterSchedule;
         foreach (var parent in after.Jobs.Except(before?.Jobs ?? []))
-            if (await whole.FindJobAsync(parent, cancel) is { } found ? !caller.Covers(found.Definition) : await IsInTrashOfOthersAsync(caller, parent, cancel))
+            if (await FindAnyJobAsync(parent, cancel) is { } found ? !caller.Covers(found.Definition) : await IsInTrashOfOthersAsync(caller, parent, cancel))
                 return $"'{caller.Name}' is {caller.Standing}, and '{parent}' is none of these. Ask an editor of both to let '{job.Name}' run after it.";
         return null;
     }

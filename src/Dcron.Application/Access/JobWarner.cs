@@ -11,7 +11,8 @@ using Dcron.Core.Schedules;
 namespace Dcron.Application.Access;
 
 /// <summary>Finds what <see cref="JobWarnings"/> say of jobs, by the nodes and jobs that this node knows. One for all faces of a node.</summary>
-public sealed class JobWarner(IDcronClient client, IJobProjection jobs, TimeProvider clock)
+/// <param name="all">An administrator may have given the caller's job a parent that the caller does not see.</param>
+public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKeyedServices(Unguarded.Key)] IJobProjection all, TimeProvider clock)
 {
     // Lists are read far more often than nodes come and go.
     private static readonly TimeSpan KeepNodes = TimeSpan.FromSeconds(2);
@@ -25,15 +26,20 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, TimeProv
     public async Task<ImmutableArray<string>> WarnAsync(JobDefinition job, CancellationToken cancel)
     {
         var parents = job.Schedule is AfterSchedule after ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel))) : [];
-        return JobWarnings.Of(job.Demand, job.Schedule, await NodesAsync(cancel), name => parents.Any(parent => parent?.Definition.Name == name))
-            .AddRange(SecretReferences.Warnings(job.Work));
+        return JobWarnings.Of(job.Demand, job.Schedule, await NodesAsync(cancel), Exists).AddRange(SecretReferences.Warnings(job.Work));
+
+        // Only the stored job's parents count, so that a preview cannot probe for the names of hidden jobs.
+        bool Exists(JobId name) => parents.Any(parent => parent?.Definition.Name == name)
+            || (jobs.Current.Find(job.Name)?.Definition.Schedule is AfterSchedule stored && stored.Jobs.Contains(name) && IsHidden(name));
+
+        bool IsHidden(JobId name) => jobs.Current.Find(name) is null && all.Current.Find(name) is not null;
     }
 
-    /// <summary>Of many jobs, by the latest picture; to be asked once for all of them.</summary>
+    /// <summary>Of many stored or accepted jobs, by the latest picture; to be asked once for all of them.</summary>
     /// <param name="exists">What the caller knows better of which jobs there are; null, or for one job null: nothing.</param>
     public async Task<Func<Target, Schedule, ImmutableArray<string>>> ReadAsync(CancellationToken cancel, Func<JobId, bool?>? exists = null)
     {
-        var (known, picture) = (await NodesAsync(cancel), jobs.Current);
+        var (known, picture) = (await NodesAsync(cancel), all.Current);
         return (target, schedule) => JobWarnings.Of(target, schedule, known, parent => exists?.Invoke(parent) ?? picture.Find(parent) is not null);
     }
 

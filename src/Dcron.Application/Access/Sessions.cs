@@ -14,12 +14,12 @@ public sealed class Sessions(ITokenClient keeper, TokenCopy tokens, TokenFactory
     /// <inheritdoc cref="TokenState.CreatorOf"/>
     public string? CreatorOf(Caller? caller) => caller is null ? null : tokens.Book.CreatorOf(caller);
 
-    /// <exception cref="TokenRefusedException">What the caller has shown has ended, or the cluster has too many.</exception>
+    /// <exception cref="RefusalException">What the caller has shown has ended, or the cluster has too many.</exception>
     public async Task<IssuedToken> BeginAsync(Caller caller, TokenUse use, CancellationToken cancel)
     {
         var secret = mint.New(use);
         var answer = await keeper.SendAsync(new TokenCommand.Begin(caller, secret.Id, secret.Hash, use), cancel);
-        return new IssuedToken(secret.Text, TokenRefusedException.Unless(answer).Tokens[0]);
+        return new IssuedToken(secret.Text, answer.Accepted().Tokens[0]);
     }
 
     /// <summary>Does nothing for a caller who is in no session.</summary>

@@ -1,6 +1,6 @@
+using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Access;
-using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;
@@ -20,21 +20,13 @@ public sealed record IssuedToken(string Text, AccessToken Token)
     public override string ToString() => Token.Id;
 }
 
-/// <summary>No token was made or revoked. The message says why.</summary>
-public sealed class TokenRefusedException(ProblemKind kind, string message) : Exception(message)
+internal static class TokenAnswers
 {
-    public ProblemKind Kind => kind;
-
-    public IReadOnlyList<Problem> Fields { get; init; } = [];
-
-    /// <exception cref="TokenRefusedException">The answer is a refusal.</exception>
-    public static TokenAnswer Unless(TokenAnswer answer) =>
-        answer.Refusal is { } why ? throw new TokenRefusedException(KindOf(answer.Fault), why) : answer;
-
-    private static ProblemKind KindOf(TokenFault fault) => fault switch
+    /// <exception cref="RefusalException">The answer is a refusal.</exception>
+    public static TokenAnswer Accepted(this TokenAnswer answer) => answer.Refusal is not { } why ? answer : throw new RefusalException(answer.Fault switch
     {
         TokenFault.NotFound => ProblemKind.TokenNotFound,
         TokenFault.Denied => ProblemKind.Forbidden,
         _ => ProblemKind.TokenRefused,
-    };
+    }, why);
 }

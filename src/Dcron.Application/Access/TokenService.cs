@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Access;
-using Dcron.Contracts.Errors;
+using Dcron.Application.Errors;
 using Dcron.Core.Access;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
@@ -9,15 +9,14 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;
 
-/// <summary>What a caller does with tokens: the same for API and pages. Each call may end in a <see cref="TokenRefusedException"/>.</summary>
+/// <summary>What a caller does with tokens: the same for API and pages. Each call may end in a <see cref="RefusalException"/>.</summary>
 public sealed class TokenService(CallerContext access, ITokenClient keeper, TokenFactory mint)
 {
     /// <param name="lasts">Null: it has no end.</param>
     public async Task<IssuedToken> CreateAsync(string name, Role role, ImmutableArray<JobLabel> labels, TimeSpan? lasts, CancellationToken cancel)
     {
         var wish = new TokenRequest(name, role, labels, lasts);
-        if (wish.Problems().ToList() is { Count: > 0 } problems)
-            throw new TokenRefusedException(ProblemKind.InvalidDocument, Problem.Summary(problems)) { Fields = problems };
+        RefusalException.ThrowIfAny(wish.Problems());
         var secret = mint.New(TokenUse.Api);
         var change = new Change("token.create", $"token/{name}", wish);
         var answer = await ChangeAsync(change, by => new TokenCommand.Create(by, secret.Id, secret.Hash, wish), cancel);
@@ -30,7 +29,7 @@ public sealed class TokenService(CallerContext access, ITokenClient keeper, Toke
         var caller = access.Demand(Right.OwnTokens);
         // So that the keeper knows what was used here a moment ago.
         await keeper.RefreshAsync(cancel);
-        return TokenRefusedException.Unless(await keeper.SendAsync(new TokenCommand.List(caller), cancel)).Tokens;
+        return (await keeper.SendAsync(new TokenCommand.List(caller), cancel)).Accepted().Tokens;
     }
 
     public Task<TokenAnswer> RevokeAsync(string idOrName, CancellationToken cancel)
@@ -41,5 +40,5 @@ public sealed class TokenService(CallerContext access, ITokenClient keeper, Toke
     }
 
     private async Task<TokenAnswer> ChangeAsync(Change change, Func<Caller, TokenCommand> command, CancellationToken cancel) =>
-        TokenRefusedException.Unless(await access.ChangeAsync(Right.OwnTokens, change, () => keeper.SendAsync(command(access.Caller!), cancel), cancel));
+        (await access.ChangeAsync(Right.OwnTokens, change, () => keeper.SendAsync(command(access.Caller!), cancel), cancel)).Accepted();
 }

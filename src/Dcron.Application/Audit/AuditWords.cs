@@ -1,6 +1,7 @@
 using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
 using Dcron.Core.Audit;
+using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
@@ -16,7 +17,7 @@ internal static class AuditWords
         string why => why,
         JobCommand.Put { Paused: not null } => "paused",
         JobCommand.Pause pause => Parts(pause.Reason, Until(pause.Until)),
-        SetPause pause => Parts(pause.Reason, Until(pause.Until)),
+        SetPause pause => Parts(Label(pause.Label), pause.Reason, Until(pause.Until)),
         JobCommand.Run run => Parts(
             run.Force ? "forced" : "", run.InPlaceOf is { } other ? $"in place of {other}" : "",
             Named("variables", run.Overrides.Environment.Keys), Named("arguments", run.Overrides.Arguments)),
@@ -35,6 +36,8 @@ internal static class AuditWords
         JobReply.NotFound or CalendarReply.NotFound or PauseAnswer { Rule: null } => entry.Ended(AuditOutcome.Failed, "not found, or not the caller's"),
         CalendarReply.Accepted accepted => Changed(entry, accepted.Change),
         CalendarReply.Refused refused => entry.Ended(AuditOutcome.Failed, refused.Reason),
+        // The request named only the pause's id.
+        PauseAnswer { Change: JobChange.Deleted, Rule: { } lifted } => entry.Ended(AuditOutcome.Done, Label(lifted.Label)),
         PauseAnswer pause => Changed(entry, pause.Change),
         DrainAnswer drain => Changed(entry, drain.Change),
         IRefusal problem => entry.Ended(AuditOutcome.Failed, problem.Detail),
@@ -58,6 +61,8 @@ internal static class AuditWords
     }
 
     private static string Token(AccessToken token) => $"{token.Holder.Name} ({token.Id}): {token.Holder.Standing} {Until(token.ExpiresAt)}".TrimEnd();
+
+    private static string Label(JobLabel? label) => label is null ? "" : $"label {label}";
 
     private static string Until(DateTimeOffset? end) => end is { } at ? $"until {Instants.Text(at)}" : "";
 

@@ -1,42 +1,47 @@
 using System.Collections.Immutable;
 using Dcron.Core.Changes;
+using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>The steps of a change or of its undo, taken many at a time. It goes on when nobody looks, and one that is refused holds up no other.</summary>
+/// <summary>Progress and results of steps that the <see cref="BulkRunner"/> takes in the background. A refused step holds up no other.</summary>
 public sealed class ChangeRun
 {
     // Enough for the partitions to write whole batches.
     private const int AtATime = 256;
 
-    private readonly ImmutableArray<ChangeStep> steps;
+    private readonly ImmutableArray<ChangeStep> steps = [];
+    private readonly Func<int, string> nameOf;
     private readonly StepResult?[] results;
     private volatile bool stopped;
     private int unanswered;
 
     internal ChangeRun(ImmutableArray<ChangeStep> steps, Func<ChangeStep, Task<StepResult>> take)
+        : this(steps.Length, i => steps[i].Thing, i => take(steps[i]), AtATime) => this.steps = steps;
+
+    private ChangeRun(int count, Func<int, string> nameOf, Func<int, Task<StepResult>> take, int atATime)
     {
-        (this.steps, results) = (steps, new StepResult?[steps.Length]);
-        Ended = Parallel.ForAsync(0, steps.Length, new ParallelOptions { MaxDegreeOfParallelism = AtATime }, async (i, _) =>
+        (this.nameOf, results) = (nameOf, new StepResult?[count]);
+        Ended = Task.Run(() => BulkRunner.RunAsync(count, atATime, async i =>
         {
             if (stopped) return;
-            var result = results[i] = await take(steps[i]);
+            var result = results[i] = await take(i);
             // More than a takeover costs: without a scheduler each of the rest would wait for its deadline.
             if (result.Unanswered && Interlocked.Increment(ref unanswered) > AtATime) Stop();
-        });
+        }));
     }
 
     public Task Ended { get; }
 
-    public int Count => steps.Length;
+    public int Count => results.Length;
 
     /// <summary>Less than <see cref="Count"/> at the end, where it was stopped.</summary>
     public int Answered => results.Count(result => result is not null);
 
-    public int Done => results.Count(IsDone);
+    public int Done => Enumerable.Range(0, Count).Count(IsDone);
 
     public IReadOnlyList<Remark> Refused =>
-        [.. results.Select((result, i) => result?.Refusal is { } why ? new Remark(steps[i].Thing, why) : null).OfType<Remark>()];
+        [.. results.Select((result, i) => result?.Refusal is { } why ? new Remark(nameOf(i), why) : null).OfType<Remark>()];
 
     /// <summary>Nodes that did not confirm in time, and may still start what was handed out before.</summary>
     public IReadOnlyList<string> Unreached => [.. results.SelectMany(result => result?.Unreached ?? []).Distinct().Order(StringComparer.Ordinal)];
@@ -44,10 +49,21 @@ public sealed class ChangeRun
     /// <summary>What was changed, or may have been.</summary>
     internal IEnumerable<ChangeStep> Taken => results.Select(result => result?.Taken).OfType<ChangeStep>();
 
-    internal IEnumerable<ChangeStep> NotDone => steps.Where((_, i) => !IsDone(results[i]));
+    internal IEnumerable<ChangeStep> NotDone => steps.Where((_, i) => !IsDone(i));
 
     /// <summary>What is under way still gets its answer; the rest is not sent.</summary>
     public void Stop() => stopped = true;
 
-    private static bool IsDone(StepResult? result) => result is { Refusal: null };
+    /// <summary>Begins commands that have no undo, one for each item.</summary>
+    internal static ChangeRun Of<T>(IReadOnlyList<T> items, Func<T, string> nameOf, Func<T, Task<JobReply>> send, int atATime = AtATime) =>
+        new(items.Count, i => nameOf(items[i]), i => StepResult.CatchAsync(async () => StepResult.Of(await send(items[i]), null), () => null), atATime);
+
+    internal bool IsDone(int step) => results[step] is { Refusal: null };
+
+    /// <summary>Waits for the end. Cancellation stops the run.</summary>
+    internal async Task EndAsync(CancellationToken cancel)
+    {
+        await using (cancel.Register(Stop)) await Ended;
+        cancel.ThrowIfCancellationRequested();
+    }
 }

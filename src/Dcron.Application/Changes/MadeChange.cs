@@ -20,7 +20,7 @@ public sealed record MadeChange(Proposal Proposal, Caller Caller, string By, Dat
     public bool CanUndo => Latest.Ended.IsCompleted && Back.Any();
 
     /// <summary>What an undo would do: after one that has left something, just that.</summary>
-    public Proposal Reverse => new($"Undo: {Proposal.Title}", [.. Back]);
+    public Proposal Reverse => new($"Undo: {Proposal.Title}", [.. Back]) { IsUndo = true };
 
     /// <summary>In a word, as the API tells it.</summary>
     public string State => (Undoing is null, Latest.Ended.IsCompleted, Latest.Done == Latest.Count) switch

@@ -1,4 +1,3 @@
-using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Core.Changes;
@@ -9,27 +8,14 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>What became of a step.</summary>
-/// <param name="Taken">With what was there before and is there now; null: nothing was changed, so there is nothing to undo.</param>
-/// <param name="Refusal">Null: the thing is as it was wished.</param>
-internal sealed record StepResult(ChangeStep? Taken, string? Refusal = null)
-{
-    public static readonly StepResult Needless = new(Taken: null);
-
-    /// <summary>Nodes that may still start what was handed out before.</summary>
-    public IReadOnlyList<string> Unreached { get; init; } = [];
-
-    public bool Unanswered { get; init; }
-}
-
 /// <summary>
 /// Takes one step: reads what is there, and sends the command. A definition is replaced only while it is the one that was looked at. Whoever
 /// pauses, drains or puts a calendar unseen has their way; an undo of that has it only while nobody else has had theirs.
 /// </summary>
-internal sealed class StepExecutor(IDcronClient client, TimeProvider clock, bool isUndo)
+internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, bool isUndo)
 {
-    private static readonly StepResult Changed = new(null, "somebody has changed it meanwhile; look at it again");
-    private static readonly StepResult Gone = new(null, "it has been deleted");
+    private static readonly StepResult Changed = new(null, JobReplies.Changed);
+    private static readonly StepResult Gone = new(null, JobReplies.Gone);
     private static readonly StepResult NameTaken = new(null, "there is another job of this name by now");
 
     // A command that is on its way is waited for, or its step would be missing from the undo.
@@ -37,33 +23,20 @@ internal sealed class StepExecutor(IDcronClient client, TimeProvider clock, bool
 
     private ChangeStep? sent;
 
-    public async Task<StepResult> TakeAsync(ChangeStep step)
+    public Task<StepResult> TakeAsync(ChangeStep step) => StepResult.CatchAsync(() => step switch
     {
-        try
-        {
-            return await (step switch
-            {
-                ChangeStep.Job job => TakeAsync(job),
-                ChangeStep.JobPause pause => TakeAsync(pause),
-                ChangeStep.LabelPause pause => TakeAsync(pause),
-                ChangeStep.NodeDrain drain => TakeAsync(drain),
-                ChangeStep.Calendar calendar => TakeAsync(calendar),
-                _ => throw new ArgumentOutOfRangeException(nameof(step), step.GetType().Name, "This step has no command."),
-            });
-        }
-        catch (AccessDeniedException e)
-        {
-            return new StepResult(sent, e.Message);
-        }
-        catch (SchedulerUnavailableException e)
-        {
-            return new StepResult(sent, $"no answer, so it may have been done or not: {e.Message}") { Unanswered = true };
-        }
-    }
+        ChangeStep.Job job => TakeAsync(job),
+        ChangeStep.JobPause pause => TakeAsync(pause),
+        ChangeStep.LabelPause pause => TakeAsync(pause),
+        ChangeStep.NodeDrain drain => TakeAsync(drain),
+        ChangeStep.Calendar calendar => TakeAsync(calendar),
+        _ => throw new ArgumentOutOfRangeException(nameof(step), step.GetType().Name, "This step has no command."),
+    }, () => sent);
 
     private async Task<StepResult> TakeAsync(ChangeStep.Job step)
     {
-        if (await client.FindJobAsync(step.Name, Never) is not { } present) return step.Before is null ? await RestoreAsync(step) : Gone;
+        if (await client.FindToChangeAsync(step.Name, step.After is null ? "job.delete" : "job.put", Never) is not { } present)
+            return step.Before is null ? await RestoreAsync(step) : Gone;
         if (present.Definition.Equals(step.After)) return StepResult.Needless;
         if (!present.Definition.Equals(step.Before)) return step.Before is null ? NameTaken : Changed;
         return step.After is null
@@ -82,7 +55,7 @@ internal sealed class StepExecutor(IDcronClient client, TimeProvider clock, bool
 
     private async Task<StepResult> TakeAsync(ChangeStep.JobPause step)
     {
-        if (await client.FindJobAsync(step.Name, Never) is not { } job) return Gone;
+        if (await client.FindToChangeAsync(step.Name, step.After is null ? "job.resume" : "job.pause", Never) is not { } job) return Gone;
         if (Settled(ref step, Own(job)) is { } settled) return settled;
         if (step.After is not { } pause) return await SendAsync(step, new JobCommand.Resume(step.Name));
         var result = await SendAsync(step, new JobCommand.Pause(step.Name, pause.Reason) { By = pause.By, Until = pause.Until, OnlyExtends = !isUndo });
@@ -100,7 +73,7 @@ internal sealed class StepExecutor(IDcronClient client, TimeProvider clock, bool
         var answer = await (step.After is { } pause
             ? client.PauseJobsAsync(new SetPause(step.Label, pause.Reason, pause.By, pause.Until), Never)
             : client.LiftPauseAsync(step.Id, Never));
-        return Done(step.After is null ? step : step with { After = HoldOf(answer.Rule) }, answer.Unreached);
+        return StepResult.Done(step.After is null ? step : step with { After = HoldOf(answer.Rule) }, answer.Unreached);
     }
 
     private async Task<StepResult> TakeAsync(ChangeStep.NodeDrain step)
@@ -112,8 +85,8 @@ internal sealed class StepExecutor(IDcronClient client, TimeProvider clock, bool
         if ((node.Drain is not null || step.After is not null) && Settled(ref step, HoldOf(node.Drain)) is { } settled) return settled;
         sent = step;
         return step.After is { } drain
-            ? Done(step with { After = HoldOf((await client.DrainNodeAsync(new DrainNode(name, drain.Reason, drain.By), Never)).Drain) }, [])
-            : Done(step with { Before = HoldOf((await client.UndrainNodeAsync(name, Never)).Drain) }, []);
+            ? StepResult.Done(step with { After = HoldOf((await client.DrainNodeAsync(new DrainNode(name, drain.Reason, drain.By), Never)).Drain) }, [])
+            : StepResult.Done(step with { Before = HoldOf((await client.UndrainNodeAsync(name, Never)).Drain) }, []);
     }
 
     private async Task<StepResult> TakeAsync(ChangeStep.Calendar step)
@@ -125,7 +98,7 @@ internal sealed class StepExecutor(IDcronClient client, TimeProvider clock, bool
         CalendarCommand command = step.After is null ? new CalendarCommand.Delete(step.Name) : new CalendarCommand.Put(step.After);
         return await client.SendAsync(command, Never) switch
         {
-            CalendarReply.Accepted accepted => Done(sent, accepted.Unreached),
+            CalendarReply.Accepted accepted => StepResult.Done(sent, accepted.Unreached),
             CalendarReply.Refused refused => new StepResult(null, refused.Reason),
             _ => Gone,
         };
@@ -142,24 +115,16 @@ internal sealed class StepExecutor(IDcronClient client, TimeProvider clock, bool
         if (isUndo && step.LeadsTo(present)) return StepResult.Needless;
         if (isUndo && !step.StartsFrom(present)) return Changed;
         step = step with { Before = present };
+        // An undo restores a stored reason, which need not be one that a request may give.
+        if (isUndo && step.After is { } old) step = step with { After = old with { Reason = OperatorNote.Clean(old.Reason, OperatorNote.LongestReason) } };
         return null;
     }
 
     private async Task<StepResult> SendAsync(ChangeStep step, JobCommand command)
     {
         sent = step;
-        return await client.SendAsync(command, Never) switch
-        {
-            JobReply.Accepted accepted => Done(step, accepted.Unreached),
-            JobReply.Refused refused => new StepResult(null, refused.Reason),
-            JobReply.Changed changed when changed.Present != JobVersion.Absent => Changed,
-            _ => Gone,
-        };
+        return StepResult.Of(await client.SendAsync(command, Never), step);
     }
-
-    // Not by what the answer says was changed: a command that had to be sent again finds its work done.
-    private static StepResult Done(ChangeStep step, IReadOnlyList<string> unreached) =>
-        new(step is ChangeStep.Hold hold && hold.Before == hold.After ? null : step) { Unreached = unreached };
 
     private static Pause? Own(JobView? job) => job?.Pause is { Rule: null } own ? own : null;
 

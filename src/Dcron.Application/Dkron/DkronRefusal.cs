@@ -1,7 +1,7 @@
+using Dcron.Application.Errors;
+using Dcron.Contracts.Errors;
+
 namespace Dcron.Application.Dkron;
 
-/// <summary>A request is refused, with a text for its answer.</summary>
-public sealed class DkronRefusal(string text, int status = 400) : Exception(text)
-{
-    public int Status => status;
-}
+/// <summary>A refusal with the text and the status that Dkron answers with.</summary>
+public sealed class DkronRefusal(string text, int status = 400) : RefusalException(ProblemKind.BadRequest with { Status = status }, text);

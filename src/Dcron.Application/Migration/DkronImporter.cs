@@ -1,46 +1,63 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Dcron.Application.Access;
+using Dcron.Application.Changes;
 using Dcron.Application.Dkron;
+using Dcron.Application.Errors;
+using Dcron.Contracts.Dkron;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Migration;
 
-/// <summary>The jobs of a running Dkron on their way here: read from it, judged one by one, and copied as somebody says.</summary>
+/// <summary>Imports many jobs of Dkron, from a running server or from its backup.</summary>
 public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
 {
-    private const int MaxBytes = 256 * 1024 * 1024;
-
-    private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(30) };
+    private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
 
     /// <param name="Refusal">Why it cannot be copied; null: it can.</param>
     /// <param name="Notes">What it means here that it did not mean there.</param>
     public sealed record Judged(DkronJob Job, string? Refusal, ImmutableArray<string> Notes);
 
-    /// <summary>All jobs that it has, parents before their children. Nothing is changed, here or there.</summary>
-    /// <exception cref="DkronRefusal">There is no Dkron at that address.</exception>
+    /// <summary>A dry run of all jobs of a server, parents before their children.</summary>
+    /// <exception cref="RefusalException">The caller may not have this node request an address, or there is no Dkron at it.</exception>
     public async Task<IReadOnlyList<Judged>> LookAsync(string address, CancellationToken cancel)
     {
-        // The node itself calls the address.
-        access.Demand(Right.Edit);
+        var server = DkronServer.At(address) ?? throw new DkronRefusal("This is no address of a server, such as http://old:8080");
+        var change = new Change("dkron.read", $"dkron/{server.JobsUrl.Authority}", server.JobsUrl.AbsoluteUri);
+        // The node itself sends the request, and no executor's allow-list applies to it.
+        if (access.Demand(Right.Edit, change) is { IsLimited: true } caller)
+            throw access.Refuse(change, $"'{caller.Name}' is {caller.Standing}, and may not have this node request an address. Use 'dcron migrate dkron'.");
         var judged = new List<Judged>();
-        foreach (var job in DkronOrder.ParentsFirst(await ReadAsync(address, cancel))) judged.Add(await JudgeAsync(job, cancel));
+        foreach (var job in DkronOrder.ParentsFirst(await access.ChangeAsync(Right.EditAll, change, () => ReadAsync(server, cancel), cancel)))
+            judged.Add(await JudgeAsync(job, cancel));
         return judged;
     }
 
-    /// <param name="disabled">Copy it paused, so that not both run it.</param>
-    public async Task<JobReply> CopyAsync(DkronJob job, bool disabled, CancellationToken cancel)
+    /// <summary>One after the other, because a job is refused while its parent does not exist.</summary>
+    /// <param name="disabled">Copy them paused, so that not both schedulers run them.</param>
+    public ChangeRun CopyAll(IReadOnlyList<DkronJob> found, bool disabled) => ChangeRun.Of(found, job => job.Name, async job =>
     {
-        try
+        await jobs.SaveAsync(job with { Disabled = job.Disabled || disabled }, dryRun: false, CancellationToken.None);
+        return new JobReply.Accepted(JobChange.Created, 0, []);
+    }, atATime: 1);
+
+    /// <summary>Nothing is saved unless every job is valid and every parent exists, in the backup or already.</summary>
+    /// <returns>The jobs in the order in which they were tried.</returns>
+    /// <exception cref="DkronRefusal">A job is invalid.</exception>
+    public async Task<List<(string Name, bool Saved)>> RestoreAsync(List<DkronJob> backup, CancellationToken cancel)
+    {
+        var names = backup.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
+        foreach (var job in backup)
         {
-            await jobs.SaveAsync(job with { Disabled = job.Disabled || disabled }, dryRun: false, cancel);
-            return new JobReply.Accepted(JobChange.Created, 0, []);
+            await jobs.TranslateAsync(job, cancel);
+            if (job.ParentJob.Length > 0 && !names.Contains(job.ParentJob) && await jobs.FindViewAsync(job.ParentJob, cancel) is null)
+                throw new DkronRefusal($"the parent '{job.ParentJob}' of job '{job.Name}' does not exist");
         }
-        catch (Exception refusal) when (refusal is DkronRefusal or AccessDeniedException)
-        {
-            return new JobReply.Refused(refusal.Message);
-        }
+
+        var ordered = DkronOrder.ParentsFirst(backup).ToList();
+        var run = CopyAll(ordered, disabled: false);
+        await run.EndAsync(cancel);
+        return [.. ordered.Select((job, i) => (job.Name, run.IsDone(i)))];
     }
 
     private async Task<Judged> JudgeAsync(DkronJob job, CancellationToken cancel)
@@ -49,28 +66,21 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
         {
             return new Judged(job, null, (await jobs.SaveAsync(job, dryRun: true, cancel)).Notes);
         }
-        catch (DkronRefusal refusal)
+        catch (RefusalException refusal) when (!refusal.SignedOut)
         {
             return new Judged(job, refusal.Message, []);
         }
     }
 
-    private static async Task<List<DkronJob>> ReadAsync(string address, CancellationToken cancel)
+    private static async Task<List<DkronJob>> ReadAsync(DkronServer server, CancellationToken cancel)
     {
-        if (!Uri.TryCreate(address.Trim().TrimEnd('/') + "/v1/jobs", UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https") || uri.Host.Length == 0)
-            throw new DkronRefusal("This is no address of a server, such as http://old:8080");
         try
         {
-            using var answer = await Http.GetAsync(uri, HttpCompletionOption.ResponseHeadersRead, cancel);
-            if (!answer.IsSuccessStatusCode) throw new DkronRefusal($"{uri} answers with status {(int)answer.StatusCode}; there seems to be no Dkron");
-            await using var body = await answer.Content.ReadAsStreamAsync(cancel);
-            using var json = await GoJson.ReadAsync(body, MaxBytes, cancel);
-            if (json.RootElement.ValueKind != JsonValueKind.Array) throw new DkronRefusal($"{uri} answers something other than a list of jobs");
-            return [.. json.RootElement.EnumerateArray().Select(DkronJobReader.Read)];
+            return [.. (await server.ReadJobsAsync(Timeout, cancel)).Select(DkronJobReader.Read)];
         }
-        catch (Exception e) when (e is HttpRequestException or GoJsonException or IOException || (e is OperationCanceledException && !cancel.IsCancellationRequested))
+        catch (Exception e) when (e is HttpRequestException or GoJsonException)
         {
-            throw new DkronRefusal($"The jobs cannot be read from {uri}: {(e is OperationCanceledException ? "there was no answer within 30 s" : e.Message)}");
+            throw new DkronRefusal(e is GoJsonException ? $"The jobs cannot be read from {server.JobsUrl}: {e.Message}" : e.Message);
         }
     }
 }

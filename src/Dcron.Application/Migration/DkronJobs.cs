@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
-using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Dkron;
+using Dcron.Application.Errors;
+using Dcron.Application.Jobs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Identity;
@@ -15,7 +15,7 @@ using Dcron.Core.Schedules;
 namespace Dcron.Application.Migration;
 
 /// <summary>What Dkron's API does with jobs, in commands of Dcron's. Dkron's one step is several here where it enables or disables as well.</summary>
-public sealed class DkronJobs(IDcronClient client, IJobProjection projection, TimeProvider clock)
+public sealed class DkronJobs(GuardedClient client, IJobProjection projection, TimeProvider clock)
 {
     private const string DisabledReason = "disabled through the Dkron API";
 
@@ -34,12 +34,13 @@ public sealed class DkronJobs(IDcronClient client, IJobProjection projection, Ti
     public async Task<(DkronJob Job, ImmutableArray<string> Notes)> SaveAsync(DkronJob sent, bool dryRun, CancellationToken cancel)
     {
         var translation = await TranslateAsync(sent, cancel);
-        if (dryRun) return (DkronView.Plain(translation.Definition), [.. translation.Notes, .. DkronDifferences.Of(sent, translation.Definition)]);
-        if (sent.ParentJob.Length > 0 && await FindViewAsync(sent.ParentJob, cancel) is null) throw new DkronRefusal(DkronTranslation.NoParent, 404);
+        if (!dryRun && sent.ParentJob.Length > 0 && await FindViewAsync(sent.ParentJob, cancel) is null)
+            throw new DkronRefusal(DkronTranslation.NoParent, 404);
 
         var name = translation.Definition.Name;
         var stored = await client.FindJobAsync(name, cancel);
-        var unreached = await PutAsync(translation.Definition, stored, sent.Disabled, cancel);
+        var unreached = await (dryRun ? With(client.DryRun()) : this).PutAsync(translation.Definition, stored, sent.Disabled, cancel);
+        if (dryRun) return (DkronView.Plain(translation.Definition), [.. translation.Notes, .. DkronDifferences.Of(sent, translation.Definition)]);
         if (stored is not null && DkronSchedule.ParentOf(stored.Definition.Schedule) != sent.ParentJob) await LeaveParentAsync(stored, cancel);
         var view = await client.FindJobAsync(name, cancel) ?? throw new DkronRefusal($"job '{name}' was saved, and has been deleted since", 500);
         return (Show(view), [.. translation.Notes, .. unreached.Select(node => $"node {node} did not answer: it may still start the old work")]);
@@ -48,7 +49,7 @@ public sealed class DkronJobs(IDcronClient client, IJobProjection projection, Ti
     /// <summary>Null: there is no such job, or it has children.</summary>
     public async Task<DkronJob?> DeleteAsync(string name, CancellationToken cancel)
     {
-        if (await FindViewAsync(name, cancel) is not { } view) return null;
+        if (await FindToChangeAsync(name, "job.delete", cancel) is not { } view) return null;
         if (!view.Followers.IsEmpty) return null;
         if (await client.SendAsync(new JobCommand.Delete(view.Definition.Name), cancel) is not JobReply.Accepted) return null;
         // With the job its executions go: they are not to be found again under the next one of its name.
@@ -63,7 +64,7 @@ public sealed class DkronJobs(IDcronClient client, IJobProjection projection, Ti
         {
             await client.DeleteHistoryAsync(job, cancel);
         }
-        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
+        catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
             // The job is gone all the same.
         }
@@ -72,7 +73,8 @@ public sealed class DkronJobs(IDcronClient client, IJobProjection projection, Ti
     /// <summary>Deletes the history of a job and counts anew; its status stays. Null: there is no such job.</summary>
     public async Task<DkronJob?> DeleteExecutionsAsync(string name, CancellationToken cancel)
     {
-        if (await FindViewAsync(name, cancel) is not { } view || !await client.DeleteHistoryAsync(view.Definition.Name, cancel)) return null;
+        if (await FindToChangeAsync(name, "job.delete-history", cancel) is not { } view) return null;
+        if (!await client.DeleteHistoryAsync(view.Definition.Name, cancel)) return null;
         await ChangeAsync(view.Definition.Name, job => DkronExtraFields.Of(job).Uncounted().In(job), cancel);
         return await FindAsync(name, cancel);
     }
@@ -80,7 +82,7 @@ public sealed class DkronJobs(IDcronClient client, IJobProjection projection, Ti
     /// <summary>Null: there is no such job.</summary>
     public async Task<DkronJob?> ToggleAsync(string name, CancellationToken cancel)
     {
-        if (await FindViewAsync(name, cancel) is not { } view) return null;
+        if (await FindToChangeAsync(name, "job.pause", cancel) is not { } view) return null;
         if (view.Pause is { Rule: null }) await EnableAsync(view.Definition.Name, cancel);
         else await SendAsync(new JobCommand.Pause(view.Definition.Name, DisabledReason), cancel);
         return await FindAsync(name, cancel);
@@ -89,7 +91,7 @@ public sealed class DkronJobs(IDcronClient client, IJobProjection projection, Ti
     private async Task EnableAsync(JobId name, CancellationToken cancel)
     {
         // An operator may resume, though that takes two edits here, of the job with its real values.
-        var editor = client is GuardedClient guarded ? new DkronJobs(guarded.As(Role.Editor), projection, clock) : this;
+        var editor = With(client.As(Role.Editor));
         MisfirePolicy? own = null;
         await editor.ChangeAsync(name, job => job with { Misfire = Skipping(own = job.Misfire) }, cancel);
         try
@@ -111,10 +113,10 @@ public sealed class DkronJobs(IDcronClient client, IJobProjection projection, Ti
     /// <exception cref="DkronRefusal">It cannot run now.</exception>
     public async Task<DkronJob?> RunAsync(string name, TimeSpan patience, CancellationToken cancel)
     {
-        if (await FindViewAsync(name, cancel) is not { } view) return null;
+        if (await FindToChangeAsync(name, "job.run", cancel) is not { } view) return null;
         // Dkron asks for no overlap policy when somebody runs a job.
-        var suffix = "m" + RandomNumberGenerator.GetHexString(8, lowercase: true);
-        var reply = await client.SendAsync(new JobCommand.Run(view.Definition.Name, suffix) { By = "Dkron API", Force = view.Definition.Overlap != OverlapPolicy.Allow }, cancel);
+        var command = new JobCommand.Run(view.Definition.Name, RunSuffix.Manual()) { By = "Dkron API", Force = view.Definition.Overlap != OverlapPolicy.Allow };
+        var reply = await client.SendAsync(command, cancel);
         if (reply is JobReply.Refused refused) throw new DkronRefusal($"{name} does not run: {refused.Reason}", 404);
         if (reply is not JobReply.RunAccepted run) return null;
         await UntilEndedAsync(run.Execution, patience, cancel);
@@ -147,6 +149,11 @@ public sealed class DkronJobs(IDcronClient client, IJobProjection projection, Ti
         var nodes = await client.ListNodesAsync(cancel);
         return DkronTranslation.Of(sent, stored, tag => nodes.Any(n => n.Tags.ContainsKey(tag)), clock.GetUtcNow());
     }
+
+    private DkronJobs With(GuardedClient other) => new(other, projection, clock);
+
+    private async Task<JobView?> FindToChangeAsync(string name, string action, CancellationToken cancel) =>
+        JobId.TryOf(name, out var job) ? await client.FindToChangeAsync(job, action, cancel) : null;
 
     // A list that a client wrote for the parent would go on naming it.
     private async Task LeaveParentAsync(JobView child, CancellationToken cancel)
@@ -190,7 +197,7 @@ public sealed class DkronJobs(IDcronClient client, IJobProjection projection, Ti
             {
                 await SendAsync(new JobCommand.Resume(job.Name), cancel);
             }
-            catch (Exception e) when (e is AccessDeniedException or DkronRefusal)
+            catch (RefusalException)
             {
                 // The request is refused as a whole, and the temporary misfire policy must not stay.
                 await SendAsync(new JobCommand.Put(stored.Definition), CancellationToken.None);

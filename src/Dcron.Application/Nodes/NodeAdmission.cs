@@ -3,6 +3,7 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Trust;
 using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Application.Options;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Identity;
@@ -121,7 +122,4 @@ public sealed record NodeInvitation(string Address, string Token, ImmutableArray
 public sealed record NodeRevocation(string Name, ImmutableArray<string> Unconfirmed, ImmutableArray<string> Notes);
 
 /// <summary>Nothing was done; the message says why, for people.</summary>
-public sealed class AdmissionRefusedException(string message, ProblemKind? kind = null) : Exception(message)
-{
-    public ProblemKind Kind { get; } = kind ?? ProblemKind.ClusterRefused;
-}
+public sealed class AdmissionRefusedException(string message, ProblemKind? kind = null) : RefusalException(kind ?? ProblemKind.ClusterRefused, message);

@@ -54,7 +54,7 @@ public sealed record ChangeRequest(string Action)
 
     private static ChangeRequest? Read(JobDocumentObject document, DateTimeOffset now)
     {
-        var word = new TextRule(256);
+        var (word, note) = (new TextRule(256), new TextRule(int.MaxValue, Lines: true, Empty: true));
         if (document.Text("action", word) is not { } action || !Actions.ContainsKey(action))
         {
             document.Wrong("action", $"must be one of {string.Join(", ", Actions.Keys)}", "edit");
@@ -63,16 +63,17 @@ public sealed record ChangeRequest(string Action)
 
         var request = new ChangeRequest(action)
         {
-            By = document.Text("by", new TextRule(100, Empty: true)) ?? "",
+            By = document.Text("by", note) ?? "",
             Fingerprint = document.Text("fingerprint", word),
-            Reason = action is "pause" or "drain" ? document.Text("reason", new TextRule(500, Empty: true)) ?? "" : "",
+            Reason = action is "pause" or "drain" ? document.Text("reason", note) ?? "" : "",
             Until = action is "pause" && document.Instant("until") is { } end ? DateTimeOffset.FromUnixTimeMilliseconds(end.ToUnixTimeMilliseconds()) : null,
             Edit = Wants("edit", "set") && document.Child("set", JobDocumentReader.EditExample) is { } set ? JobDocumentReader.ReadEdit(set) : null,
             Hour = Wants("spread", "hour") ? document.Instant("hour") : null,
             Calendar = Wants("calendar", "calendar") ? ReadCalendar(document) : null,
             Node = Wants("drain", "node") ? document.Text("node", word) : null,
         };
-        if (request.Until <= now) document.Wrong("until", "must lie ahead");
+        foreach (var problem in new OperatorNote(request.Reason, request.By, request.Until).Problems(now))
+            document.Wrong(problem.Field, problem.Message, problem.Example);
         if (request.Hour is { } hour && (hour < now.AddHours(-1) || hour > now.AddYears(1) || hour.Ticks % TimeSpan.TicksPerMinute != 0))
             document.Wrong("hour", "must be the whole minute at which an hour of the coming year begins");
         if (action is not ("calendar" or "drain")) request = WithJobs(request, document);

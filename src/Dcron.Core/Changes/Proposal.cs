@@ -16,6 +16,9 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
     /// <summary>Jobs that were asked for and to which it cannot be done.</summary>
     public ImmutableArray<Remark> LeftOut { get; init; } = [];
 
+    /// <summary>It reverses an earlier change, and leaves alone what somebody has changed since.</summary>
+    public bool IsUndo { get; init; }
+
     /// <summary>Another as soon as it is about other things, or about jobs that are or would be defined otherwise.</summary>
     public string Fingerprint() => Steps
         .Select(step => step is ChangeStep.Job job ? Document(job.Before) + Document(job.After) : step.Thing)

@@ -1,8 +1,29 @@
+using Dcron.Core.Primitives;
+
 namespace Dcron.Core.Definitions;
 
-/// <summary>Limits for the reason and the name that an operator gives with a command.</summary>
-public static class OperatorNote
+/// <summary>What an operator says with a command: why, who asks, and for a pause until when. Empty or null: not said.</summary>
+public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Until = null)
 {
     public const int LongestReason = 500;
     public const int LongestBy = 100;
+
+    /// <summary>Who and why, for a log.</summary>
+    public string Sentence => (By, Reason) switch
+    {
+        ("", "") => "somebody asked for it",
+        ("", _) => Reason,
+        (_, "") => $"{By} asked for it",
+        _ => $"{Reason} ({By})",
+    };
+
+    /// <summary>Makes stored text valid. Imports and earlier releases accept more than <see cref="Problems"/> does.</summary>
+    public static string Clean(string text, int longest) => Excerpt.Within(string.Concat(text.Select(c => char.IsControl(c) ? ' ' : c)), longest);
+
+    public static IEnumerable<Problem> LineProblems(string field, string text, int longest, string example) =>
+        text.Length > longest || text.Any(char.IsControl) ? [new Problem(field, $"must be one line of at most {longest} characters", example)] : [];
+
+    public IEnumerable<Problem> Problems(DateTimeOffset now) => LineProblems("reason", Reason, LongestReason, "while the disk is replaced")
+        .Concat(LineProblems("by", By, LongestBy, "ada@example.org"))
+        .Concat(Until <= now ? [new Problem("until", $"must lie ahead; it is {Instants.Text(now)}")] : []);
 }

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Rules;
@@ -33,6 +34,11 @@ public sealed class DependencyGraph
 
         return null;
     }
+
+    /// <summary>Null: it may run after these.</summary>
+    public JobReply.Refused? Refuse(JobId job, ImmutableArray<JobId> parents) => CircleOf(job, parents) is { } circle
+        ? new JobReply.Refused($"after: '{job}' would run after itself: {string.Join(" -> ", circle)}; take one of these out of the other's `after`")
+        : null;
 
     /// <summary>The job is about to be saved with these parents.</summary>
     /// <returns>By which <see cref="Settle"/> ends it; greater than any before.</returns>

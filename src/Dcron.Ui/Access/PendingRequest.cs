@@ -1,6 +1,5 @@
 using Dcron.Actors.Protocol;
-using Dcron.Application.Access;
-using Dcron.Application.Nodes;
+using Dcron.Application.Errors;
 
 namespace Dcron.Ui.Access;
 
@@ -21,7 +20,7 @@ internal sealed class PendingRequest
         {
             await ask();
         }
-        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException or TokenRefusedException or AdmissionRefusedException)
+        catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
             Problem = e.Message;
         }

@@ -4,6 +4,7 @@ using Dcron.Api.Authentication;
 using Dcron.Api.Http;
 using Dcron.Api.SignIn;
 using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Core.Access;
 using Dcron.Core.Audit;
 using Dcron.Core.Identity;
@@ -120,7 +121,7 @@ internal sealed class SignInRoutes(
         {
             return Problem(http, Status503ServiceUnavailable, to, "No scheduler answers, and without one nobody can sign in. Try again in a moment.");
         }
-        catch (TokenRefusedException e)
+        catch (RefusalException e)
         {
             return Refuse(http, to, e.Message);
         }

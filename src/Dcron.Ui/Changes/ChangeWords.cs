@@ -8,11 +8,11 @@ namespace Dcron.Ui.Changes;
 /// <summary>What became of a change, for whoever made it.</summary>
 internal static class ChangeWords
 {
-    public static string Summary(MadeChange change)
+    /// <param name="change">Null: the run has no undo.</param>
+    public static string Summary(ChangeRun run, MadeChange? change)
     {
-        if (change.Proposal.Steps is [not (ChangeStep.Job or ChangeStep.JobPause)]) return change.State.Capital();
-        var run = change.Latest;
-        return $"{BulkWords.Jobs(run.Done)} {(change.Undoing is null ? "done" : "as before")}"
+        if (change?.Proposal.Steps is [not (ChangeStep.Job or ChangeStep.JobPause)]) return change.State.Capital();
+        return $"{BulkWords.Jobs(run.Done)} {(change?.Undoing is null ? "done" : "as before")}"
             + (run.Answered > run.Done ? $", {run.Answered - run.Done:N0} not" : "")
             + (run.Count > run.Answered ? $"; it was stopped before the other {run.Count - run.Answered:N0}" : "");
     }

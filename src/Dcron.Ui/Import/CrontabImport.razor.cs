@@ -1,11 +1,8 @@
-using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
-using Dcron.Application.Access;
+using Dcron.Application.Jobs;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Jobs;
-using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
@@ -30,10 +27,7 @@ public sealed partial class CrontabImport
     private Viewer Viewer { get; set; } = Viewer.Unknown;
 
     [Inject]
-    private CallerContext CallerContext { get; set; } = null!;
-
-    [Inject]
-    private IDcronClient Client { get; set; } = null!;
+    private JobService Jobs { get; set; } = null!;
 
     [Inject]
     private IJobProjection Projection { get; set; } = null!;
@@ -94,11 +88,7 @@ public sealed partial class CrontabImport
     }
 
     private bool Overwrites(JobDefinition job) =>
-        Projection.Current.Find(job.Name) is { } known && JobDocument.ToJson(known.Definition) != JobDocument.ToJson(Own(job));
-
-    // A crontab knows no labels, and who is limited to some can put no job without them.
-    private JobDefinition Own(JobDefinition job) =>
-        job with { Labels = job.Labels.SetItems(CallerContext.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value))) };
+        Projection.Current.Find(job.Name) is { } known && JobDocument.ToJson(known.Definition) != JobDocument.ToJson(Jobs.AsImported(job));
 
     private void ReadWithUsers(bool names)
     {
@@ -108,10 +98,9 @@ public sealed partial class CrontabImport
 
     private async Task ImportAsync()
     {
-        var puts = read!.Jobs.Select(job => new JobCommand.Put(Own(job.Definition)));
-        var commands = new ManyCommands([.. puts.Select(put => new ManyCommands.One(put.Job, cancel => Client.SendAsync(put, cancel)))]);
+        var run = Jobs.ImportAll([.. read!.Jobs.Select(job => job.Definition)]);
         // The dialog stays when the page below it has turned into a list of jobs.
-        var dialog = await Dialogs.ShowAsync<ImportDialog>("Import the crontab", new DialogParameters<ImportDialog> { { d => d.Commands, commands } });
+        var dialog = await Dialogs.ShowAsync<ImportDialog>("Import the crontab", new DialogParameters<ImportDialog> { { d => d.Run, run } });
         await dialog.Result;
         Navigation.NavigateTo("jobs");
     }

@@ -1,8 +1,7 @@
 using Dcron.Actors.Protocol;
 using Dcron.Application.Dkron;
+using Dcron.Application.Errors;
 using Dcron.Application.Migration;
-using Dcron.Core.Primitives;
-using Dcron.Ui.Jobs;
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
 
@@ -37,7 +36,7 @@ public sealed partial class DkronImport
         {
             found = await Dkron.LookAsync(address, CancellationToken.None);
         }
-        catch (Exception e) when (e is DkronRefusal or SchedulerUnavailableException)
+        catch (Exception e) when (e is RefusalException or SchedulerUnavailableException)
         {
             wrong = e.Message;
         }
@@ -47,9 +46,8 @@ public sealed partial class DkronImport
 
     private async Task CopyAsync()
     {
-        // One after the other: a job is refused while its parent is not there.
-        var commands = new ManyCommands([.. Acceptable.Select(job => new ManyCommands.One(JobId.Of(job.Name), cancel => Dkron.CopyAsync(job, disabled, cancel)))], atATime: 1);
-        var dialog = await Dialogs.ShowAsync<ImportDialog>("Copy the jobs", new DialogParameters<ImportDialog> { { d => d.Commands, commands } });
+        var run = Dkron.CopyAll(Acceptable, disabled);
+        var dialog = await Dialogs.ShowAsync<ImportDialog>("Copy the jobs", new DialogParameters<ImportDialog> { { d => d.Run, run } });
         await dialog.Result;
         Navigation.NavigateTo("jobs");
     }

@@ -1,8 +1,8 @@
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
-using Dcron.Application.Access;
 using Dcron.Application.Audit;
+using Dcron.Application.Errors;
 using Dcron.Application.Night;
 using Dcron.Core.Definitions;
 using Dcron.Core.Night;
@@ -92,7 +92,7 @@ public sealed partial class NightPage
             (report, problem) = (found, null);
             foreach (var group in found.Groups) places.TryAdd(group.Root.Place, places.Count);
         }
-        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
+        catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
             if (read != reads) return;
             problem = e.Message;

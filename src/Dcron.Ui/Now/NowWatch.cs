@@ -3,6 +3,7 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Application.Events;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
@@ -94,7 +95,7 @@ internal sealed class NowWatch(IJobProjection jobs, ClusterWatch cluster, IDcron
             Minutes = await timeline.ReadAsync(minute - Hour, minute + Hour, Minute, null, ended);
             (Problem, readAt) = (null, Clock.GetUtcNow());
         }
-        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
+        catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
             Problem = e.Message;
         }

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
+using Dcron.Application.Nodes;
+using Dcron.Core.Definitions;
 using Dcron.Core.Health;
 using Dcron.Core.Membership;
-using Dcron.Core.Nodes;
+using Dcron.Ui.Access;
 using Dcron.Ui.Live;
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
@@ -24,6 +26,9 @@ public sealed partial class ClusterPage
 
     [Inject]
     private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private NodeService Service { get; set; } = null!;
 
     [Inject]
     private TimeProvider Clock { get; set; } = null!;
@@ -70,17 +75,15 @@ public sealed partial class ClusterPage
 
     private async Task HandOverAsync()
     {
-        var nodes = Shown!.Members;
-        var node = nodes.First(n => n.Name == Shown.SchedulerNode);
-        if (Departures.WhyNotHandOver(node, nodes) is { } harm)
+        var request = new PendingRequest();
+        await request.RunAsync(async () =>
         {
-            await Dialogs.ShowMessageBoxAsync("Not now", harm, "All right");
-            return;
-        }
-
-        var agreed = await Dialogs.ShowMessageBoxAsync("Let another node schedule?", $"{node.Name} leaves the cluster in order and joins again at once. What has been handed to the nodes starts on time.", "Hand over", cancelText: "Cancel");
-        if (agreed != true) return;
-        var answered = await Client.LeaveAsync(node.Name, rejoin: true, "handed over in the web UI", CancellationToken.None);
-        Snackbar.Add(answered ? $"{node.Name} hands over" : $"{node.Name} does not answer; its log may tell why", answered ? Severity.Success : Severity.Error);
+            var node = (await Service.CheckHandOverAsync(force: false, CancellationToken.None)).SchedulerNode;
+            var effect = $"{node} leaves the cluster in order and joins again at once. What has been handed to the nodes starts on time.";
+            if (await Dialogs.ShowMessageBoxAsync("Let another node schedule?", effect, "Hand over", cancelText: "Cancel") != true) return;
+            var before = await Service.HandOverAsync(new OperatorNote("handed over in the web UI", ""), force: false, CancellationToken.None);
+            Snackbar.Add($"{before.SchedulerNode} hands over", Severity.Success);
+        });
+        if (request.Problem is { } why) await Dialogs.ShowMessageBoxAsync("Not now", why, "All right");
     }
 }

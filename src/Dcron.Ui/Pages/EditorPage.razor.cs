@@ -4,6 +4,8 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
+using Dcron.Application.Changes;
+using Dcron.Application.Errors;
 using Dcron.Core.Changes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
@@ -12,7 +14,6 @@ using Dcron.Core.Primitives;
 using Dcron.Ui.Changes;
 using Dcron.Ui.Editor;
 using Dcron.Ui.Live;
-using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;
 using Microsoft.AspNetCore.Components.Routing;
 using Microsoft.JSInterop;
@@ -196,9 +197,10 @@ public sealed partial class EditorPage
         {
             var reply = await Client.SendAsync(new JobCommand.Put(job) { Expected = JobVersion.Absent }, CancellationToken.None);
             if (reply is JobReply.Accepted) Leave(job, reply);
-            else Refuse(reply is JobReply.Changed ? $"There is a job {job.Name} already. Give this one another name, or edit that one." : $"{Replies.WhyNot(reply)}.");
+            else Refuse(reply is JobReply.Changed ? $"There is a job {job.Name} already. Give this one another name, or edit that one."
+                : $"{JobReplies.WhyNot(reply)}.");
         }
-        catch (AccessDeniedException e)
+        catch (RefusalException e)
         {
             Refuse(e.Message);
         }
@@ -212,7 +214,7 @@ public sealed partial class EditorPage
 
     private void Leave(JobDefinition job, JobReply reply)
     {
-        var note = Replies.Note(reply);
+        var note = JobReplies.Note(reply);
         Snackbar.Add($"{job.Name} is saved{(note.Length > 0 ? ", but " + note : "")}.", note.Length > 0 ? MudBlazor.Severity.Warning : MudBlazor.Severity.Success);
         Leave(job);
     }

@@ -3,6 +3,7 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
@@ -115,7 +116,7 @@ public sealed partial class TimelinePage
             running = only.Outcome is null ? [.. of.SelectMany(job => asked.RunningIn(Jobs.Current, job))] : [];
             bars = asked.Date is null ? view.Steps : view.Steps.Joined((int)(BarWidth / read.Step));
         }
-        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
+        catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
             if (asked != Window || only != filter) return;
             problem = e.Message;

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
-using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
@@ -82,7 +82,7 @@ public sealed partial class OutputView
 
             ended = true;
         }
-        catch (Exception e) when (e is SchedulerUnavailableException or AccessDeniedException)
+        catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
             problem = e.Message;
         }

@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
-using System.Security.Cryptography;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
+using Dcron.Application.Changes;
+using Dcron.Application.Errors;
+using Dcron.Application.Jobs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Identity;
@@ -10,7 +12,6 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using Dcron.Ui.Live;
-using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;
 using MudBlazor;
 
@@ -20,7 +21,7 @@ namespace Dcron.Ui.Runs;
 public sealed partial class RunDialog
 {
     // One for as long as the dialog is open: asked again after no answer, it is the same run.
-    private readonly string suffix = "m" + RandomNumberGenerator.GetHexString(8, lowercase: true);
+    private readonly string suffix = RunSuffix.Manual();
     private readonly Dictionary<string, string> inputs = [];
     private string environment = "";
     private string arguments = "";
@@ -105,12 +106,12 @@ public sealed partial class RunDialog
                 By = Viewer.Name,
             };
             var reply = await Client.SendAsync(run, CancellationToken.None);
-            problem = Replies.WhyNot(reply);
+            problem = JobReplies.WhyNot(reply);
             if (reply is not JobReply.RunAccepted accepted) return;
             Dialog.Close();
             Navigation.NavigateTo("executions/" + Uri.EscapeDataString(accepted.Execution.ToString()));
         }
-        catch (SchedulerUnavailableException e)
+        catch (Exception e) when (e is SchedulerUnavailableException or RefusalException)
         {
             problem = e.Message;
         }

@@ -1,6 +1,7 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
+using Dcron.Application.Jobs;
 using Dcron.Core.Calendars;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
@@ -12,9 +13,6 @@ namespace Dcron.Api.Native.Bulk;
 /// <param name="notes">What whoever reads it should know of what is not in it.</param>
 internal sealed class ExportedJobs(IReadOnlyCollection<JobView> jobs, ImmutableArray<CalendarDefinition>? calendars, IReadOnlyList<string> notes) : IResult
 {
-    /// <summary>The member of a line that is no job.</summary>
-    public const string Calendar = "calendar";
-
     private const int AtOnce = 500;
 
     public async Task ExecuteAsync(HttpContext httpContext)
@@ -32,7 +30,7 @@ internal sealed class ExportedJobs(IReadOnlyCollection<JobView> jobs, ImmutableA
 
     private static void Write(Utf8JsonWriter json, CalendarDefinition calendar)
     {
-        json.WriteStartObject(Calendar);
+        json.WriteStartObject(JobsApply.CalendarMember);
         CalendarDocument.Write(json, calendar);
         json.WriteEndObject();
     }

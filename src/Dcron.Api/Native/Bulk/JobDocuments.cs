@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using Dcron.Api.Http;
 using Dcron.Application.Dkron;
+using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 
 namespace Dcron.Api.Native.Bulk;
@@ -14,7 +15,7 @@ internal static class JobDocuments
 
     private static readonly JsonSerializerOptions Strict = new() { MaxDepth = JsonBody.MaxDepth + 1, DefaultBufferSize = 64 * 1024 };
 
-    /// <exception cref="UnreadableException">The body is not what it is declared to be from here on, or a document is too large.</exception>
+    /// <exception cref="RefusalException">The body is not what it is declared to be from here on, or a document is too large.</exception>
     public static async IAsyncEnumerable<JsonElement> ReadAsync(Stream body, bool asLines, [EnumeratorCancellation] CancellationToken cancel)
     {
         var measured = new MeasuredStream(body, MaxAhead);
@@ -37,11 +38,11 @@ internal static class JobDocuments
         }
         catch (JsonException e)
         {
-            throw new UnreadableException(new ApiProblem(ProblemKind.InvalidJson, JsonText.Explain(e)));
+            throw new RefusalException(ProblemKind.InvalidJson, JsonText.Explain(e));
         }
         catch (TooLongException)
         {
-            throw new UnreadableException(JsonBody.TooLarge());
+            throw new RefusalException(ProblemKind.BodyTooLarge, JsonBody.TooLarge().Detail);
         }
     }
 
@@ -77,10 +78,4 @@ internal static class JobDocuments
     }
 
     private sealed class TooLongException : Exception;
-}
-
-/// <summary>The rest of a body cannot be read.</summary>
-internal sealed class UnreadableException(ApiProblem problem) : Exception(problem.Detail)
-{
-    public ApiProblem Problem { get; } = problem;
 }

@@ -1,8 +1,11 @@
+using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
+using Dcron.Api.Views;
 using Dcron.Application.Access;
+using Dcron.Application.Jobs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Microsoft.AspNetCore.Http.Features;
@@ -34,7 +37,7 @@ internal static class JobsBulkApi
             .Takes(
                 Parameter.OfText("owner", "Every job of the request gets the label `owner` with this value; a job of another owner, or of none, is refused.", "team-a"),
                 Parameter.Flag("prune", "Deletes the owner's jobs that are not in the request, unless something in it was refused. Needs `owner`.", example: "false"),
-                Parameter.Flag("dryRun", "Changes nothing, and tells what would become of each. Circles of `after` and calendars are not looked at."),
+                Parameter.Flag("dryRun", "Changes nothing, and tells what would become of each."),
                 Parameter.Flag("paused", "Pauses every job of the request that is not paused yet, new ones before they can run."))
             .Body("NamedJob", many: true)
             .Body("NamedJob", LinesType)
@@ -50,7 +53,7 @@ internal static class JobsBulkApi
             .Answers(200, "ExportedLine", type: LinesType);
     }
 
-    private static async Task<IResult> ApplyAsync(HttpContext http, CallerContext access, IDcronClient client, JobWarner warner, TimeProvider clock)
+    private static async Task<IResult> ApplyAsync(HttpContext http, CallerContext access, GuardedClient client, JobWarner warner, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "owner", "prune", "dryRun", "paused");
         var owner = OwnerOf(query);
@@ -61,10 +64,35 @@ internal static class JobsBulkApi
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBytes;
 
         var apply = new JobsApply(access.Demand(Right.Edit), client, clock, owner, dryRun, paused);
-        if (await apply.TakeAsync(JobDocuments.ReadAsync(http.Request.Body, asLines, http.RequestAborted), http.RequestAborted) is { } unreadable) return unreadable;
+        await apply.TakeAsync(JobDocuments.ReadAsync(http.Request.Body, asLines, http.RequestAborted), http.RequestAborted);
         if (prune) await apply.PruneAsync(http.RequestAborted);
         await apply.WarnAsync(warner, http.RequestAborted);
-        return new JsonList<AppliedJob>([.. apply.Results], next: null, AppliedJob.Write, apply.WriteSummary);
+        return new JsonList<AppliedJob>([.. apply.Results], next: null, Write, json =>
+        {
+            json.WriteBoolean("dryRun"u8, dryRun);
+            json.WriteStartObject("summary"u8);
+            foreach (var word in AppliedJob.Words) json.WriteNumber(word, apply.Results.Count(r => r.Result == word));
+            json.WriteEndObject();
+        });
+    }
+
+    private static void Write(Utf8JsonWriter json, AppliedJob applied)
+    {
+        json.WriteStartObject();
+        if (applied.Item is { } item) json.WriteNumber("item"u8, item);
+        json.WriteString("job"u8, applied.Job.Length > 0 ? applied.Job : null);
+        if (applied.Calendar is { } calendar) json.WriteString("calendar"u8, calendar);
+        json.WriteString("result"u8, applied.Result);
+        if (applied.Unreached.Count > 0) ViewJsonJobs.WriteNames(json, "unreached"u8, applied.Unreached);
+        ViewJsonJobs.WriteWarnings(json, applied.Warnings);
+        if (applied.Problems.Count > 0)
+        {
+            json.WriteStartArray("problems"u8);
+            foreach (var problem in applied.Problems) json.WriteStringValue(problem.ToString());
+            json.WriteEndArray();
+        }
+
+        json.WriteEndObject();
     }
 
     private static async Task<IResult> ExportAsync(HttpContext http, IJobProjection projection, IDcronClient client, TimeProvider clock)

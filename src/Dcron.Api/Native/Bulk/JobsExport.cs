@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Client;
-using Dcron.Core.Calendars;
+using Dcron.Application.Access;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Native.Bulk;
@@ -15,7 +15,7 @@ internal static class JobsExport
     {
         var drained = (await client.ListNodesAsync(cancel)).Where(n => n.Drain is not null).Select(n => n.Name).ToList();
         var notes = Notes(jobs, full, drained).ToList();
-        return new ExportedJobs(jobs, full ? await CalendarsAsync(client, cancel) : null, notes);
+        return new ExportedJobs(jobs, full ? (await client.ReadCalendarsAsync(cancel)).All.Values.ToImmutableArray() : null, notes);
     }
 
     private static IEnumerable<string> Notes(IReadOnlyCollection<JobView> jobs, bool full, List<string> drained)
@@ -33,12 +33,4 @@ internal static class JobsExport
     }
 
     private static string Count(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";
-
-    private static async Task<ImmutableArray<CalendarDefinition>> CalendarsAsync(IDcronClient client, CancellationToken cancel)
-    {
-        var found = ImmutableArray.CreateBuilder<CalendarDefinition>();
-        foreach (var summary in await client.ListCalendarsAsync(cancel))
-            if (await client.FindCalendarAsync(summary.Name, cancel) is { } calendar) found.Add(calendar);
-        return found.ToImmutable();
-    }
 }

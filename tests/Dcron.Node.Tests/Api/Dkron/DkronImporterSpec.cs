@@ -1,9 +1,6 @@
-using Dcron.Application.Access;
 using Dcron.Application.Dkron;
 using Dcron.Application.Migration;
-using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
-using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Node.Tests.Api.Dkron;
 
@@ -12,9 +9,7 @@ public sealed class DkronImporterSpec
     private readonly FakeClient here = new();
     private readonly DkronImporter move;
 
-    public DkronImporterSpec() => move = new DkronImporter(
-        new DkronJobs(here, here.Projection, new FakeTimeProvider(FakeClient.Now)),
-            new CallerContext(AccessSettings.Open, here.Tokens.Copy, here.Tokens.Clock));
+    public DkronImporterSpec() => move = new DkronImporter(new DkronJobs(here.Guarded(), here.Projection, here.Tokens.Clock), here.Anybody());
 
     [Fact]
     public async Task Copies_paused_what_a_running_dkron_has_parents_first()
@@ -29,7 +24,9 @@ public sealed class DkronImporterSpec
         Assert.NotEmpty(found[0].Notes);
         Assert.Null(await here.FindJobAsync(JobId.Of("z-parent"), CancellationToken.None));
 
-        foreach (var job in found) Assert.IsType<JobReply.Accepted>(await move.CopyAsync(job.Job, disabled: true, CancellationToken.None));
+        var run = move.CopyAll([.. found.Select(job => job.Job)], disabled: true);
+        await run.Ended;
+        Assert.Equal(2, run.Done);
         Assert.NotNull((await here.FindJobAsync(JobId.Of("a-child"), CancellationToken.None))!.Pause);
     }
 

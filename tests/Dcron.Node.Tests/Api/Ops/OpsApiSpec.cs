@@ -63,7 +63,7 @@ public sealed class OpsApiSpec : ApiSpec
     [InlineData("log peek -n many", "lines must be a number from 1 to 1000, not 'many'.")]
     [InlineData("actor hierarchy", "This process has no actor system.")]
     [InlineData("cluster join h:1", "This process has no actor system.")]
-    [InlineData("cluster leave gone", "There is no node 'gone'; there are a, b.")]
+    [InlineData("cluster leave gone", "No node 'gone' is in the cluster")]
     [InlineData("cluster down a", "'a' answers. One that is downed ends at once")]
     [InlineData("dcron drain b", "Node 'b' has no role executor: it runs no work that could be drained.")]
     public async Task Says_what_is_wrong_with_a_line(string line, string why)

@@ -2,6 +2,7 @@ using System.Text;
 using Dcron.Actors.Access;
 using Dcron.Api.Authentication;
 using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Core.Access;
 using Dcron.Core.Identity;
 using Dcron.Core.Trust;
@@ -132,7 +133,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
         Keeper.Clock.Advance(TimeSpan.FromMinutes(1));
 
         Assert.True(access.Ended.IsCancellationRequested);
-        Assert.True(Assert.Throws<AccessDeniedException>(() => access.Demand(Right.See)).SignedOut);
+        Assert.True(Assert.Throws<RefusalException>(() => access.Demand(Right.See)).SignedOut);
     }
 
     [Fact]
@@ -149,7 +150,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
         var http = new DefaultHttpContext { RequestServices = scope.ServiceProvider, Request = { Headers = { Authorization = $"Bearer {good.Text}" } } };
         http.SetEndpoint(new RouteEndpoint(_ => Task.CompletedTask, RoutePatternFactory.Parse("/new"), 0, null, null));
 
-        var refused = await Assert.ThrowsAsync<AccessDeniedException>(() => RouteGuard.AdmitAsync(http, _ => Task.CompletedTask));
+        var refused = await Assert.ThrowsAsync<RefusalException>(() => RouteGuard.AdmitAsync(http, _ => Task.CompletedTask));
 
         Assert.Contains("names no right", refused.Message);
     }

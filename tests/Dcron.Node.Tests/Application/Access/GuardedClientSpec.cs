@@ -1,5 +1,6 @@
 using System.Threading.Channels;
 using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Cli.Primitives;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -70,7 +71,7 @@ public sealed class GuardedClientSpec : IDisposable
         if (relabelled) Keep("backup", "db");
         else whole.Forget(attempt.Execution.Job);
 
-        if (relabelled) await Assert.ThrowsAsync<AccessDeniedException>(async () => await parts.MoveNextAsync());
+        if (relabelled) await Assert.ThrowsAsync<RefusalException>(async () => await parts.MoveNextAsync());
         else Assert.True(await parts.MoveNextAsync());
     }
 

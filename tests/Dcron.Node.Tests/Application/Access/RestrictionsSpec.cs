@@ -1,6 +1,7 @@
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Dkron;
+using Dcron.Application.Errors;
 using Dcron.Application.Migration;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
@@ -155,7 +156,7 @@ public sealed class RestrictionsSpec
             await act(new GuardedClient(whole, new GuardedProjection(access, sights), access));
             return true;
         }
-        catch (AccessDeniedException denied)
+        catch (RefusalException denied)
         {
             Assert.Contains("(dcron.auth.", denied.Message);
             return false;

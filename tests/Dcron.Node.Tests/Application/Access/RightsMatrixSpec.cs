@@ -4,6 +4,7 @@ using Dcron.Actors.Client;
 using Dcron.Api.Http;
 using Dcron.Api.Ops;
 using Dcron.Application.Access;
+using Dcron.Application.Errors;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
@@ -71,7 +72,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
 
         // What a singleton gets that forgot about callers.
         var client = cluster.Services.GetRequiredService<IDcronClient>();
-        foreach (var row in ClientRows.All) Expect(await Record.ExceptionAsync(() => row.Call(client, run)) is AccessDeniedException, row.Text);
+        foreach (var row in ClientRows.All) Expect(await Record.ExceptionAsync(() => row.Call(client, run)) is RefusalException { IsDenial: true }, row.Text);
         AssertNothingWrong();
     }
 
@@ -116,9 +117,9 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
                 var reached = await row.Call(circuit.ServiceProvider.GetRequiredService<IDcronClient>(), run);
                 Expect(walk.May(row.Who) && (reached is null || reached == walk.Covers), $"{walk}, {row.Text}: let in, job reached: {reached}");
             }
-            catch (AccessDeniedException denied)
+            catch (RefusalException denied)
             {
-                Expect(!walk.May(row.Who), $"{walk}, {row.Text}: {denied.Message}");
+                Expect(walk.May(row.Who) != denied.IsDenial, $"{walk}, {row.Text}: {denied.Message}");
             }
         }
     });

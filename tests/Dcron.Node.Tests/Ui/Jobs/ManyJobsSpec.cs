@@ -1,5 +1,6 @@
 using Dcron.Actors.Protocol;
 using Dcron.Application.Changes;
+using Dcron.Application.Jobs;
 using Dcron.Core.Changes;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
@@ -56,7 +57,7 @@ public sealed class ManyJobsSpec
     [Fact]
     public async Task Runs_each_job_once_under_one_name()
     {
-        await ManyRuns.Of((await PutAsync("a", "b")).Select(job => job.Definition.Name), "", client).SendAsync(CancellationToken.None);
+        await new JobService(client, client.Anybody()).RunAll([.. (await PutAsync("a", "b")).Select(job => job.Definition.Name)], "").Ended;
 
         var runs = client.Commands.OfType<JobCommand.Run>().ToList();
         Assert.Equal(["a", "b"], runs.Select(r => r.Job.Value).Order());
@@ -86,7 +87,7 @@ public sealed class ManyJobsSpec
 
     private async Task<ChangeRun> MakeAsync(Proposal proposal)
     {
-        var run = new ChangeRun(proposal.Steps, step => new StepExecutor(client, TimeProvider.System, isUndo: false).TakeAsync(step));
+        var run = new ChangeRun(proposal.Steps, step => new StepExecutor(client.Guarded(), TimeProvider.System, isUndo: false).TakeAsync(step));
         await run.Ended;
         return run;
     }

@@ -1,8 +1,8 @@
+using Dcron.Application.Jobs;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Node.Tests.Api;
 using Dcron.Ui.Editor;
-using Dcron.Ui.Jobs;
 
 namespace Dcron.Node.Tests.Ui.Jobs;
 
@@ -19,11 +19,12 @@ public sealed class RestoringSpec
         foreach (var job in jobs) await client.SendAsync(new JobCommand.Delete(job.Definition.Name), CancellationToken.None);
         await PutAsync("taken", "0 5 * * *");
 
-        var undo = Restoring.Of([.. jobs.Select(job => job.Definition.Name), JobId.Of("forgotten")], client);
-        await undo.SendAsync(CancellationToken.None);
+        var undo = new JobService(client, client.Anybody()).RestoreAll([JobId.Of("forgotten"), .. jobs.Select(job => job.Definition.Name)]);
+        await undo.Ended;
 
         Assert.Equal(jobs[0].Definition, (await client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Definition);
-        Assert.Equal([("forgotten", "it is not kept any more"), ("taken", "there is another job of this name by now")], undo.Remarkable.Select(r => (r.Job.Value, r.Refusal)));
+        Assert.Equal([("forgotten", "it is not kept any more"), ("taken", "there is another job of this name by now")],
+            undo.Refused.Select(r => (r.Thing, r.Text)));
     }
 
     private async Task PutAsync(string name, string schedule)

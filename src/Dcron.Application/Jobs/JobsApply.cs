@@ -1,12 +1,11 @@
 using System.Runtime.InteropServices;
 using System.Text.Json;
-using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
-using Dcron.Api.Http;
 using Dcron.Application.Access;
+using Dcron.Application.Changes;
 using Dcron.Application.Dkron;
+using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
-using Dcron.Core.Access;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
@@ -17,7 +16,7 @@ using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
-namespace Dcron.Api.Native.Bulk;
+namespace Dcron.Application.Jobs;
 
 /// <summary>
 /// One request that applies many documents. They are put as they arrive, many at a time; each has a result of its own, and one that is refused
@@ -25,11 +24,15 @@ namespace Dcron.Api.Native.Bulk;
 /// </summary>
 /// <param name="paused">Every job of the request is to be paused.</param>
 /// <param name="owner">The label that every job of the request gets, and without which an existing job is not touched; null: none.</param>
-internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider clock, JobLabel? owner, bool dryRun, bool paused = false)
+public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider clock, JobLabel? owner, bool dryRun, bool paused = false)
 {
     public const string OwnerLabel = "owner";
 
+    /// <summary>The member of a document that is not a job.</summary>
+    public const string CalendarMember = "calendar";
+
     private const int AtATime = 64;
+    private const int PageSize = 1000;
     private const int MaxLooks = 3;
 
     /// <summary>In all that is refused. They are kept for the answer, and whoever has more of them sends something else than jobs.</summary>
@@ -37,6 +40,8 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
 
     private static readonly TimeSpan WithoutScheduler = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromSeconds(1);
+
+    private readonly GuardedClient client = dryRun ? guarded.DryRun() : guarded;
 
     // In the order of the request; each is filled when its answer has come.
     private readonly List<Slot> slots = [];
@@ -47,17 +52,18 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
 
     public IEnumerable<AppliedJob> Results => slots.Select(s => s.Result!).Concat(deleted);
 
-    /// <summary>Puts all of them. The refusal, if the body could not be read to its end: what came before stands.</summary>
-    public async Task<ApiProblem?> TakeAsync(IAsyncEnumerable<JsonElement> documents, CancellationToken cancel)
+    /// <summary>Puts all of them.</summary>
+    /// <exception cref="RefusalException">The documents could not be read to their end. What came before stands.</exception>
+    public async Task TakeAsync(IAsyncEnumerable<JsonElement> documents, CancellationToken cancel)
     {
-        var waves = new PutWaves();
+        var waves = new BulkRunner();
         try
         {
             await using var reader = documents.GetAsyncEnumerator(cancel);
             while (await NextAsync(reader, waves))
             {
                 var document = reader.Current;
-                if (JsonText.MemberOf(document, ExportedJobs.Calendar) is { } calendar)
+                if (JsonText.MemberOf(document, CalendarMember) is { } calendar)
                 {
                     // Jobs behind it may name it.
                     waves.Send();
@@ -66,17 +72,17 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
                 }
 
                 if (Take(document, cancel) is { } put) await waves.AddAsync(put, JsonMarshal.GetRawUtf8Value(document).Length);
-                if (Volatile.Read(ref problemsKept) >= MaxProblems) throw new UnreadableException(TooManyProblems());
+                if (Volatile.Read(ref problemsKept) >= MaxProblems) throw TooManyProblems();
             }
         }
-        catch (UnreadableException unreadable)
+        catch (RefusalException unreadable) when (!unreadable.IsDenial)
         {
             await waves.FinishAsync();
-            return unreadable.Problem with { Detail = $"{unreadable.Problem.Detail} {Fate()}" };
+            throw new RefusalException(unreadable.Kind, $"{unreadable.Message} {Fate()}") { Fields = unreadable.Fields };
         }
 
         await waves.FinishAsync();
-        return slots.Count == 0 ? new ApiProblem(ProblemKind.InvalidJson, "The body has no job document; nothing was changed.") : null;
+        if (slots.Count == 0) throw new RefusalException(ProblemKind.InvalidJson, "The body has no job document; nothing was changed.");
     }
 
     /// <summary>Deletes the owner's jobs that were not in the request; none where something in it was refused, which may have been one of them.</summary>
@@ -87,14 +93,14 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
         for (JobId? after = null; ;)
         {
             var from = after;
-            var page = await PatientAsync(() => client.ListJobsAsync(from, Parameter.MaxLimit, cancel), cancel);
+            var page = await PatientAsync(() => client.ListJobsAsync(from, PageSize, cancel), cancel);
             old.AddRange(page.Items.Where(j => owner!.Value.IsOn(j.Definition) && !itemOf.ContainsKey(j.Definition.Name)));
             if (page.Next is null || page.Items.IsEmpty) break;
             after = page.Items[^1].Definition.Name;
         }
 
-        var told = new List<AppliedJob>(old.Count);
-        foreach (var some in old.Chunk(AtATime)) told.AddRange(await Task.WhenAll(some.Select(job => DeleteAsync(job, cancel))));
+        var told = new AppliedJob[old.Count];
+        await BulkRunner.RunAsync(old.Count, AtATime, async i => told[i] = await DeleteAsync(old[i], cancel));
         (deleted, gone) = (told, old);
     }
 
@@ -113,18 +119,12 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
 
     private bool IsPut(JobId job) => itemOf.TryGetValue(job, out var item) && slots[item - 1].Result!.Problems.Count == 0;
 
-    public void WriteSummary(Utf8JsonWriter json)
-    {
-        json.WriteBoolean("dryRun"u8, dryRun);
-        json.WriteStartObject("summary"u8);
-        foreach (var word in AppliedJob.Words) json.WriteNumber(word, Results.Count(r => r.Result == word));
-        json.WriteEndObject();
-    }
-
-    private ApiProblem TooManyProblems()
+    private RefusalException TooManyProblems()
     {
         var first = slots.Select(s => s.Result).First(r => r?.Problems.Count > 0)!;
-        return new ApiProblem(ProblemKind.InvalidDocument, $"There are {MaxProblems} problems or more in the documents so far, and the rest was not read. The first is in item {first.Item}: {first.Problems[0]}.", first.Problems);
+        var message = $"There are {MaxProblems} problems or more in the documents so far, and the rest was not read. "
+            + $"The first is in item {first.Item}: {first.Problems[0]}.";
+        return new RefusalException(ProblemKind.InvalidDocument, message) { Fields = first.Problems };
     }
 
     private string Fate()
@@ -135,7 +135,7 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
     }
 
     // What has come does not wait for a slow sender.
-    private static ValueTask<bool> NextAsync(IAsyncEnumerator<JsonElement> reader, PutWaves waves)
+    private static ValueTask<bool> NextAsync(IAsyncEnumerator<JsonElement> reader, BulkRunner waves)
     {
         var next = reader.MoveNextAsync();
         if (!next.IsCompleted) waves.Send();
@@ -157,7 +157,7 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
             {
                 slot.Result = await PutAsync(item, definition!, pause ?? (paused ? new Pause(default, "imported as paused") : null), cancel);
             }
-            catch (AccessDeniedException denied) when (!denied.SignedOut)
+            catch (RefusalException denied) when (!denied.SignedOut)
             {
                 slot.Result = Refuse(item, definition!.Name.Value, new Problem("", denied.Message.TrimEnd('.')));
             }
@@ -176,18 +176,17 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
     private async Task<AppliedJob> PutAsync(int item, CalendarDefinition calendar, CancellationToken cancel)
     {
         // An export has the calendars, whoever makes it, and can be applied again as long as it changes none.
-        if (dryRun || !caller.May(Right.EditAll))
+        if (!caller.May(Right.EditAll))
         {
-            var present = await PatientAsync(() => client.FindCalendarAsync(calendar.Name, cancel), cancel);
-            if (!caller.May(Right.EditAll) && !calendar.Equals(present))
-                return Refuse(item, "", new Problem(ExportedJobs.Calendar, caller.WhyNot(Right.EditAll).TrimEnd('.')));
-            return AppliedJob.Taken(item, calendar.Name, present is null ? JobChange.Created : present.Equals(calendar) ? JobChange.None : JobChange.Updated, []);
+            return calendar.Equals(await PatientAsync(() => client.FindCalendarAsync(calendar.Name, cancel), cancel))
+                ? AppliedJob.Taken(item, calendar.Name, JobChange.None, [])
+                : Refuse(item, "", new Problem(CalendarMember, caller.WhyNot(Right.EditAll).TrimEnd('.')));
         }
 
         return await PatientAsync(() => client.SendAsync(new CalendarCommand.Put(calendar), cancel), cancel) switch
         {
             CalendarReply.Accepted accepted => AppliedJob.Taken(item, calendar.Name, accepted.Change, accepted.Unreached),
-            CalendarReply.Refused refused => Refuse(item, "", new Problem(ExportedJobs.Calendar, refused.Reason)),
+            CalendarReply.Refused refused => Refuse(item, "", new Problem(CalendarMember, refused.Reason)),
             var other => throw new InvalidOperationException($"{other.GetType().Name} does not answer this command."),
         };
     }
@@ -210,22 +209,13 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
     private async Task<AppliedJob> PutAsync(int item, JobDefinition definition, Pause? pause, CancellationToken cancel, int looks = 1)
     {
         JobVersion? expected = null;
-        if (owner is { } label || dryRun)
+        if (owner is { } mine)
         {
             var present = await PatientAsync(() => client.FindJobAsync(definition.Name, cancel), cancel);
-            if (owner is { } mine && present is not null && !mine.IsOn(present.Definition))
+            if (present is not null && !mine.IsOn(present.Definition))
             {
                 var whose = present.Definition.Labels.TryGetValue(mine.Name, out var theirs) ? $"owner '{theirs}'" : "no owner";
                 return Refuse(item, definition.Name.Value, new Problem("name", $"is that of a job of {whose}; give it the label {mine.Name}={mine.Value} first, or take another name"));
-            }
-
-            if (dryRun)
-            {
-                if ((LabelLimits.WhyNot(caller, definition) ?? Masking.WhyNot(caller, definition, present?.Definition)) is { } why)
-                    return Refuse(item, definition.Name.Value, new Problem("", why.TrimEnd('.')));
-                var same = present?.Definition.Equals(definition) == true && (pause is null || present.Pause is not null);
-                var change = present is null ? JobChange.Created : same ? JobChange.None : JobChange.Updated;
-                return AppliedJob.Taken(item, definition.Name, change);
             }
 
             expected = present is null ? JobVersion.Absent : JobVersion.Of(present);
@@ -235,20 +225,18 @@ internal sealed class JobsApply(Caller caller, IDcronClient client, TimeProvider
         if (reply is JobReply.Changed && looks < MaxLooks) return await PutAsync(item, definition, pause, cancel, looks + 1);
         return reply is JobReply.Accepted accepted
             ? AppliedJob.Taken(item, definition.Name, accepted.Change, accepted.Unreached)
-            : Refuse(item, definition.Name.Value, new Problem("", JobsApi.Refusal(reply).Detail.TrimEnd('.')));
+            : Refuse(item, definition.Name.Value, new Problem("", JobReplies.WhyNot(reply)!.TrimEnd('.')));
     }
 
     private async Task<AppliedJob> DeleteAsync(JobView job, CancellationToken cancel)
     {
         var name = job.Definition.Name;
-        var reply = dryRun
-            ? new JobReply.Accepted(JobChange.Deleted, job.Revision, [])
-            : await PatientAsync(() => client.SendAsync(new JobCommand.Delete(name) { Expected = JobVersion.Of(job) }, cancel), cancel);
+        var reply = await PatientAsync(() => client.SendAsync(new JobCommand.Delete(name) { Expected = JobVersion.Of(job) }, cancel), cancel);
         return reply switch
         {
             JobReply.Accepted accepted => AppliedJob.Taken(null, name, JobChange.Deleted, accepted.Unreached),
             JobReply.NotFound => AppliedJob.Taken(null, name, JobChange.Deleted),
-            _ => Refuse(null, name.Value, new Problem("", JobsApi.Refusal(reply).Detail.TrimEnd('.'))),
+            _ => Refuse(null, name.Value, new Problem("", JobReplies.WhyNot(reply)!.TrimEnd('.'))),
         };
     }
 

@@ -1,16 +1,19 @@
 using Dcron.Core.Jobs;
 
-namespace Dcron.Ui.Parts;
+namespace Dcron.Application.Changes;
 
 /// <summary>Answers to commands, in words for whoever gave them.</summary>
-internal static class Replies
+public static class JobReplies
 {
+    internal const string Gone = "it has been deleted";
+    internal const string Changed = "somebody has changed it meanwhile; look at it again";
+
     /// <summary>Null: it was done.</summary>
     public static string? WhyNot(JobReply reply) => reply switch
     {
-        JobReply.NotFound => "it has been deleted",
-        JobReply.Changed { Present: var present } when present == JobVersion.Absent => "it has been deleted",
-        JobReply.Changed => "somebody has changed it meanwhile; look at it again",
+        JobReply.NotFound => Gone,
+        JobReply.Changed { Present: var present } when present == JobVersion.Absent => Gone,
+        JobReply.Changed => Changed,
         JobReply.Refused refused => refused.Reason,
         _ => null,
     };

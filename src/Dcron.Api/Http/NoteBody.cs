@@ -1,0 +1,30 @@
+using Dcron.Application.Errors;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Http;
+
+/// <summary>The optional body of a request that carries an <see cref="OperatorNote"/>.</summary>
+/// <param name="Members">For the fields that the request takes besides.</param>
+internal sealed record NoteBody(OperatorNote Note, TextMembers Members)
+{
+    /// <param name="fields">All that the request takes.</param>
+    /// <exception cref="RefusalException">With every problem of the body.</exception>
+    public static async Task<NoteBody> ReadAsync(HttpRequest request, params string[] fields)
+    {
+        var body = await TextMembers.ReadAsync(request, fields);
+        if (body.Refusal is { } refusal) throw new RefusalException(refusal.Kind, refusal.Detail) { Fields = refusal.Fields };
+        var problems = new List<Problem>();
+        var note = new OperatorNote(body["reason"] ?? "", body["by"] ?? "", body["until"] is { } until ? ReadUntil(until, problems) : null);
+        RefusalException.ThrowIfAny([.. note.Problems(request.HttpContext.RequestServices.GetRequiredService<TimeProvider>().GetUtcNow()), .. problems]);
+        return new NoteBody(note, body);
+    }
+
+    private static DateTimeOffset? ReadUntil(string text, List<Problem> problems)
+    {
+        // The journal keeps milliseconds.
+        if (Instants.TryParseNear(text, out var until)) return until.AddTicks(-(until.Ticks % TimeSpan.TicksPerMillisecond));
+        problems.Add(new Problem("until", $"must be an RFC 3339 time, not '{Excerpt.Of(text)}'", "2026-11-24T18:00:00Z"));
+        return null;
+    }
+}

@@ -1,0 +1,35 @@
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Access;
+
+// A dry run passes every check of the real call. Only the last step differs.
+public sealed partial class GuardedClient
+{
+    private SchedulerSimulation? simulation;
+    private JobReadModel? snapshot;
+
+    /// <summary>A client for one dry run. It changes nothing, and so it writes no audit entries.</summary>
+    /// <param name="known">Jobs in it are not read from the scheduler again; null: all are.</param>
+    public GuardedClient DryRun(JobReadModel? known = null) =>
+        new(whole, jobs, access.Unaudited()) { simulation = new SchedulerSimulation(whole, jobs, access.Now), snapshot = known };
+
+    /// <inheritdoc cref="CallerContext.As"/>
+    public GuardedClient As(Role role) => new(whole, jobs, access.As(role)) { simulation = simulation, snapshot = snapshot };
+
+    // The scheduler refuses neither.
+    private static Task<PauseAnswer> SimulatePause(SchedulerSimulation _) => Task.FromResult(new PauseAnswer(JobChange.Updated, null, []));
+
+    private static Task<DrainAnswer> SimulateDrain(SchedulerSimulation _) => Task.FromResult(new DrainAnswer(JobChange.Updated, null));
+
+    private async Task<JobView?> FindAnyJobAsync(JobId job, CancellationToken cancel) => snapshot?.Find(job) ?? await whole.FindJobAsync(job, cancel);
+
+    /// <param name="simulate">Null: the change has no dry run.</param>
+    private Task<T> ApplyAsync<T>(Right right, Change change, Func<Task<T>> act, Func<SchedulerSimulation, Task<T>>? simulate, CancellationToken cancel) =>
+        access.ChangeAsync(
+            right, change, simulation is { } dry ? () => simulate?.Invoke(dry) ?? throw new NotSupportedException($"{change.Action} has no dry run.") : act,
+            cancel);
+}

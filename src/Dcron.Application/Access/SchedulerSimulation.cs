@@ -1,0 +1,78 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Application.Access;
+
+/// <summary>
+/// Stands in for the scheduler during one dry run: it answers commands by the scheduler's own rules and changes nothing. Later commands see
+/// the calendars, dependencies and job names of earlier ones. Definitions are not kept, because one request may carry a gigabyte of them.
+/// </summary>
+internal sealed class SchedulerSimulation(IDcronClient whole, IJobProjection jobs, DateTimeOffset now)
+{
+    private readonly Lock gate = new();
+    private readonly HashSet<JobId> created = [];
+    private Task<CalendarCatalogue>? calendars;
+    private Task<ImmutableArray<PauseRule>>? pauses;
+    private Task<DependencyGraph>? dependencies;
+
+    public async Task<JobReply> DecideAsync(JobCommand command, JobView? present, CancellationToken cancel)
+    {
+        var wanted = (command as JobCommand.Put)?.Definition;
+        var context = new PlanningContext(now, TimeSpan.Zero, TimeSpan.Zero, [])
+        {
+            Calendars = wanted?.Calendars.Any() == true ? await CalendarsAsync(cancel) : CalendarCatalogue.Empty,
+            PauseRules = command is JobCommand.Resume ? new(0, await OnceAsync(ref pauses, () => whole.ListPausesAsync(cancel))) : PauseRules.None,
+            Fault = present?.Fault,
+        };
+        var graph = (wanted?.Schedule as AfterSchedule ?? present?.Definition.Schedule) is AfterSchedule && wanted is not null
+            ? await OnceAsync(ref dependencies, () => ReadDependenciesAsync(cancel))
+            : null;
+        var reply = JobDecisions.Decide(StateOf(present), command, context).Reply!;
+        lock (gate)
+        {
+            if (wanted is null) return created.Contains(command.Job) ? new JobReply.Accepted(JobChange.Updated, 1, []) : reply;
+            if (graph?.Refuse(wanted.Name, ParentsOf(wanted)) is { } cycle) return cycle;
+            if (reply is JobReply.Accepted) graph?.Settle(wanted.Name, 0, ParentsOf(wanted));
+            if (reply is JobReply.Accepted { Change: JobChange.Created }) created.Add(wanted.Name);
+            return reply;
+        }
+    }
+
+    public async Task<CalendarReply> DecideAsync(CalendarCommand command, CancellationToken cancel)
+    {
+        var known = await CalendarsAsync(cancel);
+        var decision = CalendarRules.Decide(known, command);
+        if (decision.Put is { } put)
+            lock (gate) calendars = Task.FromResult(known.With(0, [put], []));
+        return decision.Reply ?? new CalendarReply.Accepted(decision.Change, []);
+    }
+
+    private static ImmutableArray<JobId> ParentsOf(JobDefinition job) => job.Schedule is AfterSchedule after ? after.Jobs : [];
+
+    private JobState? StateOf(JobView? job) => job is null ? null : new JobState
+    {
+        Definition = job.Definition, Revision = job.Revision, CreatedAt = job.CreatedAt, UpdatedAt = job.UpdatedAt, Pause = job.Pause, Cursor = now,
+    };
+
+    private Task<CalendarCatalogue> CalendarsAsync(CancellationToken cancel) => OnceAsync(ref calendars, () => whole.ReadCalendarsAsync(cancel));
+
+    private async Task<DependencyGraph> ReadDependenciesAsync(CancellationToken cancel)
+    {
+        var graph = new DependencyGraph();
+        foreach (var job in (await jobs.FreshAsync(cancel)).Jobs)
+            if (job.Definition.Schedule is AfterSchedule after) graph.Settle(job.Definition.Name, 0, after.Jobs);
+        return graph;
+    }
+
+    // A failed read is repeated, so that a dry run survives a failover.
+    private Task<T> OnceAsync<T>(ref Task<T>? known, Func<Task<T>> read)
+    {
+        lock (gate) return known is null or { IsFaulted: true } ? known = read() : known;
+    }
+}

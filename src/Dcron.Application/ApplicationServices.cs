@@ -1,0 +1,42 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Application.Access;
+using Dcron.Application.Alerts;
+using Dcron.Application.Audit;
+using Dcron.Application.Changes;
+using Dcron.Application.Jobs;
+using Dcron.Application.Migration;
+using Dcron.Application.Nodes;
+
+namespace Dcron.Application;
+
+public static class ApplicationServices
+{
+    /// <summary>The use cases. A scope is one request or one open page, and its services act for its <see cref="CallerContext"/>.</summary>
+    public static IServiceCollection AddDcronApplication(this IServiceCollection services) => services
+        .AddSingleton<Sessions>()
+        .AddSingleton<CallerViews>()
+        .AddSingleton<ChangeLog>()
+        .AddScoped<CallerContext>()
+        .AddScoped<GuardedClient>()
+        .AddScoped<IDcronClient>(scope => scope.GetRequiredService<GuardedClient>())
+        .AddScoped<IJobProjection, GuardedProjection>()
+        .AddScoped(scope => Shared(scope, view => view.Timeline))
+        .AddScoped(scope => Shared(scope, view => view.Warner))
+        .AddScoped<ExecutionList>()
+        .AddScoped<JobService>()
+        .AddScoped<BackfillService>()
+        .AddScoped<ChangeService>()
+        .AddScoped<NodeService>()
+        .AddScoped<NodeAdmission>()
+        .AddScoped<TokenService>()
+        .AddScoped<AlertService>()
+        .AddScoped<AuditReader>()
+        .AddScoped<DkronJobs>()
+        .AddScoped<DkronImporter>();
+
+    // These keep calendars and nodes from one request to the next.
+    private static T Shared<T>(IServiceProvider services, Func<CallerView, T> part) => services.GetRequiredService<CallerContext>().Caller is { } caller
+        ? part(services.GetRequiredService<CallerViews>().Of(caller))
+        : ActivatorUtilities.CreateInstance<T>(services);
+}

@@ -1,0 +1,41 @@
+using Dcron.Contracts.Errors;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Errors;
+
+/// <summary>A use case refuses the request. The message says why, and each interface renders it in its own format.</summary>
+public class RefusalException(ProblemKind kind, string message) : Exception(message)
+{
+    public ProblemKind Kind => kind;
+
+    /// <summary>The invalid fields; empty: the refusal is not about a field.</summary>
+    public IReadOnlyList<Problem> Fields { get; init; } = [];
+
+    /// <summary>A safety check failed, which the caller may override.</summary>
+    public bool CanBeForced { get; init; }
+
+    /// <summary>The caller is not authenticated, or no longer.</summary>
+    public bool SignedOut => kind == ProblemKind.Unauthenticated || kind == ProblemKind.TooManyAttempts;
+
+    /// <summary>Authentication or authorization failed.</summary>
+    public bool IsDenial => SignedOut || kind == ProblemKind.Forbidden;
+
+    public static RefusalException Invalid(params IReadOnlyList<Problem> fields) =>
+        new(ProblemKind.InvalidDocument, Problem.Summary(fields)) { Fields = fields };
+
+    public static RefusalException NotFound(JobId job) => new(ProblemKind.JobNotFound, $"There is no job '{job}'.");
+
+    /// <exception cref="InvalidOperationException">The reply is not one by which an unconditional command is refused.</exception>
+    public static RefusalException Of(JobReply reply) => reply switch
+    {
+        JobReply.NotFound missing => NotFound(missing.Job),
+        JobReply.Refused refused => new RefusalException(ProblemKind.Refused, refused.Reason),
+        _ => throw new InvalidOperationException($"{reply.GetType().Name} does not answer this command."),
+    };
+
+    public static void ThrowIfAny(IEnumerable<Problem> problems)
+    {
+        if (problems.ToList() is { Count: > 0 } found) throw Invalid(found);
+    }
+}

@@ -1,0 +1,69 @@
+using Dcron.Application.Access;
+using Dcron.Application.Errors;
+using Dcron.Contracts.Errors;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Application.Jobs;
+
+/// <summary>Runs due times of the past that have no execution.</summary>
+public sealed class BackfillService(GuardedClient client)
+{
+    /// <summary>Finds the missing due times. The command takes as many of them as one backfill can.</summary>
+    public async Task<(BackfillPlan Plan, JobCommand.Backfill Command)> PlanAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel)
+    {
+        var schedule = (await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.NotFound(job)).Definition.Schedule;
+        if (schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
+        {
+            throw new RefusalException(ProblemKind.Refused, $"Job '{job}' has no due times of its own ({schedule.Text}), so there are none to run. "
+                + $"A run by hand is dcron job run {job}, or POST /api/jobs/{job}/run.");
+        }
+
+        try
+        {
+            var plan = await client.PlanBackfillAsync(job, from, to, cancel) ?? throw RefusalException.NotFound(job);
+            var due = plan.Missing[..Math.Min(plan.Missing.Length, Backfill.MaxDueTimes)];
+            return (plan, new JobCommand.Backfill(job, RunSuffix.Backfill(), plan.Revision, from, due.Length < plan.Missing.Length ? due[^1] : to, due, 1));
+        }
+        catch (TooManyDueTimesException e)
+        {
+            throw RefusalException.Invalid(new Problem("from", e.Message));
+        }
+    }
+
+    /// <summary>Runs all missing due times of a period, or none.</summary>
+    public async Task<BackfillPlan> BeginAsync(JobId job, DateTimeOffset from, DateTimeOffset to, int maxParallel, bool dryRun, CancellationToken cancel)
+    {
+        var (plan, command) = await PlanAsync(job, from, to, cancel);
+        if (command.Due.Length < plan.Missing.Length)
+        {
+            var limit = $"more than the {Backfill.MaxDueTimes} of one backfill; an earlier one takes the first {Backfill.MaxDueTimes}";
+            throw RefusalException.Invalid(new Problem("to", $"leaves {plan.Missing.Length} due times to run, {limit}", Instants.Text(command.To)));
+        }
+
+        if (!dryRun) await SendAsync(command with { MaxParallel = maxParallel }, plan, cancel);
+        return plan;
+    }
+
+    /// <summary>Begins what <see cref="PlanAsync"/> gave earlier. Somebody else may have run some of it since.</summary>
+    public async Task ConfirmAsync(JobCommand.Backfill command, CancellationToken cancel)
+    {
+        var (plan, _) = await PlanAsync(command.Job, command.From, command.To, cancel);
+        if (command.Due.Except(plan.Missing).Any())
+            throw new RefusalException(ProblemKind.Refused, "Some of these are no longer missing, so nothing was begun. See again what is missing.");
+        await SendAsync(command, plan, cancel);
+    }
+
+    private async Task SendAsync(JobCommand.Backfill command, BackfillPlan plan, CancellationToken cancel)
+    {
+        if (command.Due.IsEmpty)
+        {
+            var why = $"{plan.Executed} have run or run now, {plan.Pending} are to come, and of {plan.Unknown} it is not known whether they ran";
+            throw new RefusalException(ProblemKind.Refused, $"No due time of job '{command.Job}' is missing from {command.From:u} to {command.To:u}: {why}.");
+        }
+
+        if (await client.SendAsync(command, cancel) is not JobReply.Accepted and var reply) throw RefusalException.Of(reply);
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text.Json;
+using Dcron.Actors.Client;
+using Dcron.Application.Access;
+using Dcron.Application.Changes;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Jobs;
+
+/// <summary>The use cases for jobs that take more than one plain command of the <see cref="GuardedClient"/>.</summary>
+public sealed class JobService(IDcronClient client, CallerContext access)
+{
+    /// <summary>A rerun inherits the values of the execution that it replaces, unless it sets them.</summary>
+    public async Task<JobReply> RunAsync(JobCommand.Run run, CancellationToken cancel)
+    {
+        if (run.InPlaceOf is not { } id || id.Job != run.Job || await client.FindJobAsync(run.Job, cancel) is not { } job)
+            return await client.SendAsync(run, cancel);
+
+        var replaced = await client.FindExecutionAsync(id, cancel);
+        // A scheduled due time without a record was given nothing.
+        var given = replaced?.Request.Overrides ?? (id.Suffix.Length == 0 ? RunOverrides.None : null);
+        var (values, refusal) = InputInheritance.ForRerun(job.Definition, given, run.Overrides);
+        // The rerun of a rerun replaces the original execution.
+        return refusal is null
+            ? await client.SendAsync(run with { Overrides = values, InPlaceOf = replaced?.InPlaceOf ?? id }, cancel)
+            : new JobReply.Refused(refusal);
+    }
+
+    public ChangeRun RunAll(IReadOnlyList<JobId> jobs, string by)
+    {
+        var suffix = RunSuffix.Manual();
+        return ChangeRun.Of(jobs, job => job.Value, job => client.SendAsync(new JobCommand.Run(job, suffix) { By = by }, CancellationToken.None));
+    }
+
+    public Task<JobReply> KillAsync(ExecutionId execution, OperatorNote note, CancellationToken cancel)
+    {
+        var signed = access.Sign(note);
+        return client.SendAsync(JobCommand.Kill.Asked(execution, signed.By, signed.Reason), cancel);
+    }
+
+    /// <summary>Restores a deleted job with its pause and its revisions. It may be repeated.</summary>
+    /// <returns><see cref="JobReply.NotFound"/>: it is not in the trash. <see cref="JobReply.Changed"/>: another job has its name.</returns>
+    public async Task<JobReply> RestoreAsync(JobId job, CancellationToken cancel)
+    {
+        if (await client.FindDeletedAsync(job, cancel) is not { } deleted)
+            return await client.FindJobAsync(job, cancel) is { } back ? new JobReply.Accepted(JobChange.None, back.Revision, []) : new JobReply.NotFound(job);
+        using var document = JsonDocument.Parse(deleted.Definitions[0].Document.AsMemory());
+        return JobDocument.TryRead(document.RootElement, job, out var definition, out var problems)
+            ? await client.SendAsync(new JobCommand.Put(definition) { Expected = JobVersion.Absent, Paused = deleted.Pause, Restores = deleted }, cancel)
+            : new JobReply.Refused(string.Join("; ", problems));
+    }
+
+    public ChangeRun RestoreAll(IReadOnlyList<JobId> jobs) =>
+        ChangeRun.Of(jobs, job => job.Value, async job => await RestoreAsync(job, CancellationToken.None) switch
+        {
+            JobReply.NotFound => new JobReply.Refused("it is not kept any more"),
+            JobReply.Changed => new JobReply.Refused("there is another job of this name by now"),
+            var reply => reply,
+        });
+
+    /// <summary>Puts jobs from a source without labels, such as a crontab.</summary>
+    public ChangeRun ImportAll(IReadOnlyList<JobDefinition> jobs) =>
+        ChangeRun.Of(jobs, job => job.Name.Value, job => client.SendAsync(new JobCommand.Put(AsImported(job)), CancellationToken.None));
+
+    /// <summary>A caller who is limited to labels can put no job without them.</summary>
+    public JobDefinition AsImported(JobDefinition job) =>
+        job with { Labels = job.Labels.SetItems(access.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value))) };
+}

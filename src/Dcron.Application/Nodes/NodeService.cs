@@ -1,0 +1,95 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Application.Errors;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Definitions;
+using Dcron.Core.Health;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Application.Nodes;
+
+/// <summary>Leave, down, handover and drain. What would harm the cluster is refused, unless it is forced.</summary>
+public sealed class NodeService(IDcronClient client, IJobProjection jobs, TimeProvider clock)
+{
+    private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    public async Task LeaveAsync(string name, OperatorNote note, bool force, CancellationToken cancel)
+    {
+        var (why, nodes) = (Why(note), await client.ListNodesAsync(cancel));
+        RefuseHarm(Departures.WhyNotLeave(nodes.Named(name), nodes), force);
+        if (await client.LeaveAsync(name, rejoin: false, why, cancel)) return;
+        throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{name}' does not answer, so it cannot leave in order. "
+            + $"If it is dead, let it count as such: dcron cluster down {name}, or POST /api/cluster/down.");
+    }
+
+    /// <param name="name">Null: every unreachable node.</param>
+    /// <returns>The names of the downed nodes.</returns>
+    public async Task<string[]> DownAsync(string? name, OperatorNote note, bool force, CancellationToken cancel)
+    {
+        var (why, nodes) = (Why(note), await client.ListNodesAsync(cancel));
+        NodeView[] down = name is null ? [.. nodes.Where(node => node.Status == "unreachable")] : [nodes.Named(name)];
+        RefuseHarm(Departures.WhyNotDown(down, nodes), force);
+        var names = Array.ConvertAll(down, node => node.Name);
+        if (names.Length > 0) await client.DownAsync(names, why, cancel);
+        return names;
+    }
+
+    /// <summary>Refuses as <see cref="HandOverAsync"/> would, and otherwise gives the present cluster.</summary>
+    public async Task<ClusterView> CheckHandOverAsync(bool force, CancellationToken cancel)
+    {
+        var cluster = await client.ShowClusterAsync(cancel);
+        RefuseHarm(Departures.WhyNotHandOver(cluster.Members.Named(cluster.SchedulerNode), cluster.Members), force);
+        return cluster;
+    }
+
+    /// <returns>The cluster before the handover.</returns>
+    public async Task<ClusterView> HandOverAsync(OperatorNote note, bool force, CancellationToken cancel)
+    {
+        var (why, cluster) = (Why(note), await CheckHandOverAsync(force, cancel));
+        if (await client.LeaveAsync(cluster.SchedulerNode, rejoin: true, why, cancel)) return cluster;
+        throw new RefusalException(
+            ProblemKind.ClusterRefused, $"Node '{cluster.SchedulerNode}' schedules, but does not answer otherwise; its log may tell why.");
+    }
+
+    /// <returns>With the jobs that no other node can run; null: this node does not know all jobs yet.</returns>
+    public async Task<(DrainAnswer Answer, IReadOnlyList<JobId>? TiedJobs)> DrainAsync(string name, OperatorNote note, CancellationToken cancel)
+    {
+        var nodes = await client.ListNodesAsync(cancel);
+        var answer = await client.DrainNodeAsync(new DrainNode(name, note.Reason, note.By), cancel);
+        return (answer, jobs.Current is { Complete: true } all ? TiedJobs.To(nodes.Named(name), nodes, all.Jobs) : null);
+    }
+
+    /// <returns>What is left on the node; null: it does not answer.</returns>
+    public async Task<NodeAttempts?> WaitUntilEmptyAsync(string name, DateTimeOffset until, CancellationToken cancel)
+    {
+        while (true)
+        {
+            var left = await client.ShowAttemptsAsync(name, cancel);
+            if (left is { IsEmpty: true } || clock.GetUtcNow() >= until) return left;
+            await Task.Delay(PollInterval, clock, cancel);
+        }
+    }
+
+    public async Task<DrainAnswer> UndrainAsync(string name, CancellationToken cancel)
+    {
+        var answer = await client.UndrainNodeAsync(name, cancel);
+        // A drained node may be absent. Only a name that is neither drained nor a member is refused.
+        if (answer.Drain is null) _ = (await client.ListNodesAsync(cancel)).Named(name);
+        return answer;
+    }
+
+    private static void RefuseHarm(string? harm, bool force)
+    {
+        if (harm is not null && !force) throw new RefusalException(ProblemKind.ClusterRefused, harm) { CanBeForced = true };
+    }
+
+    private string Why(OperatorNote note)
+    {
+        RefusalException.ThrowIfAny(note.Problems(clock.GetUtcNow()));
+        return note.Sentence;
+    }
+}

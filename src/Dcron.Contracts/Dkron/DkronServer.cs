@@ -1,0 +1,61 @@
+using System.Net;
+using System.Text;
+using System.Text.Json;
+
+namespace Dcron.Contracts.Dkron;
+
+/// <summary>A running Dkron server whose jobs are read for a migration.</summary>
+public sealed class DkronServer
+{
+    private const int MaxBytes = 256 * 1024 * 1024;
+
+    // Dkron itself has no authentication, so a protected one is behind a proxy that asks for a name and a password.
+    private readonly string credentials;
+
+    private DkronServer(Uri address)
+    {
+        var path = address.AbsolutePath.TrimEnd('/');
+        var root = path.EndsWith("/v1", StringComparison.Ordinal) ? path[..^3] : path;
+        JobsUrl = new Uri($"{address.Scheme}://{address.Authority}{root}/v1/jobs");
+        credentials = Uri.UnescapeDataString(address.UserInfo);
+    }
+
+    /// <summary>The URL that is requested. It has no credentials, so it is safe to show.</summary>
+    public Uri JobsUrl { get; }
+
+    /// <summary>The server at an address such as <c>https://name:password@old:8080/v1</c>; null: that is not an HTTP address.</summary>
+    public static DkronServer? At(string address) =>
+        Uri.TryCreate(address.Trim(), UriKind.Absolute, out var uri) && uri is { Scheme: "http" or "https", Host.Length: > 0 } ? new DkronServer(uri) : null;
+
+    /// <summary>Reads all jobs as the server sends them.</summary>
+    /// <exception cref="HttpRequestException">The server is unreachable, refuses, or is not a Dkron. The message is for users.</exception>
+    public async Task<IReadOnlyList<JsonElement>> ReadJobsAsync(TimeSpan timeout, CancellationToken cancel)
+    {
+        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, UseProxy = !JobsUrl.IsLoopback };
+        using var http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxBytes };
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        deadline.CancelAfter(timeout);
+        http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
+        var basic = Encoding.UTF8.GetBytes(credentials.Contains(':', StringComparison.Ordinal) ? credentials : credentials + ":");
+        if (credentials.Length > 0) http.DefaultRequestHeaders.Authorization = new("Basic", Convert.ToBase64String(basic));
+        try
+        {
+            var jobs = JsonElement.Parse(await http.GetByteArrayAsync(JobsUrl, deadline.Token));
+            return jobs.ValueKind == JsonValueKind.Array ? [.. jobs.EnumerateArray()] : throw new JsonException();
+        }
+        catch (JsonException)
+        {
+            throw Failed("the response is not a list of jobs, so it does not seem to be a Dkron");
+        }
+        catch (HttpRequestException e)
+        {
+            throw Failed(e.StatusCode is { } status ? $"it answers with status {(int)status}" : e.GetBaseException().Message.TrimEnd('.'), e.StatusCode);
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw Failed($"there was no answer within {timeout.TotalSeconds:0.###} s");
+        }
+    }
+
+    private HttpRequestException Failed(string why, HttpStatusCode? status = null) => new($"The jobs cannot be read from {JobsUrl}: {why}.", null, status);
+}
