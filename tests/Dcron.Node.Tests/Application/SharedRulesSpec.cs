@@ -1,0 +1,204 @@
+using System.Text.RegularExpressions;
+using Dcron.Application.Jobs;
+using Dcron.Application.Migration;
+using Dcron.Application.Nodes;
+using Dcron.Core.Calendars;
+using Dcron.Core.Changes;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Node.Tests.Application.Access;
+using Dcron.Node.Tests.Cli;
+using static Dcron.Node.Tests.Application.Interfaces;
+
+namespace Dcron.Node.Tests.Application;
+
+/// <summary>Each rule through API, Dkron API, pbm and UI, with its dry runs. A row leaves out an interface only if that has no such request.</summary>
+[Collection(AskingCollection.Name)]
+public sealed class SharedRulesSpec(AskingCluster cluster)
+{
+    // Callers who are not administrators are limited to the first.
+    private const string Own = "blue", Other = "red";
+    private const string NotFound = "^404|There is no job|it has been deleted";
+
+    private static readonly string LongReason = new('x', OperatorNote.LongestReason + 1);
+    private static readonly InterfaceCall[] Runs =
+    [
+        Native("POST /api/jobs/JOB/run"), Dkron("POST /v1/jobs/JOB/run"), Pbm("dcron run JOB"),
+        InPage<JobService>((jobs, job) => RefusalsAsync(jobs.RunAll([job.Definition.Name], ""))),
+    ];
+
+    private static readonly Dictionary<string, Rule> Rules = new()
+    {
+        ["a viewer runs no job"] = new(Role.Viewer, Own, "may not run", Runs),
+        ["running another team's job is denied"] = new(Role.Operator, Other, NotFound, Runs) { DeniedAs = "job.run" },
+        ["pausing another team's job is denied"] = new(Role.Operator, Other, NotFound, [Dkron("POST /v1/jobs/JOB/toggle"), .. Pauses("")])
+        {
+            DeniedAs = "job.pause",
+        },
+        ["deleting another team's job is denied"] = new(Role.Editor, Other, NotFound,
+            [Native("DELETE /api/jobs/JOB"), Dkron("DELETE /v1/jobs/JOB"), PageChange(job => Proposal.Delete([job]))])
+        {
+            DeniedAs = "job.delete",
+        },
+        ["a pause's reason is short"] = new(Role.Operator, Own, "one line of at most 500", Pauses(LongReason)),
+        ["a pause's reason has no control character"] = new(Role.Operator, Own, "one line of at most 500|control character", Pauses("a\u001b[2J")),
+        ["a drain's reason is short"] = new(Role.Administrator, Own, "one line of at most 500", Drains("a", LongReason)),
+        ["only an executor is drained"] = new(Role.Administrator, Own, "has no role executor", Drains("b", "")),
+        ["only a member is drained"] = new(Role.Administrator, Own, "No node 'z' is in the cluster|it is not in the cluster", Drains("z", "")),
+        ["the last scheduler stays"] = new(Role.Administrator, Own, "node with role scheduler that is up",
+        [
+            Native("POST /api/cluster/leave", "{'node': 'a'}"), Native("POST /api/cluster/handover"), Pbm("cluster leave a"),
+            InPage<NodeService>(async (nodes, _) => (await nodes.HandOverAsync(new("", ""), force: false, CancellationToken.None)).SchedulerNode),
+        ]),
+        ["another team's name is taken"] = new(Role.Editor, Other, "is taken by a job",
+            [.. Puts(Own), InPage<JobService>((jobs, job) => RefusalsAsync(jobs.ImportAll([job.Definition])))]),
+        ["a job stays within its editor's labels"] = new(Role.Editor, Own, "would be none of these",
+        [
+            .. Puts(Other), .. Edits(job => job with { Labels = job.Labels.SetItem("team", Other) }),
+            .. Changes($"'action': 'edit', 'jobs': ['JOB'], 'set': {{'labels': {{'team': '{Other}'}}}}"),
+        ]),
+        ["a job names only calendars that exist"] = new(Role.Editor, Own, "names the calendar",
+            [.. Applies(Own, "'schedule': '@daily', 'calendars': ['absent']"), .. Edits(job => job with { Calendars = [CalendarId.Of("absent")] })]),
+        ["dependencies form no cycle"] = new(Role.Editor, Own, "would run after itself",
+        [
+            .. Applies(Own, "'after': {'jobs': ['JOB-child']}"), .. DkronPuts(Own, "'parent_job': 'JOB-child'"),
+        ]),
+    };
+
+    public static TheoryData<string> Names => [.. Rules.Keys];
+
+    [Theory]
+    [MemberData(nameof(Names))]
+    public async Task Every_interface_refuses_alike(string name)
+    {
+        var (rule, job) = (Rules[name], JobId.Of($"rule-{StableHash.Of(name):x}"));
+        await cluster.DoAsync($"PUT /api/jobs/{job}", AskingCluster.Document(job.Value, rule.Team));
+        await cluster.DoAsync($"PUT /api/jobs/{job}-child", Child(job.Value, rule.Team));
+        var token = await cluster.TokenAsync(job.Value, rule.Role, rule.Role == Role.Administrator ? null : Own);
+        var before = await StateAsync(job);
+
+        foreach (var (i, call) in rule.Calls.Index())
+        {
+            var answer = await call.SendAsync(cluster, token, job);
+            Assert.True(Regex.IsMatch(answer, rule.Refusal, RegexOptions.None, AskingCluster.Patience), $"Call {i} ({call.Door}): {answer}");
+        }
+
+        Assert.Equal(before, await StateAsync(job));
+        if (rule.DeniedAs is not { } action) return;
+        foreach (var call in rule.Calls) await AuditedAsync($"job/{job}", $"{call.Door} {action} Denied");
+        Assert.DoesNotContain(await AuditAsync($"job/{job}"), entry => entry.Contains(" Failed", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task The_audit_names_the_label_of_a_pause()
+    {
+        var (id, token) = (PauseRule.IdOf(new JobLabel("team", "green")), await cluster.TokenAsync("rule-pauses", Role.Operator, Own));
+        await cluster.DoAsync("POST /api/pauses", """{"label": "team=green"}""");
+        await cluster.SendAsync(token, $"DELETE /api/pauses/{id}");
+        await cluster.DoAsync($"DELETE /api/pauses/{id}");
+
+        await AuditedAsync($"pause/{id}", "api pause.set Done label team=green");
+        await AuditedAsync($"pause/{id}", "api pause.lift Done label team=green");
+        await AuditedAsync($"pause/{id}", "the pause of team=green may hold other jobs");
+    }
+
+    [Fact]
+    public async Task A_parent_in_another_team_is_not_reported_missing_and_cannot_be_probed_for()
+    {
+        await cluster.DoAsync("PUT /api/jobs/rule-parent", AskingCluster.Document("rule-parent", Other));
+        await cluster.DoAsync("PUT /api/jobs/rule-joined", Child("rule-parent", Own));
+        var token = await cluster.TokenAsync("rule-joined", Role.Viewer, Own);
+
+        var (list, one) = (await cluster.SendAsync(token, "GET /api/jobs?q=rule-joined"), await cluster.SendAsync(token, "GET /api/jobs/rule-joined"));
+        var probe = await cluster.SendAsync(token, "POST /api/preview", Child("rule-parent", Own).Insert(1, "\"name\": \"rule-probe\", "));
+
+        Assert.All([list.Text, one.Text], text => Assert.Contains("rule-parent", text, StringComparison.Ordinal));
+        Assert.DoesNotContain("no job", list.Text + one.Text, StringComparison.Ordinal);
+        Assert.Contains("no job", probe.Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_an_editor_of_all_jobs_has_the_node_read_a_Dkron_and_the_password_stays_secret()
+    {
+        await using var dkron = await FakeServer.StartAsync(_ => (401, "{}"));
+        await cluster.DoAsync("PUT /api/jobs/rule-import", AskingCluster.Document("rule-import", Own));
+        var (address, thing) = (dkron.Url.Replace("://", "://me:s%40fe@", StringComparison.Ordinal) + "/v1", $"dkron/{new Uri(dkron.Url).Authority}");
+        var look = InPage<DkronImporter>(async (importer, _) => $"{(await importer.LookAsync(address, CancellationToken.None)).Count} jobs");
+
+        Assert.Contains("may not have this node request", await AsAsync("rule-import-own", Own), StringComparison.Ordinal);
+        Assert.Empty(dkron.Requests);
+        var refusal = await AsAsync("rule-import-all", team: null);
+
+        Assert.Equal("GET /v1/jobs", Assert.Single(dkron.Requests).Request);
+        Assert.Equal("Basic " + Convert.ToBase64String("me:s@fe"u8), dkron.Headers["Authorization"]);
+        Assert.Equal($"The jobs cannot be read from {dkron.Url}/v1/jobs: it answers with status 401.", refusal);
+        await AuditedAsync(thing, "ui dkron.read Denied");
+        await AuditedAsync(thing, $"ui dkron.read Failed {dkron.Url}/v1/jobs; {refusal}");
+
+        async Task<string> AsAsync(string name, string? team) =>
+            await look.SendAsync(cluster, await cluster.TokenAsync(name, Role.Editor, team), JobId.Of("rule-import"));
+    }
+
+    private static string Child(string parent, string team) =>
+        $"{{'labels': {{'team': '{team}'}}, 'after': {{'jobs': ['{parent}']}}, 'work': {{'kind': 'noop'}}}}".Replace('\'', '"');
+
+    private static string Escaped(string text) => text.Replace("\u001b", @"\u001b", StringComparison.Ordinal);
+
+    private static InterfaceCall[] Pauses(string reason) =>
+    [
+        Native("POST /api/jobs/JOB/pause", $"{{'reason': '{Escaped(reason)}'}}"), Pbm($"dcron pause JOB -r '{reason}'"),
+        PageChange(job => Proposal.Pause([job], reason, "", null)), PageForecast(job => Proposal.Pause([job], reason, "", null)),
+        .. Changes($"'action': 'pause', 'jobs': ['JOB'], 'reason': '{Escaped(reason)}'"),
+    ];
+
+    private static InterfaceCall[] Drains(string node, string reason) =>
+    [
+        Native($"POST /api/nodes/{node}/drain", $"{{'reason': '{reason}'}}"), Pbm($"dcron drain {node} -r '{reason}'"),
+        PageChange(_ => Proposal.Drain(node, reason, "")), PageForecast(_ => Proposal.Drain(node, reason, "")),
+        .. Changes($"'action': 'drain', 'node': '{node}', 'reason': '{reason}'"),
+    ];
+
+    private static InterfaceCall[] Changes(string members) =>
+        [Native("POST /api/changes?dryRun=true", $"{{{members}}}"), Native("POST /api/changes", $"{{{members}}}")];
+
+    private static InterfaceCall[] Edits(Func<JobDefinition, JobDefinition> edit) =>
+        [PageForecast(job => Proposal.Edit(job, edit(job.Definition))), PageChange(job => Proposal.Edit(job, edit(job.Definition)))];
+
+    private static InterfaceCall[] Puts(string team) => [.. Applies(team, "'schedule': '@daily'"), .. DkronPuts(team, "'schedule': '@daily'")];
+
+    private static InterfaceCall[] Applies(string team, string members)
+    {
+        var job = $"{{'name': 'JOB', 'labels': {{'team': '{team}'}}, 'work': {{'kind': 'noop'}}, {members}}}";
+        return [Native("POST /api/jobs:apply?dryRun=true", $"[{job}]"), Native("POST /api/jobs:apply", $"[{job}]"), Native("PUT /api/jobs/JOB", job)];
+    }
+
+    private static InterfaceCall[] DkronPuts(string team, string members)
+    {
+        var job = $"{{'name': 'JOB', 'metadata': {{'team': '{team}'}}, 'executor': 'shell', 'executor_config': {{'command': 'true'}}, {members}}}";
+        return [Dkron("POST /v1/jobs?dryrun", job), Dkron("POST /v1/jobs", job)];
+    }
+
+    private async Task<string> StateAsync(JobId job) =>
+        (await cluster.DoAsync($"GET /v1/jobs/{job}")).GetRawText() + (await cluster.DoAsync($"GET /api/jobs/{job}/executions")).GetRawText();
+
+    private async Task<List<string>> AuditAsync(string thing) =>
+    [
+        .. (await cluster.DoAsync($"GET /api/audit?thing={Uri.EscapeDataString(thing)}")).GetProperty("items").EnumerateArray()
+            .Select(one => $"{one.GetProperty("door")} {one.GetProperty("action")} {one.GetProperty("outcome")} {one.GetProperty("detail")}"),
+    ];
+
+    // Denials are recorded without waiting.
+    private Task AuditedAsync(string thing, string part) => Until.TrueAsync(
+        $"the audit of {thing} has '{part}'", TimeSpan.FromSeconds(30),
+        async () => (await AuditAsync(thing)).Exists(entry => entry.Contains(part, StringComparison.Ordinal)));
+
+    /// <param name="Team">Of the job on which it is tried.</param>
+    /// <param name="Refusal">A pattern that every answer matches.</param>
+    private sealed record Rule(Role Role, string Team, string Refusal, InterfaceCall[] Calls)
+    {
+        /// <summary>The action that the audit records as denied for each interface; null: not checked.</summary>
+        public string? DeniedAs { get; init; }
+    }
+}
