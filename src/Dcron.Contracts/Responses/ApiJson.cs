@@ -1,0 +1,81 @@
+using System.Collections;
+using System.Globalization;
+using System.Reflection;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using System.Text.Json.Serialization.Metadata;
+
+namespace Dcron.Contracts.Responses;
+
+/// <summary>How responses are read and written, for use with <see cref="JsonSerializer"/>.</summary>
+public static class ApiJson
+{
+    // Apart, so that a short-lived client does not pay for reading the attributes that only writing needs.
+    private static readonly JsonSerializerOptions ReadOptions = Create(FillMissingMembers);
+
+    internal static readonly JsonSerializerOptions WriteOptions = Create(OmitEmptyMembers);
+
+    /// <summary>Reads a response of any release. Unknown members are ignored, and a missing one that is not nullable is empty, zero or false.</summary>
+    public static JsonTypeInfo<T> Reader<T>() => (JsonTypeInfo<T>)ReadOptions.GetTypeInfo(typeof(T));
+
+    /// <summary>Writes a response in the server's format.</summary>
+    public static JsonTypeInfo<T> Writer<T>() => (JsonTypeInfo<T>)WriteOptions.GetTypeInfo(typeof(T));
+
+    private static JsonSerializerOptions Create(Action<JsonTypeInfo> modifier)
+    {
+        var options = new JsonSerializerOptions
+        {
+            TypeInfoResolver = ResponseContext.Default.WithAddedModifier(modifier),
+            PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
+            // Commands stay readable. Responses are never embedded in HTML.
+            Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
+            Converters = { new TimeConverter() },
+        };
+        options.MakeReadOnly();
+        return options;
+    }
+
+    private static void FillMissingMembers(JsonTypeInfo type)
+    {
+        if (type.Kind != JsonTypeInfoKind.Object) return;
+        var members = type.Properties.Where(member => member is { IsGetNullable: false, Get: not null, PropertyType.IsValueType: false }).ToArray();
+        type.OnDeserialized = response =>
+        {
+            foreach (var member in members)
+            {
+                if (member.Get!(response) is not null) continue;
+                var info = type.Options.GetTypeInfo(member.PropertyType);
+                var empty = info.Kind switch { JsonTypeInfoKind.None => "\"\"", JsonTypeInfoKind.Enumerable => "[]", _ => "{}" };
+                // Generated code cannot call an init accessor.
+                ((PropertyInfo)member.AttributeProvider!).SetValue(response, JsonSerializer.Deserialize(empty, info));
+            }
+        };
+    }
+
+    private static void OmitEmptyMembers(JsonTypeInfo type)
+    {
+        foreach (var member in type.Properties)
+        {
+            if (member.Attribute<OmitEmptyAttribute>() is not { } omit) continue;
+            if (type.Properties.FirstOrDefault(other => other.Name.Equals(omit.With, StringComparison.OrdinalIgnoreCase)) is { } decisive)
+                member.ShouldSerialize = (response, _) => decisive.Get!(response) is not null;
+            else if (member.IsGetNullable) member.ShouldSerialize = (_, value) => value is not null;
+            else member.ShouldSerialize = (_, value) => value is IEnumerable items ? items.Cast<object>().Any() : value is true;
+        }
+    }
+
+    /// <summary>Writes UTC, with milliseconds only where there are any.</summary>
+    private sealed class TimeConverter : JsonConverter<DateTimeOffset>
+    {
+        public override DateTimeOffset Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) => reader.GetDateTimeOffset();
+
+        public override void Write(Utf8JsonWriter writer, DateTimeOffset value, JsonSerializerOptions options)
+        {
+            Span<byte> text = stackalloc byte[32];
+            var format = value.Millisecond == 0 ? "yyyy-MM-dd'T'HH:mm:ss'Z'" : "yyyy-MM-dd'T'HH:mm:ss.fff'Z'";
+            value.UtcDateTime.TryFormat(text, out var length, format, CultureInfo.InvariantCulture);
+            writer.WriteStringValue(text[..length]);
+        }
+    }
+}

@@ -1,0 +1,54 @@
+using System.ComponentModel;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+
+namespace Dcron.Contracts.Responses;
+
+/// <summary>One page of a list.</summary>
+/// <param name="Items">The items of this page.</param>
+/// <param name="Next">The <c>cursor</c> of the next page; null on the last one.</param>
+public sealed record ListResponse<T>(IReadOnlyList<T> Items, string? Next);
+
+[Description("Why a request was refused or failed (RFC 9457). Nothing is changed after any 4xx.")]
+public sealed record ProblemResponse(
+    [Schema(Json = """{"type": "string", "format": "uri"}"""), Description("The kind of problem. Stable, and meant for programs.")] string Type,
+    [Description("The kind in a few words.")] string Title,
+    [Description("The HTTP status.")] int Status,
+    [Description("What happened, to what, and what to do; for people.")] string Detail,
+    [OmitEmpty, Description("Finds the error in the node's log. Only for internal errors.")] string? TraceId,
+    [Schema(Json = """{"type": "object", "additionalProperties": {"type": "array", "items": {"type": "string"}, "minItems": 1}}""")]
+    [OmitEmpty, Description("Errors by field or parameter; those of the body as a whole are under `body`. Only where the problem is about fields.")]
+    IReadOnlyDictionary<string, IReadOnlyList<string>> Errors);
+
+/// <summary>A response that starts with the members of a job or calendar document. The document's fields are not declared again here.</summary>
+public abstract record DocumentResponse
+{
+    /// <summary>The members that the record does not declare: those of the document, and any that a newer server adds.</summary>
+    [JsonExtensionData]
+    public Dictionary<string, JsonElement> Document { get; set; } = [];
+
+    /// <summary>The document's <c>name</c>.</summary>
+    [JsonIgnore, JsonPropertyName("$name")] // Under its own name it would keep that member out of Document.
+    public string Name => Document.TryGetValue("name", out var name) ? name.ToString() : "";
+
+    /// <summary>Set by the server in place of <see cref="Document"/>, so that it need not parse what it has just written.</summary>
+    internal Action<Utf8JsonWriter>? WriteDocument { get; init; }
+}
+
+/// <summary>The <c>data</c> of an event of <c>/api/events</c>. Which members are set depends on its type.</summary>
+public sealed record ClusterEvent(
+    string Type,
+    [OmitEmpty] DateTimeOffset? At = null,
+    [OmitEmpty] string? Job = null,
+    [OmitEmpty] string? Change = null,
+    [OmitEmpty] long? Revision = null,
+    [OmitEmpty] string? ExecutionId = null,
+    [OmitEmpty] long? Term = null,
+    [OmitEmpty] string? Node = null,
+    [OmitEmpty] int? Attempt = null,
+    [OmitEmpty] string? Outcome = null,
+    [OmitEmpty] DateTimeOffset? Through = null,
+    [OmitEmpty] string? Reason = null,
+    [OmitEmpty] string? Address = null,
+    [OmitEmpty] string? What = null,
+    [OmitEmpty] int? DueMeanwhile = null);
