@@ -2,7 +2,10 @@ using System.Text.Json.Nodes;
 
 namespace Dcron.Api.Description;
 
-/// <summary>The schemas that the API's document refers to by name: the members of the JSON files in the folder <c>Schemas</c>, one file a noun.</summary>
+/// <summary>
+/// The named schemas of the OpenAPI document. Those of responses are generated. The files in the folder <c>Schemas</c> have those of requests, of
+/// plain text and of shared values, and the examples of the generated ones.
+/// </summary>
 internal static class ApiSchemas
 {
     private const string Folder = "Dcron.Api.Description.Schemas.";
@@ -21,7 +24,8 @@ internal static class ApiSchemas
     /// <exception cref="InvalidOperationException">There is no such schema.</exception>
     public static IEnumerable<JsonNode> ExamplesOf(string schema)
     {
-        if (All[schema] is not { } found) throw new InvalidOperationException($"No file of {Folder} has a schema '{schema}'.");
+        if (All[schema] is not { } found)
+            throw new InvalidOperationException($"There is no record {schema}Response, and no file of {Folder} has a schema '{schema}'.");
         return found["examples"] is JsonArray examples ? examples.Select(example => example!.DeepClone()) : [];
     }
 
@@ -36,12 +40,16 @@ internal static class ApiSchemas
 
     private static JsonObject Read()
     {
-        var all = new JsonObject();
+        var all = ResponseSchemas.Generate();
         var assembly = typeof(ApiSchemas).Assembly;
         foreach (var name in assembly.GetManifestResourceNames().Where(name => name.StartsWith(Folder, StringComparison.Ordinal)).Order(StringComparer.Ordinal))
         {
             using var file = assembly.GetManifestResourceStream(name)!;
-            foreach (var (schema, node) in JsonNode.Parse(file)!.AsObject()) all.Add(schema, node!.DeepClone());
+            foreach (var (schema, node) in JsonNode.Parse(file)!.AsObject())
+            {
+                if (node!.AsObject().Count == 1 && all[schema] is { } generated) generated["examples"] = node["examples"]!.DeepClone();
+                else all.Add(schema, node.DeepClone());
+            }
         }
 
         all.Add("PreviewRequest", PreviewRequest(all["JobDocument"]!.DeepClone().AsObject()));

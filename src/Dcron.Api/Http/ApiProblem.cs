@@ -1,6 +1,6 @@
-using System.Text.Json;
 using Dcron.Application.Audit;
 using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
 using Dcron.Core.Primitives;
 
@@ -41,32 +41,10 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
     {
         var response = httpContext.Response;
         if (Kind == ProblemKind.SchedulerUnavailable || Kind == ProblemKind.TooManyRequests) response.Headers.RetryAfter = "1";
-        return new JsonAnswer(Kind.Status, Write, ContentType).ExecuteAsync(httpContext);
-    }
-
-    private void Write(Utf8JsonWriter json)
-    {
-        json.WriteStartObject();
-        json.WriteString("type"u8, Kind.Type);
-        json.WriteString("title"u8, Kind.Title);
-        json.WriteNumber("status"u8, Kind.Status);
-        json.WriteString("detail"u8, Detail);
-        if (TraceId is not null) json.WriteString("traceId"u8, TraceId);
-        if (Fields.Count > 0) WriteFields(json);
-        json.WriteEndObject();
-    }
-
-    private void WriteFields(Utf8JsonWriter json)
-    {
-        json.WriteStartObject("errors"u8);
-        foreach (var field in Fields.GroupBy(p => p.Field.Length > 0 ? p.Field : WholeBody))
-        {
-            json.WriteStartArray(field.Key);
-            foreach (var problem in field) json.WriteStringValue((problem with { Field = "" }).ToString());
-            json.WriteEndArray();
-        }
-
-        json.WriteEndObject();
+        var errors = Fields.GroupBy(problem => problem.Field.Length > 0 ? problem.Field : WholeBody, problem => (problem with { Field = "" }).ToString())
+            .ToDictionary(field => field.Key, IReadOnlyList<string> (field) => [.. field]);
+        return JsonAnswer.Of(new ProblemResponse(Kind.Type, Kind.Title, Kind.Status, Detail, TraceId, errors), Kind.Status, ContentType)
+            .ExecuteAsync(httpContext);
     }
 
     private static ApiProblem InvalidName(string name, string what, string rule, string example) =>

@@ -1,6 +1,8 @@
 using System.Buffers;
 using System.Collections.Immutable;
 using System.Text.Json;
+using System.Text.Json.Serialization.Metadata;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Documents;
 
 namespace Dcron.Api.Http;
@@ -11,6 +13,21 @@ internal sealed class JsonAnswer(int status, Action<Utf8JsonWriter> write, strin
     public const string ContentType = "application/json";
 
     private const int UsualSize = 2048;
+
+    private static readonly JsonSerializerOptions Options = new(ApiJson.WriteOptions)
+    {
+        Converters = { new DocumentResponseConverter<JobResponse>(), new DocumentResponseConverter<CalendarResponse>() },
+    };
+
+    public static JsonAnswer Of<T>(T response, int status = StatusCodes.Status200OK, string contentType = ContentType) =>
+        new(status, json => JsonSerializer.Serialize(json, response, TypeOf<T>()), contentType);
+
+    /// <summary>For a response that can be long: it is sent while it is serialized.</summary>
+    public static IResult Streamed<T>(T response) => TypedResults.Json(response, TypeOf<T>(), ContentType);
+
+    public static IResult List<T>(IEnumerable<T> items, string? next = null) => Streamed(new ListResponse<T>([.. items], next));
+
+    private static JsonTypeInfo<T> TypeOf<T>() => (JsonTypeInfo<T>)Options.GetTypeInfo(typeof(T));
 
     public Task ExecuteAsync(HttpContext httpContext)
     {

@@ -3,7 +3,7 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Alerts;
 using Dcron.Contracts.Errors;
-using Dcron.Core.Alerts;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
 
 namespace Dcron.Api.Native;
@@ -40,33 +40,22 @@ internal static class AlertsApi
         var (job, place, limit) = (query.Job("job"), query.Place(List), query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit));
         if (query.Refusal is { } refusal) return refusal;
         var shown = await service.ShowAsync(job, place, limit, http.RequestAborted);
-        return new JsonList<Alert>(shown.Alerts, shown.More ? Cursor.Write(List, shown.Alerts[^1].Id) : null, (json, alert) =>
-            AlertJson.Write(json, alert, () => AlertJson.WriteAll(json, "deliveries", shown.DeliveriesOf(alert), one => AlertJson.Write(json, one))));
+        var next = shown.More ? Cursor.Write(List, shown.Alerts[^1].Id) : null;
+        return JsonAnswer.List(shown.Alerts.Select(alert => alert.ToResponse(shown.DeliveriesOf(alert))), next);
     }
 
     private static async Task<IResult> StatusAsync(HttpContext http, AlertService service)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         var shown = await service.ShowAsync(null, null, 0, http.RequestAborted);
-        return new JsonAnswer(StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            AlertJson.WriteAll(json, "channels", shown.Channels, channel =>
-            {
-                json.WriteStartObject();
-                json.WriteString("name", channel.Name);
-                json.WriteString("type", channel.Type);
-                json.WriteString("gets", channel.Gets);
-                json.WriteEndObject();
-            });
-            AlertJson.WriteAll(json, "open", shown.Open, alert => AlertJson.Write(json, alert));
-            json.WriteNumber("openCount", shown.OpenCount);
-            json.WriteEndObject();
-        });
+        return JsonAnswer.Of(new AlertStatusResponse(
+            [.. shown.Channels.Select(channel => new AlertChannelItem(channel.Name, channel.Type, channel.Gets))],
+            [.. shown.Open.Select(alert => alert.ToResponse())],
+            shown.OpenCount));
     }
 
     private static async Task<IResult> DeliveriesAsync(HttpContext http, AlertService service) => QueryReader.RefuseAny(http.Request)
-        ?? (IResult)new JsonList<Delivery>((await service.ShowAsync(null, null, 0, http.RequestAborted)).Deliveries, null, AlertJson.Write);
+        ?? JsonAnswer.List((await service.ShowAsync(null, null, 0, http.RequestAborted)).Deliveries.Select(delivery => delivery.ToResponse()));
 
     private static async Task<IResult> TestAsync(HttpContext http, AlertService service, IDcronClient client)
     {
@@ -76,6 +65,6 @@ internal static class AlertsApi
         var job = name is null ? null : await client.FindJobAsync(name.Value, http.RequestAborted);
         if (name is { } missing && job is null) return ApiProblem.NotFound(missing);
         var (tests, why) = await service.TestAsync(channel, job?.Definition, http.RequestAborted);
-        return why is null ? new JsonList<Delivery>(tests, null, AlertJson.Write) : new ApiProblem(ProblemKind.ClusterRefused, why);
+        return why is null ? JsonAnswer.List(tests.Select(test => test.ToResponse())) : new ApiProblem(ProblemKind.ClusterRefused, why);
     }
 }

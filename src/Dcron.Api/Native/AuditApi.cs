@@ -1,10 +1,12 @@
 using System.Text;
+using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Native.Bulk;
 using Dcron.Application.Audit;
 using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Audit;
 using Dcron.Core.Identity;
 using Dcron.Core.Primitives;
@@ -54,7 +56,7 @@ internal static class AuditApi
     {
         var (query, wanted) = Read(http, "limit", "cursor");
         var (place, limit) = (query.Place(List), query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit));
-        return Refusal(query, audit) ?? (IResult)Answer(http, await audit.ListAsync(wanted, place, limit, http.RequestAborted));
+        return Refusal(query, audit) ?? Answer(http, await audit.ListAsync(wanted, place, limit, http.RequestAborted));
     }
 
     private static async Task<IResult> ListOfJobAsync(HttpContext http, string name, AuditReader audit, IDcronClient client)
@@ -81,7 +83,8 @@ internal static class AuditApi
         {
             for (var head = csv ? AuditCsv.Head : ""; ; head = "")
             {
-                var lines = page.Items.Select(entry => csv ? AuditCsv.Line(entry) : AuditJson.ToText(entry) + "\n");
+                var lines = page.Items.Select(entry =>
+                    csv ? AuditCsv.Line(entry) : JsonSerializer.Serialize(ToResponse(entry), ApiJson.Writer<AuditEntryResponse>()) + "\n");
                 await body.WriteAsync(Encoding.UTF8.GetBytes(head + string.Concat(lines)), cancel);
                 if (page.Next is null) return;
                 page = await audit.ListAsync(wanted, page.Next, Parameter.MaxLimit, cancel);
@@ -109,6 +112,11 @@ internal static class AuditApi
 
     private static ApiProblem? Refusal(QueryReader query, AuditReader audit) => query.Refusal ?? (audit.IsOn ? null : Off);
 
-    private static JsonList<AuditEntry> Answer(HttpContext http, Page<AuditEntry> page) =>
-        new(page.Items, page.Next is null ? null : Cursor.WriteFiltered(http, List, page.Next), AuditJson.Write);
+    private static IResult Answer(HttpContext http, Page<AuditEntry> page) =>
+        JsonAnswer.List(page.Items.Select(ToResponse), page.Next is null ? null : Cursor.WriteFiltered(http, List, page.Next));
+
+    private static AuditEntryResponse ToResponse(AuditEntry entry) => new(
+        entry.Id, entry.At.UtcDateTime, entry.Who.Name, entry.Who.Kind, entry.Who.TokenId, entry.Who.From, entry.Who.Door, entry.Node, entry.Action,
+        entry.Thing, entry.Outcome.ToString(), entry.Detail, entry.Count, entry.Labels, entry.RevisionBefore, entry.RevisionAfter,
+        entry.Before is null ? null : JsonElement.Parse(entry.Before), entry.After is null ? null : JsonElement.Parse(entry.After));
 }

@@ -1,9 +1,9 @@
-using System.Text.Json;
 using Dcron.Actors.Backups;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
 using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.Http.Features;
@@ -63,8 +63,10 @@ internal static class BackupsApi
 
         async Task<IResult> TakeAsync(BackupFile backup)
         {
-            var (contents, notes) = await backups.RestoreAsync(backup, wish, cancel);
-            return new JsonAnswer(StatusCodes.Status200OK, json => JsonSerializer.Serialize(json, new { wish.DryRun, contents, notes }, BackupFile.Json));
+            var (held, notes) = await backups.RestoreAsync(backup, wish, cancel);
+            var contents = new BackupContentsResponse(
+                held.Jobs, held.DeletedJobs, held.Calendars, held.Pauses, held.DrainedNodes, held.Tokens, held.OpenAlerts);
+            return JsonAnswer.Of(new BackupRestoredResponse(wish.DryRun, contents, notes));
         }
     }
 

@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Calendars;
 using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
 using Dcron.Core.Documents;
 using Dcron.Core.Files;
@@ -69,7 +69,7 @@ internal static class CalendarsApi
     private static async Task<IResult> ListAsync(HttpContext http, IDcronClient client)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        return new JsonList<CalendarSummary>(await client.ListCalendarsAsync(http.RequestAborted), next: null, ViewJsonCalendars.Write);
+        return JsonAnswer.List((await client.ListCalendarsAsync(http.RequestAborted)).Select(calendar => calendar.ToResponse()));
     }
 
     private static async Task<IResult> PutAsync(HttpContext http, string name, IDcronClient client)
@@ -87,7 +87,7 @@ internal static class CalendarsApi
     {
         if (Refuse(http, name, out var calendar) is { } refusal) return refusal;
         var found = await client.FindCalendarAsync(calendar, http.RequestAborted);
-        return found is null ? ApiProblem.NotFound(calendar) : new JsonAnswer(StatusCodes.Status200OK, json => ViewJsonCalendars.Write(json, found));
+        return found is null ? ApiProblem.NotFound(calendar) : JsonAnswer.Of(found.ToResponse());
     }
 
     private static async Task<IResult> DeleteAsync(HttpContext http, string name, IDcronClient client)
@@ -97,13 +97,7 @@ internal static class CalendarsApi
 
         var reply = await client.SendAsync(new CalendarCommand.Delete(calendar), http.RequestAborted);
         if (reply is not CalendarReply.Accepted accepted) return Refusal(reply);
-        return new JsonAnswer(StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("deleted"u8, calendar.Value);
-            ViewJsonJobs.WriteNames(json, "unreached"u8, accepted.Unreached);
-            json.WriteEndObject();
-        });
+        return JsonAnswer.Of(new JobDeletedResponse(calendar.Value, accepted.Unreached, Warnings: []));
     }
 
     private static async Task<IResult> ImportAsync(HttpContext http, string name, IDcronClient client, TimeProvider clock)
@@ -120,7 +114,7 @@ internal static class CalendarsApi
         if (IcalDates.Read(text, from, to, clock, out var problem) is not { } read) return ApiProblem.InvalidDocument([problem!]);
         if (read.Dates.IsEmpty) return ApiProblem.InvalidDocument([WithoutDays(read, from, to)]);
         var reply = await client.SendAsync(new CalendarCommand.Import(calendar, read.Dates), http.RequestAborted);
-        return await AnswerAsync(http, client, calendar, reply, json => ViewJsonCalendars.WriteImport(json, read, from, to));
+        return await AnswerAsync(http, client, calendar, reply, new ImportedDates(read.Dates.Count, from, to, read.Timed, read.Cancelled));
     }
 
     private static Problem WithoutDays(IcalDates read, DateOnly from, DateOnly to) => new(
@@ -140,7 +134,7 @@ internal static class CalendarsApi
         if (query.Refusal is { } refusal) return refusal;
 
         if (await client.FindCalendarAsync(calendar, http.RequestAborted) is not { } found) return ApiProblem.NotFound(calendar);
-        if (CalendarPreview.Of(found, zone, from, to, out var problem) is { } preview) return new JsonAnswer(StatusCodes.Status200OK, json => ViewJsonCalendars.Write(json, preview));
+        if (CalendarPreview.Of(found, zone, from, to, out var problem) is { } preview) return JsonAnswer.Of(preview.ToResponse());
         query.Wrong(problem!.Field, problem.Message, problem.Example);
         return query.Refusal!;
     }
@@ -149,7 +143,7 @@ internal static class CalendarsApi
         CalendarId.TryOf(name, out calendar) ? QueryReader.RefuseAny(http.Request) : ApiProblem.InvalidCalendarName(name);
 
     /// <summary>The calendar as it is after a command.</summary>
-    private static async Task<IResult> AnswerAsync(HttpContext http, IDcronClient client, CalendarId calendar, CalendarReply reply, Action<Utf8JsonWriter>? imported)
+    private static async Task<IResult> AnswerAsync(HttpContext http, IDcronClient client, CalendarId calendar, CalendarReply reply, ImportedDates? imported)
     {
         if (reply is not CalendarReply.Accepted accepted) return Refusal(reply);
         if (await client.FindCalendarAsync(calendar, http.RequestAborted) is not { } found)
@@ -157,9 +151,8 @@ internal static class CalendarsApi
 
         var created = accepted.Change == JobChange.Created;
         if (created) http.Response.Headers.Location = http.Request.PathBase + "/api/calendars/" + Uri.EscapeDataString(calendar.Value);
-        return new JsonAnswer(
-            created ? StatusCodes.Status201Created : StatusCodes.Status200OK,
-            json => ViewJsonCalendars.Write(json, found, accepted.Change, accepted.Unreached, imported));
+        var response = found.ToResponse() with { Change = accepted.Change.Word(), Unreached = accepted.Unreached, Imported = imported };
+        return JsonAnswer.Of(response, created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
     /// <exception cref="InvalidOperationException">The reply belongs to another command.</exception>

@@ -19,6 +19,6 @@ internal static class ClusterApi
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         var cluster = await client.ShowClusterAsync(http.RequestAborted);
         var seen = await client.CompareMembersAsync(http.RequestAborted);
-        return new JsonAnswer(StatusCodes.Status200OK, json => ViewJsonNodes.Write(json, cluster, seen));
+        return JsonAnswer.Of(cluster.ToResponse(seen));
     }
 }

@@ -1,10 +1,8 @@
 using Dcron.Actors.Client;
-using Dcron.Actors.Wire;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Contracts.Errors;
-using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Identity;
 using Dcron.Core.Primitives;
@@ -101,7 +99,8 @@ internal static class ExecutionsApi
         var page = await client.ListExecutionsAsync(job, place, limit, http.RequestAborted);
         // A deleted job's history stays readable; only a name without any is unknown.
         if (page.Items.IsEmpty && place is null && await client.FindJobAsync(job, http.RequestAborted) is null) return ApiProblem.NotFound(job);
-        return new JsonList<ExecutionView>(page.Items, page.Next is null ? null : Cursor.WriteFiltered(http, list, page.Next), ViewJsonExecutions.Write);
+        var next = page.Next is null ? null : Cursor.WriteFiltered(http, list, page.Next);
+        return JsonAnswer.List(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
     }
 
     private static async Task<IResult> ShowAsync(HttpContext http, string id, IDcronClient client)
@@ -109,9 +108,7 @@ internal static class ExecutionsApi
         if (PathNames.Refuse(id, out ExecutionId execution) is { } badId) return badId;
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         var view = await client.FindExecutionAsync(execution, http.RequestAborted);
-        return view is null
-            ? ApiProblem.NotFound(execution)
-            : new JsonAnswer(StatusCodes.Status200OK, json => ViewJsonExecutions.WriteWithOutput(json, view));
+        return view is null ? ApiProblem.NotFound(execution) : JsonAnswer.Of(view.ToResponse(withOutput: true));
     }
 
     private static async Task<IResult> AccountAsync(HttpContext http, string name, IDcronClient client, TimeProvider clock)
@@ -144,6 +141,6 @@ internal static class ExecutionsApi
     {
         // Whoever asks from a due time means to see it; the client excludes it.
         var entries = await client.AccountAsync(job, from.AddTicks(-1), to, http.RequestAborted);
-        return entries is { } found ? new JsonList<AccountingEntry>(found, next: null, ViewJsonExecutions.Write) : ApiProblem.NotFound(job);
+        return entries is { } found ? JsonAnswer.List(found.Select(entry => entry.ToResponse())) : ApiProblem.NotFound(job);
     }
 }

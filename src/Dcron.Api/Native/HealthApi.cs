@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
@@ -7,6 +6,7 @@ using Dcron.Api.Authentication;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Access;
 using Dcron.Core.Health;
 using Dcron.Core.Primitives;
@@ -167,24 +167,8 @@ internal static class HealthApi
     private static JsonAnswer Answer(Check[] checks)
     {
         var passed = Array.TrueForAll(checks, c => c.Passed);
-        return new JsonAnswer(passed ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("status"u8, Word(passed));
-            json.WriteStartObject("checks"u8);
-            foreach (var check in checks) Write(json, check);
-            json.WriteEndObject();
-            json.WriteEndObject();
-        });
-    }
-
-    private static void Write(Utf8JsonWriter json, Check check)
-    {
-        json.WriteStartObject(check.Name);
-        json.WriteString("status"u8, check.Warns ? "warning" : Word(check.Passed));
-        json.WriteString("detail"u8, check.Detail);
-        if (check.IsCritical) json.WriteBoolean("critical"u8, value: true);
-        json.WriteEndObject();
+        var items = checks.ToDictionary(c => c.Name, c => new HealthCheckItem(c.Warns ? "warning" : Word(c.Passed), c.Detail, c.IsCritical));
+        return JsonAnswer.Of(new HealthResponse(Word(passed), items), passed ? StatusCodes.Status200OK : StatusCodes.Status503ServiceUnavailable);
     }
 
     private static string Word(bool passed) => passed ? "ok" : "failed";

@@ -1,9 +1,9 @@
-using System.Text.Json;
 using Dcron.Actors.Wire;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Identity;
@@ -20,7 +20,7 @@ internal static class HistoryApi
     private static readonly TimeSpan DefaultStep = TimeSpan.FromMinutes(15);
     private static readonly TimeSpan LongestStep = TimeSpan.FromDays(366);
     private static readonly string[] States = ["open", "ended"];
-    private static readonly string[] Triggers = [.. Enum.GetValues<Trigger>().Select(ViewJsonExecutions.Word)];
+    private static readonly string[] Triggers = [.. Enum.GetValues<Trigger>().Select(ExecutionResponses.Word)];
 
     public static void Map(IEndpointRouteBuilder api)
     {
@@ -61,7 +61,7 @@ internal static class HistoryApi
             Job = query.Job("job"),
             Node = query.Text("node"),
             Outcomes = [.. query.Words("outcome", Enum.GetNames<Outcome>()).Select(Enum.Parse<Outcome>)],
-            Trigger = query.Word("trigger", Triggers) is { } word ? Enum.GetValues<Trigger>().First(t => ViewJsonExecutions.Word(t) == word) : null,
+            Trigger = query.Word("trigger", Triggers) is { } word ? Enum.GetValues<Trigger>().First(t => ExecutionResponses.Word(t) == word) : null,
             From = query.Time("from"),
             To = query.Time("to"),
         };
@@ -75,7 +75,8 @@ internal static class HistoryApi
         if (query.Refusal is { } refusal) return refusal;
 
         var page = await executions.ReadAsync(wanted, open: state != "ended", ended: state != "open", place, limit, http.RequestAborted);
-        return new JsonList<ExecutionView>(page.Items, page.Next is null ? null : Cursor.WriteFiltered(http, list, page.Next), ViewJsonExecutions.Write);
+        var next = page.Next is null ? null : Cursor.WriteFiltered(http, list, page.Next);
+        return JsonAnswer.List(page.Items.Select(execution => execution.ToResponse(withOutput: false)), next);
     }
 
     private static async Task<IResult> CountAsync(HttpContext http, Timeline timeline, TimeProvider clock)
@@ -94,36 +95,14 @@ internal static class HistoryApi
         if (query.Refusal is { } refusal) return refusal;
 
         var view = await timeline.ReadAsync(from, to, step, job, http.RequestAborted);
-        return new JsonList<TimelineStep>(view.Steps, next: null, Write, json =>
-        {
-            json.WriteString("step"u8, DurationText.Format(view.Step));
-            json.WriteNumber("jobsLeftOut"u8, view.JobsLeftOut);
-        });
+        return JsonAnswer.Streamed(new TimelineResponse(DurationText.Format(view.Step), view.JobsLeftOut, [.. view.Steps.Select(ToResponse)], Next: null));
     }
 
     private static DateTimeOffset Floor(DateTimeOffset instant, TimeSpan step) => instant.AddTicks(-(instant.UtcTicks % step.Ticks));
 
-    private static void Write(Utf8JsonWriter json, TimelineStep step)
-    {
-        json.WriteStartObject();
-        json.WriteTime("from"u8, step.From);
-        json.WriteStartObject("outcomes"u8);
-        foreach (var (outcome, count) in step.Past.Outcomes) json.WriteNumber(outcome.ToString(), count);
-        json.WriteEndObject();
-        if (step.Past.Lateness is { } late)
-        {
-            json.WriteStartObject("late"u8);
-            json.WriteString("median"u8, ViewJsonNodes.Milliseconds(late.Median));
-            json.WriteString("p99"u8, ViewJsonNodes.Milliseconds(late.P99));
-            json.WriteString("worst"u8, ViewJsonNodes.Milliseconds(late.Worst));
-            json.WriteEndObject();
-        }
-        else
-        {
-            json.WriteNull("late"u8);
-        }
-
-        json.WriteNumber("planned"u8, step.Planned);
-        json.WriteEndObject();
-    }
+    private static TimelineBucket ToResponse(TimelineStep step) => new(
+        step.From,
+        step.Past.Outcomes.ToDictionary(count => count.Key.ToString(), count => count.Value),
+        step.Past.Lateness is { } late ? new StartDelays(late.Median.InMilliseconds(), late.P99.InMilliseconds(), late.Worst.InMilliseconds()) : null,
+        step.Planned);
 }

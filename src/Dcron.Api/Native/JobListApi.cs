@@ -3,6 +3,7 @@ using Dcron.Actors.Projection;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
@@ -46,13 +47,9 @@ internal static class JobListApi
         var found = (await JobReads.AllAsync(http, projection, clock)).Select(wanted, after, limit);
         var next = found.Next is { } rest ? Cursor.Write(list, string.Create(CultureInfo.InvariantCulture, $"{rest.Key} {rest.Job}")) : null;
         var warnings = await warner.ReadAsync(http.RequestAborted);
-        return new JsonList<JobView>(
-            [.. found.Items],
-            next,
-            (json, job) => ViewJsonJobs.Write(
-                json, job, change: null, unreached: [],
-                warnings(job.Definition.Demand, job.Definition.Schedule).AddRange(SecretReferences.Warnings(job.Definition.Work))),
-            json => json.WriteNumber("total"u8, found.Total));
+        var items = found.Items.Select(job =>
+            job.ToResponse(warnings(job.Definition.Demand, job.Definition.Schedule).AddRange(SecretReferences.Warnings(job.Definition.Work))));
+        return JsonAnswer.Streamed(new JobListResponse(found.Total, [.. items], next));
     }
 
     private static JobQuery Read(QueryReader query)

@@ -70,7 +70,7 @@ internal static class NightApi
         {
             "text" => Results.Text(NightText.Of(report, settings.PublicUrl), "text/plain; charset=utf-8"),
             "html" => Results.Text(NightHtml.Of(report, settings.PublicUrl), "text/html; charset=utf-8"),
-            _ => new JsonAnswer(StatusCodes.Status200OK, json => NightJson.Write(json, report)),
+            _ => JsonAnswer.Of(report.ToResponse()),
         };
     }
 
@@ -83,7 +83,7 @@ internal static class NightApi
         var problems = new List<Problem>();
         var (dueTimes, by) = Read(body.Root, problems);
         if (problems.Count > 0) return ApiProblem.InvalidDocument(problems);
-        return new JsonList<Rerun>([.. await new NightRepair(client, clock).RunAsync(dueTimes, by, http.RequestAborted)], next: null, NightJson.Write);
+        return JsonAnswer.List((await new NightRepair(client, clock).RunAsync(dueTimes, by, http.RequestAborted)).Select(rerun => rerun.ToResponse()));
     }
 
     private static (List<ExecutionId> DueTimes, string By) Read(JsonElement body, List<Problem> problems)

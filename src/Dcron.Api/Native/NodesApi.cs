@@ -56,7 +56,7 @@ internal static class NodesApi
         var query = new QueryReader(http.Request, repeatable: ["tag"], "q", "role", "status");
         var wanted = Read(query, http.Request);
         if (query.Refusal is { } refusal) return refusal;
-        return new JsonList<NodeView>([.. wanted.Select(await client.ListNodesAsync(http.RequestAborted))], next: null, ViewJsonNodes.Write);
+        return JsonAnswer.List(wanted.Select(await client.ListNodesAsync(http.RequestAborted)).Select(node => node.ToResponse()));
     }
 
     private static async Task<IResult> GroupAsync(HttpContext http, IDcronClient client)
@@ -65,7 +65,7 @@ internal static class NodesApi
         var (wanted, by) = (Read(query, http.Request), query.RequiredText("by", "dc"));
         if (query.Refusal is { } refusal) return refusal;
         var found = wanted.Select(await client.ListNodesAsync(http.RequestAborted));
-        return new JsonList<NodeGroup>([.. NodeGroup.By(by, found)], next: null, ViewJsonNodes.Write);
+        return JsonAnswer.List(NodeGroup.By(by, found).Select(group => group.ToResponse()));
     }
 
     private static NodeQuery Read(QueryReader query, HttpRequest request) =>
@@ -77,7 +77,7 @@ internal static class NodesApi
         var nodes = await client.ListNodesAsync(http.RequestAborted);
         if (nodes.FirstOrDefault(n => n.Name == name) is not { } node) return NotFound(name, nodes);
         var attempts = await client.ShowAttemptsAsync(name, http.RequestAborted);
-        return new JsonAnswer(StatusCodes.Status200OK, json => ViewJsonNodes.Write(json, node, attempts));
+        return JsonAnswer.Of(node.ToResponse(attempts));
     }
 
     public static ApiProblem NotFound(string name, ImmutableArray<NodeView> nodes)

@@ -1,7 +1,6 @@
 using System.Globalization;
-using System.Text;
 using System.Text.Json;
-using Dcron.Core.Documents;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Executions;
 using Dcron.Core.Primitives;
 
@@ -73,17 +72,8 @@ internal sealed class OutputStream(AttemptId attempt, IAsyncEnumerable<OutputPar
 
     private static string Event(OutputPart part)
     {
-        var buffer = new MemoryStream();
-        using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))
-        {
-            json.WriteStartObject();
-            json.WriteNumber("offset"u8, part.Offset);
-            json.WriteNumber("skipped"u8, part.Skipped);
-            json.WriteString("text"u8, part.Text);
-            json.WriteEndObject();
-        }
-
-        return string.Create(CultureInfo.InvariantCulture, $"event: output\nid: {part.Next}\ndata: {Encoding.UTF8.GetString(buffer.ToArray())}\n\n");
+        var data = JsonSerializer.Serialize(new OutputEvent(part.Offset, part.Skipped, part.Text), ApiJson.Writer<OutputEvent>());
+        return string.Create(CultureInfo.InvariantCulture, $"event: output\nid: {part.Next}\ndata: {data}\n\n");
     }
 
     private async Task WriteAsync(HttpResponse response, string text)

@@ -7,6 +7,7 @@ using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Access;
 using Dcron.Application.Dkron;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
@@ -45,14 +46,8 @@ internal static class PreviewApi
         var due = ScheduleApi.Take(bound.NextDue, from, count, http.RequestAborted);
         var candidates = CandidatesOf(job.Demand, await client.ListNodesAsync(http.RequestAborted), clock.GetUtcNow());
         var warnings = await warner.WarnAsync(job, http.RequestAborted);
-        return new JsonList<DateTimeOffset>(due, next: null, (json, time) => ScheduleApi.Write(json, bound, time), json =>
-        {
-            json.WriteString("schedule"u8, job.Schedule.Text);
-            json.WriteString("timezone"u8, job.Schedule.TimeZone ?? "UTC");
-            json.WriteTime("from"u8, from);
-            ViewJsonExecutions.Write(json, candidates);
-            ViewJsonJobs.WriteWarnings(json, warnings);
-        });
+        return JsonAnswer.Streamed(new JobPreviewResponse(
+            job.Schedule.Text, job.Schedule.TimeZone ?? "UTC", from, candidates.ToResponse(), warnings, [.. due.Select(bound.DueTimeAt)], Next: null));
     }
 
     /// <summary>Reads a job document that may lack its name, for which only 'H' and jitter ask, and its work, on which neither due times nor nodes depend.</summary>

@@ -1,10 +1,8 @@
-using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
-using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;
 
@@ -23,33 +21,9 @@ internal static class QueueApi
         var limit = query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         if (query.Refusal is { } refusal) return refusal;
         var queue = await client.ShowQueueAsync(limit, http.RequestAborted);
-        return new JsonList<QueuedView>(queue.Waiting, next: null, Write, json =>
-        {
-            json.WriteStartArray("limits"u8);
-            foreach (var one in queue.Limits) Write(json, one);
-            json.WriteEndArray();
-        });
-    }
-
-    private static void Write(Utf8JsonWriter json, LimitView limit)
-    {
-        json.WriteStartObject();
-        json.WriteString("limit"u8, limit.Name);
-        json.WriteNumber("most"u8, limit.Max);
-        json.WriteNumber("taken"u8, limit.Taken);
-        json.WriteNumber("waiting"u8, limit.Waiting);
-        json.WriteEndObject();
-    }
-
-    private static void Write(Utf8JsonWriter json, QueuedView queued)
-    {
-        json.WriteStartObject();
-        json.WriteNumber("position"u8, queued.Position);
-        json.WriteString("executionId"u8, queued.Execution.ToString());
-        json.WriteString("job"u8, queued.Execution.Job.Value);
-        json.WriteNumber("priority"u8, queued.Priority);
-        json.WriteTime("since"u8, queued.Since);
-        json.WriteString("reason"u8, queued.Reason);
-        json.WriteEndObject();
+        return JsonAnswer.Streamed(new QueueResponse(
+            [.. queue.Limits.Select(one => new QueueLimit(one.Name, one.Max, one.Taken, one.Waiting))],
+            [.. queue.Waiting.Select(one => new QueueItem(one.Position, $"{one.Execution}", one.Execution.Job.Value, one.Priority, one.Since, one.Reason))],
+            Next: null));
     }
 }

@@ -1,11 +1,9 @@
-using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
+using Dcron.Api.Views;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Identity;
-using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 
@@ -26,16 +24,6 @@ internal static class RevisionsApi
     {
         if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
         if (await client.ListEarlierAsync(job, http.RequestAborted) is not { } earlier) return ApiProblem.NotFound(job);
-        return new JsonList<EarlierDefinition>(earlier, next: null, Write);
-    }
-
-    private static void Write(Utf8JsonWriter json, EarlierDefinition earlier)
-    {
-        json.WriteStartObject();
-        json.WriteNumber("revision"u8, earlier.Revision);
-        json.WriteTime("until"u8, earlier.Until);
-        json.WritePropertyName("definition"u8);
-        json.WriteRawValue(earlier.Document.AsSpan());
-        json.WriteEndObject();
+        return JsonAnswer.List(earlier.Select(definition => definition.ToResponse()));
     }
 }

@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
+using Dcron.Api.Views;
 using Dcron.Contracts.Errors;
-using Dcron.Core.Definitions;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
 using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
@@ -51,16 +51,7 @@ internal static class ScheduleApi
 
         if (await client.FindJobAsync(job, http.RequestAborted) is not { } view) return ApiProblem.NotFound(job);
         var definition = view.Definition;
-        return new JsonList<DateTimeOffset>(Take(definition.NextDue, from, count, http.RequestAborted), next: null, (json, due) => Write(json, definition, due));
-    }
-
-    internal static void Write(Utf8JsonWriter json, JobDefinition job, DateTimeOffset due)
-    {
-        json.WriteStartObject();
-        json.WriteTime("due"u8, due);
-        json.WriteTime("startAt"u8, job.StartOf(due));
-        json.WriteString("excluded"u8, job.WhyExcluded(due));
-        json.WriteEndObject();
+        return JsonAnswer.List(Take(definition.NextDue, from, count, http.RequestAborted).Select(definition.DueTimeAt));
     }
 
     private static IResult Preview(HttpContext http, TimeProvider clock)
@@ -77,12 +68,7 @@ internal static class ScheduleApi
 
         if (query.Refusal is { } refusal) return refusal;
         var due = Take(schedule!.Next, from, count, http.RequestAborted);
-        return new JsonList<DateTimeOffset>(due, next: null, static (json, time) => json.WriteTimeValue(time), json =>
-        {
-            json.WriteString("schedule"u8, schedule!.Text);
-            json.WriteString("timezone"u8, schedule.TimeZone ?? "UTC");
-            json.WriteTime("from"u8, from);
-        });
+        return JsonAnswer.Streamed(new SchedulePreviewResponse(schedule.Text, schedule.TimeZone ?? "UTC", from, due, Next: null));
     }
 
     private static JobId NameOf(QueryReader query)

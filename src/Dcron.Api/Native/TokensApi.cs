@@ -1,12 +1,11 @@
 using System.Text.Json;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Api.Views;
 using Dcron.Application.Access;
 using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Access;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 
@@ -40,22 +39,15 @@ internal static class TokensApi
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         var caller = access.Demand(Right.See);
         var rights = Enum.GetValues<Right>().Where(caller.May).Select(right => JsonNamingPolicy.KebabCaseLower.ConvertName($"{right}"));
-        return new JsonAnswer(StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("kind"u8, caller.Kind.ToString().ToLowerInvariant());
-            WriteStanding(json, caller);
-            json.WriteString("tokenId"u8, caller.TokenId);
-            json.WriteString("from"u8, access.From);
-            ViewJsonJobs.WriteNames(json, "rights"u8, rights);
-            json.WriteEndObject();
-        });
+        return JsonAnswer.Of(new CallerResponse(
+            caller.Kind.ToString().ToLowerInvariant(), caller.Name, caller.Role.Word(), LabelsOf(caller), caller.ExpiresAt, caller.TokenId, access.From,
+            [.. rights]));
     }
 
     private static async Task<IResult> ListAsync(HttpContext http, TokenService service, TimeProvider clock)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        return new JsonList<AccessToken>(await service.ListAsync(http.RequestAborted), next: null, (json, token) => Write(json, token, clock));
+        return JsonAnswer.List((await service.ListAsync(http.RequestAborted)).Select(token => ToResponse(token, clock)));
     }
 
     private static async Task<IResult> CreateAsync(HttpContext http, TokenService service, TimeProvider clock)
@@ -65,7 +57,7 @@ internal static class TokensApi
         if (body.Refusal is { } badBody) return badBody;
         if (TokenRequest.Read(body.Root, out var problems) is not { } wish) return ApiProblem.InvalidDocument(problems);
         var issued = await service.CreateAsync(wish.Name, wish.Role, wish.Labels, wish.Lasts, http.RequestAborted);
-        return new JsonAnswer(StatusCodes.Status201Created, json => Write(json, issued.Token, clock, issued.Text));
+        return JsonAnswer.Of(ToResponse(issued.Token, clock, issued.Text), StatusCodes.Status201Created);
     }
 
     private static async Task<IResult> RevokeAsync(HttpContext http, string id, TokenService service, TimeProvider clock)
@@ -73,39 +65,14 @@ internal static class TokensApi
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
         var answer = await service.RevokeAsync(id, http.RequestAborted);
-        return new JsonAnswer(StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteStartArray("revoked"u8);
-            foreach (var token in answer.Tokens) Write(json, token, clock);
-            json.WriteEndArray();
-            ViewJsonJobs.WriteNames(json, "unreached"u8, answer.Unreached);
-            json.WriteEndObject();
-        });
+        return JsonAnswer.Of(new TokensRevokedResponse([.. answer.Tokens.Select(token => ToResponse(token, clock))], answer.Unreached));
     }
 
-    private static void Write(Utf8JsonWriter json, AccessToken token, TimeProvider clock, string? text = null)
-    {
-        json.WriteStartObject();
-        if (text is not null) json.WriteString("token"u8, text);
-        json.WriteString("id"u8, token.Id);
-        json.WriteString("kind"u8, TokenFactory.KindOf(token.Use));
-        WriteStanding(json, token.Caller);
-        json.WriteString("state"u8, token.CountsAt(clock.GetUtcNow()) ? "valid" : token.RevokedAt is null ? "expired" : "revoked");
-        json.WriteString("createdBy"u8, token.Maker);
-        json.WriteTime("createdAt"u8, token.CreatedAt);
-        json.WriteTime("lastUsedAt"u8, token.LastUsedAt);
-        json.WriteTime("revokedAt"u8, token.RevokedAt);
-        json.WriteEndObject();
-    }
+    private static TokenResponse ToResponse(AccessToken token, TimeProvider clock, string? text = null) => new(
+        text, token.Id, TokenFactory.KindOf(token.Use), token.Caller.Name, token.Caller.Role.Word(), LabelsOf(token.Caller), token.Caller.ExpiresAt,
+        token.CountsAt(clock.GetUtcNow()) ? "valid" : token.RevokedAt is null ? "expired" : "revoked",
+        token.Maker, token.CreatedAt, token.LastUsedAt, token.RevokedAt);
 
-    private static void WriteStanding(Utf8JsonWriter json, Caller caller)
-    {
-        json.WriteString("name"u8, caller.Name);
-        json.WriteString("role"u8, caller.Role.Word());
-        json.WriteStartObject("labels"u8);
-        foreach (var label in caller.Labels) json.WriteString(label.Name, label.Value);
-        json.WriteEndObject();
-        json.WriteTime("expiresAt"u8, caller.ExpiresAt);
-    }
+    private static Dictionary<string, string> LabelsOf(Caller caller) =>
+        caller.Labels.DistinctBy(label => label.Name).ToDictionary(label => label.Name, label => label.Value);
 }

@@ -1,10 +1,9 @@
 using System.Collections.Immutable;
-using System.Text.Json;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Api.Views;
 using Dcron.Application.Nodes;
 using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -52,24 +51,24 @@ internal static class TrustApi
         if (!roles.All(NodeRoles.All.Contains)) problems.Add(new Problem("roles", "must be some of scheduler, executor and api, with commas", "executor,api"));
         if (!DurationText.TryParse(body["for"] ?? "1h", out var lasts) || lasts < TimeSpan.FromSeconds(1) || lasts > TrustRules.LongestInvitation)
             problems.Add(new Problem("for", "must be a duration from 1s to 30d", "1h"));
-        return problems.Count > 0 ? ApiProblem.InvalidDocument(problems) : await AnswerAsync(http, 201, c => admission.InviteAsync(roles, lasts, c), Write);
+        if (problems.Count > 0) return ApiProblem.InvalidDocument(problems);
+        return await AnswerAsync(http, 201, c => admission.InviteAsync(roles, lasts, c), ToResponse);
     }
 
-    private static Task<IResult> ListAsync(HttpContext http, NodeAdmission admission) => AnswerAsync(http, 200, admission.ListAsync, Write);
+    private static Task<IResult> ListAsync(HttpContext http, NodeAdmission admission) => AnswerAsync(http, 200, admission.ListAsync, ToResponse);
 
     private static async Task<IResult> RevokeAsync(string name, HttpContext http, NodeAdmission admission) =>
-        (await TextMembers.ReadAsync(http.Request)).Refusal ?? await AnswerAsync(http, 200, cancel => admission.RevokeAsync(name, cancel), Write);
+        (await TextMembers.ReadAsync(http.Request)).Refusal ?? await AnswerAsync(http, 200, cancel => admission.RevokeAsync(name, cancel), ToResponse);
 
     private static async Task<IResult> RotateAsync(HttpContext http, NodeAdmission admission) =>
-        (await TextMembers.ReadAsync(http.Request)).Refusal ?? await AnswerAsync(http, 202, admission.RotateAsync, Write);
+        (await TextMembers.ReadAsync(http.Request)).Refusal ?? await AnswerAsync(http, 202, admission.RotateAsync, ToResponse);
 
-    private static async Task<IResult> AnswerAsync<T>(HttpContext http, int status, Func<CancellationToken, Task<T>> ask, Action<Utf8JsonWriter, T> write)
+    private static async Task<IResult> AnswerAsync<T, TResponse>(HttpContext http, int status, Func<CancellationToken, Task<T>> ask, Func<T, TResponse> map)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         try
         {
-            var answer = await ask(http.RequestAborted);
-            return new JsonAnswer(status, json => write(json, answer));
+            return JsonAnswer.Of(map(await ask(http.RequestAborted)), status);
         }
         catch (AdmissionRefusedException e)
         {
@@ -77,48 +76,13 @@ internal static class TrustApi
         }
     }
 
-    private static void Write(Utf8JsonWriter json, NodeInvitation invitation)
-    {
-        json.WriteStartObject();
-        json.WriteString("command"u8, invitation.Command);
-        json.WriteString("address"u8, invitation.Address);
-        json.WriteString("token"u8, invitation.Token);
-        ViewJsonJobs.WriteNames(json, "roles"u8, invitation.Roles);
-        json.WriteTime("expiresAt"u8, invitation.ExpiresAt);
-        ViewJsonJobs.WriteNames(json, "notes"u8, invitation.Notes);
-        json.WriteEndObject();
-    }
+    private static InvitationResponse ToResponse(NodeInvitation invitation) =>
+        new(invitation.Command, invitation.Address, invitation.Token, invitation.Roles, invitation.ExpiresAt, invitation.Notes);
 
-    private static void Write(Utf8JsonWriter json, NodeRevocation revocation)
-    {
-        json.WriteStartObject();
-        json.WriteString("name"u8, revocation.Name);
-        ViewJsonJobs.WriteNames(json, "unconfirmed"u8, revocation.Unconfirmed);
-        ViewJsonJobs.WriteNames(json, "notes"u8, revocation.Notes);
-        json.WriteEndObject();
-    }
+    private static RevocationResponse ToResponse(NodeRevocation revocation) => new(revocation.Name, revocation.Unconfirmed, revocation.Notes);
 
-    private static void Write(Utf8JsonWriter json, CertificateList list)
-    {
-        json.WriteStartObject();
-        json.WriteString("authority"u8, list.Authority);
-        json.WriteString("rotation"u8, list.Rotation);
-        json.WriteStartArray("items"u8);
-        foreach (var node in list.Nodes)
-        {
-            json.WriteStartObject();
-            json.WriteString("name"u8, node.Name);
-            json.WriteString("state"u8, node.State);
-            ViewJsonJobs.WriteNames(json, "roles"u8, node.Roles);
-            json.WriteString("address"u8, node.Address);
-            json.WriteString("serial"u8, node.Serial);
-            json.WriteString("issuer"u8, node.Issuer);
-            json.WriteTime("expiresAt"u8, node.ExpiresAt);
-            json.WriteTime("revokedAt"u8, node.RevokedAt);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+    private static CertificatesResponse ToResponse(CertificateList list) => new(
+        list.Authority,
+        list.Rotation,
+        [.. list.Nodes.Select(n => new CertificateItem(n.Name, n.State, n.Roles, n.Address, n.Serial, n.Issuer, n.ExpiresAt, n.RevokedAt))]);
 }

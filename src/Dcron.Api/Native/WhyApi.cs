@@ -1,7 +1,7 @@
-using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
+using Dcron.Contracts.Responses;
 using Dcron.Core.History;
 using Dcron.Core.Primitives;
 
@@ -22,7 +22,7 @@ internal static class WhyApi
         try
         {
             return await client.WhyAsync(job, question, http.RequestAborted) is { } answer
-                ? new JsonAnswer(StatusCodes.Status200OK, json => Write(json, answer))
+                ? JsonAnswer.Of(ToResponse(answer))
                 : ApiProblem.NotFound(job);
         }
         catch (TooManyDueTimesException)
@@ -32,19 +32,7 @@ internal static class WhyApi
         }
     }
 
-    private static void Write(Utf8JsonWriter json, WhyAnswer answer)
-    {
-        json.WriteStartObject();
-        json.WriteString("job"u8, answer.Job.Definition.Name.Value);
-        json.WriteString("schedule"u8, answer.Job.Definition.Schedule.Text);
-        json.WriteString("timezone"u8, answer.Job.Definition.Schedule.TimeZone ?? "UTC");
-        json.WriteTime("next"u8, answer.Next);
-        ViewJsonJobs.WriteNames(json, "notNow"u8, answer.Now);
-        json.WriteTime("at"u8, answer.At);
-        ViewJsonJobs.WriteNames(json, "nothingDue"u8, answer.NothingDue);
-        json.WriteStartArray("items"u8);
-        foreach (var entry in answer.Entries) ViewJsonExecutions.Write(json, entry);
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+    private static WhyResponse ToResponse(WhyAnswer answer) => new(
+        answer.Job.Definition.Name.Value, answer.Job.Definition.Schedule.Text, answer.Job.Definition.Schedule.TimeZone ?? "UTC", answer.Next, answer.Now,
+        answer.At, answer.NothingDue, [.. answer.Entries.Select(entry => entry.ToResponse())]);
 }

@@ -1,7 +1,5 @@
-using System.Buffers;
-using System.Text;
 using System.Text.Json;
-using Dcron.Core.Documents;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 
@@ -37,70 +35,22 @@ public static class UpdateJson
         _ => null,
     };
 
-    public static string Write(Update update)
-    {
-        var buffer = new ArrayBufferWriter<byte>(256);
-        using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))
-        {
-            json.WriteStartObject();
-            json.WriteString("type"u8, TypeOf(update));
-            json.WriteTime("at"u8, update.At);
-            if (JobOf(update) is { } job) json.WriteString("job"u8, job.Value);
-            WriteMembers(json, update);
-            json.WriteEndObject();
-        }
+    public static string Write(Update update) =>
+        JsonSerializer.Serialize(WithDetails(new ClusterEvent(TypeOf(update), update.At, JobOf(update)?.Value), update), ApiJson.Writer<ClusterEvent>());
 
-        return Encoding.UTF8.GetString(buffer.WrittenSpan);
-    }
-
-    private static void WriteMembers(Utf8JsonWriter json, Update update)
+    private static ClusterEvent WithDetails(ClusterEvent head, Update update) => update switch
     {
-        switch (update)
-        {
-            case Update.JobChanged u:
-                json.WriteString("change"u8, u.Change.ToString().ToLowerInvariant());
-                json.WriteNumber("revision"u8, u.Revision);
-                break;
-            case Update.AttemptStarted u:
-                Write(json, u.Attempt);
-                break;
-            case Update.AttemptFinished u:
-                Write(json, u.Attempt);
-                json.WriteString("outcome"u8, u.Outcome.ToString());
-                break;
-            case Update.DueTimesSkipped u:
-                json.WriteTime("through"u8, u.Through);
-                json.WriteString("reason"u8, u.Reason);
-                break;
-            case Update.NodeUp u:
-                WriteNode(json, u.Node, u.Address);
-                break;
-            case Update.NodeGone u:
-                WriteNode(json, u.Node, u.Address);
-                break;
-            case Update.TermBegan u:
-                json.WriteNumber("term"u8, u.Term);
-                json.WriteString("node"u8, u.Node);
-                break;
-            case Update.SchedulerSilent u:
-                json.WriteNumber("term"u8, u.Term);
-                json.WriteString("node"u8, u.Node);
-                json.WriteString("what"u8, u.What);
-                json.WriteNumber("dueMeanwhile"u8, u.DueMeanwhile);
-                break;
-        }
-    }
+        Update.JobChanged u => head with { Change = u.Change.ToString().ToLowerInvariant(), Revision = u.Revision },
+        Update.AttemptStarted u => WithAttempt(head, u.Attempt),
+        Update.AttemptFinished u => WithAttempt(head, u.Attempt) with { Outcome = u.Outcome.ToString() },
+        Update.DueTimesSkipped u => head with { Through = u.Through, Reason = u.Reason },
+        Update.NodeUp u => head with { Node = u.Node, Address = u.Address },
+        Update.NodeGone u => head with { Node = u.Node, Address = u.Address },
+        Update.TermBegan u => head with { Term = u.Term, Node = u.Node },
+        Update.SchedulerSilent u => head with { Term = u.Term, Node = u.Node, What = u.What, DueMeanwhile = u.DueMeanwhile },
+        _ => head,
+    };
 
-    private static void Write(Utf8JsonWriter json, AttemptId attempt)
-    {
-        json.WriteString("executionId"u8, attempt.Execution.ToString());
-        json.WriteString("node"u8, attempt.Node);
-        json.WriteNumber("attempt"u8, attempt.Number);
-    }
-
-    private static void WriteNode(Utf8JsonWriter json, string node, string address)
-    {
-        json.WriteString("node"u8, node);
-        json.WriteString("address"u8, address);
-    }
+    private static ClusterEvent WithAttempt(ClusterEvent head, AttemptId attempt) =>
+        head with { ExecutionId = attempt.Execution.ToString(), Node = attempt.Node, Attempt = attempt.Number };
 }

@@ -6,7 +6,7 @@ using Dcron.Core.Documents;
 
 namespace Dcron.Core.Audit;
 
-/// <summary>The one form of an entry: in the store, between nodes and in the API. Members are only added.</summary>
+/// <summary>An entry in the store and between nodes. Members are only added.</summary>
 public static class AuditJson
 {
     public static string ToText(AuditEntry entry)

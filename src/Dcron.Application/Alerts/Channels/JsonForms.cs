@@ -1,5 +1,6 @@
-using System.Buffers;
 using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Alerts;
 using Dcron.Core.Documents;
 
@@ -12,19 +13,17 @@ internal static class JsonForms
 
     public static byte[] Webhook(Notification notification)
     {
-        var buffer = new ArrayBufferWriter<byte>();
-        using var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions);
         var (delivery, alerts) = notification.Message;
-        json.WriteStartObject();
-        json.WriteString("id", delivery.Id);
-        json.WriteString("cluster", notification.Cluster);
-        json.WriteString("kind", notification.First.Kind.Word());
-        json.WriteString("title", notification.Title);
-        AlertJson.WriteAll(json, "alerts", alerts, alert => AlertJson.Write(json, alert, () => json.WriteString("link", notification.Link(alert.Page))));
-        json.WriteNumber("omitted", delivery.Omitted);
-        json.WriteEndObject();
-        json.Flush();
-        return buffer.WrittenSpan.ToArray();
+        var (cluster, kind, title) = (notification.Cluster, notification.First.Kind.Word(), notification.Title);
+        var body = new { id = delivery.Id, cluster, kind, title, alerts = alerts.Select(WithLink), omitted = delivery.Omitted };
+        return JsonSerializer.SerializeToUtf8Bytes(body, Legible);
+
+        JsonNode WithLink(Alert alert)
+        {
+            var json = JsonSerializer.SerializeToNode(alert.ToResponse(), ApiJson.Writer<AlertResponse>())!;
+            json["link"] = notification.Link(alert.Page);
+            return json;
+        }
     }
 
     public static byte[] Slack(Notification notification)

@@ -1,0 +1,23 @@
+using Dcron.Actors.Wire;
+using Dcron.Contracts.Responses;
+using Dcron.Core.Calendars;
+using Dcron.Core.Documents;
+using Dcron.Core.Rules;
+
+namespace Dcron.Api.Views;
+
+/// <summary>Maps calendars to responses.</summary>
+internal static class CalendarResponses
+{
+    public static CalendarResponse ToResponse(this CalendarDefinition calendar) =>
+        new(Change: null, Unreached: [], Imported: null) { WriteDocument = json => CalendarDocument.Write(json, calendar) };
+
+    public static CalendarSummaryResponse ToResponse(this CalendarSummary calendar) => new(
+        calendar.Name.Value, calendar.Description, calendar.TimeZone, calendar.Dates, calendar.Yearly, [.. CalendarDocument.Words(calendar.Weekly)],
+        calendar.Windows, calendar.Blackout);
+
+    public static CalendarPreviewResponse ToResponse(this CalendarPreview preview) => new(
+        preview.TimeZone,
+        [.. preview.Days.Select(day => new PreviewDay(day.Day, day.Reason))],
+        [.. preview.Windows.Select(window => new PreviewWindow(window.Start, window.End))]);
+}

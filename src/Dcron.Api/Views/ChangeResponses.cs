@@ -1,0 +1,29 @@
+using System.Text.Json;
+using Dcron.Application.Changes;
+using Dcron.Contracts.Responses;
+using Dcron.Core.Changes;
+using Dcron.Core.Night;
+
+namespace Dcron.Api.Views;
+
+/// <summary>Maps forecasts and changes to responses.</summary>
+internal static class ChangeResponses
+{
+    public static ForecastResponse Forecast(Proposal proposal, IEnumerable<Impact> impacts, Spread? spread, MadeChange? undoes) => new(
+        proposal.Title, proposal.Steps.Length, undoes is null ? proposal.Fingerprint() : null, undoes?.Id, [.. impacts.Select(ToResponse)],
+        Remarks(proposal.LeftOut), spread?.Before, spread?.After);
+
+    public static MadeChangeResponse ToResponse(this MadeChange change)
+    {
+        var run = change.Latest;
+        return new(
+            change.Id, change.Proposal.Title, change.At, change.By, change.State, run.Count, run.Done, change.CanUndo, Remarks(run.Refused),
+            Remarks(change.Proposal.LeftOut), run.Unreached);
+    }
+
+    private static ForecastImpact ToResponse(Impact impact) => new(
+        JsonNamingPolicy.KebabCaseLower.ConvertName(impact.Kind.ToString()), impact.Text, impact.IsHarm, impact.Jobs, impact.Runs,
+        [.. impact.Named.Select(job => new ForecastJob(job.Name.Value, job.Before, job.After))]);
+
+    private static ChangeRemark[] Remarks(IEnumerable<Remark> remarks) => [.. remarks.Select(remark => new ChangeRemark(remark.Thing, remark.Text))];
+}

@@ -1,0 +1,46 @@
+using Dcron.Contracts.Responses;
+using Dcron.Core.Executions;
+using Dcron.Core.Health;
+using Dcron.Core.Membership;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Api.Views;
+
+/// <summary>Maps nodes and the cluster to responses.</summary>
+internal static class ClusterResponses
+{
+    public static NodeResponse ToResponse(this NodeView node) => new(
+        node.Name, node.Address, node.Roles, node.Tags, node.Status, node.Armed, node.Running, node.Queued, node.MaxRunning,
+        node.ClockOffset?.InMilliseconds(), node.Version, node.Warning, node.Drain?.ToResponse())
+    {
+        Linked = node.IsLinked,
+        InheritsAllVariables = node.InheritsAllVariables,
+    };
+
+    /// <param name="attempts">Newer than the node's last counts. Null: the node has no executor, or does not respond.</param>
+    public static NodeWithAttemptsResponse ToResponse(this NodeView node, NodeAttempts? attempts) => attempts is null
+        ? new(node.ToResponse(), attempts: null)
+        : new(node.ToResponse() with { Armed = attempts.Armed, Running = attempts.Running, Queued = attempts.Queued }, [.. attempts.Items.Select(ToResponse)]);
+
+    public static DrainedResponse ToResponse(this Drain drain) => new(drain.At, drain.Reason, drain.By);
+
+    public static NodeGroupResponse ToResponse(this NodeGroup group) =>
+        new(group.Value, group.Nodes, group.Up, group.Drained, group.Armed, group.Running, group.Queued);
+
+    public static ClusterResponse ToResponse(this ClusterView cluster, IEnumerable<MembersSeen> seen) => new(
+        new ClusterScheduler(cluster.SchedulerNode, cluster.SchedulerAddress, cluster.Term, cluster.Since),
+        [.. cluster.Members.Select(node => node.ToResponse())],
+        cluster.Partitions,
+        [.. cluster.Pauses.Select(rule => rule.ToResponse())],
+        cluster.Stalls?.Select(stall => new ClusterStall(stall.Node, stall.Cause, stall.Since, stall.Detail, stall.Jobs.Names(), stall.Remedy)).ToList(),
+        [.. cluster.Terms.Select(term => new ClusterTerm(term.Term, term.Node, term.Since))],
+        [.. cluster.Journals.Select(journal => new ClusterJournal(journal.Id, journal.SequenceNr, journal.Snapshot, journal.LastWrite?.InMilliseconds()))],
+        [.. seen.Select(view => new ClusterObserver(view.By, view.Members))],
+        cluster.List is { } list ? new(list.Number, [.. list.Members.Select(node => node.Name)], [.. list.Changes.Select(ToResponse)]) : null);
+
+    private static ClusterMembershipChange ToResponse(ListChange change) =>
+        new(change.Number, change.At, ListChange.TextOf(change.Kind), [.. change.Nodes.Select(node => node.Name)], change.By, change.Why);
+
+    private static NodeAttempt ToResponse(AttemptView attempt) =>
+        new(attempt.Id.Execution.ToString(), attempt.Id.Execution.Job.Value, attempt.Id.Number, attempt.State.Word(), attempt.StartAt, attempt.StartedAt);
+}

@@ -1,0 +1,57 @@
+using System.Text.Json;
+using Dcron.Actors.Wire;
+using Dcron.Api.Http;
+using Dcron.Contracts.Responses;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Api.Views;
+
+/// <summary>Maps jobs, their pauses and their backfills to responses.</summary>
+internal static class JobResponses
+{
+    /// <param name="accepted">The reply to the command that changed the job; null: it is only shown.</param>
+    public static JobResponse ToResponse(this JobView job, IReadOnlyList<string> warnings, JobReply.Accepted? accepted = null) => new(
+        job.Revision, job.CreatedAt, job.UpdatedAt, job.State, job.Fault, job.Pause?.ToResponse(), job.Next,
+        [.. job.NextExcluded.Select(excluded => new ExcludedResponse(excluded.Due, excluded.Reason))],
+        [.. job.Open.Select(ExecutionResponses.ToOpenResponse)],
+        [.. job.Last.Select(last => new LastOutcomeResponse(last.Execution.ToString(), last.Outcome.ToString(), last.Reason, last.At))],
+        [.. job.Recent.Select(outcome => outcome.ToString())],
+        job.Followers.Names(), [.. job.Waiting.Select(ToResponse)], job.Backfill?.ToResponse(), warnings, accepted?.Change.Word(), accepted?.Unreached ?? [])
+    {
+        WriteDocument = json => JobDocument.Write(json, job.Definition),
+    };
+
+    public static EarlierDefinitionResponse ToResponse(this EarlierDefinition earlier) =>
+        new(earlier.Revision, earlier.Until, JsonElement.Parse(earlier.Document.AsSpan()));
+
+    public static DeletedJobResponse ToResponse(this DeletedJob job) =>
+        new(job.Name.Value, job.At, job.KeptUntil, job.Definitions[0].Revision, job.Pause?.ToResponse(), job.Definitions[0].ToResponse().Definition);
+
+    public static DueTimeResponse DueTimeAt(this JobDefinition job, DateTimeOffset due) => new(due, job.StartOf(due), job.WhyExcluded(due));
+
+    /// <param name="plan">What was found when the backfill was requested; null: it is only shown.</param>
+    public static BackfillResponse ToResponse(this Backfill backfill, BackfillPlan? plan = null) => new(
+        backfill.Id, StateOf(backfill), backfill.From, backfill.To, backfill.MaxParallel, backfill.Total, backfill.Left.Length, backfill.Running,
+        backfill.Succeeded, backfill.Failed, backfill.Cancelled, backfill.At, backfill.EndedAt, plan?.Executed, plan?.Unknown, plan?.Pending);
+
+    public static BackfillPlanResponse ToResponse(this BackfillPlan plan) => new(DryRun: true, plan.Missing, plan.Executed, plan.Unknown, plan.Pending);
+
+    public static PauseResponse ToResponse(this PauseRule rule) =>
+        new(rule.Id, rule.Label?.ToString(), rule.At, rule.Reason, rule.By, rule.Until, Change: null, Unreached: []);
+
+    public static string Word(this JobChange change) => change.ToString().ToLowerInvariant();
+
+    public static string[] Names(this IEnumerable<JobId> jobs) => [.. jobs.Select(job => job.Value)];
+
+    private static PausedResponse ToResponse(this Pause pause) => new(pause.At, pause.Reason, pause.By, pause.Until, pause.Rule);
+
+    private static JoinResponse ToResponse(WaitingJoin join) =>
+        new(join.Due, join.Suffix, join.Ends.ToDictionary(end => end.Parent.Value, end => end.Outcome.ToString()), join.Missing.Names());
+
+    private static string StateOf(Backfill backfill) =>
+        backfill.EndedAt is null ? (backfill.Cancelled > 0 ? "ending" : "running") : backfill.Cancelled > 0 ? "cancelled" : "done";
+}

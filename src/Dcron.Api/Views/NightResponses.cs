@@ -1,0 +1,33 @@
+using System.Text.Json;
+using Dcron.Api.Http;
+using Dcron.Application.Night;
+using Dcron.Contracts.Responses;
+using Dcron.Core.Night;
+
+namespace Dcron.Api.Views;
+
+/// <summary>Maps the report of a window to its response.</summary>
+internal static class NightResponses
+{
+    public static NightResponse ToResponse(this NightReport report) => new(
+        report.Question.Window.From, report.Question.Window.To, NightText.Subject(report), report.IsQuiet, report.IsComplete, ToResponse(report.Counts),
+        report.Notes, [.. report.Groups.Select(ToResponse)]);
+
+    public static RerunResponse ToResponse(this Rerun rerun) => new(rerun.DueTime.ToString(), rerun.Execution?.ToString(), rerun.Refusal);
+
+    private static NightCountsResponse ToResponse(NightCounts counts) =>
+        new(counts.Due, counts[Fate.Ran], counts[Fate.Failed], counts[Fate.NeverRan], counts[Fate.Open], counts[Fate.LeftOut], counts[Fate.Unknown]);
+
+    private static NightGroupResponse ToResponse(NightGroup group) => new(
+        JsonNamingPolicy.CamelCase.ConvertName(group.Root.Fate.ToString()), group.NeedsLook, group.Sentence(), group.Cause, group.Since,
+        group.Jobs.Names(), group.Roots.Length, group.Downstream.Select(due => due.Job).Distinct().Names(), group.Downstream.Length,
+        group.Root.Due, group.Root.Entry.Execution?.ToString(), [.. group.Reruns.Select(due => due.ToString())],
+        [.. group.Chain.Select(step => new ChainStepResponse(step.Job.Value, step.Depth, step.State, step.Due?.Entry.Execution?.ToString()))],
+        group.Comparison is { } comparison ? ToResponse(comparison) : null);
+
+    private static RunComparisonResponse ToResponse(RunComparison comparison) => new(
+        comparison.LastGood?.ToString(), [.. comparison.Differences.Select(ToResponse)], [.. comparison.Edits.Select(ToResponse)], comparison.Authors,
+        comparison.EditedAt, comparison.Lines);
+
+    private static RunDifferenceResponse ToResponse(Difference difference) => new(difference.What, difference.Before, difference.After);
+}

@@ -1,0 +1,20 @@
+using Dcron.Contracts.Responses;
+using Dcron.Core.Alerts;
+using Dcron.Core.Night;
+
+namespace Dcron.Application.Alerts;
+
+/// <summary>Maps alerts and deliveries to responses, which the API and webhooks share.</summary>
+public static class AlertResponses
+{
+    public static AlertResponse ToResponse(this Alert alert, IEnumerable<Delivery>? deliveries = null) => new(
+        alert.Id, alert.Kind.Word(), [.. alert.Was.Select(AlertWords.Word)], alert.At, AlertWords.Headline(alert), alert.Cause, OrNull(alert.Job),
+        OrNull(alert.Node), OrNull(alert.Execution), alert.Output, alert.Downstream, alert.Labels, new AlertOwner(alert.Owner.Name, alert.Owner.Email),
+        deliveries?.Select(delivery => delivery.ToResponse()).ToList());
+
+    public static DeliveryResponse ToResponse(this Delivery delivery) => new(
+        delivery.Id, delivery.Channel, OrNull(delivery.To), delivery.Title, delivery.State.Word(), delivery.Tries, delivery.Detail, delivery.CreatedAt,
+        delivery.ChangedAt);
+
+    private static string? OrNull(string text) => text.Length > 0 ? text : null;
+}
