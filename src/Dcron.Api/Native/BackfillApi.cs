@@ -2,6 +2,7 @@ using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
+using Dcron.Application.Access;
 using Dcron.Application.Jobs;
 using Dcron.Contracts.Errors;
 using Dcron.Core.History;
@@ -47,7 +48,7 @@ internal static class BackfillApi
 
         var plan = await backfills.BeginAsync(job, asked.From, asked.To, asked.MaxParallel, asked.DryRun, http.RequestAborted);
         return asked.DryRun
-            ? new JsonAnswer(StatusCodes.Status200OK, json => ViewJsonFollows.Write(json, plan))
+            ? JsonAnswer.Of(plan.ToResponse())
             : await AnswerAsync(http, client, job, StatusCodes.Status202Accepted, plan);
     }
 
@@ -56,7 +57,7 @@ internal static class BackfillApi
         if (PathNames.Refuse(http, name, out var job) is { } refusal) return refusal;
         var view = await client.FindJobAsync(job, http.RequestAborted);
         if (view is null) return ApiProblem.NotFound(job);
-        return view.Backfill is { } backfill ? new JsonAnswer(StatusCodes.Status200OK, json => ViewJsonFollows.Write(json, backfill)) : None(job);
+        return view.Backfill is { } backfill ? JsonAnswer.Of(backfill.ToResponse()) : None(job);
     }
 
     private static async Task<IResult> CancelAsync(HttpContext http, string name, IDcronClient client)
@@ -69,7 +70,7 @@ internal static class BackfillApi
 
     private static async Task<IResult> AnswerAsync(HttpContext http, IDcronClient client, JobId job, int status, BackfillPlan? plan) =>
         await client.FindJobAsync(job, http.RequestAborted) is { Backfill: { } backfill }
-            ? new JsonAnswer(status, json => ViewJsonFollows.Write(json, backfill, plan))
+            ? JsonAnswer.Of(backfill.ToResponse(plan), status)
             : None(job);
 
     private static ApiProblem None(JobId job) => new(ProblemKind.BackfillNotFound, $"Job '{job}' has had no backfill.");

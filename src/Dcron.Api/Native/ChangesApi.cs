@@ -40,7 +40,7 @@ internal static class ChangesApi
     }
 
     private static IResult List(HttpContext http, ChangeService service) =>
-        QueryReader.RefuseAny(http.Request) is { } refusal ? refusal : new JsonList<MadeChange>([.. service.Recent], null, ChangeJson.Write);
+        QueryReader.RefuseAny(http.Request) ?? JsonAnswer.List(service.Recent.Select(change => change.ToResponse()));
 
     private static async Task<IResult> MakeAsync(HttpContext http, ChangeService service, TimeProvider clock)
     {
@@ -54,7 +54,7 @@ internal static class ChangesApi
         var (proposal, spread) = await service.ProposeAsync(asked, cancel);
         if (!isDry) return await EndAsync(service.Make(proposal, asked.By, asked.Fingerprint), cancel);
         var (foreseen, impacts) = await service.ForeseeAsync(proposal, cancel);
-        return ChangeJson.Forecast(foreseen, impacts, spread, undoes: null);
+        return JsonAnswer.Of(ChangeResponses.Forecast(foreseen, impacts, spread, undoes: null));
     }
 
     private static async Task<IResult> UndoAsync(HttpContext http, string id, ChangeService service)
@@ -67,7 +67,7 @@ internal static class ChangesApi
         if (isDry)
         {
             var (foreseen, impacts) = await service.ForeseeAsync(change.Reverse, http.RequestAborted);
-            return ChangeJson.Forecast(foreseen, impacts, spread: null, change);
+            return JsonAnswer.Of(ChangeResponses.Forecast(foreseen, impacts, spread: null, change));
         }
 
         await service.UndoAsync(change);
@@ -77,6 +77,6 @@ internal static class ChangesApi
     private static async Task<IResult> EndAsync(MadeChange change, CancellationToken cancel)
     {
         await change.Latest.Ended.WaitAsync(cancel);
-        return new JsonAnswer(StatusCodes.Status201Created, json => ChangeJson.Write(json, change));
+        return JsonAnswer.Of(change.ToResponse(), StatusCodes.Status201Created);
     }
 }

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
@@ -45,7 +44,7 @@ internal static class DeletedJobsApi
         if (query.Refusal is { } refusal) return refusal;
 
         var page = await client.ListDeletedAsync(place is null ? null : JobId.Of(place), limit, http.RequestAborted);
-        return new JsonList<DeletedJob>(page.Items, page.Next is null ? null : Cursor.Write(List, page.Next), Write);
+        return JsonAnswer.List(page.Items.Select(job => job.ToResponse()), page.Next is null ? null : Cursor.Write(List, page.Next));
     }
 
     private static async Task<IResult> RestoreAsync(HttpContext http, string name, JobService jobs, IDcronClient client, JobWarner warner)
@@ -62,18 +61,5 @@ internal static class DeletedJobsApi
                 ProblemKind.Refused, $"There is another job '{job}' by now. GET /api/jobs:deleted has the definition of the deleted one, which can be put in its place."),
             var reply => await JobsApi.AnswerAsync(http, client, warner, job, reply),
         };
-    }
-
-    private static void Write(Utf8JsonWriter json, DeletedJob job)
-    {
-        json.WriteStartObject();
-        json.WriteString("name"u8, job.Name.Value);
-        json.WriteTime("deletedAt"u8, job.At);
-        json.WriteTime("keptUntil"u8, job.KeptUntil);
-        json.WriteNumber("revision"u8, job.Definitions[0].Revision);
-        ViewJsonJobs.WritePause(json, job.Pause);
-        json.WritePropertyName("definition"u8);
-        json.WriteRawValue(job.Definitions[0].Document.AsSpan());
-        json.WriteEndObject();
     }
 }

@@ -1,10 +1,9 @@
-using System.Text.Json;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Api.Views;
 using Dcron.Application.Errors;
 using Dcron.Application.Nodes;
 using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Primitives;
@@ -62,7 +61,7 @@ internal static class DeparturesApi
     {
         var (node, note, force) = await ReadAsync(http, "node");
         await nodes.LeaveAsync(node!, note, force, http.RequestAborted);
-        return new JsonAnswer(StatusCodes.Status202Accepted, json => Write(json, [node!]));
+        return JsonAnswer.Of(new NodesNamedResponse([node!]), StatusCodes.Status202Accepted);
     }
 
     private static Task<IResult> DownAsync(HttpContext http, NodeService nodes) => DownAllAsync(http, nodes, "node");
@@ -73,27 +72,14 @@ internal static class DeparturesApi
     {
         var (node, note, force) = await ReadAsync(http, fields);
         var downed = await nodes.DownAsync(node, note, force, http.RequestAborted);
-        return new JsonAnswer(StatusCodes.Status200OK, json => Write(json, downed));
+        return JsonAnswer.Of(new NodesNamedResponse([.. downed]));
     }
 
     private static async Task<IResult> HandOverAsync(HttpContext http, NodeService nodes)
     {
         var (_, note, force) = await ReadAsync(http);
         var cluster = await nodes.HandOverAsync(note, force, http.RequestAborted);
-        return new JsonAnswer(StatusCodes.Status202Accepted, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("from"u8, cluster.SchedulerNode);
-            json.WriteNumber("term"u8, cluster.Term);
-            json.WriteEndObject();
-        });
-    }
-
-    private static void Write(Utf8JsonWriter json, IEnumerable<string> nodes)
-    {
-        json.WriteStartObject();
-        ViewJsonJobs.WriteNames(json, "nodes"u8, nodes);
-        json.WriteEndObject();
+        return JsonAnswer.Of(new HandedOverResponse(cluster.SchedulerNode, cluster.Term), StatusCodes.Status202Accepted);
     }
 
     /// <param name="fields"><c>node</c>, which is then required, or none.</param>

@@ -6,6 +6,7 @@ using Dcron.Api.Views;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Documents;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
@@ -100,7 +101,7 @@ internal static class JobsApi
         JobETag.Show(http, view);
         if (!conditions.Hold(JobETag.Of(JobVersion.Of(view)))) return TypedResults.StatusCode(StatusCodes.Status304NotModified);
         var warnings = exact ? await warner.WarnAsync(view.Definition, http.RequestAborted) : [];
-        return new JsonAnswer(StatusCodes.Status200OK, json => ViewJsonJobs.Write(json, view, change: null, unreached: [], warnings));
+        return JsonAnswer.Of(view.ToResponse(warnings));
     }
 
     private static async Task<IResult> DeleteAsync(HttpContext http, string name, IDcronClient client)
@@ -113,14 +114,8 @@ internal static class JobsApi
         var followers = (await client.FindJobAsync(job, http.RequestAborted))?.Followers ?? [];
         var reply = await conditions.SendAsync(client, job, expected => new JobCommand.Delete(job) { Expected = expected }, http.RequestAborted);
         if (reply is not JobReply.Accepted accepted) return Refusal(reply);
-        return new JsonAnswer(StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("deleted"u8, job.Value);
-            ViewJsonJobs.WriteNames(json, "unreached"u8, accepted.Unreached);
-            if (LostParents.WarnOfDeletion(job, followers) is { } warning) ViewJsonJobs.WriteWarnings(json, [warning]);
-            json.WriteEndObject();
-        });
+        var warning = LostParents.WarnOfDeletion(job, followers);
+        return JsonAnswer.Of(new JobDeletedResponse(job.Value, accepted.Unreached, warning is null ? [] : [warning]));
     }
 
     private static async Task<IResult> PauseAsync(HttpContext http, string name, IDcronClient client, JobWarner warner)
@@ -151,9 +146,7 @@ internal static class JobsApi
         var warnings = await warner.WarnAsync(view.Definition, http.RequestAborted);
         var created = accepted.Change == JobChange.Created;
         if (created) http.Response.Headers.Location = http.Request.PathBase + "/api/jobs/" + Uri.EscapeDataString(job.Value);
-        return new JsonAnswer(
-            created ? StatusCodes.Status201Created : StatusCodes.Status200OK,
-            json => ViewJsonJobs.Write(json, view, accepted.Change, accepted.Unreached, warnings));
+        return JsonAnswer.Of(view.ToResponse(warnings, accepted), created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
     }
 
     internal static ApiProblem Refusal(JobReply reply) => reply is JobReply.Changed changed ? JobETag.Changed(changed) : throw RefusalException.Of(reply);

@@ -1,5 +1,3 @@
-using System.Collections.Immutable;
-using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Description;
@@ -7,6 +5,7 @@ using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
@@ -49,7 +48,7 @@ internal static class PausesApi
     private static async Task<IResult> ListAsync(HttpContext http, IDcronClient client)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        return new JsonList<PauseRule>(await client.ListPausesAsync(http.RequestAborted), next: null, ViewJsonPauses.Write);
+        return JsonAnswer.List((await client.ListPausesAsync(http.RequestAborted)).Select(rule => rule.ToResponse()));
     }
 
     private static async Task<IResult> PauseAsync(HttpContext http, IDcronClient client)
@@ -85,15 +84,10 @@ internal static class PausesApi
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
         var answer = await client.LiftPauseAsync(PauseRule.AllJobs, http.RequestAborted);
-        return answer.Rule is not null ? Answer(answer) : new JsonAnswer(StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("change"u8, "none");
-            json.WriteEndObject();
-        });
+        return answer.Rule is not null ? Answer(answer) : JsonAnswer.Of(new NotPaused());
     }
 
-    private static JsonAnswer Answer(PauseAnswer answer) => new(
-        answer.Change == JobChange.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK,
-        json => ViewJsonPauses.Write(json, answer.Rule!, answer.Change, answer.Unreached));
+    private static JsonAnswer Answer(PauseAnswer answer) => JsonAnswer.Of(
+        answer.Rule!.ToResponse() with { Change = answer.Change.Word(), Unreached = answer.Unreached },
+        answer.Change == JobChange.Created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
 }

@@ -1,10 +1,9 @@
-using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
-using Dcron.Api.Views;
 using Dcron.Application.Jobs;
 using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
@@ -73,13 +72,8 @@ internal static class RunsApi
         return new ApiProblem(ProblemKind.Refused, $"'{id}' has ended already{(view.Outcome is { } outcome ? $", as {outcome}" : "")}; there is nothing to kill.");
     }
 
-    private static JsonAnswer Killed(JobReply.KillAccepted killed) => new(StatusCodes.Status202Accepted, json =>
-    {
-        json.WriteStartObject();
-        json.WriteString("executionId"u8, killed.Execution.ToString());
-        ViewJsonJobs.WriteNames(json, "nodes"u8, killed.Nodes);
-        json.WriteEndObject();
-    });
+    private static JsonAnswer Killed(JobReply.KillAccepted killed) =>
+        JsonAnswer.Of(new KilledResponse(killed.Execution.ToString(), [.. killed.Nodes]), StatusCodes.Status202Accepted);
 
     private static async Task<(RunDocument Wanted, ApiProblem? Refusal)> ReadAsync(HttpRequest request)
     {
@@ -104,11 +98,6 @@ internal static class RunsApi
     {
         var id = execution.ToString();
         http.Response.Headers.Location = http.Request.PathBase + "/api/executions/" + Uri.EscapeDataString(id);
-        return new JsonAnswer(StatusCodes.Status202Accepted, json =>
-        {
-            json.WriteStartObject();
-            json.WriteString("executionId"u8, id);
-            json.WriteEndObject();
-        });
+        return JsonAnswer.Of(new RunStartedResponse(id), StatusCodes.Status202Accepted);
     }
 }

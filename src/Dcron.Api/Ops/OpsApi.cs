@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Akka.Actor;
 using Dcron.Actors.Client;
 using Dcron.Api.Description;
@@ -8,6 +7,7 @@ using Dcron.Application.Errors;
 using Dcron.Application.Events;
 using Dcron.Application.Nodes;
 using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
 using Dcron.Core.Primitives;
 
@@ -42,7 +42,7 @@ internal static class OpsApi
     }
 
     private static IResult List(HttpContext http, OpsConsole console) =>
-        QueryReader.RefuseAny(http.Request) ?? (IResult)new JsonList<OpsPalette>(console.Palettes, next: null, Write);
+        QueryReader.RefuseAny(http.Request) ?? JsonAnswer.List(console.Palettes.Select(ToResponse));
 
     private static async Task<IResult> RunAsync(HttpContext http, CallerContext access, OpsConsole console, IHostApplicationLifetime lifetime)
     {
@@ -62,34 +62,9 @@ internal static class OpsApi
         }
     }
 
-    private static void Write(Utf8JsonWriter json, OpsPalette palette)
-    {
-        json.WriteStartObject();
-        json.WriteString("name"u8, palette.Name);
-        json.WriteString("description"u8, palette.Description);
-        json.WriteStartArray("commands"u8);
-        foreach (var command in palette.Commands)
-        {
-            json.WriteStartObject();
-            json.WriteString("name"u8, command.Name);
-            json.WriteString("description"u8, command.Description);
-            json.WriteBoolean("endless"u8, command.IsEndless);
-            json.WriteStartArray("arguments"u8);
-            foreach (var argument in command.Arguments)
-            {
-                json.WriteStartObject();
-                json.WriteString("name"u8, argument.Name);
-                json.WriteString("switch"u8, argument.Switch);
-                json.WriteString("description"u8, argument.Description);
-                json.WriteBoolean("required"u8, argument.Required);
-                json.WriteEndObject();
-            }
+    private static OpsPaletteResponse ToResponse(OpsPalette palette) => new(palette.Name, palette.Description, [.. palette.Commands.Select(ToResponse)]);
 
-            json.WriteEndArray();
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-        json.WriteEndObject();
-    }
+    private static OpsCommandItem ToResponse(OpsCommand command) => new(
+        command.Name, command.Description, command.IsEndless,
+        [.. command.Arguments.Select(argument => new OpsArgumentItem(argument.Name, argument.Switch, argument.Description, argument.Required))]);
 }

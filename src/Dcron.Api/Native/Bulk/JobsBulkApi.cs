@@ -1,11 +1,10 @@
-using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Api.Views;
 using Dcron.Application.Access;
 using Dcron.Application.Jobs;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Microsoft.AspNetCore.Http.Features;
@@ -67,33 +66,13 @@ internal static class JobsBulkApi
         await apply.TakeAsync(JobDocuments.ReadAsync(http.Request.Body, asLines, http.RequestAborted), http.RequestAborted);
         if (prune) await apply.PruneAsync(http.RequestAborted);
         await apply.WarnAsync(warner, http.RequestAborted);
-        return new JsonList<AppliedJob>([.. apply.Results], next: null, Write, json =>
-        {
-            json.WriteBoolean("dryRun"u8, dryRun);
-            json.WriteStartObject("summary"u8);
-            foreach (var word in AppliedJob.Words) json.WriteNumber(word, apply.Results.Count(r => r.Result == word));
-            json.WriteEndObject();
-        });
+        var summary = AppliedJob.Words.ToDictionary(word => word, word => apply.Results.Count(applied => applied.Result == word));
+        return JsonAnswer.Streamed(new AppliedResponse(dryRun, summary, [.. apply.Results.Select(ToResponse)], Next: null));
     }
 
-    private static void Write(Utf8JsonWriter json, AppliedJob applied)
-    {
-        json.WriteStartObject();
-        if (applied.Item is { } item) json.WriteNumber("item"u8, item);
-        json.WriteString("job"u8, applied.Job.Length > 0 ? applied.Job : null);
-        if (applied.Calendar is { } calendar) json.WriteString("calendar"u8, calendar);
-        json.WriteString("result"u8, applied.Result);
-        if (applied.Unreached.Count > 0) ViewJsonJobs.WriteNames(json, "unreached"u8, applied.Unreached);
-        ViewJsonJobs.WriteWarnings(json, applied.Warnings);
-        if (applied.Problems.Count > 0)
-        {
-            json.WriteStartArray("problems"u8);
-            foreach (var problem in applied.Problems) json.WriteStringValue(problem.ToString());
-            json.WriteEndArray();
-        }
-
-        json.WriteEndObject();
-    }
+    private static AppliedJobResponse ToResponse(AppliedJob applied) => new(
+        applied.Item, applied.Job.Length > 0 ? applied.Job : null, applied.Calendar, applied.Result, applied.Unreached, applied.Warnings,
+        applied.Problems.Select(problem => problem.ToString()).ToArray());
 
     private static async Task<IResult> ExportAsync(HttpContext http, IJobProjection projection, IDcronClient client, TimeProvider clock)
     {
