@@ -3,6 +3,7 @@ using Dcron.Actors.Projection;
 using Dcron.Application.Access;
 using Dcron.Application.Alerts;
 using Dcron.Application.Audit;
+using Dcron.Application.Backups;
 using Dcron.Application.Changes;
 using Dcron.Application.Jobs;
 using Dcron.Application.Migration;
@@ -31,6 +32,7 @@ public static class ApplicationServices
         .AddScoped<NodeAdmission>()
         .AddScoped<TokenService>()
         .AddScoped<AlertService>()
+        .AddScoped<BackupService>()
         .AddScoped<AuditReader>()
         .AddScoped<DkronJobs>()
         .AddScoped<DkronImporter>();

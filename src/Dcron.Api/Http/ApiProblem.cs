@@ -1,4 +1,3 @@
-using Dcron.Application.Audit;
 using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
@@ -10,7 +9,7 @@ namespace Dcron.Api.Http;
 /// <param name="Detail">What happened, to which thing, and what to do.</param>
 /// <param name="Fields">What is wrong, field by field; empty where the refusal is about no field.</param>
 /// <param name="TraceId">By which the log tells more; only for faults.</param>
-public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<Problem> Fields, string? TraceId = null) : IResult, IRefusal
+public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<Problem> Fields, string? TraceId = null) : IResult
 {
     private const string ContentType = "application/problem+json";
 

@@ -1,16 +1,15 @@
 using Dcron.Actors.Backups;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
-using Dcron.Application.Access;
+using Dcron.Application.Backups;
 using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Backups, for administrators. To make one changes nothing, but hands out all values of all jobs: it is audited as a change is.</summary>
+/// <summary>Backups, for administrators.</summary>
 internal static class BackupsApi
 {
     private const long MaxBytes = 1L << 30;
@@ -38,53 +37,18 @@ internal static class BackupsApi
             .Refuses(ProblemKind.ClusterRefused);
     }
 
-    private static async Task<IResult> CreateAsync(HttpContext http, CallerContext access, IBackups backups)
-    {
-        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        var cancel = http.RequestAborted;
-        return await access.ChangeAsync(Right.Administer, new Change("backup.create", "cluster"), () => OrProblemAsync(MakeAsync), cancel);
+    private static async Task<IResult> CreateAsync(HttpContext http, BackupService backups) =>
+        QueryReader.RefuseAny(http.Request) ?? Results.Json(await backups.CreateAsync(http.RequestAborted), BackupFile.Json, JsonAnswer.ContentType);
 
-        async Task<IResult> MakeAsync() => Results.Json(await backups.CreateAsync(cancel), BackupFile.Json, JsonAnswer.ContentType);
-    }
-
-    private static async Task<IResult> RestoreAsync(HttpContext http, CallerContext access, IBackups backups)
+    private static async Task<IResult> RestoreAsync(HttpContext http, BackupService backups)
     {
         var (query, cancel) = (new QueryReader(http.Request, "catchUp", "paused", "dryRun"), http.RequestAborted);
         var wish = new RestoreRequest(query.Flag("catchUp"), query.Flag("paused"), query.Flag("dryRun"));
         if ((query.Refusal ?? JsonBody.RefuseDeclared(http.Request, or: null)) is { } refusal) return refusal;
-        return await OrProblemAsync(async () =>
-        {
-            var backup = await ReadAsync(http);
-            if (wish.DryRun) return await TakeAsync(backup);
-            var what = $"backup {backup.Sha256} of {Instants.Text(backup.CreatedAt)}{(wish.CatchUp ? "; catch up" : "")}{(wish.Paused ? "; paused" : "")}";
-            var change = new Change("backup.restore", "cluster", what);
-            return await access.ChangeAsync(Right.Administer, change, () => OrProblemAsync(() => TakeAsync(backup)), cancel);
-        });
-
-        async Task<IResult> TakeAsync(BackupFile backup)
-        {
-            var (held, notes) = await backups.RestoreAsync(backup, wish, cancel);
-            var contents = new BackupContentsResponse(
-                held.Jobs, held.DeletedJobs, held.Calendars, held.Pauses, held.DrainedNodes, held.Tokens, held.OpenAlerts);
-            return JsonAnswer.Of(new BackupRestoredResponse(wish.DryRun, contents, notes));
-        }
-    }
-
-    private static async Task<BackupFile> ReadAsync(HttpContext http)
-    {
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBytes;
-        return await BackupFile.ReadAsync(http.Request.Body, http.RequestAborted);
-    }
-
-    private static async Task<IResult> OrProblemAsync(Func<Task<IResult>> act)
-    {
-        try
-        {
-            return await act();
-        }
-        catch (Exception e) when (e is BackupRefusedException or InvalidDataException)
-        {
-            return new ApiProblem(e is InvalidDataException ? ProblemKind.InvalidDocument : ProblemKind.ClusterRefused, e.Message);
-        }
+        var (held, notes) = await backups.RestoreAsync(http.Request.Body, wish, cancel);
+        var contents = new BackupContentsResponse(
+            held.Jobs, held.DeletedJobs, held.Calendars, held.Pauses, held.DrainedNodes, held.Tokens, held.OpenAlerts);
+        return JsonAnswer.Of(new BackupRestoredResponse(wish.DryRun, contents, notes));
     }
 }

@@ -8,7 +8,6 @@ using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
 using Dcron.Core.Documents;
-using Dcron.Core.Files;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
@@ -20,9 +19,6 @@ namespace Dcron.Api.Native;
 /// <summary>Calendars: define, look at, delete, import, and see what they exclude.</summary>
 internal static class CalendarsApi
 {
-    private const int DefaultYears = 5;
-    private const int MaxYears = 10;
-
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/calendars", ListAsync).Needs(Right.See)
@@ -51,7 +47,8 @@ internal static class CalendarsApi
                 where there is no calendar it is created. Recurring events are expanded from the first of January of this year on.
                 Events with a time of day, and cancelled ones, are left out and counted.
                 """)
-            .Takes(Parameter.Number("years", "For how many years from today recurring events are expanded.", DefaultYears, 1, MaxYears))
+            .Takes(Parameter.Number(
+                "years", "For how many years from today recurring events are expanded.", CalendarImport.DefaultYears, 1, CalendarImport.MaxYears))
             .Body("Icalendar", "text/calendar")
             .Answers(200, "Calendar")
             .Answers(201, "Calendar", "The calendar is new.")
@@ -104,23 +101,15 @@ internal static class CalendarsApi
     {
         if (!CalendarId.TryOf(name, out var calendar)) return ApiProblem.InvalidCalendarName(name);
         var query = new QueryReader(http.Request, "years");
-        var years = query.Number("years", DefaultYears, 1, MaxYears);
+        var years = query.Number("years", CalendarImport.DefaultYears, 1, CalendarImport.MaxYears);
         if (query.Refusal is { } refusal) return refusal;
-        var (text, badBody) = await ReadIcalAsync(http.Request);
+        var (file, badBody) = await ReadIcalAsync(http.Request);
         if (badBody is not null) return badBody;
 
-        var today = DateOnly.FromDateTime(clock.GetUtcNow().UtcDateTime);
-        var (from, to) = (new DateOnly(today.Year, 1, 1), today.AddYears(years));
-        if (IcalDates.Read(text, from, to, clock, out var problem) is not { } read) return ApiProblem.InvalidDocument([problem!]);
-        if (read.Dates.IsEmpty) return ApiProblem.InvalidDocument([WithoutDays(read, from, to)]);
+        var (read, from, to) = CalendarImport.Read(file, years, clock);
         var reply = await client.SendAsync(new CalendarCommand.Import(calendar, read.Dates), http.RequestAborted);
         return await AnswerAsync(http, client, calendar, reply, new ImportedDates(read.Dates.Count, from, to, read.Timed, read.Cancelled));
     }
-
-    private static Problem WithoutDays(IcalDates read, DateOnly from, DateOnly to) => new(
-        "",
-        $"holds no whole day from {from:yyyy-MM-dd} and before {to:yyyy-MM-dd}, so the calendar stays as it is"
-        + $" (events with a time of day: {read.Timed}, cancelled: {read.Cancelled})");
 
     private static async Task<IResult> PreviewAsync(HttpContext http, string name, IDcronClient client, TimeProvider clock)
     {
@@ -163,20 +152,14 @@ internal static class CalendarsApi
         _ => throw new InvalidOperationException($"{reply.GetType().Name} does not answer this command."),
     };
 
-    private static async Task<(string Text, ApiProblem? Refusal)> ReadIcalAsync(HttpRequest request)
+    private static async Task<(byte[] File, ApiProblem? Refusal)> ReadIcalAsync(HttpRequest request)
     {
         if (!MediaTypeHeaderValue.TryParse(request.ContentType, out var type) || !type.MediaType.Equals("text/calendar", StringComparison.OrdinalIgnoreCase))
-            return ("", new ApiProblem(ProblemKind.UnsupportedMediaType, "Send an iCalendar file in UTF-8 with the header 'Content-Type: text/calendar'."));
+            return ([], new ApiProblem(ProblemKind.UnsupportedMediaType, "Send an iCalendar file in UTF-8 with the header 'Content-Type: text/calendar'."));
         if (request.Headers.ContentEncoding.Count > 0)
-            return ("", new ApiProblem(ProblemKind.UnsupportedMediaType, "No Content-Encoding is understood here; send the file as it is."));
-        if (request.ContentLength > JsonBody.MaxBytes || await JsonBody.ReadBytesAsync(request) is not { } bytes) return ("", JsonBody.TooLarge());
-        try
-        {
-            return (FileText.Decode(bytes), null);
-        }
-        catch (UnreadableTextException e)
-        {
-            return ("", new ApiProblem(ProblemKind.InvalidDocument, $"The file {e.Message}."));
-        }
+            return ([], new ApiProblem(ProblemKind.UnsupportedMediaType, "No Content-Encoding is understood here; send the file as it is."));
+        return request.ContentLength > CalendarImport.MaxBytes || await JsonBody.ReadBytesAsync(request) is not { } bytes
+            ? ([], JsonBody.TooLarge())
+            : (bytes, null);
     }
 }

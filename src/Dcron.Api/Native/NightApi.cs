@@ -99,7 +99,8 @@ internal static class NightApi
                 else problems.Add(new Problem($"dueTimes[{i}]", "must be a job's name and a due time", Example));
             }
 
-            return (found, PauseBody.Line(asked?.By, "by", OperatorNote.LongestBy, "ada@example.org", problems));
+            problems.AddRange(OperatorNote.LineProblems("by", asked?.By ?? "", OperatorNote.LongestBy, "ada@example.org"));
+            return (found, asked?.By ?? "");
         }
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {

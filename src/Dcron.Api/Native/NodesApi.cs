@@ -1,8 +1,8 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
+using Dcron.Application.Access;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
@@ -74,16 +74,8 @@ internal static class NodesApi
     private static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        var nodes = await client.ListNodesAsync(http.RequestAborted);
-        if (nodes.FirstOrDefault(n => n.Name == name) is not { } node) return NotFound(name, nodes);
+        var node = (await client.ListNodesAsync(http.RequestAborted)).Named(name);
         var attempts = await client.ShowAttemptsAsync(name, http.RequestAborted);
         return JsonAnswer.Of(node.ToResponse(attempts));
-    }
-
-    public static ApiProblem NotFound(string name, ImmutableArray<NodeView> nodes)
-    {
-        var near = NearestWord.Of(name, [.. nodes.Select(n => n.Name)]);
-        var remedy = near is null ? "dcron node list, or GET /api/nodes, lists those that are" : $"did you mean '{near}'?";
-        return new ApiProblem(ProblemKind.NodeNotFound, $"No node '{Excerpt.Of(name)}' is in the cluster; {remedy}");
     }
 }

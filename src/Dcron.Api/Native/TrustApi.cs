@@ -5,9 +5,7 @@ using Dcron.Application.Nodes;
 using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
-using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
-using Dcron.Core.Trust;
 
 namespace Dcron.Api.Native;
 
@@ -46,12 +44,9 @@ internal static class TrustApi
     {
         var body = await TextMembers.ReadAsync(http.Request, "roles", "for");
         if (body.Refusal is { } refusal) return refusal;
-        var problems = new List<Problem>();
         ImmutableArray<string> roles = [.. body["roles"]?.Split(',', StringSplitOptions.TrimEntries) ?? []];
-        if (!roles.All(NodeRoles.All.Contains)) problems.Add(new Problem("roles", "must be some of scheduler, executor and api, with commas", "executor,api"));
-        if (!DurationText.TryParse(body["for"] ?? "1h", out var lasts) || lasts < TimeSpan.FromSeconds(1) || lasts > TrustRules.LongestInvitation)
-            problems.Add(new Problem("for", "must be a duration from 1s to 30d", "1h"));
-        if (problems.Count > 0) return ApiProblem.InvalidDocument(problems);
+        // Text that is not a duration is refused as one that is out of range.
+        var lasts = DurationText.TryParse(body["for"] ?? "1h", out var read) ? read : TimeSpan.Zero;
         return await AnswerAsync(http, 201, c => admission.InviteAsync(roles, lasts, c), ToResponse);
     }
 
@@ -66,14 +61,7 @@ internal static class TrustApi
     private static async Task<IResult> AnswerAsync<T, TResponse>(HttpContext http, int status, Func<CancellationToken, Task<T>> ask, Func<T, TResponse> map)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        try
-        {
-            return JsonAnswer.Of(map(await ask(http.RequestAborted)), status);
-        }
-        catch (AdmissionRefusedException e)
-        {
-            return new ApiProblem(e.Kind, e.Message);
-        }
+        return JsonAnswer.Of(map(await ask(http.RequestAborted)), status);
     }
 
     private static InvitationResponse ToResponse(NodeInvitation invitation) =>

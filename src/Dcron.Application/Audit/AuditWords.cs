@@ -40,7 +40,6 @@ internal static class AuditWords
         PauseAnswer { Change: JobChange.Deleted, Rule: { } lifted } => entry.Ended(AuditOutcome.Done, Label(lifted.Label)),
         PauseAnswer pause => Changed(entry, pause.Change),
         DrainAnswer drain => Changed(entry, drain.Change),
-        IRefusal problem => entry.Ended(AuditOutcome.Failed, problem.Detail),
         TrustAnswer { Refusal: { } why } => entry.Ended(AuditOutcome.Failed, why),
         TokenAnswer { Refusal: { } why, Fault: var fault } => entry.Ended(fault == TokenFault.Denied ? AuditOutcome.Denied : AuditOutcome.Failed, why),
         TokenAnswer { Tokens: var tokens } => entry.Ended(AuditOutcome.Done, Parts([.. tokens.Select(Token)])),

@@ -13,7 +13,7 @@ using Dcron.Core.Trust;
 
 namespace Dcron.Application.Nodes;
 
-/// <summary>Invitations, revocations and certificates for one caller. What cannot be done is an <see cref="AdmissionRefusedException"/>.</summary>
+/// <summary>Invitations, revocations and certificates for one caller. What cannot be done is a <see cref="RefusalException"/>.</summary>
 /// <param name="keeper">Null: the cluster is open.</param>
 public sealed class NodeAdmission(
     CallerContext access, [FromKeyedServices(Unguarded.Key)] IDcronClient client, TimeProvider clock,
@@ -24,7 +24,7 @@ public sealed class NodeAdmission(
 
     public bool IsOn => keeper is not null;
 
-    private ITrustClient Keeper => keeper ?? throw new AdmissionRefusedException(
+    private ITrustClient Keeper => keeper ?? throw new RefusalException(ProblemKind.ClusterRefused,
         "This cluster is open: its nodes have no certificates. Stop this node and run 'dcrond init' with its --config; its jobs stay.");
 
     public async Task<CertificateList> ListAsync(CancellationToken cancel)
@@ -36,14 +36,18 @@ public sealed class NodeAdmission(
     /// <param name="roles">Empty: all that the store allows.</param>
     public async Task<NodeInvitation> InviteAsync(ImmutableArray<string> roles, TimeSpan lasts, CancellationToken cancel)
     {
-        if (!roles.All(NodeRoles.All.Contains) || lasts <= TimeSpan.Zero || lasts > TrustRules.LongestInvitation)
-            throw new AdmissionRefusedException("An invitation is for some of scheduler, executor and api, and 30 days at most.", ProblemKind.InvalidDocument);
+        var problems = new List<Problem>();
+        if (!roles.All(NodeRoles.All.Contains)) problems.Add(new Problem("roles", "must be some of scheduler, executor and api, with commas", "executor,api"));
+        if (lasts < TimeSpan.FromSeconds(1) || lasts > TrustRules.LongestInvitation)
+            problems.Add(new Problem("for", "must be a duration from 1s to 30d", "1h"));
+        RefusalException.ThrowIfAny(problems);
         var token = Token.New(Token.Join, fingerprint: null);
         var invite = new TrustCommand.Invite(token.Id, token.Hash, [.. roles.Distinct()], lasts);
         var book = (await ChangeAsync("node.invite", $"invitation/{token.Id}", invite, cancel)).Book;
         var up = await UpAsync(cancel);
         var signer = book.Cluster.Signers().OrderByDescending(node => (node.Name == Keeper.Node, up.Contains(node.Name))).FirstOrDefault()
-            ?? throw new AdmissionRefusedException("No node has both the roles scheduler and api, and only such a node answers joins. Start one with both.");
+            ?? throw new RefusalException(ProblemKind.ClusterRefused,
+                "No node has both the roles scheduler and api, and only such a node answers joins. Start one with both.");
         var made = book.Invitations.First(invitation => invitation.Id == token.Id);
         var text = (token with { Fingerprint = CertificateList.Of(book, clock.GetUtcNow()).Authority }).Text;
         ImmutableArray<string> notes = roles.IsEmpty && !made.Roles.Contains(NodeRoles.Scheduler)
@@ -56,11 +60,13 @@ public sealed class NodeAdmission(
     public async Task<NodeRevocation> RevokeAsync(string name, CancellationToken cancel)
     {
         access.Demand(Right.Administer);
-        if (name == Keeper.Node) throw new AdmissionRefusedException($"{name} is the node that is being asked. Ask another one to revoke it.");
+        if (name == Keeper.Node)
+            throw new RefusalException(ProblemKind.ClusterRefused, $"{name} is the node that is being asked. Ask another one to revoke it.");
         var known = (await Keeper.AskAsync(new TrustCommand.Show(), cancel)).Book.Cluster;
-        var node = known.Nodes.LastOrDefault(n => n.Name == name) ?? throw new AdmissionRefusedException(
-            $"No node named '{Excerpt.Of(name)}' has a certificate; 'dcron node certificates' lists those that have.", ProblemKind.NodeNotFound);
-        if (options is not null && await options.ObjectToRevocationAsync(name, cancel) is { } objection) throw new AdmissionRefusedException(objection);
+        var node = known.Nodes.LastOrDefault(n => n.Name == name) ?? throw new RefusalException(ProblemKind.NodeNotFound,
+            $"No node named '{Excerpt.Of(name)}' has a certificate; 'dcron node certificates' lists those that have.");
+        if (options is not null && await options.ObjectToRevocationAsync(name, cancel) is { } objection)
+            throw new RefusalException(ProblemKind.ClusterRefused, objection);
         var answer = await ChangeAsync("node.revoke", $"node/{name}", new TrustCommand.Revoke(name), cancel);
         var unconfirmed = await PutOutAsync(name, answer.Behind, cancel);
         List<string> notes = [];
@@ -107,7 +113,7 @@ public sealed class NodeAdmission(
     {
         var asked = Keeper;
         var answer = await access.ChangeAsync(Right.Administer, new Change(action, thing, command), () => asked.AskAsync(command, cancel), cancel);
-        return answer.Refusal is { } refusal ? throw new AdmissionRefusedException(refusal) : answer;
+        return answer.Refusal is { } refusal ? throw new RefusalException(ProblemKind.ClusterRefused, refusal) : answer;
     }
 }
 
@@ -120,6 +126,3 @@ public sealed record NodeInvitation(string Address, string Token, ImmutableArray
 
 /// <param name="Notes">What is left to do, as sentences.</param>
 public sealed record NodeRevocation(string Name, ImmutableArray<string> Unconfirmed, ImmutableArray<string> Notes);
-
-/// <summary>Nothing was done; the message says why, for people.</summary>
-public sealed class AdmissionRefusedException(string message, ProblemKind? kind = null) : RefusalException(kind ?? ProblemKind.ClusterRefused, message);

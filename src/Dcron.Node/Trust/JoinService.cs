@@ -5,7 +5,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Trust;
 using Dcron.Api.Authentication;
 using Dcron.Api.Http;
-using Dcron.Application.Nodes;
+using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Audit;
 using Dcron.Core.Nodes;
@@ -51,7 +51,7 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
 
     private static ApiProblem? ProblemOf(Exception e) => e switch
     {
-        AdmissionRefusedException refused => new ApiProblem(refused.Kind, e.Message),
+        RefusalException refused => new ApiProblem(refused.Kind, e.Message),
         SchedulerUnavailableException => new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message),
         TrustException => new ApiProblem(ProblemKind.Internal, e.Message + "."),
         JsonException => new ApiProblem(ProblemKind.InvalidJson, "The request is not one that this release of dcrond knows."),
@@ -73,10 +73,10 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
         var invitation = await InvitationAsync(http, request.Token, node.Key);
         CheckHosts(request.Hosts);
         if (!IsWellFormed(request) || NodeAddress.Parse(node.Remoting) is not { } remoting || !request.Hosts.Contains(remoting.Host))
-            throw new AdmissionRefusedException("The name, roles, addresses or key of the node are malformed.", ProblemKind.InvalidDocument);
+            throw new RefusalException(ProblemKind.InvalidDocument, "The name, roles, addresses or key of the node are malformed.");
         if (await CallBack.TryAsync(remoting, request.Nonce, clock) is { } unreached)
         {
-            throw new AdmissionRefusedException(
+            throw new RefusalException(ProblemKind.ClusterRefused,
                 $"The node {config.Name} does not reach the new one at {node.Remoting} ({unreached}). "
                 + "Name the address by which others reach it with --address, and open that port in its firewall. The invitation is still good.");
         }
@@ -85,7 +85,7 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
         var admit = () => keeper.AskAsync(new TrustCommand.Admit(invitation.Id, invitation.Hash, node, request.Replace), cancel);
         var entry = EntryOf(http, invitation.Id, $"node/{node.Name}") with { Detail = $"at {node.Remoting}, as {string.Join(", ", node.Roles)}" };
         var answer = await (audit?.RecordAsync(entry, admit, (e, a) => a.Refusal is { } why ? e.Ended(AuditOutcome.Failed, why) : e.Done(), cancel) ?? admit());
-        if (answer.Refusal is { } refusal) throw new AdmissionRefusedException(refusal);
+        if (answer.Refusal is { } refusal) throw new RefusalException(ProblemKind.ClusterRefused, refusal);
         folder.Follow(answer.Book.Cluster);
         var issued = folder.Issue(node.Key, request.Hosts, withKeys: true);
         var grant = node.Roles.Contains(NodeRoles.Scheduler) ? StoreSetup.GrantOf(config.Storage) : null;
@@ -97,15 +97,15 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
     {
         CheckHosts(request.Hosts);
         if (folder.Trust.Present.Cluster.WithKey(request.Key) is not { } node || !request.IsSigned())
-            throw new AdmissionRefusedException("The request is not signed by a node of this cluster.", ProblemKind.Forbidden);
-        if (node.RevokedAt is { } at) throw new AdmissionRefusedException(TrustFolder.Revoked(node.Name, at) + ".", ProblemKind.Forbidden);
+            throw new RefusalException(ProblemKind.Forbidden, "The request is not signed by a node of this cluster.");
+        if (node.RevokedAt is { } at) throw new RefusalException(ProblemKind.Forbidden, TrustFolder.Revoked(node.Name, at) + ".");
         return folder.Issue(request.Key, request.Hosts);
     }
 
     private async Task<Invitation> InvitationAsync(HttpContext http, string text, string key)
     {
         if (failures.IsBlocked(http))
-            throw new AdmissionRefusedException("Too many wrong tokens came from this address. Try again in a minute.", ProblemKind.TooManyRequests);
+            throw new RefusalException(ProblemKind.TooManyRequests, "Too many wrong tokens came from this address. Try again in a minute.");
         if (Token.TryParse(text, out var token, out var problem))
         {
             var book = (await keeper.AskAsync(new TrustCommand.Show(), http.RequestAborted)).Book;
@@ -115,7 +115,7 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
 
         failures.Note(http);
         audit?.Note(EntryOf(http, token?.Id ?? "", "").Ended(AuditOutcome.Denied, problem));
-        throw new AdmissionRefusedException(problem, ProblemKind.Forbidden);
+        throw new RefusalException(ProblemKind.Forbidden, problem);
     }
 
     private static AuditEntry EntryOf(HttpContext http, string invitation, string thing) =>
@@ -131,6 +131,6 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
     private static void CheckHosts(ImmutableArray<string> hosts)
     {
         if (hosts.Length > MostHosts || !hosts.All(NodeAddress.IsHost))
-            throw new AdmissionRefusedException($"A certificate names up to {MostHosts} host names and IP addresses.", ProblemKind.InvalidDocument);
+            throw new RefusalException(ProblemKind.InvalidDocument, $"A certificate names up to {MostHosts} host names and IP addresses.");
     }
 }

@@ -2,14 +2,13 @@ using System.Globalization;
 using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
-using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Application.Calendars;
+using Dcron.Application.Errors;
 using Dcron.Core.Calendars;
 using Dcron.Core.Changes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Files;
 using Dcron.Core.Identity;
 using Dcron.Core.Primitives;
 using Dcron.Ui.Access;
@@ -28,7 +27,6 @@ namespace Dcron.Ui.Calendars;
 public sealed partial class CalendarPage
 {
     private const string KeptAs = "dcron-calendar";
-    private const int ImportedYears = 5;
     private const int ReadEverySeconds = 3;
 
     private readonly PendingRequest request = new();
@@ -165,35 +163,27 @@ public sealed partial class CalendarPage
 
     private async Task ImportAsync(InputFileChangeEventArgs chosen)
     {
-        if (chosen.File.Size > JsonBody.MaxBytes)
+        if (chosen.File.Size > CalendarImport.MaxBytes)
         {
-            import = ($"The file is larger than {JsonBody.MaxBytes >> 20} MiB. Export fewer years.", true);
+            import = ($"The file is larger than {CalendarImport.MaxBytes >> 20} MiB. Export fewer years.", true);
             return;
         }
 
-        await using var stream = chosen.File.OpenReadStream(JsonBody.MaxBytes);
+        await using var stream = chosen.File.OpenReadStream(CalendarImport.MaxBytes);
         var bytes = new byte[chosen.File.Size];
         await stream.ReadExactlyAsync(bytes);
         try
         {
-            import = Take(FileText.Decode(bytes));
+            var days = CalendarImport.Read(bytes, CalendarImport.DefaultYears, Clock).Days;
+            draft.Dates = days.Dates.ToHashSet();
+            Check();
+            var left = $" Left out: {Wording.Count(days.Timed, "event")} with a time of day, {days.Cancelled} cancelled.";
+            import = ($"Took {Wording.Count(days.Dates.Count, "day")}, the last {days.Dates.Max:O}.{(days.Timed + days.Cancelled == 0 ? "" : left)}", false);
         }
-        catch (UnreadableTextException e)
+        catch (RefusalException refusal)
         {
-            import = ($"The file {e.Message}.", true);
+            import = (refusal.Fields.Count == 0 ? refusal.Message : $"Nothing is taken from the file: {refusal.Message}", true);
         }
-    }
-
-    private (string Words, bool IsRefused) Take(string file)
-    {
-        var today = DateOnly.FromDateTime(Clock.GetUtcNow().UtcDateTime);
-        var read = IcalDates.Read(file, new DateOnly(today.Year, 1, 1), today.AddYears(ImportedYears), Clock, out var problem);
-        if (read is null) return ($"Nothing is taken from the file: {problem}.", true);
-        var left = read.Timed + read.Cancelled == 0 ? "" : $" Left out: {Wording.Count(read.Timed, "event")} with a time of day, {read.Cancelled} cancelled.";
-        if (read.Dates.IsEmpty) return ($"The file has no whole day in this year or the next {ImportedYears}.{left}", true);
-        draft.Dates = read.Dates.ToHashSet();
-        Check();
-        return ($"Took {Wording.Count(read.Dates.Count, "day")}, the last {read.Dates.Max:O}.{left}", false);
     }
 
     private async Task AskAsync(LocationChangingContext change)

@@ -1,3 +1,4 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Ui.Live;
@@ -11,7 +12,7 @@ namespace Dcron.Ui.Live;
 /// <param name="Zone">IANA name of the zone in which times are shown.</param>
 public sealed record Viewer(string Theme, bool Dark, string Zone)
 {
-    public const int LongestName = 100;
+    public const int LongestName = OperatorNote.LongestBy;
 
     /// <summary>For what they run, end, pause or take out of work: as they have signed in, else as they call themselves. Empty: not said.</summary>
     public string Name { get; init; } = "";

@@ -1,0 +1,35 @@
+using Dcron.Actors.Backups;
+using Dcron.Application.Access;
+using Dcron.Application.Errors;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Backups;
+
+/// <summary>Backups, for administrators. Creating one changes nothing, but it hands out all values of all jobs, so it is audited.</summary>
+public sealed class BackupService(CallerContext access, IBackups backups)
+{
+    public Task<BackupFile> CreateAsync(CancellationToken cancel) =>
+        OrRefusalAsync(() => access.ChangeAsync(Right.Administer, new Change("backup.create", "cluster"), () => backups.CreateAsync(cancel), cancel));
+
+    public Task<Restored> RestoreAsync(Stream file, RestoreRequest request, CancellationToken cancel) => OrRefusalAsync(async () =>
+    {
+        var backup = await BackupFile.ReadAsync(file, cancel);
+        var what = $"backup {backup.Sha256} of {Instants.Text(backup.CreatedAt)}{(request.CatchUp ? "; catch up" : "")}{(request.Paused ? "; paused" : "")}";
+        return await (request.DryRun ? access.Unaudited() : access).ChangeAsync(
+            Right.Administer, new Change("backup.restore", "cluster", what), () => backups.RestoreAsync(backup, request, cancel), cancel);
+    });
+
+    private static async Task<T> OrRefusalAsync<T>(Func<Task<T>> act)
+    {
+        try
+        {
+            return await act();
+        }
+        catch (Exception e) when (e is BackupRefusedException or InvalidDataException)
+        {
+            throw new RefusalException(e is InvalidDataException ? ProblemKind.InvalidDocument : ProblemKind.ClusterRefused, e.Message);
+        }
+    }
+}

@@ -1,0 +1,32 @@
+using Dcron.Application.Errors;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Files;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Calendars;
+
+/// <summary>The days that an iCalendar file gives a calendar: from the first of January of this year until some years from today.</summary>
+public sealed record CalendarImport(IcalDates Days, DateOnly From, DateOnly To)
+{
+    public const int MaxBytes = 1024 * 1024;
+    public const int DefaultYears = 5;
+    public const int MaxYears = 10;
+
+    /// <exception cref="RefusalException">The file is unreadable, or has no day in that period.</exception>
+    public static CalendarImport Read(byte[] file, int years, TimeProvider clock)
+    {
+        var today = DateOnly.FromDateTime(clock.GetUtcNow().UtcDateTime);
+        var (from, to) = (new DateOnly(today.Year, 1, 1), today.AddYears(years));
+        try
+        {
+            var days = IcalDates.Read(FileText.Decode(file), from, to, clock, out var problem) ?? throw RefusalException.Invalid(problem!);
+            if (!days.Dates.IsEmpty) return new CalendarImport(days, from, to);
+            throw RefusalException.Invalid(new Problem("", $"holds no whole day from {from:yyyy-MM-dd} and before {to:yyyy-MM-dd}, so the calendar stays "
+                + $"as it is (events with a time of day: {days.Timed}, cancelled: {days.Cancelled})"));
+        }
+        catch (UnreadableTextException e)
+        {
+            throw new RefusalException(ProblemKind.InvalidDocument, $"The file {e.Message}.");
+        }
+    }
+}
