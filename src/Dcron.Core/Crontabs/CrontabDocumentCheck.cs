@@ -23,7 +23,7 @@ internal sealed class CrontabDocumentCheck
 
         // Every job inherits the variables above it. Checking each once keeps the cost linear in the size of the file.
         var known = work.Environment.Where(variable => ReferenceEquals(checkedVariables.GetValueOrDefault(variable.Key), variable.Value));
-        var toCheck = work.Environment.Count > JobDocumentWorkReader.MaxVariables ? work.Environment : work.Environment.RemoveRange(known.Select(v => v.Key));
+        var toCheck = work.Environment.Count > JobDocumentWork.MaxVariables ? work.Environment : work.Environment.RemoveRange(known.Select(v => v.Key));
         checkedVariables = work.Environment;
         var document = JsonElement.Parse(JobDocument.ToJson(job with { Work = work with { Environment = toCheck } }));
         hasFound = !JobDocument.TryRead(document, null, out _, out var problems);

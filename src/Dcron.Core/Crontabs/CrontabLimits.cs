@@ -12,6 +12,7 @@ internal static class CrontabLimits
 {
     /// <summary>Members of a job's document that its lines say, or of which only a part is left out.</summary>
     private static readonly string[] Said = ["name", "schedule", "timezone", "owner", "work"];
+    private static readonly string[] SaidOfWork = ["kind", "command", "arguments", "shell", "workingDirectory", "environment", "user", "stdin"];
 
     /// <summary>The words every cron knows.</summary>
     private static readonly string[] Words = ["@reboot", "@yearly", "@annually", "@monthly", "@weekly", "@daily", "@midnight", "@hourly"];
@@ -49,11 +50,10 @@ internal static class CrontabLimits
     {
         var work = (ShellWork)job.Work;
         // The document has every member that differs from its default, so none can be forgotten here.
-        var left = JsonElement.Parse(JobDocument.ToJson(job)).EnumerateObject().Select(member => member.Name).Except(Said).ToList();
+        var document = JsonElement.Parse(JobDocument.ToJson(job));
+        var left = document.EnumerateObject().Select(member => member.Name).Except(Said).ToList();
         if (job.Owner.Name.Length > 0) left.Add("owner.name");
-        if (work.MemoryLimit is not null) left.Add("work.memoryLimit");
-        if (work.OutputEncoding is not null) left.Add("work.outputEncoding");
-        if (work.MarkStderr) left.Add("work.markStderr");
+        left.AddRange(document.GetProperty("work").EnumerateObject().Select(member => member.Name).Except(SaidOfWork).Select(name => $"work.{name}"));
         if (left.Count > 0) yield return $"a crontab cannot say {string.Join(", ", left)}";
 
         if (!CrontabSurroundings.HasAll(job, work) && !CrontabSurroundings.HasNone(work))

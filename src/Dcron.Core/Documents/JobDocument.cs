@@ -22,12 +22,7 @@ public static class JobDocument
     public static readonly JsonWriterOptions WriterOptions = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     /// <summary>The members of a document in the order in which they are written. It has either <c>schedule</c> or <c>after</c>.</summary>
-    public static readonly ImmutableArray<string> Members =
-    [
-        "name", "description", "labels", "owner", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter",
-        "work", "inputs", "target", "overlap", "misfire", "retry", "timeout", "killGrace", "onLost", "startsAt", "expiresAt", "ephemeral", "history",
-        "copyOutput", "priority", "expect", "foreign",
-    ];
+    public static ImmutableArray<string> Members => JobDocumentFields.Members;
 
     /// <summary>Reads a document and lists everything that is wrong with it at once (the first hundred, and how many more there are).</summary>
     /// <param name="nameFromUrl">The name by which the job is addressed; the document may then leave out its own. Null: the document must have one.</param>
@@ -66,7 +61,7 @@ public static class JobDocument
     /// Writes the members of the document into the object that is open in <paramref name="writer"/>, so that a caller can add its own beside
     /// them. Members equal to their default are left out; identical definitions give identical text.
     /// </summary>
-    public static void Write(Utf8JsonWriter writer, JobDefinition definition) => JobDocumentWriter.Write(writer, definition);
+    public static void Write(Utf8JsonWriter writer, JobDefinition definition) => JobDocumentFields.Write(writer, definition);
 
     /// <summary>The whole document, on one line.</summary>
     public static string ToJson(JobDefinition definition)

@@ -30,11 +30,11 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
         var read = Plain;
         if (JobDocumentObject.Open(root, "", found, """{"force": true}""") is { } document)
         {
-            var environment = document.Map("environment", 200, JobDocumentWorkReader.Value, """{"LEVEL": "debug"}""", JobDocumentWorkReader.WrongVariable);
+            var environment = document.Map("environment", 200, JobDocumentWork.Value, """{"LEVEL": "debug"}""", JobDocumentWork.WrongVariable);
             // An empty list, which a program may well send, asks for nothing.
             var arguments = document.Take("arguments") is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0
                 ? []
-                : document.Texts("arguments", 1000, JobDocumentWorkReader.Argument, """["--full"]""") ?? [];
+                : document.Texts("arguments", 1000, JobDocumentWork.Argument, """["--full"]""") ?? [];
             var variables = WithInputs(document, environment ?? ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal));
             read = new RunDocument(document.Flag("force") ?? false, new RunOverrides(variables, arguments))
             {

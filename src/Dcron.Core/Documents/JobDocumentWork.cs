@@ -1,14 +1,14 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using System.Text.RegularExpressions;
 using Dcron.Core.Connectors;
 using Dcron.Core.Primitives;
 using Dcron.Core.Work;
+using static Dcron.Core.Documents.JobDocumentWriter;
 
 namespace Dcron.Core.Documents;
 
-/// <summary>Reads the work of a document, one method a kind.</summary>
-internal static class JobDocumentWorkReader
+/// <summary>Reads and writes the work of a document.</summary>
+internal static class JobDocumentWork
 {
     internal const int MaxVariables = 200;
 
@@ -16,14 +16,10 @@ internal static class JobDocumentWorkReader
 
     private static readonly TextRule Command = new(64 * 1024, "backup.sh", Lines: true);
     internal static readonly TextRule Argument = new(64 * 1024, "--verbose", Lines: true, Empty: true);
-    private static readonly TextRule Content = new(256 * 1024, Lines: true, Empty: true);
+    internal static readonly TextRule Content = new(256 * 1024, Lines: true, Empty: true);
     internal static readonly TextRule Value = new(32 * 1024, Lines: true, Empty: true);
-    private static readonly TextRule FilePath = new(4096, "/srv/backup");
-    private static readonly TextRule Url = new(8192, "https://example.org/refresh");
-    private static readonly TextRule HeaderValue = new(8192, "application/json", Empty: true);
-    private static readonly TextRule Pattern = new(4096, "^ok");
-    private static readonly TextRule Remark = new(1024);
-    private static readonly TextRule Name = new(64);
+    internal static readonly TextRule FilePath = new(4096, "/srv/backup");
+    internal static readonly TextRule Name = new(64);
 
     // Less would kill a shell as it starts.
     private const long LeastMemory = 1L << 20;
@@ -43,7 +39,7 @@ internal static class JobDocumentWorkReader
         switch (work.Text("kind", Name with { Example = ShellWork.KindName }))
         {
             case ShellWork.KindName: return Close(work, ReadShell(work));
-            case HttpWork.KindName: return Close(work, ReadHttp(work));
+            case HttpWork.KindName: return Close(work, JobDocumentHttp.ReadHttp(work));
             case NoopWork.KindName: return Close(work, new NoopWork());
             case ForeignWork.KindName: return Close(work, ReadForeign(work));
             case { } name when ConnectorKind.Find(name) is { } kind: return Close(work, JobDocumentConnectors.Read(work, kind));
@@ -52,6 +48,23 @@ internal static class JobDocumentWorkReader
                 return null;
             case null: return null;
         }
+    }
+
+    public static void Write(Utf8JsonWriter writer, WorkSpec work)
+    {
+        writer.WriteStartObject("work");
+        writer.WriteString("kind", work.Kind);
+        switch (work)
+        {
+            case ShellWork shell: WriteShell(writer, shell); break;
+            case HttpWork http: JobDocumentHttp.WriteHttp(writer, http); break;
+            case ConnectorWork connector: JobDocumentConnectors.Write(writer, connector); break;
+            case NoopWork: break;
+            case ForeignWork foreign: WriteForeign(writer, foreign); break;
+            default: throw new ArgumentOutOfRangeException(nameof(work), work.Kind, $"Work of kind {work.Kind} has no form in job documents.");
+        }
+
+        writer.WriteEndObject();
     }
 
     private static WorkSpec? Close(JobDocumentObject work, WorkSpec? read)
@@ -85,6 +98,20 @@ internal static class JobDocumentWorkReader
         };
     }
 
+    private static void WriteShell(Utf8JsonWriter writer, ShellWork shell)
+    {
+        Text(writer, "command", shell.Command);
+        if (!shell.Arguments.IsDefault) Texts(writer, "arguments", shell.Arguments);
+        Text(writer, "shell", shell.Shell);
+        Text(writer, "workingDirectory", shell.WorkingDirectory);
+        Map(writer, "environment", shell.Environment);
+        Text(writer, "user", shell.User);
+        Text(writer, "stdin", shell.Stdin);
+        if (shell.MemoryLimit is { } limit) writer.WriteString("memoryLimit", ByteSizeText.Format(limit));
+        Text(writer, "outputEncoding", shell.OutputEncoding);
+        if (shell.MarkStderr) writer.WriteBoolean("markStderr", true);
+    }
+
     // A shell takes the CR of a line end for a part of the last word. One at the end is left by a script that reads commands from a file of Windows.
     private static string? ReadCommand(JobDocumentObject work)
     {
@@ -116,6 +143,13 @@ internal static class JobDocumentWorkReader
         Reason = work.Text("reason", Argument) ?? "",
     };
 
+    private static void WriteForeign(Utf8JsonWriter writer, ForeignWork foreign)
+    {
+        Text(writer, "executor", foreign.Executor, "");
+        Map(writer, "config", foreign.Config);
+        Text(writer, "reason", foreign.Reason, "");
+    }
+
     private static string ReadExecutor(JobDocumentObject work)
     {
         var name = work.Text("executor", Name with { Example = "gcppubsub", Empty = true }) ?? "";
@@ -130,91 +164,6 @@ internal static class JobDocumentWorkReader
         if (user is not null && (user.StartsWith('-') || user.Any(c => char.IsWhiteSpace(c) || c is ':' or '/')))
             work.Wrong("user", "is not the name of an account", "www-data");
         return user;
-    }
-
-    private static HttpWork ReadHttp(JobDocumentObject work)
-    {
-        if (!work.Has("url")) work.Wrong("url", "is missing", Url.Example);
-        var url = work.Text("url", Url);
-        if (url is not null && WrongUrl(url) is { } wrong) work.Wrong("url", wrong, Url.Example);
-        var method = work.Text("method", Name with { Example = "POST" }) ?? "GET";
-        if (!method.All(char.IsAsciiLetterUpper) || method is "CONNECT")
-            work.Wrong("method", "is not a method of HTTP, which is upper-case letters (and not CONNECT)", "POST");
-
-        return new HttpWork
-        {
-            Url = url ?? "",
-            Method = method,
-            Headers = work.Map("headers", 100, HeaderValue, """{"Accept": "application/json"}""", WrongHeader) is { } headers
-                ? CheckHeaders(work, headers)
-                : ImmutableSortedDictionary<string, string>.Empty,
-            Body = work.Text("body", Content),
-            ExpectedStatus = IsAnyStatus(work) ? [] : work.Wholes("expectedStatus", 50, 100, 599, 200) ?? [],
-            AnyStatus = IsAnyStatus(work),
-            ExpectedBody = ReadPattern(work),
-            Verbose = work.Flag("verbose") ?? false,
-            Remark = work.Text("remark", Remark),
-            Tls = ReadTls(work, url),
-        };
-    }
-
-    private static bool IsAnyStatus(JobDocumentObject work) =>
-        work.Take("expectedStatus") is { } word && JobDocumentObject.IsWord(word, JobDocumentWords.AnyStatus);
-
-    private static string? ReadPattern(JobDocumentObject work)
-    {
-        var pattern = work.Text("expectedBody", Pattern);
-        if (pattern is null) return null;
-        try
-        {
-            HttpWork.BodyPattern(pattern);
-        }
-        catch (ArgumentException e)
-        {
-            work.Wrong("expectedBody", $"is not a regular expression: {TextRule.Shown(e.Message)}", Pattern.Example);
-        }
-        catch (NotSupportedException)
-        {
-            work.Wrong("expectedBody", "must do without look-around, back-references and very large repeats, so that it can be matched in linear time", Pattern.Example);
-        }
-
-        return pattern;
-    }
-
-    private static HttpTls ReadTls(JobDocumentObject work, string? url)
-    {
-        if (work.Child("tls", """{"caFile": "/etc/ssl/ours.pem"}""") is not { } tls) return HttpTls.Default;
-        var pem = FilePath with { Example = "/etc/ssl/ours.pem" };
-        var read = new HttpTls(tls.Flag("skipVerify") ?? false, tls.Text("caFile", pem), tls.Text("certificateFile", pem), tls.Text("keyFile", pem));
-        if (read is { SkipVerify: true, CaFile: not null }) tls.Wrong("caFile", "is not used when skipVerify is true; keep one of them");
-        if (read is { KeyFile: not null, CertificateFile: null } && !tls.Has("certificateFile")) tls.Wrong("certificateFile", "is missing; keyFile is its key", pem.Example);
-        if (url is not null && read != HttpTls.Default && url.StartsWith("http:", StringComparison.OrdinalIgnoreCase))
-            tls.Wrong("", "is only used with an https url; leave it out");
-        tls.Close();
-        return read;
-    }
-
-    private static ImmutableSortedDictionary<string, string> CheckHeaders(JobDocumentObject work, ImmutableSortedDictionary<string, string> headers)
-    {
-        foreach (var twice in headers.Keys.GroupBy(name => name, StringComparer.OrdinalIgnoreCase).Where(group => group.Count() > 1))
-            work.Wrong($"headers.{twice.Last()}", "is given twice, in different case; keep one");
-        foreach (var (name, value) in headers)
-            if (!value.All(char.IsAscii)) work.Wrong($"headers.{name}", "must be ASCII", HeaderValue.Example);
-
-        return headers;
-    }
-
-    private static string? WrongUrl(string url)
-    {
-        if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https") || uri.Host.Length == 0) return "must be an absolute http or https address";
-        if (url.Any(char.IsWhiteSpace)) return "must not contain white space; write %20 for a space";
-        return uri.UserInfo.Length > 0 ? "must not hold a user or password, which would not be sent; use an Authorization header" : null;
-    }
-
-    private static string? WrongHeader(string name)
-    {
-        if (name.Length is 0 or > 128 || !name.All(c => char.IsAsciiLetterOrDigit(c) || "!#$%&'*+-.^_`|~".Contains(c))) return "is not the name of a header";
-        return name.ToLowerInvariant() is "content-length" or "transfer-encoding" or "connection" ? "is a header that the node sets itself; leave it out" : null;
     }
 
     private static string? WrongKey(string name) => new TextRule(256).Wrong(name);

@@ -1,0 +1,161 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using static Dcron.Core.Documents.JobDocumentPolicies;
+using static Dcron.Core.Documents.JobDocumentWriter;
+
+namespace Dcron.Core.Documents;
+
+/// <summary>Reads and writes the top-level members of a job document.</summary>
+internal static class JobDocumentFields
+{
+    public static readonly ImmutableArray<string> Members =
+    [
+        "name", "description", "labels", "owner", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter",
+        "work", "inputs", "target", "overlap", "misfire", "retry", "timeout", "killGrace", "onLost", "startsAt", "expiresAt", "ephemeral", "history",
+        "copyOutput", "priority", "expect", "foreign",
+    ];
+
+    private const int MaxCalendars = 20;
+
+    public static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    public static readonly TimeSpan Day = TimeSpan.FromDays(1);
+    public static readonly TextRule ZoneText = new(128, "Europe/Berlin");
+
+    private static readonly TextRule Description = new(4096, Lines: true, Empty: true);
+    private static readonly TextRule ForeignValue = new(512 * 1024, "{}", Lines: true, Empty: true);
+    private static readonly TextRule ScheduleText = new(1024, "0 3 * * *");
+    private static readonly TextRule CalendarName = new(4 * CalendarId.MaxLength, "holidays");
+
+    public static JobDefinition? Read(JobDocumentObject document, JobId? nameFromUrl, JobDocumentProblems problems)
+    {
+        var name = ReadName(document, nameFromUrl);
+        var (starts, expires) = ReadSpan(document);
+        Schedule? schedule = document.Has("after") ? JobDocumentAfter.Read(document, name) : ReadSchedule(document, name, problems);
+        var work = JobDocumentWork.Read(document);
+        var definition = new JobDefinition
+        {
+            Name = name ?? default,
+            Schedule = schedule!,
+            Work = work!,
+            Inputs = JobDocumentInputs.Read(document, schedule, work),
+            Description = document.Text("description", Description) ?? "",
+            Labels = document.Map("labels", 200, JobLabel.ValueRule, """{"team": "billing"}""", WrongLabel) ?? ImmutableSortedDictionary<string, string>.Empty,
+            Owner = ReadOwner(document),
+            Target = ReadTarget(document),
+            Overlap = document.Word("overlap", JobDocumentWords.Overlap) ?? OverlapPolicy.Allow,
+            Misfire = ReadMisfire(document),
+            Retry = ReadRetry(document),
+            Timeout = document.Duration("timeout", Second, 30 * Day, "10m"),
+            KillGrace = document.Duration("killGrace", TimeSpan.Zero, Day, "10s") ?? JobDefinition.DefaultKillGrace,
+            OnLost = document.Word("onLost", JobDocumentWords.OnLost) ?? OnLost.Mark,
+            StartsAt = starts,
+            ExpiresAt = expires,
+            Ephemeral = document.Flag("ephemeral") ?? false,
+            History = ReadHistory(document),
+            CopyOutput = JobDocumentOutput.Read(document),
+            Priority = document.Whole("priority", -100, 100, 10) ?? 0,
+            Expect = JobDocumentExpect.Read(document),
+            Foreign = document.Map("foreign", 20, ForeignValue, """{"dkron": "{}"}""", WrongLabel) ?? ImmutableSortedDictionary<string, string>.Empty,
+            Calendars = ReadCalendars(document),
+            OnExcluded = document.Word("onExcluded", JobDocumentWords.OnExcluded) ?? OnExcluded.Skip,
+            IgnoreBlackouts = document.Flag("ignoreBlackouts") ?? false,
+            Jitter = ReadJitter(document),
+        };
+        return name is null || schedule is null || work is null ? null : definition;
+    }
+
+    public static void Write(Utf8JsonWriter writer, JobDefinition job)
+    {
+        writer.WriteString("name", job.Name.Value);
+        Text(writer, "description", job.Description, "");
+        Map(writer, "labels", job.Labels);
+        WriteOwner(writer, job.Owner);
+        if (job.Schedule is AfterSchedule after) JobDocumentAfter.Write(writer, after);
+        else writer.WriteString("schedule", job.Schedule.Text);
+        Text(writer, "timezone", job.Schedule.TimeZone);
+        Texts(writer, "calendars", job.Calendars.Select(name => name.Value));
+        if (job.OnExcluded != OnExcluded.Skip) writer.WriteString("onExcluded", JobDocumentWords.OnExcluded.Of(job.OnExcluded));
+        if (job.IgnoreBlackouts) writer.WriteBoolean("ignoreBlackouts", true);
+        Duration(writer, "jitter", job.Jitter, TimeSpan.Zero);
+        JobDocumentWork.Write(writer, job.Work);
+        JobDocumentInputs.Write(writer, job.Inputs);
+        WriteTarget(writer, job.Target);
+        if (job.Overlap != OverlapPolicy.Allow) writer.WriteString("overlap", JobDocumentWords.Overlap.Of(job.Overlap));
+        WriteMisfire(writer, job.Misfire);
+        WriteRetry(writer, job.Retry);
+        if (job.Timeout is { } timeout) writer.WriteString("timeout", DurationText.Format(timeout));
+        Duration(writer, "killGrace", job.KillGrace, JobDefinition.DefaultKillGrace);
+        if (job.OnLost != OnLost.Mark) writer.WriteString("onLost", JobDocumentWords.OnLost.Of(job.OnLost));
+        if (job.StartsAt is { } starts) writer.WriteString("startsAt", Instants.ExactText(starts));
+        if (job.ExpiresAt is { } expires) writer.WriteString("expiresAt", Instants.ExactText(expires));
+        if (job.Ephemeral) writer.WriteBoolean("ephemeral", true);
+        WriteHistory(writer, job.History);
+        JobDocumentOutput.Write(writer, job.CopyOutput);
+        if (job.Priority != 0) writer.WriteNumber("priority", job.Priority);
+        JobDocumentExpect.Write(writer, job.Expect);
+        Map(writer, "foreign", job.Foreign);
+    }
+
+    private static JobId? ReadName(JobDocumentObject document, JobId? nameFromUrl)
+    {
+        if (!document.Has("name"))
+        {
+            if (nameFromUrl is null) document.Wrong("name", "is missing", "nightly-backup");
+            return nameFromUrl;
+        }
+
+        if (document.Text("name", new TextRule(4 * JobId.MaxLength, "nightly-backup")) is not { } text) return null;
+        if (!JobId.TryOf(text, out var name)) document.Wrong("name", $"is not a job name, which is {JobId.WhyNot(text)}", "nightly-backup");
+        else if (nameFromUrl is { } url
+            && url != name) document.Wrong("name", $"differs from the name in the address, '{url}'; leave it out or make them the same", url.Value);
+        else return name;
+        return null;
+    }
+
+    private static Schedule? ReadSchedule(JobDocumentObject document, JobId? name, JobDocumentProblems problems)
+    {
+        var hasZone = document.Has("timezone");
+        var zone = document.Text("timezone", ZoneText);
+        if (!document.Has("schedule")) document.Wrong("schedule", "is missing", ScheduleText.Example);
+        if (document.Text("schedule", ScheduleText) is not { } text) return null;
+
+        // A name that is wrong has been reported; the schedule is still worth checking, with any name.
+        var read = ScheduleParser.TryParse(text, zone, name ?? JobId.Of("job"), out var schedule, out var wrong);
+        foreach (var problem in wrong) problems.Add(problem);
+        return read && hasZone == zone is not null ? schedule : null;
+    }
+
+    private static (DateTimeOffset? Starts, DateTimeOffset? Expires) ReadSpan(JobDocumentObject document)
+    {
+        var (starts, expires) = (document.Instant("startsAt"), document.Instant("expiresAt"));
+        if (starts >= expires) document.Wrong("expiresAt", "must be later than startsAt; as it stands the job would never be due");
+        return (starts, expires);
+    }
+
+    private static ImmutableArray<CalendarId> ReadCalendars(JobDocumentObject document)
+    {
+        var names = ImmutableArray.CreateBuilder<CalendarId>();
+        foreach (var text in document.Texts("calendars", MaxCalendars, CalendarName, """["holidays"]""") ?? [])
+        {
+            if (!CalendarId.TryOf(text, out var name))
+                document.Wrong("calendars", $"has '{TextRule.Shown(text)}', which is not a calendar name: {CalendarId.WhyNot(text)}", """["holidays"]""");
+            else if (names.Contains(name)) document.Wrong("calendars", $"names '{name}' twice; keep one");
+            else names.Add(name);
+        }
+
+        return names.ToImmutable();
+    }
+
+    public static TimeSpan ReadJitter(JobDocumentObject document)
+    {
+        var jitter = document.Duration("jitter", 2 * Second, Day, "5m") ?? TimeSpan.Zero;
+        if (jitter.Ticks % TimeSpan.TicksPerSecond != 0) document.Wrong("jitter", "must be whole seconds", "5m");
+        return jitter;
+    }
+
+    public static string? WrongLabel(string name) => new TextRule(128).Wrong(name);
+}
