@@ -13,7 +13,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Access;
 
-/// <summary>Jobs and runs for those who may not see the values of environment, stdin, headers and bodies.</summary>
+/// <summary>Jobs and runs for those who may not see the values of fields that are declared with a <see cref="Secrecy"/> other than public.</summary>
 public static class Masking
 {
     private const string Mask = SecretNames.Mask;
@@ -21,7 +21,7 @@ public static class Masking
     // A job's view is new with each run; its definition stays.
     private static readonly ConditionalWeakTable<JobDefinition, JobDefinition> Known = [];
 
-    public static JobDefinition Of(JobDefinition job) => job.Foreign.IsEmpty && !Values(job).Any() ? job : Known.GetValue(job, Hide);
+    public static JobDefinition Of(JobDefinition job) => Values(job).Any() ? Known.GetValue(job, Hide) : job;
 
     public static JobView Of(JobView job) => job with { Definition = Of(job.Definition), Open = [.. job.Open.Select(Of)] };
 
@@ -44,8 +44,8 @@ public static class Masking
             ? $"job '{job.Name}' has '{Mask}' for {string.Join(", ", fields)}, as viewers and operators see it; write the values, or export it as an editor"
             : null;
 
-    private static JobDefinition Hide(JobDefinition job) =>
-        DkronExtraFields.Of(job).WithoutValues().In(job with { Work = Hide(job.Work), Foreign = Hide(job.Foreign), Inputs = [.. job.Inputs.Select(Hide)] });
+    private static JobDefinition Hide(JobDefinition job) => DkronExtraFields.Of(job).WithoutValues()
+        .In(JobFields.Secret.WithTexts(job with { Work = Hide(job.Work), Inputs = [.. job.Inputs.Select(Hide)] }, Mask));
 
     private static JobInput Hide(JobInput input) => HasSecret(input) ? input with { Default = Mask } : input;
 
@@ -55,35 +55,19 @@ public static class Masking
 
     private static WorkSpec Hide(WorkSpec work) => work switch
     {
-        ShellWork shell => shell with { Environment = Hide(shell.Environment), Stdin = shell.Stdin is null ? null : Mask },
-        HttpWork http => http with { Headers = Hide(http.Headers), Body = http.Body is null ? null : Mask },
         ConnectorWork connector => connector.WithConfidential(_ => Mask),
-        ForeignWork foreign => foreign with { Config = Hide(foreign.Config), Reason = DkronHttp.WithoutCredentials(foreign.Reason) },
+        ForeignWork foreign => foreign with { Reason = DkronHttp.WithoutCredentials(foreign.Reason) },
         _ => work,
     };
 
     private static ImmutableSortedDictionary<string, string> Hide(ImmutableSortedDictionary<string, string> values) =>
         values.SetItems(values.Keys.Select(name => KeyValuePair.Create(name, Mask)));
 
-    private static IEnumerable<(string Field, string? Value)> Values(JobDefinition job) =>
-        Values(job.Work).Concat(Under("foreign", job.Foreign)).Concat(Values(job.Inputs)).Where(one => one.Value is not null);
-
-    private static IEnumerable<(string Field, string? Value)> Values(ImmutableArray<JobInput> inputs) =>
-        inputs.Where(HasSecret).Select(input => ($"inputs.{input.Name}.default", input.Default));
-
-    private static IEnumerable<(string Field, string? Value)> Values(WorkSpec work) => work switch
-    {
-        ShellWork shell => Under("work.environment", shell.Environment).Append(("work.stdin", shell.Stdin)),
-        HttpWork http => Under("work.headers", http.Headers).Append(("work.body", http.Body)),
-        ConnectorWork connector => Under("work", connector.Confidential()),
-        ForeignWork foreign => Under("work.config", foreign.Config),
-        NoopWork => [],
-        _ => throw new ArgumentOutOfRangeException(nameof(work), work.Kind, "It is not said which values of this kind of work are masked."),
-    };
+    private static IEnumerable<(string Field, string Value)> Values(JobDefinition job) =>
+        ((job.Work as ConnectorWork)?.Confidential() ?? []).Select(one => ($"work.{one.Key}", one.Value))
+            .Concat(JobFields.Secret.Texts(job))
+            .Concat(job.Inputs.Where(HasSecret).Select(input => ($"inputs.{input.Name}.default", input.Default!)));
 
     // Of any other kind the mask is no value, and the document could not be read.
     private static bool HasSecret(JobInput input) => input is { Kind: InputKind.Text, Default.Length: > 0 } && SecretNames.Includes(input.Variable);
-
-    private static IEnumerable<(string Field, string? Value)> Under(string field, IEnumerable<KeyValuePair<string, string>> values) =>
-        values.Select(one => ($"{field}.{one.Key}", (string?)one.Value));
 }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Connectors;
@@ -16,9 +17,11 @@ public sealed record ConnectorWork : WorkSpec
     private const string Content = ":content";
 
     /// <summary>The name of one of <see cref="ConnectorKind.All"/>.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public required string Connector { get; init; }
 
     /// <summary>By their paths in the document, such as <c>tls.caFile</c>; without those that have their default.</summary>
+    [JobField(Secrecy.Custom, OnEdit.Rearm, FastPath = true)]
     public ImmutableSortedDictionary<string, string> Fields { get; init; } = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
 
     public override string Kind => Connector;
@@ -88,7 +91,7 @@ public sealed record ConnectorWork : WorkSpec
         return known.ExecutorName == work.Executor ? known : work;
     }
 
-    public bool Equals(ConnectorWork? other) => other is not null && Connector == other.Connector && Same(Fields, other.Fields);
+    public bool Equals(ConnectorWork? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Connector, Fields.Count);
 

@@ -5,20 +5,26 @@ using Dcron.Core.Schedules;
 namespace Dcron.Core.Definitions;
 
 /// <summary>What is expected of a job. It changes nothing about how the job runs: somebody is told when it is not met.</summary>
+[JobPart]
 public sealed record Expectations
 {
     public static readonly Expectations None = new();
 
     /// <summary>By this time of day the last due time before it has succeeded.</summary>
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public TimeOnly? DoneBy { get; init; }
 
     /// <summary>In which <see cref="DoneBy"/> is read; null: that of the schedule.</summary>
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public string? TimeZone { get; init; }
 
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public TimeSpan? StartsWithin { get; init; }
 
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public RunLength? RunsAtMost { get; init; }
 
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public RunLength? RunsAtLeast { get; init; }
 }
 

@@ -7,14 +7,18 @@ namespace Dcron.Core.Definitions;
 public sealed partial record JobDefinition
 {
     /// <summary>The calendars on whose days and in whose windows the job does not run, each named once.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public ImmutableArray<CalendarId> Calendars { get; init; } = [];
 
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public OnExcluded OnExcluded { get; init; } = OnExcluded.Skip;
 
     /// <summary>Calendars that apply to jobs which do not name them do not apply to this one.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public bool IgnoreBlackouts { get; init; }
 
     /// <summary>Each execution starts within this time after its due time, at an instant that its identity alone decides; whole seconds, zero: at the due time.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public TimeSpan Jitter { get; init; } = TimeSpan.Zero;
 
     /// <summary>What the calendars that apply say, once <see cref="Bind"/> has been asked. No part of the definition: neither compared nor stored.</summary>
@@ -44,9 +48,6 @@ public sealed partial record JobDefinition
         // The upper half of the hash: the lower one chooses the node.
         return seconds < 2 ? due : due.AddSeconds((StableHash.Of(ExecutionId.Scheduled(Name, due).ToString()) >> 32) % (ulong)seconds);
     }
-
-    private bool IsTimedLike(JobDefinition other) =>
-        Calendars.SequenceEqual(other.Calendars) && OnExcluded == other.OnExcluded && IgnoreBlackouts == other.IgnoreBlackouts && Jitter == other.Jitter;
 }
 
 /// <summary>What becomes of a due time on a day that a calendar excludes. The numbers are a wire contract: append only.</summary>

@@ -12,12 +12,19 @@ public sealed partial record JobDefinition
 {
     public static readonly TimeSpan DefaultKillGrace = TimeSpan.FromSeconds(10);
 
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public required JobId Name { get; init; }
+
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public string Description { get; init; } = "";
+
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
     public Owner Owner { get; init; } = Owner.None;
 
     /// <summary>When the job is due; holds its time zone.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public required Schedule Schedule { get; init; }
 
     public required WorkSpec Work { get; init; }
@@ -32,25 +39,34 @@ public sealed partial record JobDefinition
     public Target Demand => Work is ConnectorWork ? ConnectorTag.AddTo(Target) : Target;
 
     public Target Target { get; init; } = Target.AnyOneNode;
+
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public OverlapPolicy Overlap { get; init; } = OverlapPolicy.Allow;
+
     public MisfirePolicy Misfire { get; init; } = MisfirePolicy.Default;
     public RetryPolicy Retry { get; init; } = RetryPolicy.None;
 
     /// <summary>How long one attempt may run before it is stopped; null: for ever.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public TimeSpan? Timeout { get; init; }
 
     /// <summary>Between SIGTERM and SIGKILL when an attempt is stopped.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public TimeSpan KillGrace { get; init; } = DefaultKillGrace;
 
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public OnLost OnLost { get; init; } = OnLost.Mark;
 
     /// <summary>No due time before this instant counts.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public DateTimeOffset? StartsAt { get; init; }
 
     /// <summary>No due time at or after this instant counts.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>Delete the job once an execution of it has succeeded.</summary>
+    [JobField(Secrecy.Public, OnEdit.Keep)]
     public bool Ephemeral { get; init; }
 
     public HistoryPolicy History { get; init; } = HistoryPolicy.Default;
@@ -59,11 +75,13 @@ public sealed partial record JobDefinition
     public ImmutableArray<OutputCopy> CopyOutput { get; init; } = [];
 
     /// <summary>Of those that wait for a slot under a limit, the higher goes first: from -100 to 100.</summary>
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public int Priority { get; init; }
 
     public Expectations Expect { get; init; } = Expectations.None;
 
     /// <summary>What clients of other schedulers wrote and Dcron has no field for, by the scheduler's name: kept for them to read back, and acted on by nobody.</summary>
+    [JobField(Secrecy.Secret, OnEdit.Keep, FastPath = true)]
     public ImmutableSortedDictionary<string, string> Foreign { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>
@@ -78,26 +96,19 @@ public sealed partial record JobDefinition
     }
 
     /// <summary>Whether a launch of this definition and one of <paramref name="other"/> are the same thing at the same times: then an edit revokes nothing.</summary>
-    public bool LaunchesLike(JobDefinition other) =>
-        Schedule.Equals(other.Schedule) && WorkToRun.Equals(other.WorkToRun) && Target.Equals(other.Target) && Overlap == other.Overlap
-        && Timeout == other.Timeout && KillGrace == other.KillGrace && StartsAt == other.StartsAt && ExpiresAt == other.ExpiresAt
-        && CopyOutput.SequenceEqual(other.CopyOutput) && IsTimedLike(other);
+    /// <remarks>Inputs reach a launch only through <see cref="WorkToRun"/>.</remarks>
+    public bool LaunchesLike(JobDefinition other) => JobFields.Rearming.AreEqual(this with { Work = WorkToRun }, other with { Work = other.WorkToRun });
 
-    public bool Equals(JobDefinition? other) =>
-        other is not null
-        && Name == other.Name && Description == other.Description && Labels.SequenceEqual(other.Labels) && Owner == other.Owner
-        && Schedule.Equals(other.Schedule) && Work.Equals(other.Work) && Target.Equals(other.Target)
-        && Overlap == other.Overlap && Misfire == other.Misfire && Retry == other.Retry
-        && Timeout == other.Timeout && KillGrace == other.KillGrace && OnLost == other.OnLost
-        && StartsAt == other.StartsAt && ExpiresAt == other.ExpiresAt && Ephemeral == other.Ephemeral && History == other.History
-        && Priority == other.Priority && Inputs.SequenceEqual(other.Inputs) && Expect == other.Expect && CopyOutput.SequenceEqual(other.CopyOutput)
-        && Foreign.SequenceEqual(other.Foreign) && IsTimedLike(other);
+    public bool Equals(JobDefinition? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Name, Schedule, Work);
 }
 
 /// <summary>Who answers for a job.</summary>
-public sealed record Owner(string Name, string Email)
+[JobPart]
+public sealed record Owner(
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] string Name,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] string Email)
 {
     public static readonly Owner None = new("", "");
 }
@@ -141,7 +152,10 @@ public enum CatchUp
 }
 
 /// <summary>What to do with due times that passed while nobody could act on them. A due time late by less than <see cref="Threshold"/> is merely late and always runs.</summary>
-public sealed record MisfirePolicy(CatchUp Policy, TimeSpan Window)
+[JobPart]
+public sealed record MisfirePolicy(
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] CatchUp Policy,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan Window)
 {
     /// <summary>A due time later than this is a misfire.</summary>
     public static readonly TimeSpan Threshold = TimeSpan.FromSeconds(60);
@@ -157,14 +171,21 @@ public sealed record MisfirePolicy(CatchUp Policy, TimeSpan Window)
 /// <param name="Delay">Before the second attempt.</param>
 /// <param name="Backoff">Each further delay is the last one times this; 1 or more.</param>
 /// <param name="MaxDelay">No delay is longer.</param>
-public sealed record RetryPolicy(int Attempts, TimeSpan Delay, double Backoff, TimeSpan MaxDelay)
+[JobPart]
+public sealed record RetryPolicy(
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] int Attempts,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan Delay,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] double Backoff,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan MaxDelay)
 {
     public static readonly RetryPolicy None = new(1, TimeSpan.FromSeconds(10), 2.0, TimeSpan.FromHours(1));
 
     /// <summary>From 0 to 1: each delay is longer or shorter by up to this part of it, so that what failed together is not tried again together.</summary>
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public double Jitter { get; init; }
 
     /// <summary>Try again on another node where there is one.</summary>
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public bool OtherNode { get; init; }
 
     /// <summary>The delay after <paramref name="attempt"/> (1, 2, ...) failed, or null when that was the last.</summary>
@@ -188,7 +209,10 @@ public sealed record RetryPolicy(int Attempts, TimeSpan Delay, double Backoff, T
 /// <summary>How much of a job's history is kept.</summary>
 /// <param name="Keep">At most this many executions.</param>
 /// <param name="MaxAge">None older than this; null: no limit by age.</param>
-public sealed record HistoryPolicy(int Keep, TimeSpan? MaxAge)
+[JobPart]
+public sealed record HistoryPolicy(
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] int Keep,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] TimeSpan? MaxAge)
 {
     public static readonly HistoryPolicy Default = new(1000, TimeSpan.FromDays(30));
 }

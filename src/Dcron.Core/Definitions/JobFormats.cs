@@ -1,4 +1,5 @@
 using Dcron.Core.Connectors;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Definitions;
 
@@ -14,6 +15,6 @@ public static class JobFormats
         ConnectorWork { NewerFields: [var field, ..] } => $"work.{field.Name}",
         ConnectorWork { Connector: ConnectorKind.RabbitMq } work when work.Text("routingKey") is "" => "an empty work.routingKey",
         _ when job.Inputs.Any(input => input.Kind == InputKind.Secret) => "an input of the kind secret",
-        _ => null,
+        _ => JobFields.Format3.FirstSet(job),
     };
 }

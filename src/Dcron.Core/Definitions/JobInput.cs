@@ -5,19 +5,25 @@ using Dcron.Core.Primitives;
 namespace Dcron.Core.Definitions;
 
 /// <summary>A value that a job asks for when it is run by hand. It reaches the work as a variable of its environment, and in no other way.</summary>
-public sealed record JobInput(string Name, InputKind Kind)
+[JobPart]
+public sealed record JobInput(
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] string Name,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] InputKind Kind)
 {
     /// <summary>No program takes orders from a variable that begins so, as all do from <c>LD_PRELOAD</c>: that is why an operator may set it.</summary>
     public const string VariablePrefix = "DCRON_INPUT_";
 
     internal static readonly TextRule Value = new(1024, "eu", Empty: true);
 
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public string Description { get; init; } = "";
 
     /// <summary>Of an <see cref="InputKind.Choice"/>.</summary>
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public ImmutableArray<string> Choices { get; init; } = [];
 
     /// <summary>Null: it has to be given.</summary>
+    [JobField(Secrecy.Custom, OnEdit.Keep, FastPath = true)]
     public string? Default { get; init; }
 
     public string Variable => VariableOf(Name);
@@ -47,9 +53,7 @@ public sealed record JobInput(string Name, InputKind Kind)
         _ => null,
     };
 
-    public bool Equals(JobInput? other) =>
-        other is not null && (Name, Kind, Description, Default) == (other.Name, other.Kind, other.Description, other.Default)
-        && Choices.SequenceEqual(other.Choices);
+    public bool Equals(JobInput? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Name, Kind);
 

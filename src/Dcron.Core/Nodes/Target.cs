@@ -1,21 +1,29 @@
 using System.Collections.Immutable;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Nodes;
 
 /// <summary>A job's demand on nodes: every tag must be equal, and this many of the nodes that match.</summary>
 /// <param name="Tags">All must be present on a node with exactly this value.</param>
 /// <param name="Nodes">How many of the matching nodes; null: all of them.</param>
-public sealed record Target(ImmutableSortedDictionary<string, string> Tags, int? Nodes)
+[JobPart]
+public sealed record Target(
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] ImmutableSortedDictionary<string, string> Tags,
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] int? Nodes)
 {
     /// <summary>Which of the nodes that match, where there are more than it asks for.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm)]
     public PlacementPolicy Place { get; init; } = PlacementPolicy.Random;
 
     /// <summary>How long past its due time an execution waits for a node that matches, before it is skipped with that reason; null: as the cluster is configured.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public TimeSpan? Wait { get; init; }
 
     public static readonly Target AnyOneNode = new(ImmutableSortedDictionary<string, string>.Empty, 1);
 
-    public bool Equals(Target? other) => other is not null && Nodes == other.Nodes && Place == other.Place && Wait == other.Wait && Tags.SequenceEqual(other.Tags);
+    // By hand, because the CLI compares targets whenever it writes a document and must not pay for reading attributes.
+    public bool Equals(Target? other) =>
+        other is not null && Nodes == other.Nodes && Place == other.Place && Wait == other.Wait && Tags.SequenceEqual(other.Tags);
 
     public override int GetHashCode() => HashCode.Combine(Nodes, Tags.Count);
 }

@@ -6,8 +6,9 @@ using Dcron.Core.Primitives;
 namespace Dcron.Core.Rules;
 
 /// <summary>
-/// Turns due times into executions, or into skips with a reason. Every due time up to the cursor has become one or the other; this
-/// is the only code that moves the cursor forward.
+/// Turns due times into executions, or into skips with a reason. Every due time up to the cursor has become one or the other.
+/// The cursor moves when <see cref="JobState"/> applies their events. <see cref="SteadyJob"/> plans frequent jobs and moves its own copy of
+/// the cursor, and <see cref="SavedJobs"/> sets the cursor of a restored job.
 /// </summary>
 public static class Planning
 {

@@ -58,9 +58,10 @@ public sealed class SteadyJob
     public static SteadyJob? Of(JobState job, PlanningContext context) =>
         job is { Open.Length: >= MinArmed, Pause: null, Deleted: false, EndedAhead.IsEmpty: true, FollowerInbox.Joins.IsEmpty: true }
             and { Backfill: null or { EndedAt: not null }, Last: [] or [{ Outcome: Outcome.Succeeded }, ..] }
-            and { Definition: { Exclusions: null, Ephemeral: false, Target: { Nodes: 1, Place: PlacementPolicy.Random } } }
+            and { Definition: { Exclusions: null, Target.Nodes: 1 } }
         && (job.Definition.Overlap == OverlapPolicy.Allow || OverlapRules.AtExecutor(job.Definition))
         && !context.Slots.IsLimited(job.Definition) && context.FollowersOf(job.Name).IsEmpty && IsAllPlain(job)
+        && JobFields.OffFastPath.FirstSet(job.Definition) is null
             ? new SteadyJob(job)
             : null;
 

@@ -1,16 +1,15 @@
 using System.Collections.Immutable;
 using System.Text.RegularExpressions;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Work;
 
 /// <summary>What a job does when it runs. One record a kind; the kind selects the runner.</summary>
+[JobPart]
 public abstract record WorkSpec
 {
     /// <summary>The word for this kind in documents and on the wire: <c>shell</c>, <c>http</c>, <c>noop</c>, <c>foreign</c>.</summary>
     public abstract string Kind { get; }
-
-    private protected static bool Same<TKey, TValue>(IReadOnlyDictionary<TKey, TValue> a, IReadOnlyDictionary<TKey, TValue> b) =>
-        a.Count == b.Count && a.SequenceEqual(b);
 }
 
 /// <summary>
@@ -27,39 +26,47 @@ public sealed record ShellWork : WorkSpec
 
     public override string Kind => KindName;
 
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? Command { get; init; }
+
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public ImmutableArray<string> Arguments { get; init; } = [];
 
     /// <summary>The shell for <see cref="Command"/>; null: <c>/bin/sh</c>, on Windows <c>cmd.exe</c>.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? Shell { get; init; }
 
     /// <summary>Null: the home folder of <see cref="User"/> where one is set, else the node's own working directory.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? WorkingDirectory { get; init; }
 
+    [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
     public ImmutableSortedDictionary<string, string> Environment { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>The account to run as; null: the node's own. Needs a node that runs as root.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? User { get; init; }
 
     /// <summary>Fed to standard input, which is otherwise empty.</summary>
+    [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
     public string? Stdin { get; init; }
 
     /// <summary>Bytes of memory that it and all it starts may hold; beyond them they are killed. Null: no limit. Needs a node on Linux.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public long? MemoryLimit { get; init; }
 
     /// <summary>What it writes its output in, by one of the names that <see cref="TextEncodings"/> knows; null: UTF-8.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? OutputEncoding { get; init; }
 
     /// <summary>What each line of standard error begins with under <see cref="MarkStderr"/>.</summary>
     public const string StderrMark = "stderr: ";
 
     /// <summary>Standard error has a pipe of its own, and its lines are marked. The price is their exact place among the others.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public bool MarkStderr { get; init; }
 
-    public bool Equals(ShellWork? other) =>
-        other is not null && Command == other.Command && Arguments.SequenceEqual(other.Arguments) && Shell == other.Shell
-        && WorkingDirectory == other.WorkingDirectory && Same(Environment, other.Environment) && User == other.User && Stdin == other.Stdin && MemoryLimit == other.MemoryLimit
-        && OutputEncoding == other.OutputEncoding && MarkStderr == other.MarkStderr;
+    public bool Equals(ShellWork? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Command, Arguments.Length, User);
 }
@@ -70,27 +77,37 @@ public sealed record HttpWork : WorkSpec
     public const string KindName = "http";
     public override string Kind => KindName;
 
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string Method { get; init; } = "GET";
 
     /// <summary>Absolute, http or https.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public required string Url { get; init; }
 
+    [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
     public ImmutableSortedDictionary<string, string> Headers { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
+    [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
     public string? Body { get; init; }
 
     /// <summary>Status codes that mean success; empty: 200 to 299.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public ImmutableArray<int> ExpectedStatus { get; init; } = [];
 
     /// <summary>Every status code means success; <see cref="ExpectedStatus"/> is then empty.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public bool AnyStatus { get; init; }
 
     /// <summary>A regular expression that the body must match; null: any body.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? ExpectedBody { get; init; }
 
     /// <summary>The output shows the headers of the request and of the answer as well.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public bool Verbose { get; init; }
 
     /// <summary>A line with which the output of each run begins, such as what of the job could not be sent; null: none.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? Remark { get; init; }
 
     public HttpTls Tls { get; init; } = HttpTls.Default;
@@ -100,10 +117,7 @@ public sealed record HttpWork : WorkSpec
     /// <exception cref="NotSupportedException">It needs what cannot be matched in linear time: look-around, back-references, very large repeats.</exception>
     public static Regex BodyPattern(string pattern) => BodyPatterns.Compile(pattern);
 
-    public bool Equals(HttpWork? other) =>
-        other is not null && Method == other.Method && Url == other.Url && Same(Headers, other.Headers) && Body == other.Body
-        && ExpectedStatus.SequenceEqual(other.ExpectedStatus) && AnyStatus == other.AnyStatus && ExpectedBody == other.ExpectedBody && Verbose == other.Verbose && Remark == other.Remark
-        && Tls == other.Tls;
+    public bool Equals(HttpWork? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Method, Url, Body);
 }
@@ -113,7 +127,12 @@ public sealed record HttpWork : WorkSpec
 /// <param name="CaFile">PEM file of authorities to trust instead of the system's; null: the system's.</param>
 /// <param name="CertificateFile">PEM client certificate; null: none.</param>
 /// <param name="KeyFile">PEM key of the client certificate.</param>
-public sealed record HttpTls(bool SkipVerify, string? CaFile, string? CertificateFile, string? KeyFile)
+[JobPart]
+public sealed record HttpTls(
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] bool SkipVerify,
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] string? CaFile,
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] string? CertificateFile,
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] string? KeyFile)
 {
     public static readonly HttpTls Default = new(false, null, null, null);
 }
@@ -135,15 +154,17 @@ public sealed record ForeignWork : WorkSpec
     public override string Kind => KindName;
 
     /// <summary>What the other scheduler would run it with; may be empty.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string Executor { get; init; } = "";
 
+    [JobField(Secrecy.Secret, OnEdit.Rearm, FastPath = true)]
     public ImmutableSortedDictionary<string, string> Config { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     /// <summary>Why it cannot run, for people.</summary>
+    [JobField(Secrecy.Custom, OnEdit.Rearm, FastPath = true)]
     public string Reason { get; init; } = "";
 
-    public bool Equals(ForeignWork? other) =>
-        other is not null && Executor == other.Executor && Same(Config, other.Config) && Reason == other.Reason;
+    public bool Equals(ForeignWork? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Executor, Config.Count);
 }

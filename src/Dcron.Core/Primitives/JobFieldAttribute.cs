@@ -1,0 +1,45 @@
+namespace Dcron.Core.Primitives;
+
+/// <summary>
+/// Classifies a field of a job, of its work or of one of its policies. Masking, edits, the fast path and the storage format follow from it.
+/// A field without it is masked, rearms on an edit and keeps the job off the fast path, and <c>JobFieldsSpec</c> fails.
+/// </summary>
+[AttributeUsage(AttributeTargets.Property)]
+public sealed class JobFieldAttribute(Secrecy secrecy, OnEdit onEdit) : Attribute
+{
+    public Secrecy Secrecy => secrecy;
+
+    public OnEdit OnEdit => onEdit;
+
+    /// <summary><c>SteadyJob</c> is correct for every value. Otherwise a job takes that fast path only while the field is false, zero or empty.</summary>
+    public bool FastPath { get; init; }
+
+    /// <summary>The storage format that a job needs unless the field is false, zero or empty. Release 0.2.0 reads format 2.</summary>
+    public int Format { get; init; } = 2;
+}
+
+/// <summary>Marks a record within a job, such as its work or a policy, whose properties are classified one by one.</summary>
+[AttributeUsage(AttributeTargets.Class)]
+public sealed class JobPartAttribute : Attribute;
+
+/// <summary>What viewers and operators see of a field.</summary>
+public enum Secrecy
+{
+    Public,
+
+    /// <summary>A mask replaces the text, or each value of the map.</summary>
+    Secret,
+
+    /// <summary>It depends on the value, and <c>Masking</c> has a rule for this field.</summary>
+    Custom,
+}
+
+/// <summary>What an edit of a field does to the attempts that are already armed.</summary>
+public enum OnEdit
+{
+    /// <summary>They launch as they are.</summary>
+    Keep,
+
+    /// <summary>They are revoked and planned again, because the field decides what launches, when or where.</summary>
+    Rearm,
+}

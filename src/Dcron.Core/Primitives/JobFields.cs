@@ -1,0 +1,82 @@
+using System.Collections;
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Primitives;
+
+/// <summary>
+/// The fields of a job and of its parts that have one trait of <see cref="JobFieldAttribute"/>. The attributes of a type are read once, at
+/// its first use.
+/// </summary>
+public sealed class JobFields
+{
+    public static readonly JobFields All = new(_ => true);
+    public static readonly JobFields Secret = new(field => field.Secrecy == Secrecy.Secret);
+    public static readonly JobFields Rearming = new(field => field.OnEdit == OnEdit.Rearm);
+    public static readonly JobFields OffFastPath = new(field => !field.FastPath);
+    public static readonly JobFields Format3 = new(field => field.Format == 3);
+
+    private readonly ConcurrentDictionary<Type, JobProperty[]> byType = new();
+    private readonly Func<JobFieldAttribute, bool> includes;
+
+    private JobFields(Func<JobFieldAttribute, bool> includes) => this.includes = includes;
+
+    /// <summary>Whether two jobs, or two parts, are equal in these fields. Collections are compared by content.</summary>
+    public bool AreEqual(object? one, object? other)
+    {
+        if (ReferenceEquals(one, other)) return true;
+        if (one is null || one.GetType() != other?.GetType()) return false;
+        if (one is IList parts) return other is IList others && parts.Count == others.Count && Items(parts).Zip(Items(others), AreEqual).All(equal => equal);
+        foreach (var property in Of(one.GetType()))
+        {
+            var (a, b) = (property.ValueIn(one), property.ValueIn(other));
+            if (!(property.PartType is null ? HaveEqualContent(a, b) : AreEqual(a, b))) return false;
+        }
+
+        return true;
+    }
+
+    /// <summary>The path of the first of these fields that is not false, zero or empty, such as <c>target.place</c>; null: there is none.</summary>
+    public string? FirstSet(object? part)
+    {
+        if (part is null) return null;
+        if (part is IList parts) return Items(parts).Select(FirstSet).FirstOrDefault(path => path is not null);
+        foreach (var property in Of(part.GetType()))
+        {
+            if (property.PartType is null && property.IsSetIn(part)) return property.Name;
+            if (property.PartType is not null && FirstSet(property.ValueIn(part)) is { } path) return $"{property.Name}.{path}";
+        }
+
+        return null;
+    }
+
+    /// <summary>Each text in these fields with its path, such as <c>work.environment.HOME</c>. Lists are left out.</summary>
+    public IEnumerable<(string Path, string Text)> Texts(object part, string prefix = "") =>
+        Of(part.GetType()).SelectMany(property => property.ValueIn(part) switch
+        {
+            string text => [(prefix + property.Name, text)],
+            ImmutableSortedDictionary<string, string> map => map.Select(entry => ($"{prefix}{property.Name}.{entry.Key}", entry.Value)),
+            { } nested and not IList when property.PartType is not null => Texts(nested, $"{prefix}{property.Name}."),
+            _ => Enumerable.Empty<(string, string)>(),
+        });
+
+    /// <summary>A copy that has <paramref name="text"/> in place of each of its <see cref="Texts"/>.</summary>
+    public T WithTexts<T>(T part, string text) where T : class =>
+        Of(part.GetType()).Aggregate(part, (copy, property) => property.ValueIn(copy) switch
+        {
+            string => (T)property.With(copy, text),
+            ImmutableSortedDictionary<string, string> map => (T)property.With(copy, map.SetItems(map.Keys.Select(key => KeyValuePair.Create(key, text)))),
+            { } nested and not IList when property.PartType is not null => (T)property.With(copy, WithTexts(nested, text)),
+            _ => copy,
+        });
+
+    private JobProperty[] Of(Type type) => byType.GetOrAdd(type, static (key, self) => [.. JobProperty.Of(key).Where(self.Includes)], this);
+
+    // Which fields an abstract part has depends on its kind.
+    private bool Includes(JobProperty property) => property.PartType is { } part ? part.IsAbstract || Of(part).Length > 0 : includes(property.Traits);
+
+    private static bool HaveEqualContent(object? a, object? b) =>
+        Equals(a, b) || (a is ICollection some && b is ICollection others && Items(some).SequenceEqual(Items(others)));
+
+    private static IEnumerable<object?> Items(IEnumerable collection) => collection.Cast<object?>();
+}

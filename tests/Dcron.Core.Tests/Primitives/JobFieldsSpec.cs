@@ -1,0 +1,135 @@
+using System.Collections.Immutable;
+using System.Reflection;
+using Dcron.Core.Definitions;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Tests.Rules;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Tests.Primitives;
+
+public sealed class JobFieldsSpec
+{
+    private static readonly JobDefinition Frequent = Story.Definition("* * * * * *");
+
+    // Release 0.2.0 has these fields. Never add to this list.
+    private static readonly string[] Format2 =
+    [
+        "JobDefinition: Name Description Labels Schedule Overlap Timeout KillGrace OnLost StartsAt ExpiresAt Ephemeral Priority Foreign",
+        "JobDefinition: Calendars OnExcluded IgnoreBlackouts Jitter",
+        "ShellWork: Command Arguments Shell WorkingDirectory Environment User Stdin MemoryLimit OutputEncoding MarkStderr",
+        "HttpWork: Method Url Headers Body ExpectedStatus AnyStatus ExpectedBody Verbose Remark",
+        "HttpTls: SkipVerify CaFile CertificateFile KeyFile",
+        "ForeignWork: Executor Config Reason",
+        "ConnectorWork: Connector Fields",
+        "Owner: Name Email",
+        "JobInput: Name Kind Description Choices Default",
+        "Target: Tags Nodes Place Wait",
+        "MisfirePolicy: Policy Window",
+        "RetryPolicy: Attempts Delay Backoff MaxDelay Jitter OtherNode",
+        "HistoryPolicy: Keep MaxAge",
+        "OutputCopy: To Folder InHistory BodyOnly",
+        "Expectations: DoneBy TimeZone StartsWithin RunsAtMost RunsAtLeast",
+    ];
+
+    [Fact]
+    public void Every_field_of_a_job_is_classified() => Assert.All(Fields(typeof(JobDefinition)), field => Assert.True(
+        field.Traits is not null, $"{field.Name} needs [JobField], or its type needs [JobPart] and a [JobField] on each property."));
+
+    [Fact]
+    public void A_field_that_release_0_2_0_lacks_needs_a_newer_format()
+    {
+        var released = from line in Format2 let parts = line.Split(": ") from name in parts[1].Split(' ') select $"{parts[0]}.{name}";
+
+        Assert.All(Fields(typeof(JobDefinition)).ExceptBy(released, field => field.Name), field => Assert.True(
+            field.Traits?.Format == 3, $"Release 0.2.0 cannot read a document with {field.Name}: declare it with Format = 3."));
+    }
+
+    [Fact]
+    public void Every_secret_is_one_that_masking_reaches() => Assert.All(Fields(typeof(JobDefinition)), field => Assert.True(
+        field.Traits?.Secrecy switch
+        {
+            Secrecy.Secret => !field.InList && (field.Type == typeof(string) || field.Type == typeof(ImmutableSortedDictionary<string, string>)),
+            Secrecy.Custom => field.Name is "JobInput.Default" or "ConnectorWork.Fields" or "ForeignWork.Reason",
+            _ => true,
+        },
+        $"Only texts and maps outside lists are masked by their declaration. {field.Name} needs Secrecy.Custom, a rule in Masking and its name here."));
+
+    [Fact]
+    public void An_unclassified_field_is_masked_rearms_and_never_takes_the_fast_path()
+    {
+        var job = Frequent with { Work = new CarelessWork { Forgotten = "sesame" } };
+
+        Assert.Equal([("work.forgotten", "sesame")], JobFields.Secret.Texts(job));
+        Assert.Equal(new CarelessWork { Forgotten = "***" }, JobFields.Secret.WithTexts(job, "***").Work);
+        Assert.False(job.LaunchesLike(job with { Work = new CarelessWork() }));
+        Assert.False(IsSteady(job));
+        Assert.False(IsSteady(job with { Work = new CarelessWork() }));
+    }
+
+    [Fact]
+    public void A_new_field_changes_the_fast_path_and_the_format_only_where_it_is_set()
+    {
+        var (unset, set) = (Frequent with { Work = new NewWork() }, Frequent with { Work = new NewWork { IsNew = true } });
+
+        Assert.Equal((true, (string?)null), (IsSteady(unset), JobFormats.Format3Feature(unset)));
+        Assert.Equal((false, (string?)"work.isNew"), (IsSteady(set), JobFormats.Format3Feature(set)));
+        Assert.True(unset.LaunchesLike(set));
+        Assert.NotEqual(unset, set);
+    }
+
+    [Fact]
+    public void Jobs_that_need_the_rules_stay_off_the_fast_path()
+    {
+        Assert.True(IsSteady(Frequent with { Priority = 5, Timeout = TimeSpan.FromMinutes(1), Work = new ShellWork { Command = "true" } }));
+        Assert.False(IsSteady(Frequent with { Ephemeral = true }));
+        Assert.False(IsSteady(Frequent with { Target = Target.AnyOneNode with { Place = PlacementPolicy.RoundRobin } }));
+    }
+
+    [Fact]
+    public void An_edit_of_a_nested_field_rearms_as_that_field_is_declared()
+    {
+        var job = Frequent with { Work = new HttpWork { Url = "https://example.org" }, CopyOutput = [new OutputCopy(OutputPlace.Log)] };
+
+        Assert.True(job.LaunchesLike(job with { Retry = job.Retry with { Attempts = 3 }, CopyOutput = [new OutputCopy(OutputPlace.Log)] }));
+        Assert.False(job.LaunchesLike(job with { Work = (HttpWork)job.Work with { Tls = HttpTls.Default with { SkipVerify = true } } }));
+        Assert.False(job.LaunchesLike(job with { CopyOutput = [new OutputCopy(OutputPlace.Log) { BodyOnly = true }] }));
+        Assert.False(job.LaunchesLike(job with { CopyOutput = [] }));
+        Assert.False(job.LaunchesLike(job with { Work = new NoopWork() }));
+    }
+
+    private static bool IsSteady(JobDefinition job)
+    {
+        var story = Story.Of(Frequent);
+        return SteadyJob.Of(story.Job with { Definition = job }, story.PlanningContext) is not null;
+    }
+
+    private static IEnumerable<Field> Fields(Type part, bool inList = false) =>
+        from type in typeof(JobDefinition).Assembly.GetTypes()
+        where type.IsAssignableTo(part)
+        from property in type.GetProperties()
+        where property.SetMethod is { IsPublic: true }
+        let held = property.PropertyType.GenericTypeArguments is [var item] ? item : property.PropertyType
+        from field in held.IsDefined(typeof(JobPartAttribute))
+            ? Fields(held, inList || held != property.PropertyType)
+            : [new Field($"{type.Name}.{property.Name}", property.PropertyType, property.GetCustomAttribute<JobFieldAttribute>(), inList)]
+        select field;
+
+    private sealed record Field(string Name, Type Type, JobFieldAttribute? Traits, bool InList);
+
+    private sealed record CarelessWork : WorkSpec
+    {
+        public override string Kind => "careless";
+
+        public string? Forgotten { get; init; }
+    }
+
+    private sealed record NewWork : WorkSpec
+    {
+        public override string Kind => "new";
+
+        [JobField(Secrecy.Public, OnEdit.Keep, Format = 3)]
+        public bool IsNew { get; init; }
+    }
+}
