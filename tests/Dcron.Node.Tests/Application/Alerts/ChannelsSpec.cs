@@ -42,6 +42,20 @@ public sealed class ChannelsSpec : IDisposable
     }
 
     [Fact]
+    public void A_webhook_body_keeps_its_members_and_their_order()
+    {
+        var message = new AlertMessage(new Delivery("d1", "hook", "", FakeClient.Now) { Title = "it's <größer>", Omitted = 2 }, [Failed with { Output = "é" }]);
+
+        Assert.Equal(
+            """
+            {"id":"d1","cluster":"prod","kind":"failed","title":"it's <größer>","alerts":[{"kind":"failed","was":[],"at":"2026-11-24T07:00:00Z",
+            "title":"load failed","cause":"exit code 3","job":"load","node":null,"executionId":"load.20261124T020000Z","output":"é","downstream":["report"],
+            "labels":{},"owner":{"name":"","email":""},"link":null}],"omitted":2}
+            """.ReplaceLineEndings(""),
+            Encoding.UTF8.GetString(JsonForms.Webhook(new Notification(message, "prod", Site: null))));
+    }
+
+    [Fact]
     public async Task Slack_gets_a_text_in_which_the_output_mentions_nobody()
     {
         await PostAsync("type = slack");
