@@ -11,7 +11,7 @@ namespace Dcron.Api.Http;
 internal sealed class DocumentResponseConverter<T> : JsonConverter<T> where T : DocumentResponse
 {
     public override T? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
-        JsonSerializer.Deserialize(ref reader, ApiJson.Reader<T>());
+        ResponseReader.Read<T>(JsonElement.ParseValue(ref reader));
 
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
     {

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Globalization;
-using System.Reflection;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
@@ -8,25 +7,19 @@ using System.Text.Json.Serialization.Metadata;
 
 namespace Dcron.Contracts.Responses;
 
-/// <summary>How responses are read and written, for use with <see cref="JsonSerializer"/>.</summary>
+/// <summary>How responses are written, for use with <see cref="JsonSerializer"/>.</summary>
 public static class ApiJson
 {
-    // Apart, so that a short-lived client does not pay for reading the attributes that only writing needs.
-    private static readonly JsonSerializerOptions ReadOptions = Create(FillMissingMembers);
-
-    internal static readonly JsonSerializerOptions WriteOptions = Create(OmitEmptyMembers);
-
-    /// <summary>Reads a response of any release. Unknown members are ignored, and a missing one that is not nullable is empty, zero or false.</summary>
-    public static JsonTypeInfo<T> Reader<T>() => (JsonTypeInfo<T>)ReadOptions.GetTypeInfo(typeof(T));
+    internal static readonly JsonSerializerOptions WriteOptions = Create();
 
     /// <summary>Writes a response in the server's format.</summary>
     public static JsonTypeInfo<T> Writer<T>() => (JsonTypeInfo<T>)WriteOptions.GetTypeInfo(typeof(T));
 
-    private static JsonSerializerOptions Create(Action<JsonTypeInfo> modifier)
+    private static JsonSerializerOptions Create()
     {
         var options = new JsonSerializerOptions
         {
-            TypeInfoResolver = ResponseContext.Default.WithAddedModifier(modifier),
+            TypeInfoResolver = ResponseContext.Default.WithAddedModifier(OmitEmptyMembers),
             PropertyNamingPolicy = JsonNamingPolicy.CamelCase,
             // Commands stay readable. Responses are never embedded in HTML.
             Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
@@ -34,23 +27,6 @@ public static class ApiJson
         };
         options.MakeReadOnly();
         return options;
-    }
-
-    private static void FillMissingMembers(JsonTypeInfo type)
-    {
-        if (type.Kind != JsonTypeInfoKind.Object) return;
-        var members = type.Properties.Where(member => member is { IsGetNullable: false, Get: not null, PropertyType.IsValueType: false }).ToArray();
-        type.OnDeserialized = response =>
-        {
-            foreach (var member in members)
-            {
-                if (member.Get!(response) is not null) continue;
-                var info = type.Options.GetTypeInfo(member.PropertyType);
-                var empty = info.Kind switch { JsonTypeInfoKind.None => "\"\"", JsonTypeInfoKind.Enumerable => "[]", _ => "{}" };
-                // Generated code cannot call an init accessor.
-                ((PropertyInfo)member.AttributeProvider!).SetValue(response, JsonSerializer.Deserialize(empty, info));
-            }
-        };
     }
 
     private static void OmitEmptyMembers(JsonTypeInfo type)
