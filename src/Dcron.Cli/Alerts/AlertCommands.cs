@@ -1,9 +1,9 @@
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Alerts;
@@ -18,12 +18,10 @@ internal static class AlertCommands
         "Shows the channels, and the troubles of jobs and nodes that are not over.",
         "dcron alert status",
         options,
-        async (_, session, cancel) =>
-        {
-            var status = await session.Api.GetAsync("api/alerts/status", cancel);
-            var subjects = status.Items("open").Select(alert => alert.Text(alert.Member("job") is null ? "node" : "job")).Distinct();
-            session.Print(status, subjects, () => PrintStatus(session.Terminal, status));
-        });
+        async (_, session, cancel) => session.Print(
+            await session.Api.GetAlertStatusAsync(cancel),
+            status => status.Open.Select(alert => alert.Job ?? alert.Node ?? "").Distinct(),
+            status => PrintStatus(session.Terminal, status)));
 
     private static Verb List(GlobalOptions options)
     {
@@ -38,15 +36,15 @@ internal static class AlertCommands
             {
                 var wanted = parsed.GetValue(limit);
                 if (wanted is < 1 or > 100) throw Failure.WrongCall($"--limit must be from 1 to 100, not {wanted}.");
-                var answer = await session.Api.GetAsync("api/alerts" + Query.Of(("job", parsed.GetValue(job)), ("limit", $"{wanted}")), cancel);
+                var answer = await session.Api.ListAlertsAsync(parsed.GetValue(job), wanted, cancel);
                 var grid = new Grid("At", "Alert", "Told", "Cause");
-                foreach (var alert in answer.Items("items"))
+                foreach (var alert in answer.Select(item => item.Value))
                 {
-                    var told = alert.Items("deliveries").Select(one => $"{one.Text("channel")}: {one.Text("state")}").Distinct().DefaultIfEmpty("nobody");
-                    grid.Add(When(alert, "at"), alert.Text("title"), string.Join(", ", told), alert.Text("cause"));
+                    var told = (alert.Deliveries ?? []).Select(one => $"{one.Channel}: {one.State}").Distinct().DefaultIfEmpty("nobody");
+                    grid.Add(Instants.Text(alert.At), alert.Title, string.Join(", ", told), alert.Cause);
                 }
 
-                Print(session, answer, grid, "There are no alerts; 'dcron alert status' shows whether a channel is set up.");
+                Print(session, answer, alert => alert.Id, grid, "There are no alerts; 'dcron alert status' shows whether a channel is set up.");
             })
         { job, limit };
     }
@@ -56,7 +54,7 @@ internal static class AlertCommands
         "Lists the latest messages and letters, and how far each has come.",
         "dcron alert deliveries",
         options,
-        async (_, session, cancel) => PrintDeliveries(session, await session.Api.GetAsync("api/alerts/deliveries", cancel)));
+        async (_, session, cancel) => PrintDeliveries(session, await session.Api.ListDeliveriesAsync(cancel)));
 
     private static Verb Test(GlobalOptions options)
     {
@@ -69,39 +67,36 @@ internal static class AlertCommands
             options,
             async (parsed, session, cancel) =>
             {
-                var query = Query.Of(("channel", parsed.GetValue(channel)), ("job", parsed.GetValue(job)));
-                var answer = await session.Api.SendLongAsync("api/alerts/test" + query, (string?)null, cancel);
+                var answer = await session.Api.TestAlertsAsync(parsed.GetValue(channel), parsed.GetValue(job), cancel);
                 PrintDeliveries(session, answer);
-                var failed = answer.Items("items").Where(one => one.Text("state") != "delivered").Select(one => $"{Receiver(one)}: {one.Text("detail")}");
+                var failed = answer.Select(item => item.Value).Where(one => one.State != "delivered").Select(one => $"{Receiver(one)}: {one.Detail}");
                 if (failed.ToList() is [_, ..] all) throw Failure.Refused("The test has not arrived everywhere.", all);
             })
         { channel, job };
     }
 
-    private static string When(JsonElement thing, string name) => thing.Time(name) is { } at ? Instants.Text(at) : "";
+    private static string Receiver(DeliveryResponse delivery) => $"{delivery.Channel} {delivery.To}".TrimEnd();
 
-    private static string Receiver(JsonElement delivery) => $"{delivery.Text("channel")} {delivery.Text("to")}".TrimEnd();
-
-    private static void PrintDeliveries(Session session, JsonElement answer)
+    private static void PrintDeliveries(Session session, IReadOnlyList<Response<DeliveryResponse>> answer)
     {
         var grid = new Grid("At", "Channel", "State", "Tries", "Message", "Detail");
-        foreach (var one in answer.Items("items"))
-            grid.Add(When(one, "changedAt"), Receiver(one), one.Text("state"), one.Text("tries"), one.Text("title"), one.Text("detail"));
-        Print(session, answer, grid, "Nothing has been sent; 'dcron alert test' sends a test.");
+        foreach (var one in answer.Select(item => item.Value))
+            grid.Add(Instants.Text(one.ChangedAt), Receiver(one), one.State, one.Tries, one.Title, one.Detail);
+        Print(session, answer, one => one.Id, grid, "Nothing has been sent; 'dcron alert test' sends a test.");
     }
 
-    private static void Print(Session session, JsonElement answer, Grid grid, string none) =>
-        session.Print(answer.Member("items") ?? answer, answer.Items("items").Select(one => one.Text("id")), () =>
+    private static void Print<T>(Session session, IReadOnlyList<Response<T>> answer, Func<T, string> id, Grid grid, string none) where T : class =>
+        session.PrintAll(answer, answer.Select(one => id(one.Value)), _ =>
         {
             if (grid.Count == 0) session.Terminal.Note(none);
             else grid.Print(session.Terminal);
         });
 
-    private static void PrintStatus(Terminal terminal, JsonElement status)
+    private static void PrintStatus(Terminal terminal, AlertStatusResponse status)
     {
         var (channels, open) = (new Grid("Channel", "Type", "Gets"), new Grid("Since", "Not over", "Cause"));
-        foreach (var one in status.Items("channels")) channels.Add(one.Text("name"), one.Text("type"), one.Text("gets"));
-        foreach (var one in status.Items("open")) open.Add(When(one, "at"), one.Text("title"), one.Text("cause"));
+        foreach (var one in status.Channels) channels.Add(one.Name, one.Type, one.Gets);
+        foreach (var one in status.Open) open.Add(Instants.Text(one.At), one.Title, one.Cause);
         if (channels.Count == 0)
         {
             terminal.Out.WriteLine("Nobody is told. Start the scheduler nodes with a channel, such as dcron.alerts.webhook.url.");
@@ -112,6 +107,6 @@ internal static class AlertCommands
         terminal.Out.WriteLine();
         if (open.Count == 0) terminal.Out.WriteLine("No job and no node is in trouble.");
         else open.Print(terminal);
-        if (status.Text("openCount") != $"{open.Count}") terminal.Note($"These are the latest {open.Count} of {status.Text("openCount")}.");
+        if (status.OpenCount != open.Count) terminal.Note($"These are the latest {open.Count} of {status.OpenCount}.");
     }
 }

@@ -4,13 +4,14 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
 using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 
 namespace Dcron.Cli.Api;
 
 /// <summary>Whom a token is sent to: an api node of the authority that the token names, or a server that the machine's or a file's authorities know.</summary>
-internal sealed class ServerTrust
+internal sealed class ServerTrust : IServerTrust
 {
     private const string FileVariable = "DCRON_CA_FILE";
 

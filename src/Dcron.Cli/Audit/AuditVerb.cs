@@ -1,10 +1,10 @@
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
-using Dcron.Cli.Executions;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Audit;
 
@@ -35,48 +35,31 @@ internal static class AuditVerb
             if (most < 1) throw Failure.WrongCall($"--limit must be at least 1, not {most}.");
             if (format is not null && (most is not null || !session.ForPeople)) throw Failure.WrongCall("--export takes neither --limit nor --output.");
             if (name is not null && parsed.GetValue(thing) is not null) throw Failure.WrongCall("Give --job or --thing, not both.");
-            (string, string? Value)[] filters =
-            [
-                ("who", parsed.GetValue(who)), ("action", parsed.GetValue(action)), ("outcome", parsed.GetValue(outcome)), ("format", format),
-                ("from", TimeText.Of(parsed, from, session.Terminal)), ("to", TimeText.Of(parsed, to, session.Terminal)),
-            ];
-            var query = Query.Of([.. filters, ("thing", name is null ? parsed.GetValue(thing) : $"job/{name}")]);
-            if (format is not null) return ExportAsync(session, query, cancel);
-            var path = name is not null && filters.All(filter => filter.Value is null) ? $"api/jobs/{Uri.EscapeDataString(name)}/audit" : "api/audit" + query;
-            return session.PrintListAsync(session.Api.ListAsync(path, most ?? DefaultLimit, cancel), "id", entries => PrintAsync(session.Terminal, entries));
+            var filter = new AuditFilter(
+                parsed.GetValue(who), parsed.GetValue(action), parsed.GetValue(outcome), TimeText.Of(parsed, from, session.Terminal),
+                TimeText.Of(parsed, to, session.Terminal), name is null ? parsed.GetValue(thing) : $"job/{name}");
+            if (format is not null) return ExportAsync(session, filter, format, cancel);
+            var entries = name?.Trim('.') is { Length: > 0 } && filter == new AuditFilter(Thing: filter.Thing)
+                ? session.Api.ListJobAuditAsync(name, most ?? DefaultLimit, cancel)
+                : session.Api.ListAuditAsync(filter, most ?? DefaultLimit, cancel);
+            return session.PrintListAsync(entries, entry => entry.Id, () => PrintAsync(session.Terminal, entries));
         }
     }
 
     private static Option<string?> Text(string name, string help, string description) => new(name) { Description = description, HelpName = help };
 
-    private static async Task ExportAsync(Session session, string query, CancellationToken cancel)
+    private static async Task ExportAsync(Session session, AuditFilter filter, string format, CancellationToken cancel)
     {
-        using var response = await session.Api.OpenAsync("api/audit:export" + query, cancel);
-        using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
-        while (await NextAsync() is { } line) session.Terminal.Out.WriteLine(line);
-
-        async Task<string?> NextAsync()
-        {
-            try
-            {
-                return await lines.ReadLineAsync(cancel);
-            }
-            catch (Exception e) when (e is IOException or HttpRequestException)
-            {
-                throw Failure.Unreachable("The connection broke before the last entry came: what was written is not complete.");
-            }
-        }
+        await foreach (var line in session.Api.ExportAuditAsync(filter, format, cancel)) session.Terminal.Out.WriteLine(line);
     }
 
-    private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<JsonElement> entries)
+    private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<AuditEntryResponse>> entries)
     {
         var grid = new Grid("At", "Who", "From", "Door", "Action", "Thing", "Outcome", "Detail");
-        await foreach (var entry in entries)
+        await foreach (var entry in entries.Select(item => item.Value))
         {
-            var times = entry.Text("count") is var count and not "1" ? $" ({count} times)" : "";
-            grid.Add(
-                AttemptText.Second(entry, "at"), entry.Text("who"), entry.Text("address"), entry.Text("door"), entry.Text("action"), entry.Text("thing"),
-                entry.Text("outcome") + times, entry.Text("detail"));
+            var times = entry.Count == 1 ? "" : $" ({entry.Count} times)";
+            grid.Add(Instants.Text(entry.At), entry.Who, entry.Address, entry.Door, entry.Action, entry.Thing, entry.Outcome + times, entry.Detail);
         }
 
         grid.Print(terminal);

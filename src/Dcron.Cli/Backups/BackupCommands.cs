@@ -1,22 +1,15 @@
 using System.CommandLine;
-using System.Net.Http.Headers;
 using System.Runtime.InteropServices;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Backups;
 
 internal static class BackupCommands
 {
-    private static readonly (string Member, string Word)[] Kinds =
-    [
-        ("jobs", "job"), ("deletedJobs", "deleted job"), ("calendars", "calendar"), ("pauses", "pause"), ("drainedNodes", "drained node"),
-        ("tokens", "token"), ("openAlerts", "open alert"),
-    ];
-
     public static Command Build(GlobalOptions options) =>
         Noun.Of("backup", "Saves what a cluster knows in one file, and brings it back on any store.", Create(options), Restore(options));
 
@@ -33,17 +26,16 @@ internal static class BackupCommands
             {
                 var path = parsed.GetRequiredValue(file);
                 using var target = path == "-" ? null : new BackupTarget(path, parsed.GetValue(force));
-                var backup = await session.Api.SendLongAsync("api/backup:create", body: (string?)null, cancel);
-                var contents = backup.Member("contents") ?? throw Failure.Unreachable($"{session.Api.Endpoint} answered, but with no backup.");
+                var (backup, contents) = await session.Api.CreateBackupAsync(cancel);
                 if (target is null)
                 {
                     session.Terminal.Out.WriteLine(backup.GetRawText());
-                    session.Terminal.Note($"saved {Words(contents)}");
+                    session.Terminal.Note($"saved {Words(contents.Value)}");
                     return;
                 }
 
                 target.Write(JsonMarshal.GetRawUtf8Value(backup));
-                session.Print(contents, [path], () => session.Terminal.Out.WriteLine($"saved {Words(contents)} in {path}"));
+                session.Say(contents, path, $"saved {Words(contents.Value)} in {path}");
             })
         { file, force };
     }
@@ -62,40 +54,40 @@ internal static class BackupCommands
             async (parsed, session, cancel) =>
             {
                 var path = parsed.GetRequiredValue(file);
-                using var body = new StreamContent(InputFile.Open(path, session.Terminal));
-                body.Headers.ContentType = new MediaTypeHeaderValue("application/json");
-                var query = Query.Of(("catchUp", Flag(catchUp)), ("paused", Flag(paused)), ("dryRun", Flag(dryRun)));
-                var answer = await SendAsync(session.Api, query, body, cancel);
-                session.Print(answer, [path], () =>
+                await using var backup = InputFile.Open(path, session.Terminal);
+                var answer = await SendAsync(session.Api, backup, parsed.GetValue(catchUp), parsed.GetValue(paused), parsed.GetValue(dryRun), cancel);
+                session.Print(answer, _ => [path], restored =>
                 {
-                    session.Terminal.Out.WriteLine($"{(parsed.GetValue(dryRun) ? "would restore" : "restored")} {Words(answer.Member("contents") ?? default)}");
-                    foreach (var note in answer.Items("notes")) session.Terminal.Out.WriteLine(note.ToString());
+                    session.Terminal.Out.WriteLine($"{(parsed.GetValue(dryRun) ? "would restore" : "restored")} {Words(restored.Contents)}");
+                    foreach (var note in restored.Notes) session.Terminal.Out.WriteLine(note);
                 });
-
-                string? Flag(Option<bool> option) => parsed.GetValue(option) ? "true" : null;
             })
         { file, catchUp, paused, dryRun };
     }
 
-    private static async Task<JsonElement> SendAsync(ApiConnection api, string query, HttpContent backup, CancellationToken cancel)
+    private static async Task<Response<BackupRestoredResponse>> SendAsync(
+        DcronApiClient api, Stream backup, bool catchUp, bool paused, bool dryRun, CancellationToken cancel)
     {
         // So that a node which is not there, or refuses the token, is not taken for one that broke off.
-        await api.GetAsync("api/whoami", cancel);
+        await api.WhoAmIAsync(cancel);
         try
         {
-            return await api.SendLongAsync("api/backup:restore" + query, backup, cancel);
+            return await api.RestoreBackupAsync(backup, catchUp, paused, dryRun, cancel);
         }
         catch (Failure failure) when (failure is { ExitCode: ExitCode.Unreachable, Status: null })
         {
-            throw Failure.Unreachable($"The connection to {api.Endpoint} broke. "
+            throw Failure.Unreachable($"The connection to {api.Connection.Endpoint} broke. "
                 + "Repeat the restore if 'dcron cluster show' names its pause or there are no jobs; else it has finished, and jobs may run.");
         }
     }
 
-    private static string Words(JsonElement contents) => string.Join(
-        ", ",
-        from kind in Kinds
-        let count = contents.Text(kind.Member)
-        where count != "0" || kind == Kinds[0]
-        select $"{count} {kind.Word}{(count == "1" ? "" : "s")}");
+    private static string Words(BackupContentsResponse contents)
+    {
+        (int Count, string Word)[] kinds =
+        [
+            (contents.Jobs, "job"), (contents.DeletedJobs, "deleted job"), (contents.Calendars, "calendar"), (contents.Pauses, "pause"),
+            (contents.DrainedNodes, "drained node"), (contents.Tokens, "token"), (contents.OpenAlerts, "open alert"),
+        ];
+        return string.Join(", ", kinds.Where((kind, i) => i == 0 || kind.Count > 0).Select(kind => $"{kind.Count} {kind.Word}{(kind.Count == 1 ? "" : "s")}"));
+    }
 }

@@ -1,9 +1,9 @@
 using System.CommandLine;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Bulk;
 
@@ -25,45 +25,22 @@ internal static class ExportVerb
                 var terminal = session.Terminal;
                 // Whoever sees the jobs themselves needs no count.
                 var counts = terminal is { ErrorIsTerminal: true, OutIsTerminal: false };
-                var jobs = ReadAsync(session, Query.Of(("owner", parsed.GetValue(owner)), ("full", parsed.GetValue(full) ? "true" : null)), job => ShowCount(job ? ++count : count), cancel);
-                await session.PrintListAsync(jobs, "name", async documents =>
+                var documents = session.Api.ExportJobsAsync(parsed.GetValue(owner), parsed.GetValue(full), terminal.Note, cancel)
+                    .Where(line => line.Length > 0).Select(Read);
+                await session.PrintListAsync(documents, document => document, document => new JobOutline(document).Name, async () =>
                 {
                     await foreach (var document in documents) terminal.Out.WriteLine(document.GetRawText());
                 });
                 terminal.Note((counts ? "\r" : "") + (count == 1 ? "1 job" : $"{count} jobs"));
 
-                void ShowCount(int sofar)
+                JsonElement Read(string line)
                 {
-                    if (counts && sofar % 1000 == 0) terminal.Error.Write($"\r{sofar} jobs");
+                    var document = JsonElement.Parse(line);
+                    if (document.Raw(nameof(AppliedJobResponse.Calendar)) is null) count++;
+                    if (counts && count % 1000 == 0) terminal.Error.Write($"\r{count} jobs");
+                    return document;
                 }
             })
         { owner, full };
-    }
-
-    private static async IAsyncEnumerable<JsonElement> ReadAsync(Session session, string query, Action<bool> onEach, [EnumeratorCancellation] CancellationToken cancel)
-    {
-        using var response = await session.Api.OpenAsync("api/jobs:export" + query, cancel);
-        if (response.Headers.TryGetValues("X-Dcron-Note", out var notes))
-            foreach (var note in notes) session.Terminal.Note(note);
-        using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
-        while (await LineAsync(lines, cancel) is { } line)
-        {
-            if (line.Length == 0) continue;
-            var document = JsonElement.Parse(line);
-            onEach(document.Member("calendar") is null);
-            yield return document;
-        }
-    }
-
-    private static async Task<string?> LineAsync(StreamReader lines, CancellationToken cancel)
-    {
-        try
-        {
-            return await lines.ReadLineAsync(cancel);
-        }
-        catch (Exception e) when (e is IOException or HttpRequestException)
-        {
-            throw Failure.Unreachable("The connection broke before the last job came: what was written is not complete.");
-        }
     }
 }

@@ -1,9 +1,8 @@
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 using Spectre.Console;
 
 namespace Dcron.Cli.Bulk;
@@ -36,23 +35,21 @@ internal static class ImportVerb
                     consent.Get(parsed, session.Terminal, question, named: false);
                 }
 
-                var query = Query.Of(
-                    ("owner", whose), ("prune", Flag(parsed.GetValue(prune))), ("dryRun", Flag(dry)), ("paused", Flag(parsed.GetValue(paused))));
-                var answer = await SendAsync(session, from, "api/jobs:apply" + query, cancel);
-                session.Print(answer, answer.Items("items").Where(IsChanged).Select(item => item.Text("job")), () => Print(session.Terminal, answer, dry));
-                ThrowIfRefused(answer);
+                var answer = await SendAsync(
+                    session, from, documents => session.Api.ApplyJobsAsync(documents, whose, parsed.GetValue(prune), dry, parsed.GetValue(paused), cancel));
+                var applied = answer.Value;
+                session.Print(answer.Json, applied.Items.Where(IsChanged).Select(item => item.Job ?? ""), () => Print(session.Terminal, applied, dry));
+                ThrowIfRefused(applied);
             })
         { file, owner, prune, dryRun, paused, consent.Option };
     }
 
-    private static string? Flag(bool isSet) => isSet ? "true" : null;
-
-    private static async Task<JsonElement> SendAsync(Session session, string file, string path, CancellationToken cancel)
+    private static async Task<T> SendAsync<T>(Session session, string file, Func<HttpContent, Task<T>> send)
     {
         if (!session.Terminal.ErrorIsTerminal)
         {
             using var plain = JobUpload.Open(file, session.Terminal, _ => { });
-            return await session.Api.SendLongAsync(path, plain, cancel);
+            return await send(plain);
         }
 
         // The server takes no more than it can put, so what has gone is what is done.
@@ -63,36 +60,36 @@ internal static class ImportVerb
             using var upload = JobUpload.Open(file, session.Terminal, bytes => task.Increment(bytes));
             if (upload.Total is { } total) task.MaxValue = total;
             else task.IsIndeterminate = true;
-            return await session.Api.SendLongAsync(path, upload, cancel);
+            return await send(upload);
         });
     }
 
-    private static bool IsChanged(JsonElement item) => item.Text("result") is "created" or "changed" or "deleted";
+    private static bool IsChanged(AppliedJobResponse item) => item.Result is "created" or "changed" or "deleted";
 
-    private static void Print(Terminal terminal, JsonElement answer, bool dryRun)
+    private static void Print(Terminal terminal, AppliedResponse answer, bool dryRun)
     {
-        foreach (var item in answer.Items("items").Where(item => dryRun && IsChanged(item)))
-            terminal.Out.WriteLine($"{item.Text("result")} {(item.Text("calendar") is { Length: > 0 } calendar ? $"calendar {calendar}" : item.Text("job"))}");
-        var summary = answer.Member("summary") ?? default;
-        terminal.Out.WriteLine((dryRun ? "would be: " : "") + string.Join(", ", Results.Select(result => $"{summary.Text(result)} {result}")));
-        foreach (var item in answer.Items("items"))
-            foreach (var warning in item.Items("warnings")) terminal.Note($"{Place(item)}: {warning}");
-        Unreached.Note(terminal, answer.Items("items"));
+        foreach (var item in answer.Items.Where(item => dryRun && IsChanged(item)))
+            terminal.Out.WriteLine($"{item.Result} {(item.Calendar is { Length: > 0 } calendar ? $"calendar {calendar}" : item.Job)}");
+        terminal.Out.WriteLine((dryRun ? "would be: " : "")
+            + string.Join(", ", Results.Select(result => $"{answer.Summary.GetValueOrDefault(result)} {result}")));
+        foreach (var item in answer.Items)
+            foreach (var warning in item.Warnings) terminal.Note($"{Place(item)}: {warning}");
+        Unreached.Note(terminal, answer.Items.SelectMany(item => item.Unreached));
     }
 
-    private static void ThrowIfRefused(JsonElement answer)
+    private static void ThrowIfRefused(AppliedResponse answer)
     {
-        var refused = answer.Items("items").Where(item => item.Text("result") == "refused").ToList();
+        var refused = answer.Items.Where(item => item.Result == "refused").ToList();
         if (refused.Count == 0) return;
-        var lines = refused.SelectMany(item => item.Items("problems").Select(problem => $"{Place(item)}: {problem}")).ToList();
-        throw Failure.Refused($"{refused.Count} of {answer.Items("items").Count()} jobs {(refused.Count == 1 ? "was" : "were")} refused", lines);
+        var lines = refused.SelectMany(item => item.Problems.Select(problem => $"{Place(item)}: {problem}")).ToList();
+        throw Failure.Refused($"{refused.Count} of {answer.Items.Count} jobs {(refused.Count == 1 ? "was" : "were")} refused", lines);
     }
 
-    private static string Place(JsonElement item)
+    private static string Place(AppliedJobResponse item)
     {
         var parts = new List<string>();
-        if (item.Text("item") is { Length: > 0 } number) parts.Add($"document {number}");
-        if (item.Text("job") is { Length: > 0 } job) parts.Add($"job '{job}'");
+        if (item.Item is { } number) parts.Add($"document {number}");
+        if (item.Job is { Length: > 0 } job) parts.Add($"job '{job}'");
         return string.Join(", ", parts);
     }
 }

@@ -3,6 +3,8 @@ using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
 
 namespace Dcron.Cli.Calendars;
@@ -34,10 +36,11 @@ internal static class CalendarChanges
             options,
             async (parsed, session, cancel) =>
             {
-                var path = $"{CalendarName.Path(parsed.GetRequiredValue(name))}:import?years={parsed.GetValue(years)}";
-                var answer = await session.Api.SendAsync(HttpMethod.Post, path, InputFile.ReadText(parsed.GetRequiredValue(file), session.Terminal), cancel, bodyType: "text/calendar");
-                session.Print(answer, [parsed.GetRequiredValue(name)], () => Print(session.Terminal, parsed.GetRequiredValue(name), answer));
-                Unreached.Note(session.Terminal, answer);
+                var calendar = CalendarName.Checked(parsed.GetRequiredValue(name));
+                var text = InputFile.ReadText(parsed.GetRequiredValue(file), session.Terminal);
+                var answer = await session.Api.ImportCalendarAsync(calendar, text, parsed.GetValue(years), cancel);
+                session.Print(answer, _ => [calendar], value => Print(session.Terminal, calendar, value));
+                Unreached.Note(session.Terminal, answer.Value.Unreached);
             })
         { name, file, years };
     }
@@ -52,11 +55,11 @@ internal static class CalendarChanges
             options,
             async (parsed, session, cancel) =>
             {
-                var path = CalendarName.Path(parsed.GetRequiredValue(name));
-                consent.Get(parsed, session.Terminal, $"Delete calendar {parsed.GetRequiredValue(name)}?");
-                var answer = await session.Api.SendAsync(HttpMethod.Delete, path, null, cancel);
-                session.Print(answer, [parsed.GetRequiredValue(name)], () => session.Terminal.Out.WriteLine($"deleted {parsed.GetRequiredValue(name)}"));
-                Unreached.Note(session.Terminal, answer);
+                var calendar = CalendarName.Checked(parsed.GetRequiredValue(name));
+                consent.Get(parsed, session.Terminal, $"Delete calendar {calendar}?");
+                var answer = await session.Api.DeleteCalendarAsync(calendar, cancel);
+                session.Say(answer, calendar, $"deleted {calendar}");
+                Unreached.Note(session.Terminal, answer.Value.Unreached);
             })
         { name, consent.Option };
     }
@@ -65,50 +68,43 @@ internal static class CalendarChanges
     private static async Task ApplyAsync(string file, Session session, CancellationToken cancel)
     {
         var documents = JobFile.Parse(InputFile.ReadText(file, session.Terminal), InputFile.NameOf(file), "calendar document");
-        var answers = new List<JsonElement>();
-        foreach (var (path, json) in Named(documents))
+        var answers = new List<Response<CalendarResponse>>();
+        foreach (var (name, json) in Named(documents))
         {
-            var answer = await session.Api.SendAsync(HttpMethod.Put, path, json, cancel);
+            var answer = await session.Api.PutCalendarAsync(name, json, cancel);
             answers.Add(answer);
-            if (session.ForPeople) session.Terminal.Out.WriteLine($"{(answer.Text("change") is "none" ? "unchanged" : answer.Text("change"))} {answer.Text("name")}");
-            Unreached.Note(session.Terminal, answer);
+            if (session.ForPeople) session.Terminal.Out.WriteLine($"{ValueText.Change(answer.Value.Change)} {answer.Value.Name}");
+            Unreached.Note(session.Terminal, answer.Value.Unreached);
         }
 
-        if (!session.ForPeople) session.Print(json => Write(json, answers), answers.Select(answer => answer.Text("name")), () => { });
+        session.PrintAll(answers, answers.Select(answer => answer.Value.Name), _ => { });
     }
 
-    private static void Write(Utf8JsonWriter json, IEnumerable<JsonElement> answers)
-    {
-        json.WriteStartArray();
-        foreach (var answer in answers) answer.WriteTo(json);
-        json.WriteEndArray();
-    }
-
-    /// <summary>Each document with its place in the API. Nothing is sent unless every one has a name of its own.</summary>
-    private static List<(string Path, string Json)> Named(IReadOnlyList<JobFile.Document> documents)
+    /// <summary>Each document with its name. Nothing is sent unless every one has a name of its own.</summary>
+    private static List<(string Name, string Json)> Named(IReadOnlyList<JobFile.Document> documents)
     {
         var (puts, problems) = (new List<(string, string)>(), new List<string>());
         var places = new Dictionary<CalendarId, string>();
         foreach (var (place, json) in documents)
         {
             if (json.ValueKind != JsonValueKind.Object) problems.Add($"{place}: is not a calendar document, which is an object with 'name'");
-            else if (json.Member("name") is not { } member) problems.Add($"{place}: has no 'name'");
+            else if (json.Raw(nameof(CalendarResponse.Name)) is not { } member) problems.Add($"{place}: has no 'name'");
             else if (!CalendarId.TryOf(member.AsText(), out var name))
                 problems.Add($"{place}: name {member.GetRawText()} is not a calendar name, which is {CalendarId.WhyNot(member.AsText() ?? "")}");
             else if (!places.TryAdd(name, place)) problems.Add($"{place}: calendar '{name}' is also in {places[name]}");
-            else puts.Add((CalendarName.Path(name.Value), json.GetRawText()));
+            else puts.Add((name.Value, json.GetRawText()));
         }
 
         return problems.Count == 0 ? puts : throw Failure.WrongCall("nothing was applied", problems);
     }
 
-    private static void Print(Terminal terminal, string name, JsonElement answer)
+    private static void Print(Terminal terminal, string name, CalendarResponse answer)
     {
-        var imported = answer.Member("imported") ?? default;
-        var change = answer.Text("change") is "none" ? "unchanged" : answer.Text("change");
-        terminal.Out.WriteLine($"{change} {name}: {imported.Text("dates")} dates from {imported.Text("from")} and before {imported.Text("before")}");
-        if (imported.Text("timedLeftOut") is not ("0" or "") and var timed)
+        var imported = answer.Imported;
+        terminal.Out.WriteLine(
+            $"{ValueText.Change(answer.Change)} {name}: {imported?.Dates} dates from {imported?.From.Text()} and before {imported?.Before.Text()}");
+        if (imported is { TimedLeftOut: > 0 and var timed })
             terminal.Note($"{timed} events have a time of day and were left out; 'windows' in the calendar's document can say such times.");
-        if (imported.Text("cancelledLeftOut") is not ("0" or "") and var cancelled) terminal.Note($"{cancelled} events are cancelled and were left out.");
+        if (imported is { CancelledLeftOut: > 0 and var cancelled }) terminal.Note($"{cancelled} events are cancelled and were left out.");
     }
 }

@@ -5,14 +5,15 @@ using Dcron.Core.Calendars;
 
 namespace Dcron.Cli.Calendars;
 
-/// <summary>The argument that names a calendar, and the calendar's place in the API.</summary>
+/// <summary>The argument that names a calendar.</summary>
 internal static class CalendarName
 {
-    public static Argument<string> Argument(GlobalOptions options) => new Argument<string>("NAME") { Description = "The calendar's name." }.Suggest(options, "api/calendars");
+    public static Argument<string> Argument(GlobalOptions options) => new Argument<string>("NAME") { Description = "The calendar's name." }
+        .Suggest(options, async (api, _, cancel) => (await api.ListCalendarsAsync(cancel)).Select(calendar => calendar.Value.Name));
 
     /// <exception cref="Failure">The text can be no calendar's name; sent as it is, it could even mean another address.</exception>
-    public static string Path(string name) =>
+    public static string Checked(string name) =>
         CalendarId.TryOf(name, out var calendar)
-            ? "api/calendars/" + Uri.EscapeDataString(calendar.Value)
+            ? calendar.Value
             : throw Failure.WrongCall($"'{name}' is not a calendar name, which is {CalendarId.WhyNot(name)}.");
 }

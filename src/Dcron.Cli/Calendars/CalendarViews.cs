@@ -1,9 +1,7 @@
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Calendars;
 
@@ -15,21 +13,18 @@ internal static class CalendarViews
         "Lists all calendars.",
         "dcron calendar list",
         options,
-        (_, session, cancel) =>
-            session.PrintListAsync(session.Api.ListAsync("api/calendars", null, cancel, paged: false), "name", calendars => PrintAsync(session.Terminal, calendars)));
-
-    private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<JsonElement> calendars)
-    {
-        var grid = new Grid("Name", "Kind", "Zone", "Weekly", "Dates", "Yearly", "Windows", "Description");
-        await foreach (var c in calendars)
+        async (_, session, cancel) =>
         {
-            grid.Add(
-                c.Text("name"), c.Text("blackout") == "True" ? "blackout" : "named", c.Text("timezone"), string.Join(',', c.Items("weekly").Select(day => day.ToString())),
-                c.Text("dates"), c.Text("yearly"), c.Text("windows"), c.Text("description"));
-        }
-
-        grid.Print(terminal);
-    }
+            var calendars = await session.Api.ListCalendarsAsync(cancel);
+            await session.PrintListAsync(calendars.ToAsyncEnumerable(), calendar => calendar.Name, () =>
+            {
+                var grid = new Grid("Name", "Kind", "Zone", "Weekly", "Dates", "Yearly", "Windows", "Description");
+                foreach (var c in calendars.Select(calendar => calendar.Value))
+                    grid.Add(c.Name, c.Blackout ? "blackout" : "named", c.Timezone, string.Join(',', c.Weekly), c.Dates, c.Yearly, c.Windows, c.Description);
+                grid.Print(session.Terminal);
+                return Task.CompletedTask;
+            });
+        });
 
     public static Verb Show(GlobalOptions options)
     {
@@ -41,8 +36,8 @@ internal static class CalendarViews
             options,
             async (parsed, session, cancel) =>
             {
-                var calendar = await session.Api.GetAsync(CalendarName.Path(parsed.GetRequiredValue(name)), cancel);
-                session.Print(calendar, [calendar.Text("name")], () => JsonOutput.Print(session.Terminal, calendar));
+                var calendar = await session.Api.GetCalendarAsync(CalendarName.Checked(parsed.GetRequiredValue(name)), cancel);
+                session.Print(calendar, value => [value.Name], _ => JsonOutput.Print(session.Terminal, calendar.Json));
             })
         { name };
     }
@@ -61,18 +56,18 @@ internal static class CalendarViews
             async (parsed, session, cancel) =>
             {
                 var (begin, end) = (TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal));
-                var query = Query.Of(("from", begin), ("to", end), ("timezone", parsed.GetValue(zone)));
-                var preview = await session.Api.GetAsync(CalendarName.Path(parsed.GetRequiredValue(name)) + "/preview" + query, cancel);
-                session.Print(preview, preview.Items("days").Select(day => day.Text("day")), () => Print(session.Terminal, preview));
+                var answer = await session.Api.PreviewCalendarAsync(CalendarName.Checked(parsed.GetRequiredValue(name)), begin, end, parsed.GetValue(zone),
+                    cancel);
+                session.Print(answer, preview => preview.Days.Select(day => day.Day.Text()), preview => Print(session.Terminal, preview));
             })
         { name, from, to, zone };
     }
 
-    private static void Print(Terminal terminal, JsonElement preview)
+    private static void Print(Terminal terminal, CalendarPreviewResponse preview)
     {
-        foreach (var day in preview.Items("days")) terminal.Out.WriteLine($"{day.Text("day")}  {day.Text("reason")}");
-        foreach (var window in preview.Items("windows")) terminal.Out.WriteLine($"{window.Text("start")} to {window.Text("end")}");
-        if (!preview.Items("days").Any() && !preview.Items("windows").Any()) terminal.Note("Nothing is excluded in that time.");
-        else if (preview.Items("days").Any()) terminal.Note($"Days are those of {preview.Text("timezone")}.");
+        foreach (var day in preview.Days) terminal.Out.WriteLine($"{day.Day.Text()}  {day.Reason}");
+        foreach (var window in preview.Windows) terminal.Out.WriteLine($"{window.Start.Text()} to {window.End.Text()}");
+        if (preview is { Days: [], Windows: [] }) terminal.Note("Nothing is excluded in that time.");
+        else if (preview.Days.Count > 0) terminal.Note($"Days are those of {preview.Timezone}.");
     }
 }

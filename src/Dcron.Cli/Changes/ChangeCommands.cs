@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Changes;
 
@@ -39,7 +40,7 @@ internal static class ChangeCommands
         var pause = new PauseOptions();
         var verb = OfJobs(
             "pause", "Pauses many jobs, each by itself.", "--search backup --until 2h", options,
-            (parsed, terminal) => JsonNode.Parse(pause.Body(parsed, terminal) ?? "{}")!);
+            (parsed, terminal) => BodyOf(pause.Read(parsed, terminal)));
         pause.AddTo(verb);
         return verb;
     }
@@ -73,7 +74,7 @@ internal static class ChangeCommands
         var (node, reason) = (new Argument<string>("NODE") { Description = "The node's name." }, new ReasonOptions());
         var verb = Of(
             "drain", "Takes a node out of work.", "worker-3 --dry-run", options,
-            (parsed, terminal) => JsonNode.Parse(reason.Body(parsed, terminal, ("node", parsed.GetRequiredValue(node)))!)!);
+            (parsed, terminal) => BodyOf(parsed.GetRequiredValue(node), reason.Read(parsed, terminal)));
         verb.Add(node);
         reason.AddTo(verb);
         return verb;
@@ -83,12 +84,13 @@ internal static class ChangeCommands
         "list", "Lists the changes that the node can undo, the latest first.", "dcron change list", options,
         async (_, session, cancel) =>
         {
-            var changes = (await session.Api.GetAsync(ChangeFlow.Path, cancel)).Items("items").ToAsyncEnumerable();
-            await session.PrintListAsync(changes, "id", async all =>
+            var changes = await session.Api.ListChangesAsync(cancel);
+            await session.PrintListAsync(changes.ToAsyncEnumerable(), change => change.Id, () =>
             {
                 var grid = new Grid("Id", "At", "By", "State", "Change");
-                await foreach (var one in all) grid.Add(one.Text("id"), one.Text("at"), one.Text("by"), one.Text("state"), one.Text("title"));
+                foreach (var one in changes.Select(change => change.Value)) grid.Add(one.Id, one.At, one.By, one.State, one.Title);
                 grid.Print(session.Terminal);
+                return Task.CompletedTask;
             });
         });
 
@@ -101,6 +103,10 @@ internal static class ChangeCommands
             (parsed, session, cancel) => flow.UndoAsync(parsed.GetRequiredValue(id), parsed, session, cancel))
         { id });
     }
+
+    private static JsonObject BodyOf(PauseRequest pause) => new() { ["until"] = pause.Until, ["reason"] = pause.Reason, ["by"] = pause.By };
+
+    private static JsonObject BodyOf(string node, OperationReason why) => new() { ["node"] = node, ["reason"] = why.Reason, ["by"] = why.By };
 
     private static Verb OfJobs(string action, string description, string example, GlobalOptions options, Body read)
     {

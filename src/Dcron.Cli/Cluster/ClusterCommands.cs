@@ -1,9 +1,9 @@
 using System.CommandLine;
-using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Nodes;
 using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Cluster;
 
@@ -28,23 +28,21 @@ internal static class ClusterCommands
         "dcron cluster show --output json | jq -r .scheduler.node",
         options,
         async (_, session, cancel) =>
-        {
-            var cluster = await session.Api.GetAsync("api/cluster", cancel);
-            session.Print(cluster, [cluster.Member("scheduler")?.Text("node") ?? ""], () => Print(session.Terminal, cluster));
-        });
+            session.Print(await session.Api.GetClusterAsync(cancel), cluster => [cluster.Scheduler.Node], cluster => Print(session.Terminal, cluster)));
 
-    private static void Print(Terminal terminal, JsonElement cluster)
+    private static void Print(Terminal terminal, ClusterResponse cluster)
     {
-        var scheduler = cluster.Member("scheduler") ?? default;
+        var scheduler = cluster.Scheduler;
         var facts = new Facts();
-        facts.Add("scheduler", $"{scheduler.Text("node")} ({scheduler.Text("address")})");
-        facts.Add("term", $"{scheduler.Text("term")}, since {scheduler.Text("since")}");
-        facts.Add("partitions", cluster.Text("partitions"));
-        foreach (var pause in cluster.Items("pauses"))
-            facts.Add("paused", $"{(pause.Text("label") is { Length: > 0 } label ? $"all jobs with label {label}" : "all jobs")}, {PauseOptions.Line(pause)} (rule {pause.Text("id")})");
+        facts.Add("scheduler", $"{scheduler.Node} ({scheduler.Address})");
+        facts.Add("term", $"{scheduler.Term}, since {scheduler.Since.Text()}");
+        facts.Add("partitions", cluster.Partitions);
+        foreach (var pause in cluster.Pauses)
+            facts.Add("paused",
+                $"{(pause.Label is { Length: > 0 } label ? $"all jobs with label {label}" : "all jobs")}, {PauseOptions.Line(pause)} (rule {pause.Id})");
         facts.Print(terminal);
         terminal.Out.WriteLine();
-        NodeCommands.GridOf(cluster.Items("members")).Print(terminal);
+        NodeCommands.GridOf(cluster.Members).Print(terminal);
     }
 
     private static Verb Pause(GlobalOptions options)
@@ -55,7 +53,8 @@ internal static class ClusterCommands
             "Pauses all jobs: once this returns, nothing starts until the cluster is resumed.",
             "dcron cluster pause --reason 'the racks move' --until 4h",
             options,
-            async (parsed, session, cancel) => Say(session, await session.Api.SendAsync(HttpMethod.Post, "api/cluster/pause", pause.Body(parsed, session.Terminal), cancel), "paused all jobs"));
+            async (parsed, session, cancel) =>
+                Say(session, await session.Api.PauseClusterAsync(pause.Read(parsed, session.Terminal), cancel), "paused all jobs"));
         pause.AddTo(verb);
         return verb;
     }
@@ -67,13 +66,13 @@ internal static class ClusterCommands
         options,
         async (_, session, cancel) =>
         {
-            var answer = await session.Api.SendAsync(HttpMethod.Post, "api/cluster/resume", null, cancel);
-            Say(session, answer, answer.Text("change") == "none" ? "the cluster was not paused" : "resumed all jobs");
+            var answer = await session.Api.ResumeClusterAsync(cancel);
+            Say(session, answer, answer.Value.Change == "none" ? "the cluster was not paused" : "resumed all jobs");
         });
 
-    private static void Say(Session session, JsonElement answer, string said)
+    private static void Say(Session session, Response<PauseResponse> answer, string said)
     {
-        session.Print(answer, ["all"], () => session.Terminal.Out.WriteLine(said));
-        Unreached.Note(session.Terminal, answer);
+        session.Say(answer, "all", said);
+        Unreached.Note(session.Terminal, answer.Value.Unreached);
     }
 }

@@ -1,9 +1,8 @@
-using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Doctor;
 using Dcron.Cli.Events;
 using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Cluster;
 
@@ -27,53 +26,52 @@ internal static class ClusterStatus
         "Prints which nodes come and go, and who takes over as scheduler, until it is interrupted.",
         "dcron cluster tail",
         options,
-        (_, session, cancel) => EventsCommands.FollowAsync(session, "?type=node-up,node-gone,term-began,scheduler-silent", int.MaxValue, cancel));
+        (_, session, cancel) => EventsCommands.FollowAsync(session, "node-up,node-gone,term-began,scheduler-silent", job: null, int.MaxValue, cancel));
 
     private static async Task<bool> PrintAsync(Session session, CancellationToken cancel)
     {
-        var cluster = await session.Api.GetAsync("api/cluster", cancel);
-        session.Print(cluster, [cluster.Member("scheduler")?.Text("node") ?? ""], () => Print(session.Terminal, cluster));
+        session.Print(await session.Api.GetClusterAsync(cancel), cluster => [cluster.Scheduler.Node], cluster => Print(session.Terminal, cluster));
         return false;
     }
 
-    private static void Print(Terminal terminal, JsonElement cluster)
+    private static void Print(Terminal terminal, ClusterResponse cluster)
     {
-        var scheduler = cluster.Member("scheduler") ?? default;
-        var members = cluster.Items("members").ToList();
+        var scheduler = cluster.Scheduler;
+        var members = cluster.Members;
         var facts = new Facts();
-        facts.Add("scheduler", $"{scheduler.Text("node")}, term {scheduler.Text("term")} since {scheduler.Text("since")}");
-        facts.Add("before", string.Join(", ", cluster.Items("terms").SkipLast(1).TakeLast(3).Reverse().Select(term => $"{term.Text("node")} (term {term.Text("term")})")));
-        facts.Add("nodes", $"{members.Count(node => node.Text("status") == "up")} of {members.Count} up");
-        facts.Add("stalled", string.Join('\n', cluster.Items("stalls").Select(ClusterFindings.SummaryOf)));
-        facts.Add("away", string.Join('\n', members.Where(node => node.Text("status") != "up").Select(node => $"{node.Text("name")} is {node.Text("status")}")));
+        facts.Add("scheduler", $"{scheduler.Node}, term {scheduler.Term} since {scheduler.Since.Text()}");
+        facts.Add("before", string.Join(", ", cluster.Terms.SkipLast(1).TakeLast(3).Reverse().Select(term => $"{term.Node} (term {term.Term})")));
+        facts.Add("nodes", $"{members.Count(node => node.Status == "up")} of {members.Count} up");
+        facts.Add("stalled", string.Join('\n', (cluster.Stalls ?? []).Select(ClusterFindings.SummaryOf)));
+        facts.Add("away", string.Join('\n', members.Where(node => node.Status != "up").Select(node => $"{node.Name} is {node.Status}")));
         facts.Add("taken out", string.Join('\n', TakenOut(cluster)));
-        facts.Add("drained", string.Join(", ", members.Where(node => node.Member("drained") is not null).Select(node => node.Text("name"))));
+        facts.Add("drained", string.Join(", ", members.Where(node => node.Drained is not null).Select(node => node.Name)));
         facts.Add("journal", Journal(cluster));
         facts.Add("disagree", string.Join('\n', Disagreements(cluster)));
-        facts.Add("paused", string.Join('\n', cluster.Items("pauses").Select(pause => $"{(pause.Text("label") is { Length: > 0 } label ? $"jobs with label {label}" : "all jobs")}, {PauseOptions.Line(pause)}")));
-        facts.Add("warning", string.Join('\n', members.Where(node => node.Text("warning").Length > 0).Select(node => $"{node.Text("name")}: {node.Text("warning")}")));
+        facts.Add("paused", string.Join('\n',
+            cluster.Pauses.Select(pause => $"{(pause.Label is { Length: > 0 } label ? $"jobs with label {label}" : "all jobs")}, {PauseOptions.Line(pause)}")));
+        facts.Add("warning", string.Join('\n', members.Where(node => node.Warning is { Length: > 0 }).Select(node => $"{node.Name}: {node.Warning}")));
         facts.Print(terminal);
     }
 
-    private static IEnumerable<string> TakenOut(JsonElement cluster) =>
-        from change in (cluster.Member("membership") ?? default).Items("changes").Reverse().Where(change => change.Text("change") == "taken-out").Take(3)
-        let nodes = string.Join(", ", change.Items("nodes").Select(node => node.ToString()))
-        select $"{nodes} by {change.Text("by")} at {change.Text("at")}: {change.Text("reason")}";
+    private static IEnumerable<string> TakenOut(ClusterResponse cluster) =>
+        from change in (cluster.Membership?.Changes ?? []).Reverse().Where(change => change.Change == "taken-out").Take(3)
+        let nodes = string.Join(", ", change.Nodes)
+        select $"{nodes} by {change.By} at {change.At.Text()}: {change.Reason}";
 
-    private static string Journal(JsonElement cluster)
+    private static string Journal(ClusterResponse cluster)
     {
-        var writes = cluster.Items("journals").Select(journal => journal.Text("lastWrite")).Where(write => write.Length > 0).ToList();
+        var writes = cluster.Journals.Select(journal => journal.LastWrite).Where(write => write is { Length: > 0 }).ToList();
         return writes.Count == 0 ? "" : $"the last writes took {string.Join(", ", writes.Distinct().Take(5))}";
     }
 
     // Each node with role scheduler says how it sees the members; a split shows here first.
-    private static IEnumerable<string> Disagreements(JsonElement cluster)
+    private static IEnumerable<string> Disagreements(ClusterResponse cluster)
     {
-        foreach (var seen in cluster.Items("seen"))
+        foreach (var seen in cluster.Seen)
         {
-            if (seen.Member("members") is null) yield return $"{seen.Text("by")} does not answer";
-            else if (seen.Member("members") is { ValueKind: JsonValueKind.Object } members)
-                foreach (var member in members.EnumerateObject().Where(member => member.Value.ToString() != "up")) yield return $"{seen.Text("by")} sees {member.Name} as {member.Value}";
+            if (seen.Members is null) yield return $"{seen.By} does not answer";
+            foreach (var member in seen.Members?.Where(member => member.Value != "up") ?? []) yield return $"{seen.By} sees {member.Key} as {member.Value}";
         }
     }
 }

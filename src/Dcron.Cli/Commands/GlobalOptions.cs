@@ -3,6 +3,7 @@ using Dcron.Cli.Api;
 using Dcron.Cli.Contexts;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Commands;
@@ -48,8 +49,9 @@ internal sealed class GlobalOptions(Terminal terminal)
         if (!DurationText.TryParse(parsed.GetValue(Timeout), out var timeout) || timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
             throw Failure.WrongCall($"--timeout '{parsed.GetValue(Timeout)}' is not a duration of at most a day, such as 30s.");
         var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(Output), ignoreCase: true);
-        return new Session(Terminal, form, () => new ApiConnection(
-            endpoints is null ? FindEndpoints(parsed) : [.. endpoints.Select(url => At(AddressOf(url, "the address"), itsToken ?? Token))], timeout));
+        return new Session(Terminal, form, () => new DcronApiClient(new ApiConnection(
+            endpoints is null ? FindEndpoints(parsed) : [.. endpoints.Select(url => At(AddressOf(url, "the address"), itsToken ?? Token))],
+            timeout, Failure.Of)));
     }
 
     /// <param name="from">Where the text was given, for the message.</param>

@@ -4,17 +4,18 @@ using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Commands;
 
-/// <summary>The argument that names a job, and the job's place in the API.</summary>
+/// <summary>The argument that names a job.</summary>
 internal static class JobName
 {
-    public static Argument<string> Argument(GlobalOptions options) => new Argument<string>("NAME") { Description = "The job's name." }.SuggestJobs(options);
+    public static Argument<string> Argument(GlobalOptions options) =>
+        new Argument<string>("NAME") { Description = "The job's name." }.Suggest(options, Suggestions.JobsAsync);
 
     public static Argument<string[]> Several(GlobalOptions options, ArgumentArity arity) =>
-        new Argument<string[]>("NAME") { Description = "The names of the jobs.", Arity = arity }.SuggestJobs(options);
+        new Argument<string[]>("NAME") { Description = "The names of the jobs.", Arity = arity }.Suggest(options, Suggestions.JobsAsync);
 
     /// <exception cref="Failure">The text can be no job's name; sent as it is, it could even mean another address.</exception>
-    public static string Path(string name) =>
+    public static string Checked(string name) =>
         JobId.TryOf(name, out var job)
-            ? "api/jobs/" + Uri.EscapeDataString(job.Value)
+            ? job.Value
             : throw Failure.WrongCall($"'{name}' is not a job name, which is {JobId.WhyNot(name)}.");
 }

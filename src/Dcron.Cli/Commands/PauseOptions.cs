@@ -1,7 +1,7 @@
 using System.CommandLine;
-using System.Text.Json;
 using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Commands;
 
@@ -18,19 +18,16 @@ internal sealed class PauseOptions
         verb.Add(until);
     }
 
-    /// <summary>The request's body; null: there is nothing to say.</summary>
     /// <exception cref="Failure">The time is none.</exception>
-    public string? Body(ParseResult parsed, Terminal terminal, string? label = null) =>
-        reason.Body(parsed, terminal, ("label", label), ("until", Until(parsed, terminal)));
-
-    /// <summary>A pause in a line: since when, until when, by whom, why.</summary>
-    public static string Line(JsonElement pause)
+    public PauseRequest Read(ParseResult parsed, Terminal terminal)
     {
-        var end = pause.Text("until") is { Length: > 0 } time ? $"until {time}" : "";
-        var who = pause.Text("by") is { Length: > 0 } name ? $"by {name}" : "";
-        var line = string.Join(' ', new[] { $"since {pause.Text("at")}", end, who }.Where(part => part.Length > 0));
-        return pause.Text("reason") is { Length: > 0 } why ? $"{line}: {why}" : line;
+        var (why, by) = reason.Read(parsed, terminal);
+        return new(why, by, TimeText.Read("--until", parsed.GetValue(until), terminal, ahead: true));
     }
 
-    private string? Until(ParseResult parsed, Terminal terminal) => TimeText.Read("--until", parsed.GetValue(until), terminal, ahead: true);
+    public static string Line(PauseResponse pause) => Line(pause.At, pause.Until, pause.By, pause.Reason);
+
+    /// <summary>A pause or a drain in a line: since when, until when, by whom, why.</summary>
+    public static string Line(DateTimeOffset at, DateTimeOffset? until, string by, string reason) =>
+        $"since {at.Text()}{(until is { } end ? $" until {end.Text()}" : "")}{(by.Length > 0 ? $" by {by}" : "")}{(reason.Length > 0 ? $": {reason}" : "")}";
 }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Dcron.Cli.Output;
+using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Commands;
 
@@ -16,21 +17,5 @@ internal sealed class ReasonOptions
         verb.Add(by);
     }
 
-    /// <summary>The request's body, with other members first; null: there is nothing to say.</summary>
-    /// <param name="others">Those without a text are left out.</param>
-    public string? Body(ParseResult parsed, Terminal terminal, params ReadOnlySpan<(string Name, string? Text)> others)
-    {
-        List<(string Name, string? Text)> members =
-        [
-            .. others, ("reason", parsed.GetValue(reason)), ("by", parsed.GetValue(by) ?? terminal.Account),
-        ];
-        members.RemoveAll(member => member.Text is null);
-        if (members.Count == 0) return null;
-        return JsonOutput.Text(json =>
-        {
-            json.WriteStartObject();
-            foreach (var (name, text) in members) json.WriteString(name, text);
-            json.WriteEndObject();
-        });
-    }
+    public OperationReason Read(ParseResult parsed, Terminal terminal) => new(parsed.GetValue(reason), parsed.GetValue(by) ?? terminal.Account);
 }

@@ -2,7 +2,6 @@ using System.CommandLine;
 using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Jobs;
-using Dcron.Cli.Primitives;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
@@ -33,27 +32,20 @@ internal static class CrontabExportVerb
     private static async Task<(List<JobDefinition> Jobs, HashSet<JobId> Paused)> ReadJobsAsync(Session session, CancellationToken cancel)
     {
         var (jobs, paused) = (new List<JobDefinition>(), new HashSet<JobId>());
-        await foreach (var view in session.Api.ListAsync("api/jobs", null, cancel))
+        await foreach (var view in session.Api.ListJobsAsync(cancel: cancel))
         {
-            if (!Read(view, out var job, out var problems))
+            if (!JobDocument.TryRead(JobShow.DocumentOf(view.Json), null, out var job, out var problems))
             {
-                session.Terminal.Note($"error: {view.Text("name")} is left out, since this dcron is older than the server and cannot read it: {string.Join("; ", problems)}");
+                session.Terminal.Note(
+                    $"error: {view.Value.Name} is left out, since this dcron is older than the server and cannot read it: {string.Join("; ", problems)}");
                 continue;
             }
 
             jobs.Add(job);
-            if (view.Member("paused") is not null) paused.Add(job.Name);
+            if (view.Value.Paused is not null) paused.Add(job.Name);
         }
 
         return (jobs, paused);
-    }
-
-    private static bool Read(JsonElement view, [System.Diagnostics.CodeAnalysis.NotNullWhen(true)] out JobDefinition? job, out IReadOnlyList<Problem> problems)
-    {
-        using var buffer = new MemoryStream();
-        using (var json = new Utf8JsonWriter(buffer)) JobShow.WriteDocument(json, view);
-        using var document = JsonDocument.Parse(buffer.GetBuffer().AsMemory(0, (int)buffer.Length));
-        return JobDocument.TryRead(document.RootElement, null, out job, out problems);
     }
 
     private static void Write(Utf8JsonWriter json, CrontabExport export)

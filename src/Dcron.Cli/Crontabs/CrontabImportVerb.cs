@@ -65,7 +65,7 @@ internal static class CrontabImportVerb
         ImportReport.PrintResults(session, crontab, results);
         var created = results.Any(result => result.Change == "created");
         if (created) session.Terminal.Note("If cron has this crontab, it goes on to run the lines as well: remove them there.");
-        Unreached.Note(session.Terminal, results.Where(result => result.Refusal is null).Select(result => result.Answer));
+        Unreached.Note(session.Terminal, results.SelectMany(result => result.Unreached));
         JobPuts.ThrowIfRefused(results);
         return created;
     }

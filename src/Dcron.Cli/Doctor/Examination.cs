@@ -1,12 +1,12 @@
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Doctor;
 
 /// <summary>Looks at a cluster from outside, in the order in which things depend on each other.</summary>
-internal sealed class Examination(ApiConnection api, TimeProvider clock)
+internal sealed class Examination(DcronApiClient api, TimeProvider clock)
 {
     /// <summary>By the checks of <c>/health/ready</c>.</summary>
     private static readonly (string Check, string Remedy)[] Remedies =
@@ -28,22 +28,22 @@ internal sealed class Examination(ApiConnection api, TimeProvider clock)
         yield return answering;
         if (health is not { } checks) yield break;
 
-        var nodes = (await api.GetAsync("api/nodes", cancel)).Items("items").ToList();
+        var nodes = (await api.ListNodesAsync(cancel: cancel)).Select(node => node.Value).ToList();
         foreach (var finding in Health(checks, nodes)) yield return finding;
         yield return Members(nodes);
         yield return Clocks(nodes);
         yield return Versions(nodes);
         if (InheritedEnvironment(nodes) is { } inherited) yield return inherited;
-        if (checks.Member("scheduler")?.Text("status") != "ok") yield break;
+        if (checks.GetValueOrDefault("scheduler")?.Status != "ok") yield break;
 
-        foreach (var finding in await TryAsync("work", async () => ClusterFindings.Of(await api.GetAsync("api/cluster", cancel)))) yield return finding;
+        foreach (var finding in await TryAsync("work", async () => ClusterFindings.Of((await api.GetClusterAsync(cancel)).Value))) yield return finding;
         foreach (var finding in await TryAsync("jobs", () => JobsAsync(nodes, cancel))) yield return finding;
     }
 
-    private async Task<IEnumerable<Finding>> JobsAsync(List<JsonElement> nodes, CancellationToken cancel)
+    private async Task<IEnumerable<Finding>> JobsAsync(List<NodeResponse> nodes, CancellationToken cancel)
     {
         var jobs = new JobFindings(nodes);
-        await foreach (var job in api.ListAsync("api/jobs", null, cancel)) jobs.Add(job);
+        await foreach (var job in api.ListJobsAsync(cancel: cancel)) jobs.Add(new JobOutline(job.Json));
         return jobs.All();
     }
 
@@ -60,13 +60,14 @@ internal sealed class Examination(ApiConnection api, TimeProvider clock)
         }
     }
 
-    private async Task<(Finding Finding, JsonElement? Checks)> ReachAsync(CancellationToken cancel)
+    private async Task<(Finding Finding, IReadOnlyDictionary<string, HealthCheckItem>? Checks)> ReachAsync(CancellationToken cancel)
     {
         var began = clock.GetTimestamp();
         try
         {
             var health = await api.GetHealthAsync(cancel);
-            return (Finding.Fine("endpoint", $"{api.Endpoint} answers in {clock.GetElapsedTime(began).TotalMilliseconds:0} ms"), health.Member("checks"));
+            return (Finding.Fine("endpoint", $"{api.Connection.Endpoint} answers in {clock.GetElapsedTime(began).TotalMilliseconds:0} ms"),
+                health.Value.Checks);
         }
         catch (Failure failure)
         {
@@ -74,17 +75,17 @@ internal sealed class Examination(ApiConnection api, TimeProvider clock)
         }
     }
 
-    private static IEnumerable<Finding> Health(JsonElement checks, List<JsonElement> nodes)
+    private static IEnumerable<Finding> Health(IReadOnlyDictionary<string, HealthCheckItem> checks, List<NodeResponse> nodes)
     {
         foreach (var (check, remedy) in Remedies)
         {
-            if (checks.Member(check) is not { } found) continue;
-            var (what, step) = check == "store" ? StoreAdvice(found.Text("detail"), remedy) : (found.Text("detail"), remedy);
-            yield return found.Text("status") switch
+            if (!checks.TryGetValue(check, out var found)) continue;
+            var (what, step) = check == "store" ? StoreAdvice(found.Detail, remedy) : (found.Detail, remedy);
+            yield return found.Status switch
             {
-                "ok" when check == "cluster" && nodes.Exists(IsAway) => Finding.Doubtful(check, found.Text("detail"), ""),
-                "ok" => Finding.Fine(check, found.Text("detail")),
-                "warning" when found.Member("critical") is not { ValueKind: JsonValueKind.True } => Finding.Doubtful(check, what, step),
+                "ok" when check == "cluster" && nodes.Exists(IsAway) => Finding.Doubtful(check, found.Detail, ""),
+                "ok" => Finding.Fine(check, found.Detail),
+                "warning" when !found.Critical => Finding.Doubtful(check, what, step),
                 _ => Finding.Bad(check, what, step),
             };
         }
@@ -94,9 +95,9 @@ internal sealed class Examination(ApiConnection api, TimeProvider clock)
     private static (string What, string Step) StoreAdvice(string detail, string remedy) =>
         detail.Contains("dcrond", StringComparison.Ordinal) && detail.Split(". ", 2) is [var state, var steps] ? (state, steps) : (detail, remedy);
 
-    private static bool IsAway(JsonElement node) => node.Text("status") is "unreachable" or "down";
+    private static bool IsAway(NodeResponse node) => node.Status is "unreachable" or "down";
 
-    private static Finding Members(List<JsonElement> nodes)
+    private static Finding Members(List<NodeResponse> nodes)
     {
         var away = nodes.FindAll(IsAway);
         if (away.Count > 0)
@@ -110,28 +111,28 @@ internal sealed class Examination(ApiConnection api, TimeProvider clock)
             : Finding.Bad("nodes", "none has the role executor, so nothing can run", "Start a node with role executor (akka.cluster.roles).");
     }
 
-    private static Finding Clocks(List<JsonElement> nodes)
+    private static Finding Clocks(List<NodeResponse> nodes)
     {
-        var wrong = nodes.Where(node => node.Text("warning").Contains("clock", StringComparison.Ordinal)).ToList();
+        var wrong = nodes.Where(node => node.Warning?.Contains("clock", StringComparison.Ordinal) == true).ToList();
         if (wrong.Count > 0)
         {
-            var each = wrong.Select(node => $"{node.Text("name")} is off by {node.Text("clockOffset")}");
+            var each = wrong.Select(node => $"{node.Name} is off by {node.ClockOffset}");
             return Finding.Doubtful("clocks", string.Join("; ", each), "Have the clocks set by NTP: work starts by the node's own clock.");
         }
 
         // Only executors tell their time, and only once they have found the scheduler's node.
-        var unknown = nodes.Where(node => IsExecutor(node) && node.Text("clockOffset").Length == 0).ToList();
+        var unknown = nodes.Where(node => IsExecutor(node) && string.IsNullOrEmpty(node.ClockOffset)).ToList();
         return unknown.Count == 0
             ? Finding.Fine("clocks", "those of all executor nodes agree within half a second")
             : Finding.Doubtful("clocks", $"not measured on {Names(unknown)}", "A node that has just started is measured within seconds; otherwise see whether it can be reached.");
     }
 
-    private static Finding Versions(List<JsonElement> nodes)
+    private static Finding Versions(List<NodeResponse> nodes)
     {
-        var versions = nodes.Select(node => node.Text("version")).Where(version => version.Length > 0).Distinct().Order(StringComparer.Ordinal).ToList();
+        var versions = nodes.Select(node => node.Version ?? "").Where(version => version.Length > 0).Distinct().Order(StringComparer.Ordinal).ToList();
         if (versions.Count > 1)
         {
-            var each = versions.Select(version => $"{version} on {Names([.. nodes.Where(node => node.Text("version") == version)])}");
+            var each = versions.Select(version => $"{version} on {Names([.. nodes.Where(node => node.Version == version)])}");
             return Finding.Doubtful("versions", string.Join("; ", each), "Fine while an upgrade is under way; otherwise upgrade the rest.");
         }
 
@@ -140,15 +141,15 @@ internal sealed class Examination(ApiConnection api, TimeProvider clock)
             : Finding.Doubtful("versions", $"the nodes are {versions[0]}, this dcron is {Version}", "Take the dcron of the nodes' release.");
     }
 
-    private static Finding? InheritedEnvironment(List<JsonElement> nodes) =>
-        nodes.FindAll(node => node.Member("inheritsAllVariables") is { ValueKind: JsonValueKind.True }) is { Count: > 0 } open
+    private static Finding? InheritedEnvironment(List<NodeResponse> nodes) =>
+        nodes.FindAll(node => node.InheritsAllVariables) is { Count: > 0 } open
             ? Finding.Doubtful(
                 "environment",
                 $"jobs on {Names(open)} inherit the node's environment, including any passwords in it",
                 "List the variables that they need in dcron.executor.inherit-environment.")
             : null;
 
-    private static bool IsExecutor(JsonElement node) => node.Items("roles").Any(role => role.ToString() == "executor");
+    private static bool IsExecutor(NodeResponse node) => node.Roles.Contains("executor");
 
-    private static string Names(List<JsonElement> nodes) => NameList.Some([.. nodes.Select(node => node.Text("name"))]);
+    private static string Names(List<NodeResponse> nodes) => NameList.Some([.. nodes.Select(node => node.Name)]);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
-using System.Text.Json;
-using Dcron.Cli.Primitives;
+using Dcron.Cli.Output;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Connectors;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -9,7 +10,7 @@ using Dcron.Core.Rules;
 namespace Dcron.Cli.Doctor;
 
 /// <summary>What one look at all jobs has found: those that no node can run, and those that run after others which do not exist.</summary>
-internal sealed class JobFindings(IEnumerable<JsonElement> nodes)
+internal sealed class JobFindings(IEnumerable<NodeResponse> nodes)
 {
     private readonly List<NodeView> nodes = [.. nodes.Select(NodeOf)];
     private readonly List<string> homeless = [];
@@ -17,12 +18,12 @@ internal sealed class JobFindings(IEnumerable<JsonElement> nodes)
     private readonly HashSet<JobId> names = [];
     private readonly List<(string Job, List<JobId> Parents)> followers = [];
 
-    public void Add(JsonElement job)
+    public void Add(JobOutline job)
     {
-        var name = job.Text("name");
+        var name = job.Name;
         if (JobId.TryOf(name, out var id)) names.Add(id);
-        AddTarget(name, job.Member("target") ?? default, job.Member("work")?.Text("kind") ?? "");
-        if (job.Member("after") is { } after) followers.Add((name, [.. after.Items("jobs").Select(parent => JobId.Of(parent.ToString()))]));
+        AddTarget(name, job.TargetTags, job.WorkKind);
+        if (job.After is { } after) followers.Add((name, [.. after.Jobs.Select(parent => JobId.Of(parent))]));
     }
 
     public IEnumerable<Finding> All() => [Targets(), Parents()];
@@ -48,23 +49,21 @@ internal sealed class JobFindings(IEnumerable<JsonElement> nodes)
         return Finding.Doubtful("parents", $"these run after jobs that do not exist: {NameList.Some(lost)}", remedy);
     }
 
-    private void AddTarget(string job, JsonElement asked, string kind)
+    private void AddTarget(string job, IReadOnlyDictionary<string, string> asked, string kind)
     {
-        var target = Target.AnyOneNode with { Tags = TagsOf(asked) };
+        var target = Target.AnyOneNode with { Tags = Sorted(asked) };
         if (ConnectorKind.Find(kind) is not null) target = ConnectorTag.AddTo(target);
         if (JobWarnings.WhyNobody(target, nodes) is not { } why) return;
         if (nodes.Exists(node => node.Roles.Contains(NodeRoles.Executor) && Targeting.Matches(target, node.Tags))) idle.Add($"{job}: {why}");
-        else homeless.Add($"{job} ({(target.Tags.ContainsKey(ConnectorTag.Name) ? why : asked.Pairs("tags"))})");
+        else homeless.Add($"{job} ({(target.Tags.ContainsKey(ConnectorTag.Name) ? why : asked.Text())})");
     }
 
-    private static NodeView NodeOf(JsonElement node) =>
-        new(node.Text("name"), "", [.. node.Items("roles").Select(role => role.ToString())], TagsOf(node), node.Text("status"), null, null, null, null)
+    private static NodeView NodeOf(NodeResponse node) =>
+        new(node.Name, "", [.. node.Roles], Sorted(node.Tags), node.Status, null, null, null, null)
         {
-            Drain = node.Member("drained") is null ? null : new Drain(node.Text("name"), "", "", default),
+            Drain = node.Drained is null ? null : new Drain(node.Name, "", "", default),
         };
 
-    private static ImmutableSortedDictionary<string, string> TagsOf(JsonElement thing) =>
-        thing.Member("tags") is { ValueKind: JsonValueKind.Object } tags
-            ? tags.EnumerateObject().ToImmutableSortedDictionary(tag => tag.Name, tag => tag.Value.ToString(), StringComparer.Ordinal)
-            : ImmutableSortedDictionary<string, string>.Empty;
+    private static ImmutableSortedDictionary<string, string> Sorted(IReadOnlyDictionary<string, string> tags) =>
+        tags.ToImmutableSortedDictionary(StringComparer.Ordinal);
 }

@@ -1,6 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using Dcron.Cli.Api;
+using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Events;
@@ -8,38 +8,38 @@ namespace Dcron.Cli.Events;
 /// <summary>
 /// The event stream of a node. A connection that breaks is made again and goes on where it was; only the first one must succeed.
 /// </summary>
-internal sealed class EventFeed(ApiConnection api, TimeProvider clock, Action<string> note)
+/// <param name="open">Opens the stream after the event of this id; null: at its beginning.</param>
+internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, Terminal terminal)
 {
     // The server sends a line every 15 s when there is nothing to tell.
     private static readonly TimeSpan SilentFor = TimeSpan.FromSeconds(45);
     private static readonly TimeSpan TryAgainAfter = TimeSpan.FromSeconds(1);
 
-    private string place = "";
+    private string? place;
 
-    /// <param name="path">Such as <c>api/events?job=backup</c>.</param>
     /// <exception cref="Failure">The server refused, or the first connection failed.</exception>
-    public async IAsyncEnumerable<JsonElement> ReadAsync(string path, [EnumeratorCancellation] CancellationToken cancel)
+    public async IAsyncEnumerable<JsonElement> ReadAsync([EnumeratorCancellation] CancellationToken cancel)
     {
         for (var first = true; ; first = false)
         {
-            using var response = await OpenAsync(path, first, cancel);
+            using var response = await OpenAsync(first);
             if (response is not null)
             {
                 using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
                 while (await NextAsync(lines, cancel) is { } told) yield return told;
-                note("the connection broke; it is made again");
+                terminal.Note("the connection broke; it is made again");
             }
 
-            await Task.Delay(TryAgainAfter, clock, cancel);
+            await Task.Delay(TryAgainAfter, terminal.Clock, cancel);
         }
     }
 
     // Null: not this time.
-    private async Task<HttpResponseMessage?> OpenAsync(string path, bool first, CancellationToken cancel)
+    private async Task<HttpResponseMessage?> OpenAsync(bool first)
     {
         try
         {
-            return await api.OpenEventsAsync(path, this.place, cancel);
+            return await open(place);
         }
         catch (Failure failure) when (!first && failure.ExitCode == ExitCode.Unreachable)
         {
@@ -63,7 +63,7 @@ internal sealed class EventFeed(ApiConnection api, TimeProvider clock, Action<st
 
     private async Task<string?> LineAsync(StreamReader lines, CancellationToken cancel)
     {
-        using var patience = new CancellationTokenSource(SilentFor, clock);
+        using var patience = new CancellationTokenSource(SilentFor, terminal.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, cancel);
         try
         {

@@ -1,8 +1,9 @@
 using System.CommandLine;
 using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Events;
 
@@ -24,44 +25,44 @@ internal static class EventsCommands
             {
                 var most = parsed.GetValue(count) ?? int.MaxValue;
                 if (most < 1) throw Failure.WrongCall($"--count must be at least 1, not {most}.");
-                await FollowAsync(session, Query.Of(("type", parsed.GetValue(type)), ("job", parsed.GetValue(job))), most, cancel);
+                await FollowAsync(session, parsed.GetValue(type), parsed.GetValue(job), most, cancel);
             })
         { type, job, count };
     }
 
     /// <summary>Prints events as they come.</summary>
     /// <param name="most">Ends after so many.</param>
-    public static async Task FollowAsync(Session session, string query, int most, CancellationToken cancel)
+    public static async Task FollowAsync(Session session, string? types, string? job, int most, CancellationToken cancel)
     {
-        await foreach (var told in new EventFeed(session.Api, session.Terminal.Clock, session.Terminal.Note).ReadAsync("api/events" + query, cancel))
+        await foreach (var json in new EventFeed(last => session.Api.OpenEventsAsync(types, job, last, cancel), session.Terminal).ReadAsync(cancel))
         {
-            session.Print(told, [AboutWhat(told)], () => session.Terminal.Out.WriteLine(Line(told)));
+            var told = ResponseReader.Read<ClusterEvent>(json);
+            session.Print(json, [told.ExecutionId ?? told.Job ?? told.Node ?? told.Type], () => session.Terminal.Out.WriteLine(Line(json)));
             session.Terminal.Out.Flush();
             if (--most == 0) return;
         }
     }
 
-    private static string AboutWhat(JsonElement told) =>
-        new[] { "executionId", "job", "node", "type" }.Select(member => told.Text(member)).First(text => text.Length > 0);
-
     /// <summary>One event in words.</summary>
-    internal static string Line(JsonElement told)
+    internal static string Line(JsonElement json)
     {
-        var attempt = $"{told.Text("executionId")} on {told.Text("node")}{(told.Text("attempt") is "1" or "" ? "" : $", attempt {told.Text("attempt")}")}";
-        var node = $"node {told.Text("node")} ({told.Text("address")})";
-        var what = told.Text("type") switch
+        var told = ResponseReader.Read<ClusterEvent>(json);
+        var attempt = $"{told.ExecutionId} on {told.Node}{(told.Attempt is 1 or null ? "" : $", attempt {told.Attempt}")}";
+        var node = $"node {told.Node} ({told.Address})";
+        var what = told.Type switch
         {
-            "job-changed" => $"job {told.Text("job")} was {told.Text("change")}, revision {told.Text("revision")}",
+            "job-changed" => $"job {told.Job} was {told.Change}, revision {told.Revision}",
             "attempt-started" => $"{attempt} started",
-            "attempt-finished" => $"{attempt}: {told.Text("outcome")}",
-            "due-times-skipped" => $"job {told.Text("job")}: due times up to {told.Text("through")} are skipped: {told.Text("reason")}",
+            "attempt-finished" => $"{attempt}: {told.Outcome}",
+            "due-times-skipped" => $"job {told.Job}: due times up to {told.Through?.Text()} are skipped: {told.Reason}",
             "node-up" => $"{node} is up",
             "node-gone" => $"{node} is gone",
-            "term-began" => $"term {told.Text("term")} began on node {told.Text("node")}",
-            "scheduler-silent" => $"ALARM: {told.Text("what")} on node {told.Text("node")} (term {told.Text("term")}) is silent; at least {told.Text("dueMeanwhile")} due times have passed since",
+            "term-began" => $"term {told.Term} began on node {told.Node}",
+            "scheduler-silent" =>
+                $"ALARM: {told.What} on node {told.Node} (term {told.Term}) is silent; at least {told.DueMeanwhile} due times have passed since",
             "missed" => "(some events were missed here)",
-            _ => told.GetRawText(),
+            _ => json.GetRawText(),
         };
-        return told.Text("at") is { Length: > 0 } at ? $"{at}  {what}" : what;
+        return told.At is { } at ? $"{at.Text()}  {what}" : what;
     }
 }

@@ -1,5 +1,4 @@
-using System.Text.Json;
-using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Executions;
@@ -8,16 +7,18 @@ namespace Dcron.Cli.Executions;
 internal static class AttemptText
 {
     /// <summary>How it ended; while it has not, where it stands.</summary>
-    public static string Outcome(JsonElement attempt) => attempt.Text("outcome") is { Length: > 0 } outcome ? outcome : attempt.Text("state");
+    public static string Outcome(AttemptResponse attempt) => attempt.Outcome is { Length: > 0 } outcome ? outcome : attempt.State;
 
-    /// <summary>A time without what is below a second, which a table has no room for.</summary>
-    public static string Second(JsonElement attempt, string member) => attempt.Time(member) is { } time ? Instants.Text(time) : "";
+    /// <summary>Without what is below a second, which a table has no room for.</summary>
+    public static string Started(AttemptResponse attempt) => attempt.StartedAt is { } time ? Instants.Text(time) : "";
 
-    public static string Cpu(JsonElement attempt) => attempt.Member("cpuMs") is { } millis ? $"{millis.GetDouble() / 1000:0.###}s" : "";
+    public static string Who(AttemptResponse attempt) => $"{attempt.Node}, attempt {attempt.Number}";
 
-    public static string Memory(JsonElement attempt) => attempt.Member("peakMemoryBytes") is { } bytes ? $"{bytes.GetDouble() / (1 << 20):0.#}MiB" : "";
+    public static string Cpu(AttemptResponse attempt) => attempt.CpuMs is { } millis ? $"{millis / 1000.0:0.###}s" : "";
+
+    public static string Memory(AttemptResponse attempt) => attempt.PeakMemoryBytes is { } bytes ? $"{(double)bytes / (1 << 20):0.#}MiB" : "";
 
     /// <summary>From start to end, as <c>1.25 s</c>; empty while that is not known.</summary>
-    public static string Took(JsonElement attempt) =>
-        attempt.Time("startedAt") is { } started && attempt.Time("finishedAt") is { } finished ? $"{Math.Max(0, (finished - started).TotalSeconds):0.###}s" : "";
+    public static string Took(AttemptResponse attempt) =>
+        attempt.StartedAt is { } started && attempt.FinishedAt is { } finished ? $"{Math.Max(0, (finished - started).TotalSeconds):0.###}s" : "";
 }

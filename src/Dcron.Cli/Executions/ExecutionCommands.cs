@@ -3,6 +3,7 @@ using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Executions;
@@ -23,17 +24,17 @@ internal static class ExecutionCommands
             options,
             (parsed, session, cancel) =>
             {
-                var path = PathOf(parsed.GetRequiredValue(id));
-                return watching.RunAsync(parsed, session, on => PrintAsync(on, path, cancel), cancel);
+                var wanted = Checked(parsed.GetRequiredValue(id));
+                return watching.RunAsync(parsed, session, on => PrintAsync(on, wanted, cancel), cancel);
             })
         { id, watching.Option };
     }
 
-    private static async Task<bool> PrintAsync(Session session, string path, CancellationToken cancel)
+    private static async Task<bool> PrintAsync(Session session, string id, CancellationToken cancel)
     {
-        var execution = await session.Api.GetAsync(path, cancel);
-        session.Print(execution, [execution.Text("id")], () => Print(session.Terminal, execution));
-        return execution.Text("outcome").Length > 0;
+        var execution = await session.Api.GetExecutionAsync(id, cancel);
+        session.Print(execution, value => [value.Id], value => Print(session.Terminal, value, execution.Json));
+        return execution.Value.Outcome is { Length: > 0 };
     }
 
     private static Verb Output(GlobalOptions options)
@@ -47,38 +48,44 @@ internal static class ExecutionCommands
             options,
             async (parsed, session, cancel) =>
             {
-                var wanted = parsed.GetRequiredValue(id);
-                var execution = parsed.GetValue(follow) ? await new ExecutionFollow(session, wanted).RunAsync(cancel) : await session.Api.GetAsync(PathOf(wanted), cancel);
+                var wanted = Checked(parsed.GetRequiredValue(id));
+                var execution = parsed.GetValue(follow) ? await new ExecutionFollow(session, wanted).RunAsync(cancel)
+                    : await session.Api.GetExecutionAsync(wanted, cancel);
                 // It has been printed as it was written.
                 if (parsed.GetValue(follow) && session.ForPeople) return;
-                session.Print(json => WriteOutputs(json, execution), [execution.Text("id")], () => PrintOutputs(session.Terminal, [.. execution.Items("attempts")]));
+                session.Print(json => WriteOutputs(json, execution.Json), [execution.Value.Id], () => PrintOutputs(session.Terminal, execution.Value.Attempts));
             })
         { id, follow };
     }
 
     public static Argument<string> IdArgument() => new("ID") { Description = "The execution's id, as 'dcron job history' lists it." };
 
-    public static string PathOf(string id) =>
+    public static string Checked(string id) =>
         ExecutionId.TryParse(id, out var execution)
-            ? "api/executions/" + Uri.EscapeDataString(execution.ToString())
+            ? execution.ToString()
             : throw Failure.WrongCall($"'{id}' is not an execution id, such as nightly-backup.20261124T030000Z.");
 
-    private static void Print(Terminal terminal, JsonElement execution)
+    private static void Print(Terminal terminal, ExecutionResponse execution, JsonElement json)
     {
         var facts = new Facts();
-        foreach (var name in (string[])["id", "job", "due", "trigger", "revision"]) facts.Add(name, execution.Text(name));
-        facts.Add("outcome", execution.Text("outcome") is { Length: > 0 } outcome ? outcome : "open");
-        facts.Add("reason", execution.Text("reason"));
-        foreach (var name in (string[])["inPlaceOf", "by", "forced", "environment", "arguments"])
-            if (execution.Member(name) is { } given) facts.Add(name, given.ToString());
+        facts.Add("id", execution.Id);
+        facts.Add("job", execution.Job);
+        facts.Add("due", execution.Due);
+        facts.Add("trigger", execution.Trigger);
+        facts.Add("revision", execution.Revision);
+        facts.Add("outcome", execution.Outcome is { Length: > 0 } outcome ? outcome : "open");
+        facts.Add("reason", execution.Reason);
+        string[] requested =
+            [nameof(execution.InPlaceOf), nameof(execution.By), nameof(execution.Forced), nameof(execution.Environment), nameof(execution.Arguments)];
+        foreach (var property in requested) facts.Add(JsonMembers.NameOf(property), json.Raw(property));
         facts.Print(terminal);
 
         var grid = new Grid("Node", "Attempt", "Outcome", "Started", "Took", "Exit", "CPU", "Memory", "Reason");
-        foreach (var attempt in execution.Items("attempts"))
+        foreach (var attempt in execution.Attempts)
         {
             grid.Add(
-                attempt.Text("node"), attempt.Text("number"), AttemptText.Outcome(attempt),
-                attempt.Text("startedAt"), AttemptText.Took(attempt), attempt.Text("exitCode"),
+                attempt.Node, attempt.Number, AttemptText.Outcome(attempt),
+                attempt.StartedAt, AttemptText.Took(attempt), attempt.ExitCode,
                 AttemptText.Cpu(attempt), AttemptText.Memory(attempt), Reason(attempt));
         }
 
@@ -87,36 +94,40 @@ internal static class ExecutionCommands
         grid.Print(terminal);
     }
 
-    private static string Reason(JsonElement attempt) =>
-        attempt.Text("reason") is { Length: > 0 } reason ? reason
-        : attempt.Text("startedAt").Length == 0 && attempt.Text("startAt") is { Length: > 0 } start ? $"starts at {start}"
+    private static string Reason(AttemptResponse attempt) =>
+        attempt.Reason is { Length: > 0 } reason ? reason
+        : attempt is { StartedAt: null, StartAt: { } start } ? $"starts at {start.Text()}"
         : "";
 
     // One attempt alone is printed as it is, so that its output can be piped; several need a line that tells them apart.
-    private static void PrintOutputs(Terminal terminal, List<JsonElement> attempts)
+    private static void PrintOutputs(Terminal terminal, IReadOnlyList<AttemptResponse> attempts)
     {
         if (attempts.Count == 0) terminal.Note("No attempt was made.");
         foreach (var attempt in attempts)
         {
-            var who = $"{attempt.Text("node")}, attempt {attempt.Text("number")}";
+            var who = AttemptText.Who(attempt);
             if (attempts.Count > 1) terminal.Out.WriteLine($"==> {who} <==");
-            var output = attempt.Text("output");
+            var output = attempt.Output ?? "";
             terminal.Out.Write(output);
             if (attempts.Count > 1 && output.Length > 0 && !output.EndsWith('\n')) terminal.Out.WriteLine();
-            if (attempt.Member("output") is null) terminal.Note($"{who}: no output is recorded ({AttemptText.Outcome(attempt)}).");
-            if (attempt.Member("outputCut") is { ValueKind: JsonValueKind.Number } cut && cut.TryGetInt64(out var bytes) && bytes > 0)
-                terminal.Note($"{who}: {bytes} bytes were left out, between head and tail.");
+            if (attempt.Output is null) terminal.Note($"{who}: no output is recorded ({AttemptText.Outcome(attempt)}).");
+            if (attempt.OutputCut > 0) terminal.Note($"{who}: {attempt.OutputCut} bytes were left out, between head and tail.");
         }
     }
 
     private static void WriteOutputs(Utf8JsonWriter json, JsonElement execution)
     {
+        string[] kept =
+        [
+            nameof(AttemptResponse.Node), nameof(AttemptResponse.Number), nameof(AttemptResponse.Outcome), nameof(AttemptResponse.Output),
+            nameof(AttemptResponse.OutputCut),
+        ];
         json.WriteStartArray();
-        foreach (var attempt in execution.Items("attempts"))
+        foreach (var attempt in execution.Raw(nameof(ExecutionResponse.Attempts))?.EnumerateArray().ToList() ?? [])
         {
             json.WriteStartObject();
             foreach (var member in attempt.EnumerateObject())
-                if (member.Name is "node" or "number" or "outcome" or "output" or "outputCut") member.WriteTo(json);
+                if (kept.Contains(member.Name, StringComparer.OrdinalIgnoreCase)) member.WriteTo(json);
             json.WriteEndObject();
         }
 

@@ -1,10 +1,10 @@
 using System.Collections.Concurrent;
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Executions;
 
@@ -24,20 +24,20 @@ internal static class ExecutionKill
             options,
             async (parsed, session, cancel) =>
             {
-                var body = reason.Body(parsed, session.Terminal);
+                var why = reason.Read(parsed, session.Terminal);
                 switch (parsed.GetValue(id), parsed.GetValue(job))
                 {
                     case ({ } one, null):
-                        var path = ExecutionCommands.PathOf(one);
+                        var wanted = ExecutionCommands.Checked(one);
                         consent.Get(parsed, session.Terminal, $"Kill {one}?");
-                        var answer = await session.Api.SendAsync(HttpMethod.Post, path + "/kill", body, cancel);
-                        session.Print(answer, [answer.Text("executionId")], () => session.Terminal.Out.WriteLine(Said(answer)));
+                        var answer = await session.Api.KillExecutionAsync(wanted, why, cancel);
+                        session.Say(answer, answer.Value.ExecutionId, Said(answer.Value));
                         break;
                     case (null, { Length: > 0 } name):
-                        var query = Query.Of([("job", name), ("state", "open")]);
-                        var open = await session.Api.ListAsync("api/executions" + query, null, cancel).Select(item => item.Text("id")).ToListAsync(cancel);
+                        var filter = new ExecutionFilter(name, State: "open");
+                        var open = await session.Api.ListExecutionsAsync(filter, cancel: cancel).Select(item => item.Value.Id).ToListAsync(cancel);
                         if (open.Count > 0) consent.Get(parsed, session.Terminal, $"Kill {Count(open.Count)} of {name}?", named: false);
-                        await KillAllAsync(session, name, open, body, cancel);
+                        await KillAllAsync(session, name, open, why, cancel);
                         break;
                     default:
                         throw Failure.WrongCall("Give either the ID of an execution or --job NAME.");
@@ -48,15 +48,15 @@ internal static class ExecutionKill
         return verb;
     }
 
-    private static async Task KillAllAsync(Session session, string job, List<string> ids, string? body, CancellationToken cancel)
+    private static async Task KillAllAsync(Session session, string job, List<string> ids, OperationReason why, CancellationToken cancel)
     {
-        var killed = new ConcurrentQueue<JsonElement>();
+        var killed = new ConcurrentQueue<Response<KilledResponse>>();
         await Parallel.ForEachAsync(ids, new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel },
             async (id, stop) =>
         {
             try
             {
-                killed.Enqueue(await session.Api.SendAsync(HttpMethod.Post, ExecutionCommands.PathOf(id) + "/kill", body, stop));
+                killed.Enqueue(await session.Api.KillExecutionAsync(id, why, stop));
             }
             catch (Failure failure) when (failure.Status == 404 || failure.Message.Contains("has ended already", StringComparison.Ordinal))
             {
@@ -64,17 +64,17 @@ internal static class ExecutionKill
             }
         });
         await session.PrintListAsync(
-            killed.ToAsyncEnumerable(), "executionId",
-            _ => session.Terminal.Out.WriteLineAsync(killed.IsEmpty ? $"{job} has no open execution" : $"killing {Count(killed.Count)} of {job}"));
+            killed.ToAsyncEnumerable(), one => one.ExecutionId,
+            () => session.Terminal.Out.WriteLineAsync(killed.IsEmpty ? $"{job} has no open execution" : $"killing {Count(killed.Count)} of {job}"));
     }
 
     private static string Count(int executions) => executions == 1 ? "1 execution" : $"{executions} executions";
 
-    private static string Said(JsonElement answer)
+    private static string Said(KilledResponse answer)
     {
-        var nodes = string.Join(", ", answer.Items("nodes").Select(node => node.ToString()));
+        var nodes = string.Join(", ", answer.Nodes);
         return nodes.Length == 0
-            ? $"killed {answer.Text("executionId")}, which no node had"
-            : $"killing {answer.Text("executionId")} on {nodes}";
+            ? $"killed {answer.ExecutionId}, which no node had"
+            : $"killing {answer.ExecutionId} on {nodes}";
     }
 }

@@ -1,9 +1,9 @@
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Executions;
 
@@ -29,31 +29,32 @@ internal static class ExecutionList
             {
                 var most = parsed.GetValue(limit);
                 if (most < 1) throw Failure.WrongCall($"--limit must be at least 1, not {most}.");
-                var query = Query.Of(
-                [
-                    ("job", parsed.GetValue(job)), ("node", parsed.GetValue(node)), ("state", parsed.GetValue(state)), ("trigger", parsed.GetValue(trigger)),
-                    ("from", TimeText.Of(parsed, from, session.Terminal)), ("to", TimeText.Of(parsed, to, session.Terminal)),
-                    .. (parsed.GetValue(outcome) ?? []).Select(each => ("outcome", (string?)each)),
-                ]);
-                await session.PrintListAsync(session.Api.ListAsync("api/executions" + query, most, cancel), "id", executions => PrintAsync(session.Terminal, executions));
+                var filter = new ExecutionFilter(
+                    parsed.GetValue(job), parsed.GetValue(node), parsed.GetValue(state), parsed.GetValue(trigger),
+                    TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal), parsed.GetValue(outcome));
+                var executions = session.Api.ListExecutionsAsync(filter, most, cancel);
+                await session.PrintListAsync(executions, execution => execution.Id, () => PrintAsync(session.Terminal, executions));
             })
         { job, node, state, outcome, trigger, from, to, limit };
     }
 
     private static Option<string?> Text(string name, string help, string description) => new(name) { Description = description, HelpName = help };
 
-    private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<JsonElement> executions)
+    private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<ExecutionResponse>> executions)
     {
         var grid = new Grid("Execution", "Outcome", "Nodes", "Attempts", "Started", "Took", "Reason");
-        await foreach (var execution in executions)
+        await foreach (var item in executions)
         {
-            var attempts = execution.Items("attempts").ToList();
-            var last = attempts.LastOrDefault();
-            var outcome = execution.Text("outcome") is { Length: > 0 } ended ? ended : AttemptText.Outcome(last);
-            var reason = execution.Text("reason") is { Length: > 0 } own ? own : last.Text("reason");
+            var execution = item.Value;
+            if (execution.Attempts is not [.., var last] attempts)
+            {
+                grid.Add(execution.Id, execution.Outcome, "", 0, "", "", execution.Reason);
+                continue;
+            }
+
             grid.Add(
-                execution.Text("id"), outcome, string.Join(',', attempts.Select(attempt => attempt.Text("node")).Distinct()), $"{attempts.Count}",
-                AttemptText.Second(last, "startedAt"), AttemptText.Took(last), reason);
+                execution.Id, execution.Outcome ?? AttemptText.Outcome(last), string.Join(',', attempts.Select(attempt => attempt.Node).Distinct()),
+                attempts.Count, AttemptText.Started(last), AttemptText.Took(last), execution.Reason.Length > 0 ? execution.Reason : last.Reason);
         }
 
         grid.Print(terminal);

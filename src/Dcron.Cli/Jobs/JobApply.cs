@@ -3,6 +3,7 @@ using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Jobs;
@@ -26,12 +27,12 @@ internal static class JobApply
         var documents = JobFile.Parse(InputFile.ReadText(file, session.Terminal), InputFile.NameOf(file));
         var results = await JobPuts.SendAsync(session, Named(documents), cancel);
         var applied = results.Where(r => r.Refusal is null).ToList();
-        session.Print(json => Write(json, applied), applied.Select(r => r.Put.Name.Value), () =>
+        session.PrintAll([.. applied.Select(r => r.Answer!)], applied.Select(r => r.Put.Name.Value), _ =>
         {
             foreach (var result in applied) session.Terminal.Out.WriteLine($"{result.Change} {result.Put.Name}");
         });
         Warn(session.Terminal, applied);
-        Unreached.Note(session.Terminal, results.Where(result => result.Refusal is null).Select(result => result.Answer));
+        Unreached.Note(session.Terminal, results.SelectMany(result => result.Unreached));
         JobPuts.ThrowIfRefused(results);
     }
 
@@ -40,7 +41,7 @@ internal static class JobApply
     {
         var names = applied.Select(r => $"'{r.Put.Name}'").ToList();
         foreach (var result in applied)
-            foreach (var warning in result.Answer.Items("warnings").Select(w => w.ToString()).Where(w => !names.Any(w.Contains)))
+            foreach (var warning in result.Answer!.Value.Warnings.Where(w => !names.Any(w.Contains)))
                 terminal.Note($"{result.Put.Place}: job '{result.Put.Name}': {warning}");
     }
 
@@ -52,19 +53,12 @@ internal static class JobApply
         foreach (var (place, json) in documents)
         {
             if (json.ValueKind != JsonValueKind.Object) problems.Add($"{place}: is not a job document, which is an object with 'name', 'schedule' (or 'after') and 'work'");
-            else if (json.Member("name") is not { } member) problems.Add($"{place}: has no 'name'");
+            else if (json.Raw(nameof(JobOutline.Name)) is not { } member) problems.Add($"{place}: has no 'name'");
             else if (!JobId.TryOf(member.AsText(), out var name)) problems.Add($"{place}: name {member.GetRawText()} is not a job name, which is {JobId.WhyNot(member.AsText() ?? "")}");
             else if (!places.TryAdd(name, place)) problems.Add($"{place}: job '{name}' is also in {places[name]}");
             else puts.Add(new JobPut(name, json.GetRawText(), place));
         }
 
         return problems.Count == 0 ? puts : throw Failure.WrongCall("nothing was applied", problems);
-    }
-
-    private static void Write(Utf8JsonWriter json, IReadOnlyList<JobPuts.Result> applied)
-    {
-        json.WriteStartArray();
-        foreach (var result in applied) result.Answer.WriteTo(json);
-        json.WriteEndArray();
     }
 }

@@ -1,9 +1,10 @@
 using System.CommandLine;
-using System.Text.Json;
 using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
@@ -30,16 +31,22 @@ internal static class JobBackfill
             options,
             async (parsed, session, cancel) =>
             {
-                var path = JobName.Path(parsed.GetRequiredValue(name)) + "/backfill";
+                var job = JobName.Checked(parsed.GetRequiredValue(name));
                 var (begin, end) = (TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal));
                 var dry = parsed.GetValue(dryRun);
                 Check(begin, end, dry, parsed.GetValue(cancelling), parsed.GetValue(watch));
-                var answer = parsed.GetValue(cancelling) ? await session.Api.SendAsync(HttpMethod.Delete, path, null, cancel)
-                    : begin is null ? await session.Api.GetAsync(path, cancel)
-                    : await session.Api.SendAsync(HttpMethod.Post, path, Body(begin, end!, parsed.GetValue(parallel), dry), cancel);
-                if (parsed.GetValue(watch)) await WatchAsync(session, path, answer, cancel);
-                else if (dry) session.Print(answer, answer.Items("due").Select(due => due.ToString()), () => PrintPlan(session.Terminal, answer));
-                else session.Print(answer, [answer.Text("id")], () => Print(session.Terminal, answer));
+                if (dry)
+                {
+                    var plan = await session.Api.PlanBackfillAsync(job, begin!, end!, parsed.GetValue(parallel), cancel);
+                    session.Print(plan, value => value.Due.Select(due => due.Text()), value => PrintPlan(session.Terminal, value));
+                    return;
+                }
+
+                var answer = parsed.GetValue(cancelling) ? await session.Api.CancelBackfillAsync(job, cancel)
+                    : begin is null ? await session.Api.GetBackfillAsync(job, cancel)
+                    : await session.Api.StartBackfillAsync(job, begin, end!, parsed.GetValue(parallel), cancel);
+                if (parsed.GetValue(watch)) await WatchAsync(session, job, answer, cancel);
+                else session.Print(answer, backfill => [backfill.Id], backfill => Print(session.Terminal, backfill));
             })
         { name, from, to, parallel, dryRun, cancelling, watch };
     }
@@ -54,20 +61,22 @@ internal static class JobBackfill
         if (dryRun && watch) throw Failure.WrongCall("--dry-run starts nothing that --watch could look at; leave one out.");
     }
 
-    private static async Task WatchAsync(Session session, string path, JsonElement answer, CancellationToken cancel)
+    private static async Task WatchAsync(Session session, string job, Response<BackfillResponse> answer, CancellationToken cancel)
     {
         var said = "";
         while (true)
         {
-            var ended = answer.Text("endedAt").Length > 0;
-            if (session.ForPeople && Progress(answer) is var progress && progress != said) Show(session.Terminal, Bar(answer), said = progress, ended);
+            var ended = answer.Value.EndedAt is not null;
+            if (session.ForPeople && Progress(answer.Value) is var progress && progress != said)
+                Show(session.Terminal, Bar(answer.Value), said = progress, ended);
             if (ended) break;
             await Task.Delay(BetweenLooks, session.Terminal.Clock, cancel);
-            answer = await RetryWhileUnavailable.AskAsync(session.Terminal, () => session.Api.GetAsync(path, cancel), cancel);
+            answer = await RetryWhileUnavailable.AskAsync(session.Terminal, () => session.Api.GetBackfillAsync(job, cancel), cancel);
         }
 
-        if (!session.ForPeople) session.Print(answer, [answer.Text("id")], () => { });
-        if (answer.Text("failed") is not ("" or "0")) throw Failure.Refused($"{answer.Text("failed")} of {answer.Text("total")} due times did not succeed; dcron job history tells why", []);
+        session.Print(answer, backfill => [backfill.Id], _ => { });
+        if (answer.Value is { Failed: > 0 } last)
+            throw Failure.Refused($"{last.Failed} of {last.Total} due times did not succeed; dcron job history tells why", []);
     }
 
     // A terminal shows one line that changes; elsewhere each change is a line.
@@ -78,50 +87,39 @@ internal static class JobBackfill
         terminal.Out.Flush();
     }
 
-    private static string Bar(JsonElement backfill)
+    private static string Bar(BackfillResponse backfill)
     {
-        if (!int.TryParse(backfill.Text("total"), out var total) || total == 0) return "";
-        if (!int.TryParse(backfill.Text("left"), out var left) || !int.TryParse(backfill.Text("running"), out var running)) return "";
-        var done = Math.Clamp((total - left - running) * BarWidth / total, 0, BarWidth);
+        if (backfill.Total == 0) return "";
+        var done = Math.Clamp((backfill.Total - backfill.Left - backfill.Running) * BarWidth / backfill.Total, 0, BarWidth);
         return new string('━', done) + new string('─', BarWidth - done);
     }
 
-    private static void PrintPlan(Terminal terminal, JsonElement plan)
+    private static void PrintPlan(Terminal terminal, BackfillPlanResponse plan)
     {
-        foreach (var due in plan.Items("due")) terminal.Out.WriteLine(due.ToString());
-        terminal.Note($"{plan.Items("due").Count()} due times would run; {Others(plan)}.");
+        foreach (var due in plan.Due) terminal.Out.WriteLine(due.Text());
+        terminal.Note($"{plan.Due.Count} due times would run; {Others(plan.Executed, plan.Pending, plan.Unknown)}.");
     }
 
-    private static void Print(Terminal terminal, JsonElement backfill)
+    private static void Print(Terminal terminal, BackfillResponse backfill)
     {
         var facts = new Facts();
-        facts.Add("id", backfill.Text("id"));
-        facts.Add("of", $"{backfill.Text("from")} to {backfill.Text("to")}, {backfill.Text("maxParallel")} at once");
+        facts.Add("id", backfill.Id);
+        facts.Add("of", $"{backfill.From.Text()} to {backfill.To.Text()}, {backfill.MaxParallel} at once");
         facts.Add("state", Progress(backfill));
-        facts.Add("started", backfill.Text("startedAt"));
-        facts.Add("ended", backfill.Text("endedAt"));
-        if (backfill.Text("executed").Length > 0) facts.Add("left out", Others(backfill));
+        facts.Add("started", backfill.StartedAt);
+        facts.Add("ended", backfill.EndedAt);
+        if (backfill.Executed is not null) facts.Add("left out", Others(backfill.Executed, backfill.Pending, backfill.Unknown));
         facts.Print(terminal);
     }
 
-    public static string Progress(JsonElement backfill)
+    public static string Progress(BackfillResponse backfill)
     {
-        var ended = $"{backfill.Text("succeeded")} succeeded, {backfill.Text("failed")} failed";
-        var open = $"{backfill.Text("running")} running, {backfill.Text("left")} left of {backfill.Text("total")}";
-        var cancelled = backfill.Text("cancelled") is "0" ? "" : $", {backfill.Text("cancelled")} cancelled";
-        return $"{backfill.Text("state")}: {ended}, {open}{cancelled}";
+        var ended = $"{backfill.Succeeded} succeeded, {backfill.Failed} failed";
+        var open = $"{backfill.Running} running, {backfill.Left} left of {backfill.Total}";
+        var cancelled = backfill.Cancelled == 0 ? "" : $", {backfill.Cancelled} cancelled";
+        return $"{backfill.State}: {ended}, {open}{cancelled}";
     }
 
-    private static string Others(JsonElement answer) =>
-        $"{answer.Text("executed")} have an execution, {answer.Text("pending")} are to come, and of {answer.Text("unknown")} it is not known whether they ran";
-
-    private static string Body(string from, string to, int parallel, bool dryRun) => JsonOutput.Text(json =>
-    {
-        json.WriteStartObject();
-        json.WriteString("from", from);
-        json.WriteString("to", to);
-        json.WriteNumber("maxParallel", parallel);
-        json.WriteBoolean("dryRun", dryRun);
-        json.WriteEndObject();
-    });
+    private static string Others(int? executed, int? pending, int? unknown) =>
+        $"{executed} have an execution, {pending} are to come, and of {unknown} it is not known whether they ran";
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
@@ -19,15 +18,14 @@ internal static class JobDelete
             async (parsed, session, cancel) =>
             {
                 // A name that can be none must not be found after others were deleted.
-                var all = parsed.GetRequiredValue(names).Distinct(StringComparer.Ordinal).ToList();
-                foreach (var name in all) JobName.Path(name);
+                var all = parsed.GetRequiredValue(names).Distinct(StringComparer.Ordinal).Select(JobName.Checked).ToList();
                 consent.Get(parsed, session.Terminal, $"Delete {(all.Count == 1 ? "job " : $"{all.Count} jobs: ")}{string.Join(", ", all)}?");
                 foreach (var name in all)
                 {
-                    var answer = await session.Api.SendAsync(HttpMethod.Delete, JobName.Path(name), null, cancel);
-                    session.Print(answer, [name], () => session.Terminal.Out.WriteLine($"deleted {name}"));
-                    foreach (var warning in answer.Items("warnings")) session.Terminal.Note(warning.ToString());
-                    Unreached.Note(session.Terminal, answer);
+                    var answer = await session.Api.DeleteJobAsync(name, cancel);
+                    session.Say(answer, name, $"deleted {name}");
+                    foreach (var warning in answer.Value.Warnings) session.Terminal.Note(warning);
+                    Unreached.Note(session.Terminal, answer.Value.Unreached);
                 }
             })
         { names, consent.Option };

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
 using Dcron.Core.Yaml;
 
 namespace Dcron.Cli.Jobs;
@@ -24,11 +25,10 @@ internal static class JobEdit
 
     private static async Task EditAsync(Session session, string name, CancellationToken cancel)
     {
-        var path = JobName.Path(name);
-        var (job, tag) = await session.Api.GetTaggedAsync(path, cancel);
+        var job = await session.Api.GetJobAsync(JobName.Checked(name), cancel);
         using var text = new StringWriter();
         text.WriteLine($"# Job {name}. When the editor is closed it is applied; left as it is, nothing happens.");
-        YamlWriter.Write(text, JobShow.DocumentOf(job));
+        YamlWriter.Write(text, JobShow.DocumentOf(job.Json));
         var file = new EditedFile(name + ".yaml", text.ToString());
         while (true)
         {
@@ -42,10 +42,10 @@ internal static class JobEdit
 
             try
             {
-                var answer = await session.Api.SendAsync(HttpMethod.Put, path, Document(file, name, session.Terminal), cancel, ("If-Match", tag));
+                var answer = await session.Api.PutJobAsync(name, Document(file, name, session.Terminal), job.ETag ?? "", cancel);
                 file.Delete();
-                session.Print(answer, [name], () => session.Terminal.Out.WriteLine($"{(answer.Text("change") is "none" ? "unchanged" : answer.Text("change"))} {name}"));
-                Unreached.Note(session.Terminal, answer);
+                session.Say(answer, name, $"{ValueText.Change(answer.Value.Change)} {name}");
+                Unreached.Note(session.Terminal, answer.Value.Unreached);
                 return;
             }
             catch (Failure failure) when (WantsAnotherTry(session.Terminal, failure))
@@ -64,7 +64,9 @@ internal static class JobEdit
         var documents = JobFile.Parse(InputFile.ReadText(file.Path, terminal), file.Path);
         var document = documents.Count == 1 ? documents[0].Json : throw Failure.WrongCall($"{file.Path} must hold one job, not {documents.Count}.");
         if (document.ValueKind != JsonValueKind.Object) throw Failure.WrongCall($"{file.Path} does not hold a job document any more.");
-        return document.Text("name") == name ? document.GetRawText() : throw Failure.WrongCall($"The name must stay '{name}'; 'dcron job apply' creates a job of another name.");
+        return new JobOutline(document).Name == name
+            ? document.GetRawText()
+            : throw Failure.WrongCall($"The name must stay '{name}'; 'dcron job apply' creates a job of another name.");
     }
 
     private static bool WantsAnotherTry(Terminal terminal, Failure failure)

@@ -1,9 +1,10 @@
 using System.CommandLine;
-using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Executions;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
@@ -22,30 +23,29 @@ internal static class JobHistory
             {
                 var wanted = parsed.GetValue(limit);
                 if (wanted < 1) throw Failure.WrongCall($"--limit must be at least 1, not {wanted}.");
-                var executions = session.Api.ListAsync(JobName.Path(parsed.GetRequiredValue(name)) + "/executions", wanted, cancel, HasBegun);
-                await session.PrintListAsync(executions, "id", items => PrintAsync(session.Terminal, items));
+                var executions = session.Api.ListJobExecutionsAsync(JobName.Checked(parsed.GetRequiredValue(name)), wanted, HasBegun, cancel);
+                await session.PrintListAsync(executions, execution => execution.Id, () => PrintAsync(session.Terminal, executions));
             })
         { name, limit };
     }
 
     // What is armed for a due time ahead would push what happened off the list; 'job show' has it.
-    private static bool HasBegun(JsonElement execution) =>
-        !execution.Items("attempts").Any() || execution.Items("attempts").Any(attempt => attempt.Text("state") != "armed");
+    private static bool HasBegun(ExecutionResponse execution) => execution.Attempts.Count == 0 || execution.Attempts.Any(attempt => attempt.State != "armed");
 
-    private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<JsonElement> executions)
+    private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<ExecutionResponse>> executions)
     {
         var grid = new Grid("Execution", "Outcome", "Node", "Attempt", "Started", "Took", "Exit", "Reason");
-        await foreach (var execution in executions)
+        await foreach (var item in executions)
         {
-            var attempts = execution.Items("attempts").ToList();
-            if (attempts.Count == 0) grid.Add(execution.Text("id"), execution.Text("outcome"), "", "", "", "", "", execution.Text("reason"));
+            var (execution, attempts) = (item.Value, item.Value.Attempts);
+            if (attempts.Count == 0) grid.Add(execution.Id, execution.Outcome, "", "", "", "", "", execution.Reason);
             foreach (var attempt in attempts)
             {
                 var ended = AttemptText.Outcome(attempt);
-                var reason = attempt.Text("reason") is { Length: > 0 } own ? own : execution.Text("reason");
+                var reason = attempt.Reason is { Length: > 0 } own ? own : execution.Reason;
                 grid.Add(
-                    execution.Text("id"), ended, attempt.Text("node"), attempt.Text("number"),
-                    AttemptText.Second(attempt, "startedAt"), AttemptText.Took(attempt), attempt.Text("exitCode"), reason);
+                    execution.Id, ended, attempt.Node, attempt.Number,
+                    AttemptText.Started(attempt), AttemptText.Took(attempt), attempt.ExitCode, reason);
             }
         }
 

@@ -1,9 +1,8 @@
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
@@ -27,50 +26,51 @@ internal static class JobList
             (parsed, session, cancel) =>
             {
                 if (parsed.GetValue(deleted)) return JobRestore.PrintAsync(session, cancel);
-                var query = Query.Of(
-                    ("q", parsed.GetValue(search)), ("label", parsed.GetValue(label)), ("state", parsed.GetValue(state)),
-                    ("outcome", parsed.GetValue(outcome)), ("node", parsed.GetValue(node)), ("sort", parsed.GetValue(sort)));
-                return watching.RunAsync(parsed, session, on => PrintAsync(on, query, cancel), cancel);
+                var filter = new JobFilter(
+                    parsed.GetValue(search), parsed.GetValue(label), parsed.GetValue(state), parsed.GetValue(outcome), parsed.GetValue(node),
+                    parsed.GetValue(sort));
+                return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, cancel), cancel);
             })
         { search, label, state, outcome, node, sort, deleted, watching.Option };
     }
 
     private static Option<string?> Text(string name, string help, string description) => new(name) { Description = description, HelpName = help };
 
-    private static async Task<bool> PrintAsync(Session session, string query, CancellationToken cancel)
+    private static async Task<bool> PrintAsync(Session session, JobFilter filter, CancellationToken cancel)
     {
-        await session.PrintListAsync(session.Api.ListAsync("api/jobs" + query, null, cancel), "name", jobs => PrintAsync(session.Terminal, jobs));
+        var jobs = session.Api.ListJobsAsync(filter, cancel: cancel);
+        await session.PrintListAsync(jobs, job => job.Json, job => new JobOutline(job.Json).Name, () => PrintAsync(session.Terminal, jobs));
         return false;
     }
 
-    private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<JsonElement> jobs)
+    private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<JobResponse>> jobs)
     {
-        var rows = new List<(string[] Cells, string Warnings)>();
-        await foreach (var job in jobs) rows.Add(([job.Text("name"), Schedule(job), job.Text("timezone"), State(job), Next(job), Last(job)], Warnings(job)));
-        string[] headings = ["Name", "Schedule", "Zone", "State", "Next due", "Last outcome"];
-        var warned = rows.Exists(row => row.Warnings.Length > 0);
-        var grid = new Grid(warned ? [.. headings, "Warning"] : headings);
-        foreach (var (cells, warnings) in rows) grid.Add(warned ? [.. cells, warnings] : cells);
+        var rows = new List<string[]>();
+        await foreach (var job in jobs) rows.Add(Row(job.Value, new JobOutline(job.Json)));
+        string[] headings = ["Name", "Schedule", "Zone", "State", "Next due", "Last outcome", "Warning"];
+        var columns = rows.Exists(row => row[^1].Length > 0) ? headings.Length : headings.Length - 1;
+        var grid = new Grid(headings[..columns]);
+        foreach (var row in rows) grid.Add(row[..columns]);
         grid.Print(terminal);
     }
 
-    public static string State(JsonElement job) =>
-        job.Text("fault").Length > 0 ? "quarantined"
-        : job.Member("paused") is not null ? "paused"
-        : job.Text("state") is { Length: > 0 } state ? state
-        : job.Items("open").Any() ? "running" : "";
+    private static string[] Row(JobResponse job, JobOutline outline) =>
+    [
+        outline.Name, Schedule(outline), outline.Timezone, State(job), job.Next is [var next, ..] ? next.Text() : "",
+        job.Last is [var last, ..] ? last.Outcome : "", string.Join("; ", job.Warnings),
+    ];
+
+    public static string State(JobResponse job) =>
+        job.Fault is { Length: > 0 } ? "quarantined"
+        : job.Paused is not null ? "paused"
+        : job.State.Length > 0 ? job.State
+        : job.Open.Count > 0 ? "running" : "";
 
     // As the server words it: after a, b (failure, any).
-    public static string Schedule(JsonElement job)
+    public static string Schedule(JobOutline job)
     {
-        if (job.Member("after") is not { } after) return job.Text("schedule");
-        var words = string.Join(", ", new[] { after.Text("on"), after.Text("join") }.Where(word => word.Length > 0));
-        return $"after {string.Join(", ", after.Items("jobs").Select(parent => parent.ToString()))}" + (words.Length > 0 ? $" ({words})" : "");
+        if (job.After is not { } after) return job.Schedule;
+        var words = string.Join(", ", new[] { after.On, after.Join }.Where(word => word.Length > 0));
+        return $"after {string.Join(", ", after.Jobs)}" + (words.Length > 0 ? $" ({words})" : "");
     }
-
-    private static string Warnings(JsonElement job) => string.Join("; ", job.Items("warnings").Select(warning => warning.ToString()));
-
-    public static string Last(JsonElement job) => job.Items("last").FirstOrDefault().Text("outcome");
-
-    private static string Next(JsonElement job) => job.Items("next").Select(due => due.ToString()).FirstOrDefault() ?? "";
 }

@@ -1,7 +1,9 @@
 using System.CommandLine;
-using System.Text.Json;
 using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
@@ -22,36 +24,22 @@ internal static class JobNext
             {
                 var wanted = parsed.GetValue(count);
                 if (wanted is < 1 or > Max) throw Failure.WrongCall($"--count must be from 1 to {Max}, not {wanted}.");
-                var path = JobName.Path(parsed.GetRequiredValue(name));
-                var job = await session.Api.GetAsync(path, cancel);
-                if (job.Member("after") is not null) throw Failure.Refused($"'{job.Text("name")}' runs {JobList.Schedule(job)}: it has no due times of its own.", []);
-                var next = await session.Api.GetAsync($"{path}/next?count={wanted}", cancel);
-                Print(session, job, [.. next.Items("items")]);
+                var named = JobName.Checked(parsed.GetRequiredValue(name));
+                var job = await session.Api.GetJobAsync(named, cancel);
+                var outline = new JobOutline(job.Json);
+                if (outline.After is not null)
+                    throw Failure.Refused($"'{outline.Name}' runs {JobList.Schedule(outline)}: it has no due times of its own.", []);
+                var times = await session.Api.ListDueTimesAsync(named, wanted, cancel);
+                session.PrintAll(times, times.Select(time => time.Value.Due.Text()), all => all.ForEach(time => session.Terminal.Out.WriteLine(Line(time))));
+                if (times.Count == 0) session.Terminal.Note("No due time is left.");
+                else if (job.Value.Paused is not null) session.Terminal.Note("The job is paused: due times that pass before it is resumed are skipped.");
+                if (outline.Jitter.Length > 0) session.Terminal.Note($"Each starts within {outline.Jitter} after it is due.");
             })
         { name, count };
     }
 
-    private static void Print(Session session, JsonElement job, IReadOnlyList<JsonElement> times)
-    {
-        session.Print(json => WriteTimes(json, times), times.Select(due => due.Text("due")), () =>
-        {
-            foreach (var due in times) session.Terminal.Out.WriteLine(Line(due));
-        });
-
-        if (times.Count == 0) session.Terminal.Note("No due time is left.");
-        else if (job.Member("paused") is not null) session.Terminal.Note("The job is paused: due times that pass before it is resumed are skipped.");
-        if (job.Text("jitter") is { Length: > 0 } jitter) session.Terminal.Note($"Each starts within {jitter} after it is due.");
-    }
-
-    private static string Line(JsonElement due) =>
-        due.Text("excluded") is { Length: > 0 } reason ? $"{due.Text("due")}  skipped: {reason}"
-        : due.Text("startAt") == due.Text("due") ? due.Text("due")
-        : $"{due.Text("due")}  starts {due.Text("startAt")}";
-
-    private static void WriteTimes(Utf8JsonWriter json, IReadOnlyList<JsonElement> times)
-    {
-        json.WriteStartArray();
-        foreach (var due in times) due.WriteTo(json);
-        json.WriteEndArray();
-    }
+    private static string Line(DueTimeResponse time) =>
+        time.Excluded is { Length: > 0 } reason ? $"{time.Due.Text()}  skipped: {reason}"
+        : time.StartAt == time.Due ? time.Due.Text()
+        : $"{time.Due.Text()}  starts {time.StartAt.Text()}";
 }

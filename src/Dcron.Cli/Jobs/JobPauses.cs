@@ -1,9 +1,9 @@
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 
@@ -24,7 +24,7 @@ internal static class JobPauses
             {
                 if (Labelled(parsed, names, label)?.ToString() is { } pair)
                 {
-                    var answer = await session.Api.SendAsync(HttpMethod.Post, "api/pauses", pause.Body(parsed, session.Terminal, pair), cancel);
+                    var answer = await session.Api.PauseLabelAsync(pair, pause.Read(parsed, session.Terminal), cancel);
                     Say(session, answer, pair, $"paused all jobs with label {pair}");
                     await NoteIfUnusedAsync(session, pair, cancel);
                     return;
@@ -32,7 +32,7 @@ internal static class JobPauses
 
                 await EachAsync(
                     parsed, names, session,
-                    path => session.Api.SendAsync(HttpMethod.Post, path + "/pause", pause.Body(parsed, session.Terminal), cancel),
+                    name => session.Api.PauseJobAsync(name, pause.Read(parsed, session.Terminal), cancel),
                     (_, name) => $"paused {name}");
             })
         { names, label };
@@ -58,8 +58,8 @@ internal static class JobPauses
 
                 await EachAsync(
                     parsed, names, session,
-                    path => session.Api.SendAsync(HttpMethod.Post, path + "/resume", null, cancel),
-                    (answer, name) => answer.Text("change") == "none" ? $"{name} was not paused" : $"resumed {name}");
+                    name => session.Api.ResumeJobAsync(name, cancel),
+                    (answer, name) => answer.Change == "none" ? $"{name} was not paused" : $"resumed {name}");
             })
         { names, label };
     }
@@ -81,7 +81,7 @@ internal static class JobPauses
     {
         try
         {
-            if (!await session.Api.ListAsync("api/jobs" + Query.Of([("label", label)]), 1, cancel).AnyAsync(cancel))
+            if (!await session.Api.ListJobsAsync(new JobFilter(Label: label), 1, cancel).AnyAsync(cancel))
                 session.Terminal.Note($"No job has the label {label} yet. If it is mistyped, run 'dcron job resume --label {label}'.");
         }
         catch (Failure)
@@ -91,12 +91,12 @@ internal static class JobPauses
     }
 
     // The server names the pause by its id, which nobody has typed.
-    private static async Task<JsonElement> LiftAsync(ApiConnection api, JobLabel label, CancellationToken cancel)
+    private static async Task<Response<PauseResponse>> LiftAsync(DcronApiClient api, JobLabel label, CancellationToken cancel)
     {
         var id = PauseRule.IdOf(label);
         try
         {
-            return await api.SendAsync(HttpMethod.Delete, "api/pauses/" + id, null, cancel);
+            return await api.DeletePauseAsync(id, cancel);
         }
         catch (Failure failure) when (failure.Message.Contains(id, StringComparison.Ordinal))
         {
@@ -104,23 +104,24 @@ internal static class JobPauses
         }
     }
 
-    /// <param name="send">Changes the job at a place in the API.</param>
+    /// <param name="send">Changes the job of a name.</param>
     /// <param name="done">Says what has become of a job, by the server's answer and its name.</param>
     private static async Task EachAsync(
-        ParseResult parsed, Argument<string[]> names, Session session, Func<string, Task<JsonElement>> send, Func<JsonElement, string, string> done)
+        ParseResult parsed, Argument<string[]> names, Session session, Func<string, Task<Response<JobResponse>>> send,
+        Func<JobResponse, string, string> done)
     {
         // A name that can be none must not be found after half of the others were changed.
-        var all = parsed.GetValue(names)!.Distinct(StringComparer.Ordinal).Select(name => (Name: name, Path: JobName.Path(name))).ToList();
-        foreach (var (name, path) in all)
+        foreach (var name in parsed.GetValue(names)!.Distinct(StringComparer.Ordinal).Select(JobName.Checked).ToList())
         {
-            var answer = await send(path);
-            Say(session, answer, name, done(answer, name));
+            var answer = await send(name);
+            session.Say(answer, name, done(answer.Value, name));
+            Unreached.Note(session.Terminal, answer.Value.Unreached);
         }
     }
 
-    private static void Say(Session session, JsonElement answer, string name, string said)
+    private static void Say(Session session, Response<PauseResponse> answer, string label, string said)
     {
-        session.Print(answer, [name], () => session.Terminal.Out.WriteLine(said));
-        Unreached.Note(session.Terminal, answer);
+        session.Say(answer, label, said);
+        Unreached.Note(session.Terminal, answer.Value.Unreached);
     }
 }

@@ -1,7 +1,8 @@
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Jobs;
@@ -13,8 +14,14 @@ internal sealed record JobPut(JobId Name, string Json, string Place);
 /// <summary>Sends many job documents, several at a time.</summary>
 internal static class JobPuts
 {
-    /// <param name="Change"><c>created</c>, <c>updated</c> or <c>unchanged</c>; empty when refused.</param>
-    public sealed record Result(JobPut Put, string Change, JsonElement Answer, Failure? Refusal);
+    /// <param name="Answer">Null when refused.</param>
+    public sealed record Result(JobPut Put, Response<JobResponse>? Answer, Failure? Refusal)
+    {
+        /// <summary><c>created</c>, <c>updated</c> or <c>unchanged</c>; empty when refused.</summary>
+        public string Change => ValueText.Change(Answer?.Value.Change);
+
+        public IReadOnlyList<string> Unreached => Answer?.Value.Unreached ?? [];
+    }
 
     /// <summary>Sends all of them, also when some are refused; the results are in the order of the documents.</summary>
     /// <exception cref="Failure">The server cannot be reached any more, or has no scheduler; what was sent before stands.</exception>
@@ -39,16 +46,15 @@ internal static class JobPuts
         throw Failure.Refused($"{refused.Count} of {results.Count} jobs {(refused.Count == 1 ? "was" : "were")} refused", lines);
     }
 
-    private static async Task<Result> SendAsync(ApiConnection api, JobPut put, CancellationToken cancel)
+    private static async Task<Result> SendAsync(DcronApiClient api, JobPut put, CancellationToken cancel)
     {
         try
         {
-            var answer = await api.SendAsync(HttpMethod.Put, JobName.Path(put.Name.Value), put.Json, cancel);
-            return new Result(put, answer.Text("change") is "none" ? "unchanged" : answer.Text("change"), answer, null);
+            return new Result(put, await api.PutJobAsync(put.Name.Value, put.Json, cancel: cancel), null);
         }
         catch (Failure failure) when (failure.ExitCode == ExitCode.Refused)
         {
-            return new Result(put, "", default, failure);
+            return new Result(put, null, failure);
         }
     }
 

@@ -9,8 +9,6 @@ namespace Dcron.Cli.Jobs;
 /// <summary>Brings deleted jobs back: those named, or all that were deleted since a time.</summary>
 internal static class JobRestore
 {
-    private const string Deleted = "api/jobs:deleted";
-
     public static Verb Build(GlobalOptions options)
     {
         var names = new Argument<string[]>("NAME") { Description = "The names of the jobs.", Arity = ArgumentArity.ZeroOrMore };
@@ -27,27 +25,30 @@ internal static class JobRestore
                     throw Failure.WrongCall("Which jobs? Name one or more, or give --since TIME; 'dcron job list --deleted' lists them.");
                 if (TimeText.Of(parsed, since, session.Terminal) is { } text && Instants.TryParse(text, out var from))
                 {
-                    await foreach (var job in session.Api.ListAsync(Deleted, null, cancel, job => job.Time("deletedAt") >= from)) all.Add(job.Text("name"));
+                    await foreach (var job in session.Api.ListDeletedJobsAsync(cancel))
+                        if (job.Value.DeletedAt >= from) all.Add(job.Value.Name);
                     if (all.Count == 0) session.Terminal.Note("Nothing was deleted since then.");
                 }
 
-                foreach (var name in all) JobName.Path(name);
+                foreach (var name in all) JobName.Checked(name);
                 foreach (var name in all)
                 {
-                    var answer = await session.Api.SendAsync(HttpMethod.Post, JobName.Path(name) + "/restore", null, cancel);
-                    session.Print(answer, [name], () => session.Terminal.Out.WriteLine($"restored {name}{(answer.Member("paused") is null ? "" : ", paused")}"));
-                    foreach (var warning in answer.Items("warnings")) session.Terminal.Note($"job '{name}': {warning}");
+                    var answer = await session.Api.RestoreJobAsync(name, cancel);
+                    session.Say(answer, name, $"restored {name}{(answer.Value.Paused is null ? "" : ", paused")}");
+                    foreach (var warning in answer.Value.Warnings) session.Terminal.Note($"job '{name}': {warning}");
                 }
             })
         { names, since };
     }
 
-    public static async Task PrintAsync(Session session, CancellationToken cancel) =>
-        await session.PrintListAsync(session.Api.ListAsync(Deleted, null, cancel), "name", async jobs =>
+    public static Task PrintAsync(Session session, CancellationToken cancel)
+    {
+        var jobs = session.Api.ListDeletedJobsAsync(cancel);
+        return session.PrintListAsync(jobs, job => job.Name, async () =>
         {
             var grid = new Grid("Name", "Deleted", "Kept until", "Schedule");
-            await foreach (var job in jobs)
-                grid.Add(job.Text("name"), job.Text("deletedAt"), job.Text("keptUntil"), JobList.Schedule(job.Member("definition") ?? default));
+            await foreach (var job in jobs) grid.Add(job.Value.Name, job.Value.DeletedAt, job.Value.KeptUntil, JobList.Schedule(new(job.Value.Definition)));
             grid.Print(session.Terminal);
         });
+    }
 }

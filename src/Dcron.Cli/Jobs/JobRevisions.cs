@@ -3,6 +3,8 @@ using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
@@ -20,36 +22,32 @@ internal static class JobRevisions
             async (parsed, session, cancel) =>
             {
                 var job = parsed.GetRequiredValue(name);
-                var earlier = (await session.Api.GetAsync(JobName.Path(job) + "/revisions", cancel)).Items("items").ToList();
-                if (parsed.GetValue(number) is { } wanted) Print(session, Find(job, earlier, wanted));
-                else session.Print(json => Write(json, earlier), earlier.Select(one => one.Text("revision")), () => Print(session.Terminal, earlier));
+                var earlier = await session.Api.ListRevisionsAsync(JobName.Checked(job), cancel);
+                if (parsed.GetValue(number) is { } wanted) Print(session, Find(job, [.. earlier.Select(one => one.Value)], wanted));
+                else session.PrintAll(earlier, earlier.Select(one => $"{one.Value.Revision}"), all => Print(session.Terminal, all));
             })
         { name, number };
     }
 
-    private static JsonElement Find(string job, List<JsonElement> earlier, long wanted)
+    private static JsonElement Find(string job, List<EarlierDefinitionResponse> earlier, long wanted)
     {
-        var found = earlier.Find(one => one.Text("revision") == wanted.ToString(System.Globalization.CultureInfo.InvariantCulture));
-        return found.Member("definition") ?? throw Failure.Refused(
-            $"Revision {wanted} of '{job}' is not kept." + (earlier.Count == 0 ? " It has no earlier ones." : $" Kept are {string.Join(", ", earlier.Select(one => one.Text("revision")))}."), []);
+        var kept = earlier.Count == 0 ? "It has no earlier ones." : $"Kept are {string.Join(", ", earlier.Select(one => one.Revision))}.";
+        return earlier.Find(one => one.Revision == wanted)?.Definition ?? throw Failure.Refused($"Revision {wanted} of '{job}' is not kept. {kept}", []);
     }
 
     private static void Print(Session session, JsonElement definition) =>
-        session.Print(definition, [definition.Text("name")], () => JsonOutput.Print(session.Terminal, definition));
+        session.Print(definition, [new JobOutline(definition).Name], () => JsonOutput.Print(session.Terminal, definition));
 
-    private static void Print(Terminal terminal, List<JsonElement> earlier)
+    private static void Print(Terminal terminal, List<EarlierDefinitionResponse> earlier)
     {
         var grid = new Grid("Revision", "Until", "Schedule", "Zone");
         foreach (var one in earlier)
-            if (one.Member("definition") is { } job) grid.Add(one.Text("revision"), one.Text("until"), JobList.Schedule(job), job.Text("timezone"));
+        {
+            var job = new JobOutline(one.Definition);
+            grid.Add(one.Revision, one.Until, JobList.Schedule(job), job.Timezone);
+        }
+
         grid.Print(terminal);
         if (earlier.Count == 0) terminal.Note("It has never been changed, as far as is known.");
-    }
-
-    private static void Write(Utf8JsonWriter json, List<JsonElement> earlier)
-    {
-        json.WriteStartArray();
-        foreach (var one in earlier) one.WriteTo(json);
-        json.WriteEndArray();
     }
 }

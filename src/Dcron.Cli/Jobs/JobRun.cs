@@ -4,6 +4,7 @@ using Dcron.Cli.Commands;
 using Dcron.Cli.Executions;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Jobs;
 
@@ -35,13 +36,15 @@ internal static class JobRun
             {
                 NoteUnknownOption(session, parsed, arguments);
                 var (variables, given) = (Pairs(parsed, environment), Pairs(parsed, inputs));
-                given.AddRange(Pairs(parsed, inputFiles).Select(pair => (pair.Name, InputFile.ReadText(pair.Value, session.Terminal).TrimEnd('\r', '\n'))));
-                var who = parsed.GetValue(by) ?? session.Terminal.Account;
-                var body = BodyOf(who, parsed.GetValue(force), parsed.GetValue(inPlaceOf), variables, given, parsed.GetValue(arguments) ?? []);
-                (string, string)? header = parsed.GetValue(key) is { } text ? ("Idempotency-Key", text) : null;
-                var answer = await session.Api.SendAsync(HttpMethod.Post, JobName.Path(parsed.GetRequiredValue(name)) + "/run", body, cancel, header);
-                if (parsed.GetValue(follow)) await FollowAsync(session, answer.Text("executionId"), cancel);
-                else session.Print(answer, [answer.Text("executionId")], () => session.Terminal.Out.WriteLine(answer.Text("executionId")));
+                foreach (var (input, file) in Pairs(parsed, inputFiles)) given.Add(new(input, InputFile.ReadText(file, session.Terminal).TrimEnd('\r', '\n')));
+                var run = new RunRequest
+                {
+                    Environment = variables, Inputs = given, Arguments = parsed.GetValue(arguments), Force = parsed.GetValue(force),
+                    InPlaceOf = parsed.GetValue(inPlaceOf), By = parsed.GetValue(by) ?? session.Terminal.Account, IdempotencyKey = parsed.GetValue(key),
+                };
+                var answer = await session.Api.RunJobAsync(JobName.Checked(parsed.GetRequiredValue(name)), run, cancel);
+                if (parsed.GetValue(follow)) await FollowAsync(session, answer.Value.ExecutionId, cancel);
+                else session.Say(answer, answer.Value.ExecutionId, answer.Value.ExecutionId);
             })
         { name, inputs, inputFiles, environment, force, inPlaceOf, key, by, follow, arguments };
     }
@@ -50,8 +53,9 @@ internal static class JobRun
     {
         session.Terminal.Note(id);
         var execution = await new ExecutionFollow(session, id).RunAsync(cancel);
-        if (!session.ForPeople) session.Print(execution, [id], () => { });
-        if (execution.Text("outcome") != "Succeeded") throw Failure.Refused($"{id}: {execution.Text("outcome")}{(execution.Text("reason") is { Length: > 0 } reason ? $" ({reason})" : "")}", []);
+        session.Print(execution, _ => [id], _ => { });
+        if (execution.Value is { Outcome: not "Succeeded" } failed)
+            throw Failure.Refused($"{id}: {failed.Outcome}{(failed.Reason.Length > 0 ? $" ({failed.Reason})" : "")}", []);
     }
 
     // The parser takes whatever it does not know for an argument, and scripts may count on that.
@@ -64,46 +68,16 @@ internal static class JobRun
         session.Terminal.Note($"'{unknown}' is no option of dcron job run, and is handed to the job.{hint} What is for the job itself goes after --.");
     }
 
-    private static List<(string Name, string Value)> Pairs(ParseResult parsed, Option<string[]> option)
+    private static List<KeyValuePair<string, string>> Pairs(ParseResult parsed, Option<string[]> option)
     {
-        var variables = new List<(string, string)>();
+        var variables = new List<KeyValuePair<string, string>>();
         foreach (var text in parsed.GetValue(option) ?? [])
         {
             var equals = text.IndexOf('=', StringComparison.Ordinal);
             if (equals <= 0) throw Failure.WrongCall($"{option.Name} '{text}' is not {option.HelpName}.");
-            variables.Add((text[..equals], text[(equals + 1)..]));
+            variables.Add(new(text[..equals], text[(equals + 1)..]));
         }
 
         return variables;
-    }
-
-    // A run that asks for nothing has no body.
-    private static string? BodyOf(
-        string? by, bool force, string? inPlaceOf, List<(string, string)> environment, List<(string, string)> inputs, string[] arguments)
-    {
-        if (by is null && !force && inPlaceOf is null && environment.Count == 0 && inputs.Count == 0 && arguments.Length == 0) return null;
-        return JsonOutput.Text(json =>
-        {
-            json.WriteStartObject();
-            foreach (var (member, pairs) in new[] { ("environment", environment), ("inputs", inputs) })
-            {
-                if (pairs.Count == 0) continue;
-                json.WriteStartObject(member);
-                foreach (var (name, value) in pairs) json.WriteString(name, value);
-                json.WriteEndObject();
-            }
-
-            if (arguments.Length > 0)
-            {
-                json.WriteStartArray("arguments");
-                foreach (var argument in arguments) json.WriteStringValue(argument);
-                json.WriteEndArray();
-            }
-
-            if (force) json.WriteBoolean("force", true);
-            if (inPlaceOf is not null) json.WriteString("inPlaceOf", inPlaceOf);
-            if (by is not null) json.WriteString("by", by);
-            json.WriteEndObject();
-        });
     }
 }

@@ -3,6 +3,8 @@ using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
@@ -10,10 +12,7 @@ internal static class JobShow
 {
     /// <summary>What the server adds to the document; the rest is the user's, also what this program does not know of.</summary>
     private static readonly string[] ServerOwned =
-    [
-        "revision", "createdAt", "updatedAt", "state", "paused", "next", "nextExcluded", "open", "last", "recent",
-        "change", "unreached", "followers", "waiting", "backfill", "warnings", "fault",
-    ];
+        [.. typeof(JobResponse).GetConstructors()[0].GetParameters().Select(member => JsonMembers.NameOf(member.Name!))];
 
     public static Verb Build(GlobalOptions options)
     {
@@ -26,63 +25,58 @@ internal static class JobShow
             options,
             async (parsed, session, cancel) =>
             {
-                var job = await session.Api.GetAsync(JobName.Path(parsed.GetRequiredValue(name)), cancel);
-                string[] names = [job.Text("name")];
-                if (parsed.GetValue(document)) session.Print(DocumentOf(job), names, () => JsonOutput.Print(session.Terminal, DocumentOf(job)));
-                else session.Print(job, names, () => Print(session.Terminal, job));
+                var job = await session.Api.GetJobAsync(JobName.Checked(parsed.GetRequiredValue(name)), cancel);
+                string[] names = [new JobOutline(job.Json).Name];
+                if (parsed.GetValue(document)) session.Print(DocumentOf(job.Json), names, () => JsonOutput.Print(session.Terminal, DocumentOf(job.Json)));
+                else session.Print(job.Json, names, () => Print(session.Terminal, job.Value, DocumentOf(job.Json)));
             })
         { name, document };
     }
 
-    public static JsonElement DocumentOf(JsonElement job) => JsonOutput.Element(json => WriteDocument(json, job));
-
     /// <summary>The members of a job view that make up its document.</summary>
-    public static void WriteDocument(Utf8JsonWriter json, JsonElement job)
+    public static JsonElement DocumentOf(JsonElement job) => JsonOutput.Element(json =>
     {
         json.WriteStartObject();
         foreach (var member in job.EnumerateObject())
             if (!ServerOwned.Contains(member.Name)) member.WriteTo(json);
 
         json.WriteEndObject();
-    }
+    });
 
-    private static void Print(Terminal terminal, JsonElement job)
+    private static void Print(Terminal terminal, JobResponse job, JsonElement document)
     {
         var facts = new Facts();
-        foreach (var member in job.EnumerateObject())
-            if (!ServerOwned.Contains(member.Name)) Add(facts, member.Name, member.Value);
-
+        foreach (var member in document.EnumerateObject()) Add(facts, member.Name, member.Value);
         facts.Add("state", JobList.State(job));
-        if (job.Text("fault") is { Length: > 0 } fault) facts.Add("fault", fault);
-        if (job.Member("paused") is { } pause)
+        facts.Add("fault", job.Fault);
+        if (job.Paused is { } pause)
         {
-            var withOthers = pause.Text("rule") is { Length: > 0 } rule ? $" (with others, by rule {rule}: see 'dcron cluster show')" : "";
-            facts.Add("paused", PauseOptions.Line(pause) + withOthers);
+            var withOthers = pause.Rule is { Length: > 0 } rule ? $" (with others, by rule {rule}: see 'dcron cluster show')" : "";
+            facts.Add("paused", PauseOptions.Line(pause.At, pause.Until, pause.By, pause.Reason) + withOthers);
         }
 
-        facts.Add("next due", string.Join('\n', job.Items("next").Select(due => due.ToString() + Within(job))));
-        facts.Add("excluded", string.Join('\n', job.Items("nextExcluded").Select(excluded => $"{excluded.Text("due")} {excluded.Text("reason")}")));
-        facts.Add("open", string.Join('\n', job.Items("open").Select(execution => execution.Text("id"))));
-        facts.Add("last", string.Join('\n', job.Items("last").Select(last => $"{last.Text("executionId")} {last.Text("outcome")} {last.Text("reason")}".TrimEnd())));
+        var within = new JobOutline(document).Jitter is { Length: > 0 } jitter ? $" within {jitter} after" : "";
+        facts.Add("next due", string.Join('\n', job.Next.Select(due => due.Text() + within)));
+        facts.Add("excluded", string.Join('\n', job.NextExcluded.Select(excluded => $"{excluded.Due.Text()} {excluded.Reason}")));
+        facts.Add("open", string.Join('\n', job.Open.Select(execution => execution.Id)));
+        facts.Add("last", string.Join('\n', job.Last.Select(last => $"{last.ExecutionId} {last.Outcome} {last.Reason}".TrimEnd())));
         AddFollows(facts, job);
-        facts.Add("revision", $"{job.Text("revision")}, of {job.Text("updatedAt")}; created {job.Text("createdAt")}");
+        facts.Add("revision", $"{job.Revision}, of {job.UpdatedAt.Text()}; created {job.CreatedAt.Text()}");
         facts.Print(terminal);
     }
 
-    private static string Within(JsonElement job) => job.Text("jitter") is { Length: > 0 } jitter ? $" within {jitter} after" : "";
-
-    private static void AddFollows(Facts facts, JsonElement job)
+    private static void AddFollows(Facts facts, JobResponse job)
     {
-        facts.Add("warning", string.Join('\n', job.Items("warnings").Select(warning => warning.ToString())));
-        facts.Add("waits", string.Join('\n', job.Items("waiting").Select(Waiting)));
-        facts.Add("followed by", string.Join(", ", job.Items("followers").Select(follower => follower.ToString())));
-        if (job.Member("backfill") is { } backfill) facts.Add("backfill", JobBackfill.Progress(backfill));
+        facts.Add("warning", string.Join('\n', job.Warnings));
+        facts.Add("waits", string.Join('\n', job.Waiting.Select(Waiting)));
+        facts.Add("followed by", string.Join(", ", job.Followers));
+        if (job.Backfill is { } backfill) facts.Add("backfill", JobBackfill.Progress(backfill));
     }
 
-    private static string Waiting(JsonElement join)
+    private static string Waiting(JoinResponse join)
     {
-        var missing = string.Join(", ", join.Items("missing").Select(parent => parent.ToString()));
-        return $"{join.Text("due")} {join.Text("suffix")}".TrimEnd() + (missing.Length > 0 ? $" for {missing}" : " for a node or the end of the pause");
+        var missing = string.Join(", ", join.Missing);
+        return $"{join.Due.Text()} {join.Suffix}".TrimEnd() + (missing.Length > 0 ? $" for {missing}" : " for a node or the end of the pause");
     }
 
     // work {kind, command} becomes "work.kind" and "work.command": the names that problems use, too.

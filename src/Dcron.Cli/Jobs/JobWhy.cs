@@ -1,9 +1,8 @@
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Jobs;
@@ -28,30 +27,25 @@ internal static class JobWhy
             options,
             async (parsed, session, cancel) =>
             {
-                var path = JobName.Path(parsed.GetRequiredValue(name)) + "/why";
+                var job = JobName.Checked(parsed.GetRequiredValue(name));
                 var at = TimeText.Read("TIME", parsed.GetValue(time), session.Terminal);
-                var answer = await session.Api.GetAsync(path + Asked(at, TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal)), cancel);
-                session.Print(answer, answer.Items("items").Select(entry => entry.Text("due")), () =>
+                var (begin, end) = (TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal));
+                if (at is not null && (begin ?? end) is not null) throw Failure.WrongCall("TIME asks about one instant; give it without --from and --to.");
+                session.Print(await session.Api.ExplainJobAsync(job, at, begin, end, cancel), why => why.Items.Select(entry => entry.Due.Text()), why =>
                 {
-                    if (answer.Member("at") is null) PrintList(session.Terminal, answer);
-                    else PrintDetail(session.Terminal, answer);
+                    if (why.At is null) PrintList(session.Terminal, why);
+                    else PrintDetail(session.Terminal, why);
                 });
             })
         { name, time, from, to };
     }
 
-    private static string Asked(string? at, string? from, string? to)
-    {
-        if (at is not null && (from ?? to) is not null) throw Failure.WrongCall("TIME asks about one instant; give it without --from and --to.");
-        return Query.Of(("at", at), ("from", from), ("to", to));
-    }
-
-    private static void PrintList(Terminal terminal, JsonElement answer)
+    private static void PrintList(Terminal terminal, WhyResponse answer)
     {
         PrintNow(terminal, answer);
         var grid = new Grid("Due", "Outcome", "Node", "Late", "Candidates", "Why");
-        foreach (var due in answer.Items("items"))
-            grid.Add(Due(due), due.Text("outcome"), due.Text("node"), Late(due), Candidates(due, named: 3), due.Text("reason"));
+        foreach (var due in answer.Items)
+            grid.Add(Due(due), due.Outcome, due.Node, Late(due), Candidates(due, named: 3), due.Reason);
         if (grid.Count == 0)
         {
             terminal.Note("Nothing was due in that time. 'dcron job why NAME TIME' says why nothing was due at an instant.");
@@ -62,74 +56,74 @@ internal static class JobWhy
         grid.Print(terminal);
     }
 
-    private static void PrintNow(Terminal terminal, JsonElement answer)
+    private static void PrintNow(Terminal terminal, WhyResponse answer)
     {
-        var next = answer.Text("next") is { Length: > 0 } due ? $"next due {due}" : "no due time is planned";
-        terminal.Out.WriteLine($"{answer.Text("job")}: {answer.Text("schedule")} ({answer.Text("timezone")}), {next}");
-        var reasons = answer.Items("notNow").Select(reason => reason.ToString()).ToList();
+        var next = answer.Next is { } due ? $"next due {due.Text()}" : "no due time is planned";
+        terminal.Out.WriteLine($"{answer.Job}: {answer.Schedule} ({answer.Timezone}), {next}");
+        var reasons = answer.NotNow;
         terminal.Out.WriteLine(reasons.Count == 0 ? "Nothing keeps it from running." : "What keeps it from running now:");
         foreach (var reason in reasons) terminal.Out.WriteLine("  " + Shown(reason));
     }
 
-    private static void PrintDetail(Terminal terminal, JsonElement answer)
+    private static void PrintDetail(Terminal terminal, WhyResponse answer)
     {
-        var reasons = answer.Items("nothingDue").Select(reason => reason.ToString()).ToList();
-        if (reasons.Count > 0) terminal.Out.WriteLine($"Nothing of {answer.Text("job")} was due at {answer.Text("at")}:");
+        var reasons = answer.NothingDue;
+        if (reasons.Count > 0) terminal.Out.WriteLine($"Nothing of {answer.Job} was due at {answer.At?.Text()}:");
         foreach (var reason in reasons) terminal.Out.WriteLine("  " + Shown(reason));
-        var entries = answer.Items("items").ToList();
+        var entries = answer.Items;
         if (reasons.Count > 0 && entries.Count > 0) terminal.Out.WriteLine("The nearest due times:");
         foreach (var entry in entries)
         {
-            if (reasons.Count > 0 || entry.Text("due") != entries[0].Text("due")) terminal.Out.WriteLine();
+            if (reasons.Count > 0 || entry.Due != entries[0].Due) terminal.Out.WriteLine();
             PrintEntry(terminal, entry);
         }
 
         // Only what is asked of the present needs what holds now.
-        if (entries.Any(entry => entry.Text("outcome") is "Open" or "Pending"))
+        if (entries.Any(entry => entry.Outcome is "Open" or "Pending"))
         {
             terminal.Out.WriteLine();
             PrintNow(terminal, answer);
         }
     }
 
-    private static void PrintEntry(Terminal terminal, JsonElement entry)
+    private static void PrintEntry(Terminal terminal, AccountingEntryResponse entry)
     {
         var facts = new Facts();
         facts.Add("due", Due(entry));
-        facts.Add("became", entry.Text("outcome"));
-        facts.Add("why", entry.Text("reason"));
-        facts.Add("execution", entry.Text("executionId"));
-        facts.Add("node", entry.Text("node"));
-        facts.Add("started", entry.Text("startedAt") is { Length: > 0 } started ? $"{started}, {Late(entry)} late" : "");
-        facts.Add("decided", entry.Text("decidedAt"));
+        facts.Add("became", entry.Outcome);
+        facts.Add("why", entry.Reason);
+        facts.Add("execution", entry.ExecutionId);
+        facts.Add("node", entry.Node);
+        facts.Add("started", entry.StartedAt is { } started ? $"{started.Text()}, {Late(entry)} late" : "");
+        facts.Add("decided", entry.DecidedAt);
         facts.Add("candidates", Candidates(entry, named: 10));
-        if (entry.Member("candidates") is { } candidates) facts.Add("no candidates", string.Join('\n', Others(candidates)));
+        if (entry.Candidates is { } candidates) facts.Add("no candidates", string.Join('\n', Others(candidates)));
         facts.Print(terminal);
-        if (entry.Text("executionId") is { Length: > 0 } id) terminal.Note($"'dcron execution output {id}' prints what it wrote.");
+        if (entry.ExecutionId is { Length: > 0 } id) terminal.Note($"'dcron execution output {id}' prints what it wrote.");
     }
 
     // What follows a run by hand is told apart from what is due in the same second.
-    private static string Due(JsonElement entry) => $"{entry.Text("due")} {entry.Text("suffix")}".TrimEnd();
+    private static string Due(AccountingEntryResponse entry) => $"{entry.Due.Text()} {entry.Suffix}".TrimEnd();
 
     // Nobody counts the milliseconds of an hour.
-    private static string Late(JsonElement entry)
+    private static string Late(AccountingEntryResponse entry)
     {
-        if (!DurationText.TryParse(entry.Text("late"), out var late) || late < TimeSpan.FromSeconds(10)) return entry.Text("late");
+        if (!DurationText.TryParse(entry.Late, out var late) || late < TimeSpan.FromSeconds(10)) return entry.Late ?? "";
         return DurationText.Format(TimeSpan.FromSeconds(Math.Floor(late.TotalSeconds)));
     }
 
-    private static IEnumerable<string> Others(JsonElement candidates)
+    private static IEnumerable<string> Others(CandidatesResponse candidates)
     {
-        var others = candidates.Items("others").Select(other => $"{other.Text("node")}: {other.Text("reason")}").ToList();
-        return long.TryParse(candidates.Text("otherCount"), out var count) && count > others.Count ? others.Append($"and {count - others.Count} more") : others;
+        var others = candidates.Others.Select(other => $"{other.Node}: {other.Reason}").ToList();
+        return candidates.OtherCount > others.Count ? others.Append($"and {candidates.OtherCount - others.Count} more") : others;
     }
 
-    private static string Candidates(JsonElement entry, int named)
+    private static string Candidates(AccountingEntryResponse entry, int named)
     {
-        if (entry.Member("candidates") is not { } candidates) return "";
-        var nodes = candidates.Items("nodes").Select(node => node.ToString()).Take(named).ToList();
+        if (entry.Candidates is not { } candidates) return "";
+        var nodes = candidates.Nodes.Take(named).ToList();
         if (nodes.Count == 0) return "none";
-        return string.Join(",", nodes) + (long.TryParse(candidates.Text("count"), out var count) && count > nodes.Count ? $" and {count - nodes.Count} more" : "");
+        return string.Join(",", nodes) + (candidates.Count > nodes.Count ? $" and {candidates.Count - nodes.Count} more" : "");
     }
 
     private static string Shown(string text) => new([.. text.Select(c => char.IsControl(c) ? ' ' : c)]);

@@ -1,8 +1,6 @@
 using System.CommandLine;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Jobs;
 
@@ -23,15 +21,11 @@ internal static class SchedulePreview
             options,
             async (parsed, session, cancel) =>
             {
-                var query = Query.Of(
-                    ("schedule", parsed.GetRequiredValue(schedule)), ("timezone", parsed.GetValue(zone)), ("count", parsed.GetValue(count)?.ToString()),
-                    ("from", TimeText.Of(parsed, from, session.Terminal)), ("name", parsed.GetValue(name)));
-                var preview = await session.Api.GetAsync("api/schedule/preview" + query, cancel);
-                var times = preview.Items("items").Select(due => due.ToString()).ToList();
-                session.Print(preview, times, () =>
-                {
-                    foreach (var due in times) session.Terminal.Out.WriteLine(due);
-                });
+                var preview = await session.Api.PreviewScheduleAsync(
+                    parsed.GetRequiredValue(schedule), parsed.GetValue(zone), parsed.GetValue(count), TimeText.Of(parsed, from, session.Terminal),
+                    parsed.GetValue(name), cancel);
+                var times = preview.Value.Items.Select(due => due.Text()).ToList();
+                session.Print(preview.Json, times, () => times.ForEach(session.Terminal.Out.WriteLine));
                 if (times.Count == 0) session.Terminal.Note("It is never due after that.");
             })
         { schedule, zone, count, from, name };

@@ -39,7 +39,7 @@ internal static class LoginCommands
             using var mine = options.Open(parsed, file.EndpointsOf(name), token.Text);
             try
             {
-                await mine.Api.SendAsync(HttpMethod.Delete, $"api/tokens/{token.Id}", null, cancel);
+                await mine.Api.RevokeTokenAsync(token.Id, cancel);
             }
             catch (Failure refused) when (refused.Status == 401)
             {
@@ -52,7 +52,7 @@ internal static class LoginCommands
     private static async Task LoginAsync(GlobalOptions options, ParseResult parsed, string? url, Session session, CancellationToken cancel)
     {
         var (terminal, file) = (session.Terminal, ContextCommands.Open(session.Terminal));
-        var address = GlobalOptions.AddressOf(url ?? session.Api.Endpoint, "the address");
+        var address = GlobalOptions.AddressOf(url ?? session.Api.Connection.Endpoint, "the address");
         var endpoint = address.AbsoluteUri.TrimEnd('/');
         var name = parsed.GetValue(options.Context) ?? NameFor(file, address);
         if (!IsFree(file, name)) throw Failure.WrongCall($"The context '{name}' has a token that a login would replace. Leave --context out, or name another.");
@@ -60,7 +60,8 @@ internal static class LoginCommands
         terminal.Note($"Open {endpoint}/me in a browser, on any machine, and choose 'Show a login token'.");
         var token = Ask(terminal);
         using var mine = options.Open(parsed, [endpoint], token.Text);
-        var me = await mine.Api.GetAsync("api/whoami", cancel);
+        var answer = await mine.Api.WhoAmIAsync(cancel);
+        var me = answer.Value;
         // Others may have changed it while somebody was at the browser.
         file = ContextCommands.Open(terminal);
         var known = file.EndpointsOf(name);
@@ -68,9 +69,9 @@ internal static class LoginCommands
         file.Use(name);
         file.Save();
 
-        var role = me.Text("role") + (me.Pairs("labels") is { Length: > 0 } labels ? $" of jobs with {labels}" : "");
-        var said = $"signed in as {me.Text("name")}, {role}, until {me.Time("expiresAt"):u}; context {name} is in use";
-        session.Print(me, [name], () => terminal.Out.WriteLine(said));
+        var role = me.Role + (me.Labels.Text() is { Length: > 0 } labels ? $" of jobs with {labels}" : "");
+        var said = $"signed in as {me.Name}, {role}, until {me.ExpiresAt:u}; context {name} is in use";
+        session.Say(answer, name, said);
         foreach (var variable in new[] { GlobalOptions.EndpointVariable, GlobalOptions.TokenVariable }.Where(v => terminal.Variable(v) is { Length: > 0 }))
             terminal.Note($"{variable} is set: unset it, or give --context {name}.");
     }

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Migration;
 
@@ -55,7 +55,7 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
         var many = new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel };
         await Parallel.ForEachAsync(some, many, async (job, stop) =>
         {
-            var answer = await session.Api.PostPlainAsync(path, job.Json, stop);
+            var answer = await session.Api.Connection.PostPlainAsync(path, job.Json, stop);
             answers.AddOrUpdate(job.Name, answer, (_, before) => answer with { Notes = [.. before.Notes.Union(answer.Notes)] });
         });
     }

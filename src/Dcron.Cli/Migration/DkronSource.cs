@@ -1,7 +1,7 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
-using Dcron.Cli.Api;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Migration;
 
@@ -19,7 +19,7 @@ internal sealed class DkronSource : IDisposable
         // A Dkron that is safe has a proxy before it, which asks for a name and a password. No message shows them.
         var path = uri.AbsolutePath.TrimEnd('/');
         var root = new UriBuilder(uri) { Path = path.EndsWith("/v1", StringComparison.Ordinal) ? path[..^3] : path, Query = "", Fragment = "" };
-        api = new ApiConnection(root.Uri, timeout);
+        api = new ApiConnection([new ApiEndpoint(root.Uri)], timeout, Failure.Of);
         this.address = api.Endpoint + "/";
     }
 
@@ -29,7 +29,7 @@ internal sealed class DkronSource : IDisposable
         JsonElement jobs;
         try
         {
-            jobs = await api.SendAsync(HttpMethod.Get, "v1/jobs", null, cancel);
+            jobs = (await api.SendAsync<object>(HttpMethod.Get, "v1/jobs", null, cancel)).Json;
         }
         catch (Failure failure)
         {
@@ -51,7 +51,7 @@ internal sealed class DkronSource : IDisposable
             text = changed.ToJsonString();
         }
 
-        return new DkronRecord(job.Text("name"), job.Text("parent_job"), job.Text("schedule"), text);
+        return new DkronRecord($"{job.Raw("name")}", $"{job.Raw("parent_job")}", $"{job.Raw("schedule")}", text);
     }
 }
 

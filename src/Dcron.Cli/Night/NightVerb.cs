@@ -1,10 +1,9 @@
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Crontabs;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Night;
 
@@ -28,56 +27,42 @@ internal static class NightVerb
                 var words = parsed.GetValue(when) ?? [];
                 if (words.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } unknown)
                     throw Failure.WrongCall($"{unknown} is not an option of dcron night; see dcron night --help.");
-                var path = "api/night" + Query.Of(
-                    ("when", string.Join(' ', words)),
-                    ("timezone", parsed.GetValue(zone) ?? LocalZone.Find(session.Terminal)),
-                    ("label", parsed.GetValue(label)),
-                    ("owner", parsed.GetValue(owner)));
-                if (parsed.GetValue(from) is not { } job) await ShowAsync(session, path, cancel);
-                else await RunAsync(session, path, job, question => consent.Get(parsed, session.Terminal, question, named: false), cancel);
+                var filter = new NightFilter(
+                    string.Join(' ', words), parsed.GetValue(zone) ?? LocalZone.Find(session.Terminal), parsed.GetValue(label), parsed.GetValue(owner));
+                if (parsed.GetValue(from) is not { } job) await ShowAsync(session, filter, cancel);
+                else await RunAsync(session, filter, job, question => consent.Get(parsed, session.Terminal, question, named: false), cancel);
             })
         { when, label, owner, zone, from, consent.Option };
     }
 
-    private static async Task ShowAsync(Session session, string path, CancellationToken cancel)
+    private static async Task ShowAsync(Session session, NightFilter filter, CancellationToken cancel)
     {
         if (session.ForPeople)
         {
-            using var answer = await session.Api.OpenAsync(path + "&format=text", cancel);
-            foreach (var line in (await answer.Content.ReadAsStringAsync(cancel)).TrimEnd().Split('\n'))
+            foreach (var line in (await session.Api.GetNightTextAsync(filter, cancel)).TrimEnd().Split('\n'))
                 session.Terminal.Out.WriteLine(line.StartsWith('`') ? Tone.Paint(session.Terminal, Tone.Heading, line) : line);
             return;
         }
 
-        var report = await session.Api.GetAsync(path, cancel);
-        var troubled = report.Items("groups").Where(group => group.Member("needsLook")?.ValueKind == JsonValueKind.True);
-        session.Print(report, troubled.SelectMany(group => group.Items("jobs")).Select(job => job.ToString()).Distinct(), () => { });
+        var report = await session.Api.GetNightAsync(filter, cancel);
+        session.Print(report, night => night.Groups.Where(group => group.NeedsLook).SelectMany(group => group.Jobs).Distinct(), _ => { });
     }
 
-    private static async Task RunAsync(Session session, string path, string job, Action<string> ask, CancellationToken cancel)
+    private static async Task RunAsync(Session session, NightFilter filter, string job, Action<string> ask, CancellationToken cancel)
     {
-        var groups = (await session.Api.GetAsync(path, cancel)).Items("groups").ToList();
-        var dueTimes = groups.SelectMany(group => group.Items("rerun")).Select(due => due.ToString()).Where(due => due.Split('.')[0] == job).ToList();
+        var groups = (await session.Api.GetNightAsync(filter, cancel)).Value.Groups;
+        var dueTimes = groups.SelectMany(group => group.Rerun).Where(due => due.Split('.')[0] == job).ToList();
         if (dueTimes.Count == 0)
         {
-            var causes = groups.Where(group => group.Items("downstream").Any(name => name.ValueEquals(job))).Select(group => group.Text("summary"));
+            var causes = groups.Where(group => group.Downstream.Contains(job)).Select(group => group.Summary);
             throw Failure.Refused($"nothing that failed or never ran in that time began with '{job}'", [.. causes]);
         }
 
         ask($"Run {job} for {(dueTimes.Count == 1 ? "one due time" : $"{dueTimes.Count} due times")}, and then what was skipped after it?");
-        var body = JsonOutput.Element(json =>
-        {
-            json.WriteStartObject();
-            json.WriteStartArray("dueTimes");
-            foreach (var due in dueTimes) json.WriteStringValue(due);
-            json.WriteEndArray();
-            if (session.Terminal.Account is { } by) json.WriteString("by", by);
-            json.WriteEndObject();
-        });
-        var answer = await session.Api.SendAsync(HttpMethod.Post, "api/night:rerun", body.GetRawText(), cancel);
-        var begun = answer.Items("items").Select(one => one.Text("executionId")).Where(id => id.Length > 0).ToList();
-        session.Print(answer, begun, () => begun.ForEach(id => session.Terminal.Out.WriteLine($"{id} accepted")));
-        var refused = answer.Items("items").Where(one => one.Member("refusal") is not null).Select(one => $"{one.Text("dueTime")}: {one.Text("refusal")}");
+        var answer = await session.Api.RerunAsync(dueTimes, session.Terminal.Account, cancel);
+        var begun = answer.Value.Items.Select(one => one.ExecutionId ?? "").Where(id => id.Length > 0).ToList();
+        session.Print(answer.Json, begun, () => begun.ForEach(id => session.Terminal.Out.WriteLine($"{id} accepted")));
+        var refused = answer.Value.Items.Where(one => one.Refusal is not null).Select(one => $"{one.DueTime}: {one.Refusal}");
         if (begun.Count < dueTimes.Count) throw Failure.Refused($"{dueTimes.Count - begun.Count} of {dueTimes.Count} due times were not run", [.. refused]);
     }
 }

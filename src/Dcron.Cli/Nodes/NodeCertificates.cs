@@ -1,8 +1,7 @@
 using System.CommandLine;
-using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Nodes;
 
@@ -20,19 +19,12 @@ internal static class NodeCertificates
             options,
             async (parsed, session, cancel) =>
             {
-                var body = JsonOutput.Text(json =>
+                session.Print(await session.Api.InviteNodeAsync(parsed.GetValue(roles), parsed.GetValue(lasts), cancel), made => [made.Token], made =>
                 {
-                    json.WriteStartObject();
-                    if (parsed.GetValue(roles) is { } given) json.WriteString("roles", given);
-                    json.WriteString("for", parsed.GetValue(lasts));
-                    json.WriteEndObject();
-                });
-                var made = await session.Api.SendAsync(HttpMethod.Post, "api/invitations", body, cancel);
-                session.Print(made, [made.Text("token")], () =>
-                {
-                    session.Terminal.Note($"Run this on the next machine within {parsed.GetValue(lasts)}. It lets one node in, as {Roles(made)}.");
-                    Notes(session.Terminal, made);
-                    session.Terminal.Out.WriteLine(made.Text("command"));
+                    session.Terminal.Note(
+                        $"Run this on the next machine within {parsed.GetValue(lasts)}. It lets one node in, as {string.Join(',', made.Roles)}.");
+                    foreach (var note in made.Notes) session.Terminal.Note(note);
+                    session.Terminal.Out.WriteLine(made.Command);
                 });
             })
         { roles, lasts };
@@ -43,15 +35,12 @@ internal static class NodeCertificates
         "Lists the nodes that have a certificate, also those that are off or revoked.",
         "dcron node certificates",
         options,
-        async (_, session, cancel) =>
-        {
-            var list = await session.Api.GetAsync("api/certificates", cancel);
-            session.Print(list, Names(list), () => Print(session.Terminal, list));
-        });
+        async (_, session, cancel) => session.Print(await session.Api.GetCertificatesAsync(cancel), Names, list => Print(session.Terminal, list)));
 
     public static Verb Revoke(GlobalOptions options)
     {
-        var name = new Argument<string>("NAME") { Description = "The node's name, as 'dcron node certificates' has it." }.Suggest(options, "api/certificates");
+        var name = new Argument<string>("NAME") { Description = "The node's name, as 'dcron node certificates' has it." }
+            .Suggest(options, async (api, _, cancel) => Names((await api.GetCertificatesAsync(cancel)).Value));
         var consent = new Confirmation();
         return new Verb(
             "revoke",
@@ -60,12 +49,11 @@ internal static class NodeCertificates
             options,
             async (parsed, session, cancel) =>
             {
-                var node = parsed.GetRequiredValue(name);
-                var path = NodeName.Path(node) + "/revoke";
+                var node = NodeName.Checked(parsed.GetRequiredValue(name));
                 consent.Get(parsed, session.Terminal, $"Revoke node {node}? What it runs is lost, and it comes back only by a new invitation.");
-                var done = await session.Api.SendAsync(HttpMethod.Post, path, body: null, cancel);
-                session.Print(done, [node], () => session.Terminal.Out.WriteLine($"revoked {node}"));
-                Notes(session.Terminal, done);
+                var done = await session.Api.RevokeNodeAsync(node, cancel);
+                session.Say(done, node, $"revoked {node}");
+                foreach (var note in done.Value.Notes) session.Terminal.Note(note);
             })
         { name, consent.Option };
     }
@@ -81,28 +69,21 @@ internal static class NodeCertificates
             async (parsed, session, cancel) =>
             {
                 consent.Get(parsed, session.Terminal, "Replace the authority? Browsers and programs that were given its certificate need the new one.");
-                var list = await session.Api.SendAsync(HttpMethod.Post, "api/authority/rotate", body: null, cancel);
-                session.Print(list, Names(list), () => session.Terminal.Out.WriteLine($"{list.Text("rotation")} 'dcron node certificates' shows how far."));
+                var answer = await session.Api.RotateAuthorityAsync(cancel);
+                session.Print(answer, Names, list => session.Terminal.Out.WriteLine($"{list.Rotation} 'dcron node certificates' shows how far."));
             })
         { consent.Option };
     }
 
-    private static void Print(Terminal terminal, JsonElement list)
+    private static void Print(Terminal terminal, CertificatesResponse list)
     {
         var grid = new Grid("Name", "Address", "Roles", "State", "Expires", "Issuer");
-        foreach (var node in list.Items("items"))
-            grid.Add(node.Text("name"), node.Text("address"), Roles(node), node.Text("state"), node.Text("expiresAt"), node.Text("issuer"));
+        foreach (var node in list.Items)
+            grid.Add(node.Name, node.Address, string.Join(',', node.Roles), node.State, node.ExpiresAt, node.Issuer);
         if (grid.Count > 0) grid.Print(terminal);
         else terminal.Note("No node has a certificate: this cluster is open. 'dcrond init' makes one that is not.");
-        if (list.Text("rotation") is { Length: > 0 } rotation) terminal.Note(rotation);
+        if (list.Rotation is { Length: > 0 } rotation) terminal.Note(rotation);
     }
 
-    private static IEnumerable<string> Names(JsonElement list) => list.Items("items").Select(node => node.Text("name"));
-
-    private static string Roles(JsonElement of) => string.Join(',', of.Items("roles"));
-
-    private static void Notes(Terminal terminal, JsonElement answer)
-    {
-        foreach (var note in answer.Items("notes")) terminal.Note(note.ToString());
-    }
+    private static IEnumerable<string> Names(CertificatesResponse list) => list.Items.Select(node => node.Name);
 }

@@ -1,8 +1,7 @@
 using System.CommandLine;
-using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Nodes;
 
@@ -13,18 +12,18 @@ internal static class NodeCommands
         NodeListVerb.Build(options), NodeShow.Build(options), NodeDrains.Drain(options), NodeDrains.Undrain(options),
         NodeCertificates.Invite(options), NodeCertificates.List(options), NodeCertificates.Revoke(options), NodeCertificates.Rotate(options));
 
-    public static Grid GridOf(IEnumerable<JsonElement> nodes)
+    public static Grid GridOf(IEnumerable<NodeResponse> nodes)
     {
         var grid = new Grid("Name", "Address", "Status", "Roles", "Tags", "Armed", "Running", "Queued", "Clock");
         foreach (var node in nodes)
         {
             grid.Add(
-                node.Text("name"), node.Text("address"), Status(node), string.Join(',', node.Items("roles")), node.Pairs("tags"),
-                node.Text("armed"), node.Text("running"), node.Text("queued"), node.Text("clockOffset"));
+                node.Name, node.Address, Status(node), string.Join(',', node.Roles), node.Tags.Text(),
+                node.Armed, node.Running, node.Queued, node.ClockOffset);
         }
 
         return grid;
     }
 
-    private static string Status(JsonElement node) => node.Text("status") == "up" && node.Member("drained") is not null ? "drained" : node.Text("status");
+    private static string Status(NodeResponse node) => node.Status == "up" && node.Drained is not null ? "drained" : node.Status;
 }

@@ -1,8 +1,7 @@
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
@@ -22,13 +21,12 @@ internal static class NodeDrains
             options,
             async (parsed, session, cancel) =>
             {
-                var node = parsed.GetRequiredValue(name);
-                var (path, patience) = (NodeName.Path(node), parsed.GetValue(wait));
+                var (node, patience) = (NodeName.Checked(parsed.GetRequiredValue(name)), parsed.GetValue(wait));
                 if (patience is not null && !DurationText.TryParse(patience, out _)) throw Failure.WrongCall($"--wait '{patience}' is not a duration, such as 10m.");
-                var answer = await session.Api.SendLongAsync($"{path}/drain{Query.Of(("wait", patience))}", reason.Body(parsed, session.Terminal), cancel);
-                session.Print(answer, [node], () => session.Terminal.Out.WriteLine($"drained {node}{Left(answer)}"));
-                if (TiedJobs.Warn(node, [.. answer.Items("tiedJobs").Select(job => job.ToString())]) is { } warning) session.Terminal.Note(warning);
-                if (patience is not null && answer.Text("empty") != "True") throw Failure.Refused($"{node} is drained, but not empty after {patience}", []);
+                var answer = await session.Api.DrainNodeAsync(node, reason.Read(parsed, session.Terminal), patience, cancel);
+                session.Say(answer, node, $"drained {node}{Left(answer.Value)}");
+                if (TiedJobs.Warn(node, [.. answer.Value.TiedJobs ?? []]) is { } warning) session.Terminal.Note(warning);
+                if (patience is not null && !answer.Value.Empty) throw Failure.Refused($"{node} is drained, but not empty after {patience}", []);
             })
         { name, wait };
         reason.AddTo(verb);
@@ -46,14 +44,14 @@ internal static class NodeDrains
             async (parsed, session, cancel) =>
             {
                 var node = parsed.GetRequiredValue(name);
-                var answer = await session.Api.SendAsync(HttpMethod.Post, NodeName.Path(node) + "/undrain", null, cancel);
-                session.Print(answer, [node], () => session.Terminal.Out.WriteLine(answer.Text("change") == "none" ? $"{node} was not drained" : $"undrained {node}"));
+                var answer = await session.Api.UndrainNodeAsync(NodeName.Checked(node), cancel);
+                session.Say(answer, node, answer.Value.Change == "none" ? $"{node} was not drained" : $"undrained {node}");
             })
         { name };
     }
 
-    private static string Left(JsonElement answer) =>
-        answer.Text("empty") == "True" ? ", nothing is left there"
-        : answer.Text("running").Length == 0 ? ", which does not answer"
-        : $"; {answer.Text("running")} running, {answer.Text("queued")} queued and {answer.Text("armed")} armed are left";
+    private static string Left(NodeDrainedResponse answer) =>
+        answer.Empty ? ", nothing is left there"
+        : answer.Running is null ? ", which does not answer"
+        : $"; {answer.Running} running, {answer.Queued} queued and {answer.Armed} armed are left";
 }

@@ -1,9 +1,8 @@
 using System.CommandLine;
-using System.Text.Json;
-using Dcron.Cli.Api;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Cli.Nodes;
@@ -30,43 +29,42 @@ internal static class NodeListVerb
             options,
             (parsed, session, cancel) =>
             {
-                var by = parsed.GetValue(groupBy);
-                var query = Query.Of(
-                [
-                    ("q", parsed.GetValue(search)), ("role", parsed.GetValue(role)), ("status", parsed.GetValue(status)), ("by", by),
-                    .. (parsed.GetValue(tags) ?? []).Select(tag => ("tag", (string?)tag)),
-                ]);
-                return watching.RunAsync(parsed, session, on => PrintAsync(on, query, by, cancel), cancel);
+                var filter = new NodeFilter(parsed.GetValue(search), parsed.GetValue(role), parsed.GetValue(status), parsed.GetValue(tags));
+                return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, parsed.GetValue(groupBy), cancel), cancel);
             })
         { search, tags, role, status, groupBy, watching.Option };
     }
 
     private static Option<string?> Text(string name, string help, string description) => new(name) { Description = description, HelpName = help };
 
-    private static async Task<bool> PrintAsync(Session session, string query, string? by, CancellationToken cancel)
+    private static async Task<bool> PrintAsync(Session session, NodeFilter filter, string? by, CancellationToken cancel)
     {
-        var answer = await session.Api.GetAsync((by is null ? "api/nodes" : "api/node-groups") + query, cancel);
-        var (json, items) = (answer.Member("items") ?? default, answer.Items("items").ToList());
-        if (by is null) session.Print(json, items.Select(node => node.Text("name")), () => PrintNodes(session.Terminal, items));
-        else session.Print(json, items.Select(group => group.Text("value")).Where(value => value != ""), () => PrintGroups(session.Terminal, by, items));
+        if (by is null)
+        {
+            var nodes = await session.Api.ListNodesAsync(filter, cancel);
+            session.PrintAll(nodes, nodes.Select(node => node.Value.Name), all => PrintNodes(session.Terminal, all));
+            return false;
+        }
+
+        var groups = await session.Api.GroupNodesAsync(by, filter, cancel);
+        session.PrintAll(groups, groups.Select(group => group.Value.Value ?? "").Where(value => value != ""), all => PrintGroups(session.Terminal, by, all));
         return false;
     }
 
-    private static void PrintNodes(Terminal terminal, List<JsonElement> nodes)
+    private static void PrintNodes(Terminal terminal, List<NodeResponse> nodes)
     {
         NodeCommands.GridOf(nodes).Print(terminal);
-        var warned = nodes.FindAll(node => node.Text("warning").Length > 0);
-        foreach (var node in warned.Take(MaxWarnings)) terminal.Note($"Warning: node {node.Text("name")}: {node.Text("warning")}.");
+        var warned = nodes.FindAll(node => node.Warning is { Length: > 0 });
+        foreach (var node in warned.Take(MaxWarnings)) terminal.Note($"Warning: node {node.Name}: {node.Warning}.");
         if (warned.Count > MaxWarnings) terminal.Note($"{warned.Count} nodes have warnings: --status warned --output json has them all.");
         if (nodes.Count <= Screenful) return;
-        terminal.Note($"{nodes.Count} nodes, {nodes.Count(node => node.Text("status") == "up")} up. --search, --tag, --status and --group-by show fewer.");
+        terminal.Note($"{nodes.Count} nodes, {nodes.Count(node => node.Status == "up")} up. --search, --tag, --status and --group-by show fewer.");
     }
 
-    private static void PrintGroups(Terminal terminal, string by, List<JsonElement> groups)
+    private static void PrintGroups(Terminal terminal, string by, List<NodeGroupResponse> groups)
     {
-        string[] members = ["value", "nodes", "up", "drained", "armed", "running", "queued"];
         var grid = new Grid(by, "Nodes", "Up", "Drained", "Armed", "Running", "Queued");
-        foreach (var group in groups) grid.Add([.. members.Select(member => group.Text(member))]);
+        foreach (var group in groups) grid.Add(group.Value, group.Nodes, group.Up, group.Drained, group.Armed, group.Running, group.Queued);
         grid.Print(terminal);
     }
 }

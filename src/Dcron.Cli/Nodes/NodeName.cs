@@ -4,12 +4,13 @@ using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Nodes;
 
-/// <summary>The argument that names a node, and the node's place in the API.</summary>
+/// <summary>The argument that names a node.</summary>
 internal static class NodeName
 {
-    public static Argument<string> Argument(GlobalOptions options) => new Argument<string>("NAME") { Description = "The node's name, as 'dcron node list' has it." }.Suggest(options, "api/nodes");
+    public static Argument<string> Argument(GlobalOptions options) =>
+        new Argument<string>("NAME") { Description = "The node's name, as 'dcron node list' has it." }.Suggest(options, Suggestions.NodesAsync);
 
     /// <exception cref="Failure">The text can be no node's name; sent as it is, it could even mean another address.</exception>
-    public static string Path(string name) =>
-        name.Trim('.').Length > 0 ? "api/nodes/" + Uri.EscapeDataString(name) : throw Failure.WrongCall($"'{name}' is not the name of a node.");
+    public static string Checked(string name) =>
+        name.Trim('.').Length > 0 ? name : throw Failure.WrongCall($"'{name}' is not the name of a node.");
 }

@@ -1,7 +1,6 @@
-using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Nodes;
 
@@ -17,43 +16,38 @@ internal static class NodeShow
             options,
             (parsed, session, cancel) =>
             {
-                var path = NodeName.Path(parsed.GetRequiredValue(name));
-                return watching.RunAsync(parsed, session, on => PrintAsync(on, path, cancel), cancel);
+                var node = NodeName.Checked(parsed.GetRequiredValue(name));
+                return watching.RunAsync(parsed, session, on => PrintAsync(on, node, cancel), cancel);
             })
         { name, watching.Option };
     }
 
-    private static async Task<bool> PrintAsync(Session session, string path, CancellationToken cancel)
+    private static async Task<bool> PrintAsync(Session session, string name, CancellationToken cancel)
     {
-        var node = await session.Api.GetAsync(path, cancel);
-        session.Print(node, [node.Text("name")], () => Print(session.Terminal, node));
+        session.Print(await session.Api.GetNodeAsync(name, cancel), node => [node.Name], node => Print(session.Terminal, node));
         return false;
     }
 
-    private static void Print(Terminal terminal, JsonElement node)
+    private static void Print(Terminal terminal, NodeWithAttemptsResponse node)
     {
         var facts = new Facts();
-        foreach (var member in (string[])["name", "address", "status", "version"]) facts.Add(member, node.Text(member));
-        facts.Add("roles", string.Join(", ", node.Items("roles").Select(role => role.ToString())));
-        facts.Add("tags", node.Pairs("tags"));
-        if (node.Member("drained") is { } drained) facts.Add("drained", Reason(drained));
-        facts.Add("holds", node.Text("running").Length == 0 ? "" : $"{node.Text("running")} running of {node.Text("maxRunning")} at most, {node.Text("queued")} queued, {node.Text("armed")} armed");
-        facts.Add("clock", node.Text("clockOffset") is { Length: > 0 } offset ? $"{offset} off that of the scheduler's node" : "");
-        facts.Add("warning", node.Text("warning"));
+        facts.Add("name", node.Name);
+        facts.Add("address", node.Address);
+        facts.Add("status", node.Status);
+        facts.Add("version", node.Version);
+        facts.Add("roles", string.Join(", ", node.Roles));
+        facts.Add("tags", node.Tags.Text());
+        if (node.Drained is { } drained) facts.Add("drained", PauseOptions.Line(drained.At, until: null, drained.By, drained.Reason));
+        facts.Add("holds", node.Running is null ? "" : $"{node.Running} running of {node.MaxRunning} at most, {node.Queued} queued, {node.Armed} armed");
+        facts.Add("clock", node.ClockOffset is { Length: > 0 } offset ? $"{offset} off that of the scheduler's node" : "");
+        facts.Add("warning", node.Warning);
         facts.Print(terminal);
 
         var grid = new Grid("Execution", "Attempt", "State", "Starts", "Started");
-        foreach (var attempt in node.Items("attempts"))
-            grid.Add(attempt.Text("executionId"), attempt.Text("attempt"), attempt.Text("state"), attempt.Text("startAt"), attempt.Text("startedAt"));
+        foreach (var attempt in node.Attempts ?? [])
+            grid.Add(attempt.ExecutionId, attempt.Attempt, attempt.State, attempt.StartAt, attempt.StartedAt);
         if (grid.Count == 0) return;
         terminal.Out.WriteLine();
         grid.Print(terminal);
-    }
-
-    /// <summary>Since when, by whom and why a node is out of work.</summary>
-    public static string Reason(JsonElement drained)
-    {
-        var by = drained.Text("by") is { Length: > 0 } name ? $" by {name}" : "";
-        return $"since {drained.Text("at")}{by}{(drained.Text("reason") is { Length: > 0 } reason ? $": {reason}" : "")}";
     }
 }

@@ -5,9 +5,9 @@ internal sealed class Facts
 {
     private readonly List<(string Name, string Value)> facts = [];
 
-    public void Add(string name, string value)
+    public void Add(string name, object? value)
     {
-        if (value.Length > 0) facts.Add((name, value));
+        if (ValueText.Of(value) is { Length: > 0 } text) facts.Add((name, text));
     }
 
     public void Print(Terminal terminal)

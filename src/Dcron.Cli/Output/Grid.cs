@@ -15,11 +15,13 @@ internal sealed class Grid(params string[] headings)
 
     public int Count => rows.Count;
 
-    public void Add(params string[] cells) => rows.Add([.. cells.Select(Clean)]);
+    public void Add(params object?[] cells) => rows.Add([.. cells.Select(cell => Clean(ValueText.Of(cell)))]);
 
     public void Print(Terminal terminal)
     {
-        var widths = headings.Select((heading, column) => rows.Select(row => TextWidth.Of(row[column])).Append(heading.Length).Max()).ToArray();
+        var widths = Array.ConvertAll(headings, heading => heading.Length);
+        foreach (var row in rows)
+            for (var column = 0; column < widths.Length; column++) widths[column] = Math.Max(widths[column], TextWidth.Of(row[column]));
         if (terminal.OutIsTerminal) PrintTable(terminal, widths);
         else PrintColumns(terminal.Out, widths);
     }

@@ -7,13 +7,10 @@ namespace Dcron.Cli.Output;
 /// <summary>JSON for programs: one value on one line.</summary>
 internal static class JsonOutput
 {
-    public static void Print(Terminal terminal, JsonElement value) => terminal.Out.WriteLine(Text(value.WriteTo));
-
-    /// <summary>What is written, as text: a request's body, or a line.</summary>
-    public static string Text(Action<Utf8JsonWriter> write)
+    public static void Print(Terminal terminal, JsonElement value)
     {
-        using var buffer = Written(write);
-        return Encoding.UTF8.GetString(buffer.GetBuffer(), 0, (int)buffer.Length);
+        using var buffer = Written(value.WriteTo);
+        terminal.Out.WriteLine(Encoding.UTF8.GetString(buffer.GetBuffer(), 0, (int)buffer.Length));
     }
 
     public static JsonElement Element(Action<Utf8JsonWriter> write)

@@ -1,66 +1,46 @@
-using System.Text.Json;
-using Dcron.Cli.Api;
-using Dcron.Cli.Output;
-using Dcron.Cli.Primitives;
+using Dcron.Cli.Commands;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Pbm;
 
 /// <summary>The operators' commands of a node: the palettes that it has, and the answers to their lines.</summary>
-internal sealed class OpsLines(ApiConnection api)
+internal sealed class OpsLines(DcronApiClient api)
 {
-    private List<JsonElement>? palettes;
+    private IReadOnlyList<OpsPaletteResponse>? palettes;
 
     /// <summary>Prints the answer as it comes.</summary>
     /// <exception cref="Failure">The server refused, or could not be reached.</exception>
     public async Task RunAsync(string line, TextWriter output, CancellationToken cancel)
     {
-        var body = JsonOutput.Text(json =>
+        await foreach (var said in api.RunOpsAsync(line, cancel))
         {
-            json.WriteStartObject();
-            json.WriteString("line", line);
-            json.WriteEndObject();
-        });
-        using var response = await api.OpenAsync("api/ops", cancel, body);
-        using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
-        try
-        {
-            while (await lines.ReadLineAsync(cancel) is { } said)
-            {
-                output.WriteLine(said);
-                output.Flush();
-            }
-        }
-        catch (Exception e) when (e is IOException or HttpRequestException)
-        {
-            throw Failure.Unreachable("The connection broke before the answer was complete.");
+            output.WriteLine(said);
+            output.Flush();
         }
     }
 
     /// <summary>What may come next after this text.</summary>
     public async Task<IReadOnlyList<string>> SuggestAsync(string text, CancellationToken cancel)
     {
-        palettes ??= [.. (await api.GetAsync("api/ops", cancel)).Items("items")];
+        palettes ??= (await api.GetOpsPalettesAsync(cancel)).Value.Items;
         var words = text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
         var done = text.EndsWith(' ') || words.Length == 0 ? words : words[..^1];
-        if (done.Length == 0) return [.. Names(palettes), "help", "exit"];
-        if (done is ["help"]) return [.. Names(palettes)];
-        if (palettes.Find(palette => palette.Text("name") == done[0]) is not { ValueKind: JsonValueKind.Object } palette) return [];
-        var commands = palette.Items("commands").ToList();
-        if (done.Length == 1) return [.. Names(commands)];
+        if (done.Length == 0) return [.. palettes.Select(each => each.Name), "help", "exit"];
+        if (done is ["help"]) return [.. palettes.Select(each => each.Name)];
+        if (palettes.FirstOrDefault(palette => palette.Name == done[0]) is not { } palette) return [];
+        if (done.Length == 1) return [.. palette.Commands.Select(command => command.Name)];
 
-        var arguments = commands.Find(command => command.Text("name") == done[1]).Items("arguments").ToList();
-        var named = arguments.Find(argument => argument.Text("switch") == done[^1]);
-        if (named.ValueKind == JsonValueKind.Object) return await ValuesAsync(named, cancel);
-        var switches = arguments.Select(argument => argument.Text("switch")).Where(each => !done.Contains(each));
+        var arguments = palette.Commands.FirstOrDefault(command => command.Name == done[1])?.Arguments ?? [];
+        if (arguments.FirstOrDefault(argument => argument.Switch == done[^1]) is { } named) return await ValuesAsync(named, cancel);
+        var switches = arguments.Select(argument => argument.Switch).Where(each => !done.Contains(each));
         return done.Length == 2 && arguments.Count > 0 ? [.. switches, .. await ValuesAsync(arguments[0], cancel)] : [.. switches];
     }
 
-    private async Task<IReadOnlyList<string>> ValuesAsync(JsonElement argument, CancellationToken cancel) => argument.Text("name") switch
+    private async Task<IReadOnlyList<string>> ValuesAsync(OpsArgumentItem argument, CancellationToken cancel) => argument.Name switch
     {
-        "job" => [.. Names((await api.GetAsync("api/jobs?limit=1000", cancel)).Items("items"))],
-        "node" => [.. Names((await api.GetAsync("api/nodes", cancel)).Items("items"))],
+        "job" => [.. await Suggestions.JobsAsync(api, "", cancel)],
+        "node" => [.. await Suggestions.NodesAsync(api, "", cancel)],
         _ => [],
     };
-
-    private static IEnumerable<string> Names(IEnumerable<JsonElement> things) => things.Select(thing => thing.Text("name"));
 }

@@ -1,11 +1,11 @@
-using Dcron.Cli.Api;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
 
 namespace Dcron.Cli.Pbm;
 
 /// <summary>The prompt: a line, its answer, the next line. What goes wrong with one line does not end it.</summary>
-internal sealed class PbmPrompt(Terminal terminal, ApiConnection api, IKeyboard keys)
+internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard keys)
 {
     private static readonly TimeSpan BetweenKeys = TimeSpan.FromMilliseconds(50);
 
@@ -13,7 +13,7 @@ internal sealed class PbmPrompt(Terminal terminal, ApiConnection api, IKeyboard 
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        terminal.Out.WriteLine($"{api.Endpoint}: 'help' lists the commands, the tab key completes them, Ctrl+C ends what runs, 'exit' leaves.");
+        terminal.Out.WriteLine($"{api.Connection.Endpoint}: 'help' lists the commands, the tab key completes them, Ctrl+C ends what runs, 'exit' leaves.");
         var editor = new LineEditor(terminal, keys, "pbm> ", Suggest);
         while (editor.Read() is { } line && line is not ("exit" or "quit"))
         {

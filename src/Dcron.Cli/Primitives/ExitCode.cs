@@ -1,3 +1,5 @@
+using Dcron.Contracts.Client;
+
 namespace Dcron.Cli.Primitives;
 
 /// <summary>What a script learns from the end of <c>dcron</c>. A contract: never renumbered.</summary>
@@ -34,4 +36,16 @@ internal sealed class Failure(int exitCode, string message, IReadOnlyList<string
     public static Failure WrongCall(string message, params IReadOnlyList<string> details) => new(Dcron.Cli.Primitives.ExitCode.WrongCall, message, details);
 
     public static Failure Unreachable(string message) => new(Dcron.Cli.Primitives.ExitCode.Unreachable, message, []);
+
+    /// <summary>An error of the API client, with what a user of the command line can do about it.</summary>
+    public static Failure Of(DcronApiException e) => e.Error switch
+    {
+        ApiError.ConnectionFailed => Unreachable(e.Message.Replace("https:// and a token", "https:// and DCRON_TOKEN", StringComparison.Ordinal)
+            + " Is dcrond running there? --endpoint or DCRON_ENDPOINT names another address."),
+        ApiError.Timeout => Unreachable(e.Message + " --timeout waits longer."),
+        ApiError.Unavailable => new(Primitives.ExitCode.Unreachable, e.Message, e.Details) { Status = e.Status },
+        ApiError.NoCredentials =>
+            new(Primitives.ExitCode.Refused, e.Message, [.. e.Details, "dcron sends the token in DCRON_TOKEN, or that of its context."]) { Status = e.Status },
+        _ => new(Primitives.ExitCode.Refused, e.Message, e.Details) { Status = e.Status },
+    };
 }

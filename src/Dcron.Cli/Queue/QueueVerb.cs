@@ -1,8 +1,8 @@
 using System.CommandLine;
-using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Queue;
 
@@ -20,20 +20,20 @@ internal static class QueueVerb
             {
                 var wanted = parsed.GetValue(limit);
                 if (wanted is < 1 or > 1000) throw Failure.WrongCall($"--limit must be from 1 to 1000, not {wanted}.");
-                var queue = await session.Api.GetAsync($"api/queue?limit={wanted}", cancel);
-                session.Print(queue, queue.Items("items").Select(one => one.Text("executionId")), () => Print(session.Terminal, queue));
+                var answer = await session.Api.GetQueueAsync(wanted, cancel);
+                session.Print(answer, queue => queue.Items.Select(one => one.ExecutionId), queue => Print(session.Terminal, queue));
             })
         { limit };
     }
 
-    private static void Print(Terminal terminal, JsonElement queue)
+    private static void Print(Terminal terminal, QueueResponse queue)
     {
         var limits = new Grid("Limit", "Most", "Taken", "Waiting");
-        foreach (var one in queue.Items("limits")) limits.Add(one.Text("limit"), one.Text("most"), one.Text("taken"), one.Text("waiting"));
+        foreach (var one in queue.Limits) limits.Add(one.Limit, one.Most, one.Taken, one.Waiting);
         if (limits.Count == 0) terminal.Out.WriteLine("There are no limits; dcron.limits of the scheduler nodes sets them.");
         else limits.Print(terminal);
         var waiting = new Grid("Position", "Execution", "Priority", "Since", "Reason");
-        foreach (var one in queue.Items("items")) waiting.Add(one.Text("position"), one.Text("executionId"), one.Text("priority"), one.Text("since"), one.Text("reason"));
+        foreach (var one in queue.Items) waiting.Add(one.Position, one.ExecutionId, one.Priority, one.Since, one.Reason);
         if (waiting.Count == 0) return;
         terminal.Out.WriteLine();
         waiting.Print(terminal);

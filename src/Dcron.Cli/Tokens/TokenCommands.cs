@@ -1,8 +1,8 @@
 using System.CommandLine;
-using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 
@@ -20,19 +20,18 @@ internal static class TokenCommands
         options,
         async (_, session, cancel) =>
         {
-            var caller = await session.Api.GetAsync("api/whoami", cancel);
-            session.Print(caller, [caller.Text("name")], () =>
+            session.Print(await session.Api.WhoAmIAsync(cancel), caller => [caller.Name], caller =>
             {
                 var facts = new Facts();
-                facts.Add("Name", $"{caller.Text("name")} ({caller.Text("kind")})");
-                facts.Add("Role", caller.Text("role"));
-                facts.Add("Jobs", caller.Pairs("labels") is { Length: > 0 } labels ? labels : "all");
-                facts.Add("Expires", When(caller, "expiresAt"));
+                facts.Add("Name", $"{caller.Name} ({caller.Kind})");
+                facts.Add("Role", caller.Role);
+                facts.Add("Jobs", caller.Labels.Text() is { Length: > 0 } labels ? labels : "all");
+                facts.Add("Expires", When(caller.ExpiresAt));
                 facts.Print(session.Terminal);
             });
         });
 
-    private static string When(JsonElement token, string name) => token.Time(name) is { } at ? Instants.Text(at) : "never";
+    private static string When(DateTimeOffset? time) => time is { } at ? Instants.Text(at) : "never";
 
     private static Verb List(GlobalOptions options)
     {
@@ -44,9 +43,8 @@ internal static class TokenCommands
             options,
             async (parsed, session, cancel) =>
             {
-                var answer = await session.Api.GetAsync("api/tokens", cancel);
-                var tokens = answer.Items("items").Where(token => parsed.GetValue(all) || token.Text("state") == "valid").ToList();
-                session.Print(json => Write(json, tokens), tokens.Select(token => token.Text("id")), () => Print(session.Terminal, tokens));
+                var tokens = (await session.Api.ListTokensAsync(cancel)).Where(token => parsed.GetValue(all) || token.Value.State == "valid").ToList();
+                session.PrintAll(tokens, tokens.Select(token => token.Value.Id), shown => Print(session.Terminal, shown));
             })
         { all };
     }
@@ -63,13 +61,13 @@ internal static class TokenCommands
             {
                 var named = NameOf(parsed.GetRequiredValue(name));
                 consent.Get(parsed, session.Terminal, $"Revoke token {named}?");
-                var answer = await session.Api.SendAsync(HttpMethod.Delete, "api/tokens/" + Uri.EscapeDataString(named), null, cancel);
-                var revoked = answer.Items("revoked").ToList();
-                session.Print(answer, revoked.Select(token => token.Text("id")), () =>
+                var answer = await session.Api.RevokeTokenAsync(named, cancel);
+                var revoked = answer.Value.Revoked;
+                session.Print(answer.Json, revoked.Select(token => token.Id), () =>
                 {
-                    foreach (var token in revoked) session.Terminal.Out.WriteLine($"revoked {token.Text("name")} ({token.Text("kind")} {token.Text("id")})");
+                    foreach (var token in revoked) session.Terminal.Out.WriteLine($"revoked {token.Name} ({token.Kind} {token.Id})");
                 });
-                if (string.Join(", ", answer.Items("unreached")) is { Length: > 0 } nodes)
+                if (string.Join(", ", answer.Value.Unreached) is { Length: > 0 } nodes)
                     session.Terminal.Note($"Warning: not confirmed by {nodes}: there it may be good for reading for up to 10 minutes more.");
             })
         { name, consent.Option };
@@ -84,21 +82,14 @@ internal static class TokenCommands
             : throw Failure.WrongCall("That is neither the name nor the id of a token, nor a whole one; 'dcron token list' shows them.");
     }
 
-    private static void Write(Utf8JsonWriter json, List<JsonElement> tokens)
-    {
-        json.WriteStartArray();
-        foreach (var token in tokens) token.WriteTo(json);
-        json.WriteEndArray();
-    }
-
-    private static void Print(Terminal terminal, List<JsonElement> tokens)
+    private static void Print(Terminal terminal, List<TokenResponse> tokens)
     {
         var grid = new Grid("Name", "Id", "Kind", "Role", "Labels", "State", "Expires", "Last used", "Made by");
         foreach (var token in tokens)
         {
             grid.Add(
-                token.Text("name"), token.Text("id"), token.Text("kind"), token.Text("role"), token.Pairs("labels"), token.Text("state"),
-                When(token, "expiresAt"), When(token, "lastUsedAt"), token.Text("createdBy"));
+                token.Name, token.Id, token.Kind, token.Role, token.Labels.Text(), token.State,
+                When(token.ExpiresAt), When(token.LastUsedAt), token.CreatedBy);
         }
 
         if (grid.Count == 0) terminal.Note("There are no tokens; 'dcron token create NAME --role viewer' makes one.");

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
 using Dcron.Core.Definitions;
@@ -23,18 +22,14 @@ internal static class TokenCreate
             options,
             async (parsed, session, cancel) =>
             {
-                var wish = new JsonObject
-                {
-                    ["name"] = parsed.GetRequiredValue(name),
-                    ["role"] = parsed.GetRequiredValue(role),
-                    ["labels"] = LabelsOf(parsed.GetValue(labels) ?? []),
-                    ["for"] = LifetimeOf(parsed.GetValue(lasts)),
-                };
-                var made = await session.Api.SendAsync(HttpMethod.Post, "api/tokens", wish.ToJsonString(), cancel);
+                var answer = await session.Api.CreateTokenAsync(
+                    parsed.GetRequiredValue(name), parsed.GetRequiredValue(role), LabelsOf(parsed.GetValue(labels) ?? []), LifetimeOf(parsed.GetValue(lasts)),
+                    cancel);
+                var made = answer.Value;
                 // The token alone is the output, for TOKEN=$(dcron token create ...).
-                session.Print(made, [made.Text("token")], () => session.Terminal.Out.WriteLine(made.Text("token")));
-                var end = made.Time("expiresAt") is { } at ? $"expires at {Instants.Text(at)}" : "never expires";
-                if (session.ForPeople) session.Terminal.Note($"Token '{made.Text("name")}' {end}. Keep it now: it cannot be shown again.");
+                session.Say(answer, made.Token ?? "", made.Token ?? "");
+                var end = made.ExpiresAt is { } at ? $"expires at {Instants.Text(at)}" : "never expires";
+                if (session.ForPeople) session.Terminal.Note($"Token '{made.Name}' {end}. Keep it now: it cannot be shown again.");
             })
         { name, role, labels, lasts };
     }
@@ -44,9 +39,9 @@ internal static class TokenCreate
             ? text
             : throw Failure.WrongCall($"--for '{text}' is no duration, such as 30d, nor 'ever'.");
 
-    private static JsonObject LabelsOf(string[] texts)
+    private static Dictionary<string, string> LabelsOf(string[] texts)
     {
-        var labels = new JsonObject();
+        var labels = new Dictionary<string, string>();
         foreach (var text in texts)
         {
             if (!JobLabel.TryParse(text, out var label)) throw Failure.WrongCall($"--label '{text}' is not name=value, such as team=web.");

@@ -44,7 +44,7 @@ public sealed class CommandLineSpec
         var run = await CliRun.OfAsync(["job", "list", "--endpoint", $"http://127.0.0.1:1"]);
 
         Assert.Equal(3, run.ExitCode);
-        Assert.Contains("cannot be reached: the connection was refused", Assert.Single(run.ErrorLines));
+        Assert.Contains("cannot be reached: the connection was refused. Is dcrond running there? --endpoint", Assert.Single(run.ErrorLines));
     }
 
     [Fact]
@@ -61,6 +61,8 @@ public sealed class CommandLineSpec
 
     [Theory]
     [InlineData(200, "<html>hello</html>")]
+    [InlineData(200, "null")]
+    [InlineData(200, """{"members":7}""")]
     [InlineData(302, "")]
     public async Task Ends_with_3_when_the_server_is_no_Dcron(int status, string body)
     {
@@ -98,6 +100,16 @@ public sealed class CommandLineSpec
 
         Assert.Equal(1, run.ExitCode);
         Assert.Contains(line, Assert.Single(run.ErrorLines));
+    }
+
+    [Fact]
+    public async Task Names_the_token_variable_when_authentication_is_required()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (401, """{"detail":"There is no token."}"""));
+
+        var run = await server.RunAsync("job", "list");
+
+        Assert.Equal((1, "dcron: There is no token (401)\n  dcron sends the token in DCRON_TOKEN, or that of its context.\n"), (run.ExitCode, run.Error));
     }
 
     [Fact]

@@ -113,8 +113,8 @@ public sealed class MembersCommandsSpec
         await using var server = await FakeServer.StartAsync(_ => (200,
             """
             {"scheduler":{"node":"a","address":"h:1","term":7,"since":"2026-11-24T07:00:00Z"},"partitions":8,"pauses":[],
-             "members":[{"name":"a","status":"up"},{"name":"b","status":"unreachable","drained":{"at":"T"}}],
-             "terms":[{"term":6,"node":"b","since":"T"},{"term":7,"node":"a","since":"T"}],
+             "members":[{"name":"a","status":"up"},{"name":"b","status":"unreachable","drained":{"at":"2026-11-24T07:00:00Z"}}],
+             "terms":[{"term":6,"node":"b","since":"2026-11-24T07:00:00Z"},{"term":7,"node":"a","since":"2026-11-24T07:00:00Z"}],
              "journals":[{"id":"partition-0","lastWrite":"3ms"}],
              "seen":[{"by":"a","members":{"a":"up","b":"unreachable"}},{"by":"b","members":null}]}
             """));

@@ -1,5 +1,6 @@
 using Dcron.Cli.Output;
 using Dcron.Cli.Pbm;
+using Dcron.Contracts.Client;
 
 namespace Dcron.Node.Tests.Cli;
 
@@ -79,7 +80,7 @@ public sealed class PbmCommandSpec
     {
         var screen = new StringWriter();
         using var terminal = new Terminal(() => Stream.Null, screen, TextWriter.Null, OutIsTerminal: true, ErrorIsTerminal: true, _ => null, TimeProvider.System);
-        using var api = new Dcron.Cli.Api.ApiConnection(new Uri(url), TimeSpan.FromSeconds(30));
+        using var api = new DcronApiClient(new Uri(url));
         await new PbmPrompt(terminal, api, new Typist(typed)).RunAsync(CancellationToken.None);
         return screen.ToString();
     }

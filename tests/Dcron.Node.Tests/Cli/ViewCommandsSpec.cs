@@ -59,12 +59,16 @@ public sealed class ViewCommandsSpec
     public async Task Shows_an_execution_with_its_attempts()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,
-            """{"id":"a.20261124T070000Z","job":"a","outcome":null,"attempts":[{"node":"n1","number":1,"state":"running","reason":"evil\u001b[2J"}]}"""));
+            """
+            {"id":"a.20261124T070000Z","job":"a","due":"2026-11-24T07:00:00Z","trigger":"schedule","revision":3,"outcome":null,"reason":"","attempts":[
+             {"node":"n1","number":1,"state":"running","startAt":"2026-11-24T07:00:00Z","startedAt":"2026-11-24T07:00:00.040Z","finishedAt":null,
+              "outcome":null,"exitCode":null,"reason":"evil\u001b[2J"}]}
+            """));
 
         var run = await server.RunAsync("execution", "show", "a.20261124T070000Z");
 
-        Assert.Contains("outcome  open\n", run.Out);
-        Assert.Contains("running", run.Out);
+        Assert.Contains("due       2026-11-24T07:00:00Z\ntrigger   schedule\nrevision  3\noutcome   open\n", run.Out);
+        Assert.Contains("running  2026-11-24T07:00:00.040Z", run.Out);
         Assert.DoesNotContain('\u001b', run.Out);
     }
 

@@ -1,22 +1,4 @@
-using System.Net.Http.Headers;
-using System.Text;
-
-namespace Dcron.Cli.Api;
-
-/// <summary>One address of a cluster, and the credentials for it.</summary>
-/// <param name="Address">With name and password where a proxy before the node asks for them.</param>
-/// <param name="Token">For the node, or a proxy before it; null: none.</param>
-/// <param name="Trust">Null: the authorities of the machine alone.</param>
-internal sealed record ApiEndpoint(Uri Address, string? Token = null, ServerTrust? Trust = null)
-{
-    /// <summary>Without the password, which no message may show.</summary>
-    public string Shown => Address.GetComponents(UriComponents.SchemeAndServer | UriComponents.Path, UriFormat.UriEscaped).TrimEnd('/');
-
-    public AuthenticationHeaderValue? Authorization =>
-        Token is not null ? new AuthenticationHeaderValue("Bearer", Token)
-        : Address.UserInfo.Length == 0 ? null
-        : new AuthenticationHeaderValue("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Uri.UnescapeDataString(Address.UserInfo))));
-}
+namespace Dcron.Contracts.Client;
 
 /// <summary>
 /// Sends each request to the first endpoint that accepts a connection, and stays there. It moves on only when nothing was sent, so no command

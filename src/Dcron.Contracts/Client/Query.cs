@@ -1,4 +1,4 @@
-namespace Dcron.Cli.Api;
+namespace Dcron.Contracts.Client;
 
 /// <summary>The parameters of a request.</summary>
 internal static class Query
@@ -11,4 +11,6 @@ internal static class Query
             if (value is not null) given.Add($"{name}={Uri.EscapeDataString(value)}");
         return given.Count == 0 ? "" : "?" + string.Join('&', given);
     }
+
+    public static string? Flag(bool isSet) => isSet ? "true" : null;
 }

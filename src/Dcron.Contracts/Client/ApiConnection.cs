@@ -1,0 +1,253 @@
+using System.Net.Sockets;
+using System.Runtime.CompilerServices;
+using System.Text.Json;
+using Dcron.Contracts.Responses;
+
+namespace Dcron.Contracts.Client;
+
+/// <summary>The HTTP transport below <see cref="DcronApiClient"/>. Every call ends in a response or in a <see cref="DcronApiException"/>.</summary>
+public sealed class ApiConnection : IDisposable
+{
+    /// <summary>Requests at a time when there are many; more than this only makes them wait on the server.</summary>
+    public const int Parallelism = 32;
+
+    private const int LargestPage = 1000;
+
+    private readonly HttpClient http;
+    private readonly TimeSpan timeout;
+    private readonly EndpointFailover endpoints;
+    private readonly Func<DcronApiException, Exception>? translate;
+
+    /// <param name="endpoints">Addresses of one cluster, in the order in which they are tried.</param>
+    /// <param name="timeout">Of each request, except those that the server answers only when long work is done.</param>
+    /// <param name="translate">Makes the exception that is thrown in place of a <see cref="DcronApiException"/>.</param>
+    public ApiConnection(IReadOnlyList<ApiEndpoint> endpoints, TimeSpan timeout, Func<DcronApiException, Exception>? translate = null)
+    {
+        ArgumentOutOfRangeException.ThrowIfZero(endpoints.Count);
+        (this.endpoints, this.timeout, this.translate) = (new EndpointFailover(endpoints, timeout), timeout, translate);
+        http = new HttpClient(this.endpoints) { BaseAddress = EndpointFailover.Placeholder, Timeout = Timeout.InfiniteTimeSpan };
+        http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
+    }
+
+    /// <summary>The address that it talks to, for messages.</summary>
+    public string Endpoint => endpoints.Current.Shown;
+
+    /// <summary>Sends any request whose response is JSON.</summary>
+    /// <param name="path">Below the endpoint, such as <c>api/jobs/backup</c>, escaped.</param>
+    /// <param name="header">Sent unless its value is null.</param>
+    /// <param name="untimed">Wait for as long as the connection holds.</param>
+    public async Task<Response<T>> SendAsync<T>(
+        HttpMethod method, string path, HttpContent? body, CancellationToken cancel, (string Name, string? Value) header = default, bool untimed = false)
+        where T : class
+    {
+        using var response = await CallAsync(Request(method, path, body, header), cancel, untimed: untimed);
+        var bytes = await response.Content.ReadAsByteArrayAsync(cancel);
+        if (!response.IsSuccessStatusCode) throw Refusal((int)response.StatusCode, bytes);
+        var json = Parse(bytes) ?? throw Unavailable("answered something other than JSON; it does not seem to be a Dcron node.");
+        return new Response<T>(this, json) { ETag = response.Headers.ETag?.ToString() };
+    }
+
+    /// <summary>Posts to Dkron's API, whose refusals are plain text.</summary>
+    public async Task<PlainAnswer> PostPlainAsync(string path, string body, CancellationToken cancel)
+    {
+        using var response = await CallAsync(Request(HttpMethod.Post, path, RequestBody.Json(body)), cancel);
+        var status = (int)response.StatusCode;
+        return IsAway(status)
+            ? throw Unavailable($"has no scheduler just now, or does not answer the proxy before it ({status}). Try again in some seconds.")
+            : new PlainAnswer(status, await response.Content.ReadAsStringAsync(cancel), [.. NotesOf(response)]);
+    }
+
+    public void Dispose() => http.Dispose();
+
+    /// <summary>The health of the node, which it answers with an error's status where something is wrong.</summary>
+    internal async Task<Response<HealthResponse>> GetHealthAsync(CancellationToken cancel)
+    {
+        using var response = await CallAsync(Request(HttpMethod.Get, "health/ready", null), cancel);
+        return Parse(await response.Content.ReadAsByteArrayAsync(cancel)) is { } health && health.Member("checks") is not null
+            ? new Response<HealthResponse>(this, health)
+            : throw Unavailable("answered, but not as a Dcron node does.");
+    }
+
+    /// <summary>The items of a list, page after page.</summary>
+    /// <param name="limit">Stop after this many; null: all of them.</param>
+    /// <param name="wanted">Items that are not are left out, and not counted.</param>
+    internal async IAsyncEnumerable<Response<T>> ListAsync<T>(
+        string path, int? limit, [EnumeratorCancellation] CancellationToken cancel, Func<T, bool>? wanted = null)
+        where T : class
+    {
+        var (left, cursor) = (limit ?? int.MaxValue, "");
+        while (left > 0)
+        {
+            var query = Query.Of(("limit", $"{Math.Min(left, LargestPage)}"), ("cursor", cursor.Length == 0 ? null : cursor));
+            var page = await SendAsync<T>(HttpMethod.Get, path + (path.Contains('?') ? '&' + query[1..] : query), null, cancel);
+            foreach (var item in ItemsOf(page))
+            {
+                if (wanted?.Invoke(item.Value) == false) continue;
+                yield return item;
+                if (--left == 0) yield break;
+            }
+
+            var next = page.Json.Text("next");
+            if (next.Length == 0 || next == cursor) yield break;
+            cursor = next;
+        }
+    }
+
+    /// <summary>The items of one page, or of a list that comes whole.</summary>
+    internal IReadOnlyList<Response<T>> ItemsOf<T>(Response<T> page)
+        where T : class
+    {
+        List<Response<T>> items = [];
+        if (page.Json.Member("items") is { ValueKind: JsonValueKind.Array } array)
+            foreach (var item in array.EnumerateArray()) items.Add(new(this, item));
+        return items;
+    }
+
+    /// <summary>A response that has begun and goes on; the caller reads and disposes it.</summary>
+    internal async Task<HttpResponseMessage> OpenAsync(HttpRequestMessage request, CancellationToken cancel)
+    {
+        var response = await CallAsync(request, cancel, HttpCompletionOption.ResponseHeadersRead);
+        if (response.IsSuccessStatusCode) return response;
+        using (response) throw Refusal((int)response.StatusCode, await response.Content.ReadAsByteArrayAsync(cancel));
+    }
+
+    /// <summary>The lines of a response, as they arrive.</summary>
+    /// <param name="incomplete">The message for a connection that breaks before the end.</param>
+    /// <param name="body">To post; null: the request is a GET.</param>
+    /// <param name="onNote">Gets the server's warnings, before the first line.</param>
+    internal async IAsyncEnumerable<string> LinesAsync(
+        string path, string incomplete, [EnumeratorCancellation] CancellationToken cancel, HttpContent? body = null, Action<string>? onNote = null)
+    {
+        using var response = await OpenAsync(Request(body is null ? HttpMethod.Get : HttpMethod.Post, path, body), cancel);
+        foreach (var note in NotesOf(response)) onNote?.Invoke(note);
+        using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
+        while (await NextAsync() is { } line) yield return line;
+
+        async Task<string?> NextAsync()
+        {
+            try
+            {
+                return await lines.ReadLineAsync(cancel);
+            }
+            catch (Exception e) when (e is IOException or HttpRequestException)
+            {
+                throw Translated(new(ApiError.Unavailable, incomplete));
+            }
+        }
+    }
+
+    internal T Deserialize<T>(JsonElement json)
+        where T : class
+    {
+        try
+        {
+            return ResponseReader.Read<T>(json);
+        }
+        catch (JsonException e)
+        {
+            throw Unavailable($"answered with JSON that does not fit the API ({e.Message.TrimEnd('.')}); it does not seem to be a Dcron node.");
+        }
+    }
+
+    internal static HttpRequestMessage Request(HttpMethod method, string path, HttpContent? body, (string Name, string? Value) header = default)
+    {
+        var request = new HttpRequestMessage(method, path) { Content = body };
+        if (header is ({ } name, { } value)) request.Headers.TryAddWithoutValidation(name, value);
+        return request;
+    }
+
+    internal Exception Unavailable(string what) => Translated(new(ApiError.Unavailable, $"{Endpoint} {what}"));
+
+    private static IEnumerable<string> NotesOf(HttpResponseMessage response) => response.Headers.TryGetValues("X-Dcron-Note", out var notes) ? notes : [];
+
+    private async Task<HttpResponseMessage> CallAsync(
+        HttpRequestMessage request, CancellationToken cancel, HttpCompletionOption until = HttpCompletionOption.ResponseContentRead, bool untimed = false)
+    {
+        using var disposed = request;
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
+        if (!untimed) deadline.CancelAfter(timeout);
+        try
+        {
+            var response = await http.SendAsync(request, until, deadline.Token);
+            if (!response.IsSuccessStatusCode) await response.Content.LoadIntoBufferAsync(deadline.Token);
+            return response;
+        }
+        catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError && endpoints.Current.Trust?.Refusal is { } refusal)
+        {
+            throw Unavailable($"is not trusted, and nothing was sent to it: {refusal}.{AlsoTried(e)}");
+        }
+        catch (HttpRequestException e)
+        {
+            throw Translated(new(ApiError.ConnectionFailed, $"{Endpoint} cannot be reached: {Why(e)}.{AlsoTried(e)}"));
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw Translated(
+                new(ApiError.Timeout, $"{Endpoint} did not answer within {timeout.TotalSeconds:0.###} s; whether the request was carried out is not known."));
+        }
+    }
+
+    // An error may come from a proxy in any shape, so it is read member by member and not as a record.
+    private Exception Refusal(int status, byte[] body)
+    {
+        if (status < 400) return Unavailable($"answered with a redirection ({status}); it does not seem to be a Dcron node.");
+        var (problem, details) = (Parse(body) ?? default, new List<string>());
+        if (problem.Member("errors") is { ValueKind: JsonValueKind.Object } errors)
+        {
+            foreach (var field in errors.EnumerateObject())
+                foreach (var message in field.Value.ValueKind == JsonValueKind.Array ? field.Value.EnumerateArray().ToArray() : [field.Value])
+                    details.Add($"{field.Name}: {message}");
+        }
+
+        var said = problem.Text(details.Count > 0 ? "title" : "detail");
+        if (said.Length == 0) said = problem.Text("title");
+        if (said.Length == 0) said = $"{Endpoint} refused the request without saying why; is it a Dcron node?";
+        var error = IsAway(status) ? ApiError.Unavailable
+            : status == 401 && endpoints.Current.Authorization is null ? ApiError.NoCredentials
+            : ApiError.Refused;
+        var type = problem.Member("type")?.ToString();
+        return Translated(new(error, $"{said.TrimEnd('.')} ({status})") { Status = status, ProblemType = type, Details = details });
+    }
+
+    private Exception Translated(DcronApiException error) => translate?.Invoke(error) ?? error;
+
+    // Nothing was refused: there is nobody just now who could do it, behind a proxy or not.
+    private static bool IsAway(int status) => status is 502 or 503 or 504;
+
+    private static JsonElement? Parse(byte[] bytes)
+    {
+        try
+        {
+            return JsonElement.Parse(bytes);
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    private string AlsoTried(HttpRequestException e) =>
+        EndpointFailover.SentNothing(e) && string.Join(", ", endpoints.Others) is { Length: > 0 } others ? $" Also tried: {others}." : "";
+
+    private string Why(HttpRequestException e) => e switch
+    {
+        { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } => "the connection was refused",
+        { HttpRequestError: HttpRequestError.NameResolutionError } => "the name is not known",
+        { HttpRequestError: HttpRequestError.SecureConnectionError } => "no secure connection could be made (" + Innermost(e) + ")",
+        { HttpRequestError: HttpRequestError.ResponseEnded } when endpoints.Current.Address.Scheme == Uri.UriSchemeHttp =>
+            "it hung up without an answer (a node that was set up by init or join wants https:// and a token)",
+        _ => Innermost(e),
+    };
+
+    private static string Innermost(Exception e)
+    {
+        while (e.InnerException is not null) e = e.InnerException;
+        return e.Message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
+    }
+}
+
+/// <summary>A response of the Dkron API, with the warnings of its <c>X-Dcron-Note</c> headers.</summary>
+public sealed record PlainAnswer(int Status, string Text, IReadOnlyList<string> Notes)
+{
+    public bool IsSuccess => Status is >= 200 and <= 299;
+}

@@ -1,0 +1,82 @@
+using Dcron.Contracts.Responses;
+
+namespace Dcron.Contracts.Client;
+
+// Executions, backfills, and what became of due times.
+public sealed partial class DcronApiClient
+{
+    /// <summary>Executions of all jobs, without output: first those that are open, then the others, each with the newest due time first.</summary>
+    public IAsyncEnumerable<Response<ExecutionResponse>> ListExecutionsAsync(ExecutionFilter? filter = null, int? limit = null,
+        CancellationToken cancel = default)
+    {
+        var (job, node, state, trigger, from, to, outcomes) = filter ?? new();
+        var query = Query.Of([("job", job), ("node", node), ("state", state), ("trigger", trigger), ("from", from), ("to", to), .. Each("outcome", outcomes)]);
+        return connection.ListAsync<ExecutionResponse>("api/executions" + query, limit, cancel);
+    }
+
+    /// <summary>The job's executions, the newest due time first. Only those that are <paramref name="wanted"/> count for the limit.</summary>
+    public IAsyncEnumerable<Response<ExecutionResponse>> ListJobExecutionsAsync(
+        string name, int? limit = null, Func<ExecutionResponse, bool>? wanted = null, CancellationToken cancel = default) =>
+        connection.ListAsync(PathOf("jobs", name) + "/executions", limit, cancel, wanted);
+
+    /// <summary>One execution with the output of its attempts. Its outcome is null until it has ended.</summary>
+    public Task<Response<ExecutionResponse>> GetExecutionAsync(string id, CancellationToken cancel = default) =>
+        GetAsync<ExecutionResponse>(PathOf("executions", id), cancel);
+
+    public Task<Response<KilledResponse>> KillExecutionAsync(string id, OperationReason? reason = null, CancellationToken cancel = default) =>
+        PostAsync<KilledResponse>(PathOf("executions", id) + "/kill", BodyOf(reason), cancel);
+
+    /// <summary>Server-sent events with an <see cref="OutputEvent"/> each. The caller disposes the response.</summary>
+    public Task<HttpResponseMessage> OpenOutputAsync(string id, string node, int attempt, string? lastEventId = null, CancellationToken cancel = default) =>
+        OpenStreamAsync(PathOf("executions", id) + "/output" + Query.Of(("follow", "true"), ("node", node), ("attempt", $"{attempt}")), lastEventId, cancel);
+
+    public Task<Response<QueueResponse>> GetQueueAsync(int limit, CancellationToken cancel = default) =>
+        GetAsync<QueueResponse>($"api/queue?limit={limit}", cancel);
+
+    /// <summary>Why the job ran or did not: at one instant, or at the due times of a range.</summary>
+    public Task<Response<WhyResponse>> ExplainJobAsync(string name, string? at = null, string? from = null, string? to = null,
+        CancellationToken cancel = default) =>
+        GetAsync<WhyResponse>(PathOf("jobs", name) + "/why" + Query.Of(("at", at), ("from", from), ("to", to)), cancel);
+
+    public Task<Response<BackfillResponse>> StartBackfillAsync(string name, string from, string to, int maxParallel = 1, CancellationToken cancel = default) =>
+        BackfillAsync<BackfillResponse>(name, from, to, maxParallel, dryRun: false, cancel);
+
+    public Task<Response<BackfillPlanResponse>> PlanBackfillAsync(string name, string from, string to, int maxParallel = 1,
+        CancellationToken cancel = default) =>
+        BackfillAsync<BackfillPlanResponse>(name, from, to, maxParallel, dryRun: true, cancel);
+
+    public Task<Response<BackfillResponse>> GetBackfillAsync(string name, CancellationToken cancel = default) =>
+        GetAsync<BackfillResponse>(PathOf("jobs", name) + "/backfill", cancel);
+
+    public Task<Response<BackfillResponse>> CancelBackfillAsync(string name, CancellationToken cancel = default) =>
+        DeleteAsync<BackfillResponse>(PathOf("jobs", name) + "/backfill", cancel);
+
+    public Task<Response<NightResponse>> GetNightAsync(NightFilter filter, CancellationToken cancel = default) =>
+        GetAsync<NightResponse>(PathOf(filter, format: null), cancel);
+
+    /// <summary>The same report, for people.</summary>
+    public async Task<string> GetNightTextAsync(NightFilter filter, CancellationToken cancel = default)
+    {
+        using var response = await connection.OpenAsync(ApiConnection.Request(HttpMethod.Get, PathOf(filter, "text"), null), cancel);
+        return await response.Content.ReadAsStringAsync(cancel);
+    }
+
+    /// <summary>Runs the due times of a <see cref="NightGroupResponse.Rerun"/> again, and then what was skipped after them.</summary>
+    public Task<Response<ListResponse<RerunResponse>>> RerunAsync(IEnumerable<string> dueTimes, string? by = null, CancellationToken cancel = default) =>
+        PostAsync<ListResponse<RerunResponse>>("api/night:rerun", RequestBody.Of(("dueTimes", dueTimes), ("by", by)), cancel);
+
+    private static string PathOf(NightFilter filter, string? format) =>
+        "api/night" + Query.Of(("when", filter.When), ("timezone", filter.Timezone), ("label", filter.Label), ("owner", filter.Owner), ("format", format));
+
+    private static IEnumerable<(string, string?)> Each(string name, IReadOnlyList<string>? values) => (values ?? []).Select(value => (name, (string?)value));
+
+    private Task<Response<T>> BackfillAsync<T>(string name, string from, string to, int maxParallel, bool dryRun, CancellationToken cancel) where T : class =>
+        PostAsync<T>(PathOf("jobs", name) + "/backfill", RequestBody.Of(("from", from), ("to", to), ("maxParallel", maxParallel), ("dryRun", dryRun)), cancel);
+
+    private Task<HttpResponseMessage> OpenStreamAsync(string path, string? lastEventId, CancellationToken cancel)
+    {
+        var request = ApiConnection.Request(HttpMethod.Get, path, null, ("Last-Event-ID", lastEventId));
+        request.Headers.Accept.ParseAdd("text/event-stream");
+        return connection.OpenAsync(request, cancel);
+    }
+}

@@ -1,0 +1,98 @@
+using System.Text.Json;
+using Dcron.Contracts.Responses;
+
+namespace Dcron.Contracts.Client;
+
+/// <summary>
+/// The native HTTP API of a Dcron cluster of any release. It is thread-safe: use one instance for all requests. A request that does not succeed
+/// throws a <see cref="DcronApiException"/>, and none is retried.
+/// </summary>
+/// <param name="connection">It is disposed with the client.</param>
+public sealed partial class DcronApiClient(ApiConnection connection) : IDisposable
+{
+    /// <summary>Talks to one node, with a timeout of 30 seconds.</summary>
+    /// <param name="address">Such as <c>http://127.0.0.1:8080</c>.</param>
+    /// <param name="token">An API token; null where authentication is disabled.</param>
+    public DcronApiClient(Uri address, string? token = null) : this(new ApiConnection([new ApiEndpoint(address, token)], TimeSpan.FromSeconds(30)))
+    {
+    }
+
+    /// <summary>For requests that have no method here.</summary>
+    public ApiConnection Connection => connection;
+
+    public void Dispose() => connection.Dispose();
+
+    /// <summary>The readiness checks, also where some fail.</summary>
+    public Task<Response<HealthResponse>> GetHealthAsync(CancellationToken cancel = default) => connection.GetHealthAsync(cancel);
+
+    public Task<Response<CallerResponse>> WhoAmIAsync(CancellationToken cancel = default) => GetAsync<CallerResponse>("api/whoami", cancel);
+
+    public Task<IReadOnlyList<Response<TokenResponse>>> ListTokensAsync(CancellationToken cancel = default) => ItemsAsync<TokenResponse>("api/tokens", cancel);
+
+    /// <summary>Creates an API token. Its <paramref name="lifetime"/> is a duration such as <c>30d</c>, or <c>ever</c>.</summary>
+    public Task<Response<TokenResponse>> CreateTokenAsync(
+        string name, string role, IReadOnlyDictionary<string, string>? labels = null, string? lifetime = null, CancellationToken cancel = default) =>
+        PostAsync<TokenResponse>("api/tokens", RequestBody.Of(("name", name), ("role", role), ("labels", labels), ("for", lifetime)), cancel);
+
+    public Task<Response<TokensRevokedResponse>> RevokeTokenAsync(string nameOrId, CancellationToken cancel = default) =>
+        DeleteAsync<TokensRevokedResponse>(PathOf("tokens", nameOrId), cancel);
+
+    public IAsyncEnumerable<Response<AuditEntryResponse>> ListAuditAsync(AuditFilter filter, int? limit = null, CancellationToken cancel = default) =>
+        connection.ListAsync<AuditEntryResponse>("api/audit" + QueryOf(filter, format: null), limit, cancel);
+
+    /// <summary>The audit entries of one job, which anybody may read who sees the job.</summary>
+    public IAsyncEnumerable<Response<AuditEntryResponse>> ListJobAuditAsync(string name, int? limit = null, CancellationToken cancel = default) =>
+        connection.ListAsync<AuditEntryResponse>(PathOf("jobs", name) + "/audit", limit, cancel);
+
+    /// <summary>The lines of the audit log in the <paramref name="format"/> <c>jsonl</c> or <c>csv</c>.</summary>
+    public IAsyncEnumerable<string> ExportAuditAsync(AuditFilter filter, string format, CancellationToken cancel = default) => connection.LinesAsync(
+        "api/audit:export" + QueryOf(filter, format), "The connection broke before the last entry came: what was written is not complete.", cancel);
+
+    public Task<Response<AlertStatusResponse>> GetAlertStatusAsync(CancellationToken cancel = default) =>
+        GetAsync<AlertStatusResponse>("api/alerts/status", cancel);
+
+    public Task<IReadOnlyList<Response<AlertResponse>>> ListAlertsAsync(string? job = null, int? limit = null, CancellationToken cancel = default) =>
+        ItemsAsync<AlertResponse>("api/alerts" + Query.Of(("job", job), ("limit", limit?.ToString())), cancel);
+
+    public Task<IReadOnlyList<Response<DeliveryResponse>>> ListDeliveriesAsync(CancellationToken cancel = default) =>
+        ItemsAsync<DeliveryResponse>("api/alerts/deliveries", cancel);
+
+    public async Task<IReadOnlyList<Response<DeliveryResponse>>> TestAlertsAsync(string? channel, string? job, CancellationToken cancel = default) =>
+        connection.ItemsOf(await PostLongAsync<DeliveryResponse>("api/alerts/test" + Query.Of(("channel", channel), ("job", job)), null, cancel));
+
+    /// <summary>The backup file, and what it holds.</summary>
+    public async Task<(JsonElement File, Response<BackupContentsResponse> Contents)> CreateBackupAsync(CancellationToken cancel = default)
+    {
+        var file = (await PostLongAsync<object>("api/backup:create", null, cancel)).Json;
+        return (file, new(connection, file.Member("contents") ?? throw connection.Unavailable("answered, but with no backup.")));
+    }
+
+    public Task<Response<BackupRestoredResponse>> RestoreBackupAsync(Stream file, bool catchUp, bool paused, bool dryRun, CancellationToken cancel = default) =>
+        PostLongAsync<BackupRestoredResponse>(
+            "api/backup:restore" + Query.Of(("catchUp", Query.Flag(catchUp)), ("paused", Query.Flag(paused)), ("dryRun", Query.Flag(dryRun))),
+            new StreamContent(file) { Headers = { ContentType = new("application/json") } },
+            cancel);
+
+    private static string QueryOf(AuditFilter filter, string? format) => Query.Of(
+        ("who", filter.Who), ("action", filter.Action), ("outcome", filter.Outcome), ("format", format), ("from", filter.From), ("to", filter.To),
+        ("thing", filter.Thing));
+
+    // Escaping leaves dots as they are, and such a segment would address another resource.
+    private static string PathOf(string collection, string name) => name.Trim('.').Length > 0
+        ? $"api/{collection}/{Uri.EscapeDataString(name)}"
+        : throw new ArgumentException($"'{name}' is not a name or an id.", nameof(name));
+
+    private Task<Response<T>> GetAsync<T>(string path, CancellationToken cancel) where T : class => connection.SendAsync<T>(HttpMethod.Get, path, null, cancel);
+
+    private async Task<IReadOnlyList<Response<T>>> ItemsAsync<T>(string path, CancellationToken cancel) where T : class =>
+        connection.ItemsOf(await GetAsync<T>(path, cancel));
+
+    private Task<Response<T>> PostAsync<T>(string path, HttpContent? body, CancellationToken cancel) where T : class =>
+        connection.SendAsync<T>(HttpMethod.Post, path, body, cancel);
+
+    private Task<Response<T>> PostLongAsync<T>(string path, HttpContent? body, CancellationToken cancel) where T : class =>
+        connection.SendAsync<T>(HttpMethod.Post, path, body, cancel, untimed: true);
+
+    private Task<Response<T>> DeleteAsync<T>(string path, CancellationToken cancel) where T : class =>
+        connection.SendAsync<T>(HttpMethod.Delete, path, null, cancel);
+}

@@ -1,0 +1,29 @@
+using System.Text.Json;
+
+namespace Dcron.Contracts.Client;
+
+/// <summary>The fields of a job's document that say when and where it runs. A field that the document omits is empty.</summary>
+/// <param name="document">A job document, or the <see cref="Response{T}.Json"/> of a job.</param>
+public sealed class JobOutline(JsonElement document)
+{
+    public string Name => document.Text("name");
+
+    public string Schedule => document.Text("schedule");
+
+    public string Timezone => document.Text("timezone");
+
+    public string Jitter => document.Text("jitter");
+
+    public string WorkKind => document.Member("work")?.Text("kind") ?? "";
+
+    /// <summary>Null: the job has a schedule, and no dependencies.</summary>
+    public JobDependencies? After => document.Member("after") is { } after
+        ? new(after.Member("jobs")?.EnumerateArray().Select(job => job.ToString()).ToList() ?? [], after.Text("on"), after.Text("join"))
+        : null;
+
+    public IReadOnlyDictionary<string, string> TargetTags =>
+        document.Member("target")?.Member("tags")?.EnumerateObject().ToDictionary(tag => tag.Name, tag => tag.Value.ToString()) ?? [];
+}
+
+/// <summary>The <c>after</c> field of a job's document.</summary>
+public sealed record JobDependencies(IReadOnlyList<string> Jobs, string On, string Join);

@@ -1,0 +1,54 @@
+using System.Buffers;
+using System.Text;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+
+namespace Dcron.Contracts.Client;
+
+/// <summary>Writes the small request bodies directly, which spares a short-lived process the serializer's start-up.</summary>
+internal static class RequestBody
+{
+    /// <summary>An object of the members that are neither null nor empty collections; null: there are none.</summary>
+    public static StringContent? Of(params (string Name, object? Value)[] members)
+    {
+        var given = Array.FindAll(members, member => member.Value is not (null or System.Collections.ICollection { Count: 0 }));
+        if (given.Length == 0) return null;
+        var buffer = new ArrayBufferWriter<byte>();
+        using (var json = new Utf8JsonWriter(buffer, new JsonWriterOptions { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping }))
+        {
+            json.WriteStartObject();
+            foreach (var (name, value) in given) Write(json, name, value);
+            json.WriteEndObject();
+        }
+
+        return Json(Encoding.UTF8.GetString(buffer.WrittenSpan));
+    }
+
+    public static StringContent Json(string text) => new(text, Encoding.UTF8, "application/json");
+
+    private static void Write(Utf8JsonWriter json, string name, object? value)
+    {
+        switch (value)
+        {
+            case bool flag:
+                json.WriteBoolean(name, flag);
+                break;
+            case int number:
+                json.WriteNumber(name, number);
+                break;
+            case IEnumerable<string> items:
+                json.WriteStartArray(name);
+                foreach (var item in items) json.WriteStringValue(item);
+                json.WriteEndArray();
+                break;
+            case IEnumerable<KeyValuePair<string, string>> pairs:
+                json.WriteStartObject(name);
+                foreach (var pair in pairs) json.WriteString(pair.Key, pair.Value);
+                json.WriteEndObject();
+                break;
+            default:
+                json.WriteString(name, (string?)value);
+                break;
+        }
+    }
+}

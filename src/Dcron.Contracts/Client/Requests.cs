@@ -1,0 +1,50 @@
+namespace Dcron.Contracts.Client;
+
+// Times are RFC 3339 text, such as 2026-11-24T03:00:00Z. The server validates every value and reports all problems at once.
+
+/// <summary>Why an operation is requested, and by whom.</summary>
+public sealed record OperationReason(string? Reason = null, string? By = null);
+
+/// <summary>Why something is paused and by whom. Without <paramref name="Until"/> the pause lasts until it is resumed.</summary>
+public sealed record PauseRequest(string? Reason = null, string? By = null, string? Until = null);
+
+/// <summary>Options of a manual run.</summary>
+public sealed record RunRequest
+{
+    public IEnumerable<KeyValuePair<string, string>>? Environment { get; init; }
+
+    public IEnumerable<KeyValuePair<string, string>>? Inputs { get; init; }
+
+    /// <summary>Appended to the job's own arguments.</summary>
+    public IEnumerable<string>? Arguments { get; init; }
+
+    /// <summary>Ignore the job's overlap policy.</summary>
+    public bool Force { get; init; }
+
+    /// <summary>The id of the execution whose due time this run takes.</summary>
+    public string? InPlaceOf { get; init; }
+
+    public string? By { get; init; }
+
+    /// <summary>A repeated request with the same key does not run the job twice.</summary>
+    public string? IdempotencyKey { get; init; }
+}
+
+/// <summary>Selects jobs. <paramref name="Label"/> is <c>name=value</c>; <paramref name="Outcome"/> is that of the last execution.</summary>
+public sealed record JobFilter(
+    string? Search = null, string? Label = null, string? State = null, string? Outcome = null, string? Node = null, string? Sort = null);
+
+/// <summary>Selects executions. <paramref name="State"/> is <c>open</c> or <c>ended</c>; the times bound the due time.</summary>
+public sealed record ExecutionFilter(
+    string? Job = null, string? Node = null, string? State = null, string? Trigger = null, string? From = null, string? To = null,
+    IReadOnlyList<string>? Outcomes = null);
+
+/// <summary>Selects nodes. Each of <paramref name="Tags"/> is <c>name=value</c>.</summary>
+public sealed record NodeFilter(string? Search = null, string? Role = null, string? Status = null, IReadOnlyList<string>? Tags = null);
+
+/// <summary>Selects audit entries. <paramref name="Thing"/> is such as <c>job/backup</c>.</summary>
+public sealed record AuditFilter(
+    string? Who = null, string? Action = null, string? Outcome = null, string? From = null, string? To = null, string? Thing = null);
+
+/// <summary>Selects the window and the jobs of a run report. <paramref name="When"/> is such as <c>since friday</c>.</summary>
+public sealed record NightFilter(string? When = null, string? Timezone = null, string? Label = null, string? Owner = null);
