@@ -1,3 +1,4 @@
+using System.IO.Compression;
 using System.Runtime.InteropServices;
 
 namespace Dcron.Packages.Tests.NuGet;
@@ -5,7 +6,7 @@ namespace Dcron.Packages.Tests.NuGet;
 public sealed class ToolSpec
 {
     [Fact]
-    public async Task Is_installed_and_does_what_its_manual_says_with_a_node_from_the_archive()
+    public async Task Tool_and_client_are_installed_and_do_what_their_manuals_say_with_a_node_from_the_archive()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "The manual's lines are for a shell.");
         using var scratch = new Scratch(inMemory: true);
@@ -26,6 +27,7 @@ public sealed class ToolSpec
             Folder = scratch.Folder, Variables = { ["DCRON_ENDPOINT"] = api.Url },
         }.OutputAsync();
         Assert.Matches("(?m)^good morning$", output);
+        Assert.Matches(@"^report\.\w+\.\w+: \w+\nreport is paused: maintenance\s*$", await RunClientExampleAsync(scratch, api.Url));
 
         var bare = await new Command(scratch.PathOf("tools/dcron"), "--version") { Variables = { ["DOTNET_ROOT_X64"] = null, ["DOTNET_ROOT"] = NoRuntime() } }
             .RunAsync();
@@ -37,5 +39,33 @@ public sealed class ToolSpec
             Directory.CreateSymbolicLink(scratch.PathOf("project/host"), host);
             return scratch.PathOf("project");
         }
+    }
+
+    private static async Task<string> RunClientExampleAsync(Scratch scratch, string url)
+    {
+        const string name = "Dcron.Contracts";
+        var package = await Packed.PackageAsync($"{name}.*.nupkg");
+        await ZipFile.ExtractToDirectoryAsync(package, scratch.PathOf("client"));
+        Assert.True(File.Exists(scratch.PathOf($"client/lib/net10.0/{name}.xml")));
+        var example = Assert.Single(Manual.Blocks(scratch.PathOf("client/README.md"), "csharp"));
+        await File.WriteAllTextAsync(scratch.PathOf("project/Program.cs"), example.Replace("http://127.0.0.1:8080", url, StringComparison.Ordinal));
+        await File.WriteAllTextAsync(scratch.PathOf("project/Example.csproj"), $"""
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup>
+                <OutputType>Exe</OutputType>
+                <TargetFramework>net10.0</TargetFramework>
+                <ImplicitUsings>enable</ImplicitUsings>
+                <UseAppHost>false</UseAppHost>
+                <RunAnalyzers>false</RunAnalyzers>
+                <NuGetAudit>false</NuGetAudit>
+              </PropertyGroup>
+              <ItemGroup>
+                <PackageReference Include="{name}" Version="{Path.GetFileNameWithoutExtension(package)[(name.Length + 1)..]}" />
+              </ItemGroup>
+            </Project>
+            """);
+        // With no other source, the restore also proves that the package has no dependencies.
+        await Outside.DotnetAsync(scratch, "build", "--output", "out", "--source", await Packed.PackagesAsync());
+        return await Outside.DotnetAsync(scratch, "out/Example.dll");
     }
 }
