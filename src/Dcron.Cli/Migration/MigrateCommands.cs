@@ -22,8 +22,7 @@ internal static class MigrateCommands
             async (parsed, session, cancel) =>
             {
                 var timeout = DurationText.Parse(parsed.GetRequiredValue(options.Timeout));
-                using var dkron = new DkronSource(parsed.GetRequiredValue(from), timeout);
-                var jobs = await dkron.ReadAsync(parsed.GetValue(disabled), cancel);
+                var jobs = await DkronRecord.ReadAllAsync(parsed.GetRequiredValue(from), parsed.GetValue(disabled), timeout, cancel);
                 var migration = new DkronMigration(session, jobs);
                 await migration.CheckAsync(cancel);
                 MigrationReport.PrintPlan(session, migration, parsed.GetValue(dryRun));

@@ -106,6 +106,15 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
     }
 
     [Fact]
+    public async Task Shows_no_password_of_an_invalid_address()
+    {
+        var run = await CliRun.OfAsync(["migrate", "dkron", "--from", "me:secret@old", "--endpoint", Endpoint]);
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.DoesNotContain("secret", run.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Refuses_what_is_no_list_of_jobs()
     {
         await using var other = await FakeServer.StartAsync(_ => (200, "{}"));

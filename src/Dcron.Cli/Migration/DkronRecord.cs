@@ -1,0 +1,41 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Cli.Primitives;
+using Dcron.Contracts.Dkron;
+
+namespace Dcron.Cli.Migration;
+
+/// <summary>A job of a running Dkron.</summary>
+/// <param name="Json">The whole record, as it is sent on.</param>
+internal sealed record DkronRecord(string Name, string Parent, string Schedule, string Json)
+{
+    /// <exception cref="Failure">The address is invalid, or there is no Dkron at it.</exception>
+    public static async Task<IReadOnlyList<DkronRecord>> ReadAllAsync(string address, bool disabled, TimeSpan timeout, CancellationToken cancel)
+    {
+        // What stands before an @ may be a password.
+        var server = DkronServer.At(address)
+            ?? throw Failure.WrongCall($"--from '{address.Split('@')[^1]}' is not the address of a Dkron server, such as http://old:8080.");
+        try
+        {
+            return [.. (await server.ReadJobsAsync(timeout, cancel)).Select(job => Of(job, disabled))];
+        }
+        catch (HttpRequestException e)
+        {
+            throw (int?)e.StatusCode is >= 400 and not (502 or 503 or 504) ? Failure.Refused(e.Message, []) : Failure.Unreachable(e.Message);
+        }
+    }
+
+    private static DkronRecord Of(JsonElement job, bool disabled)
+    {
+        var text = job.GetRawText();
+        if (disabled && JsonNode.Parse(text) is JsonObject changed)
+        {
+            changed["disabled"] = true;
+            text = changed.ToJsonString();
+        }
+
+        return new DkronRecord(Text("name"), Text("parent_job"), Text("schedule"), text);
+
+        string Text(string name) => job.ValueKind == JsonValueKind.Object && job.TryGetProperty(name, out var value) ? value.ToString() : "";
+    }
+}
