@@ -18,7 +18,8 @@ public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Unti
     };
 
     /// <summary>Makes stored text valid. Imports and earlier releases accept more than <see cref="Problems"/> does.</summary>
-    public static string Clean(string text, int longest) => Excerpt.Within(string.Concat(text.Select(c => char.IsControl(c) ? ' ' : c)), longest);
+    public static string Clean(string text, int longest) =>
+        string.Concat((text.Length > longest ? Excerpt.Head(text, longest - 1) : text).Select(c => char.IsControl(c) ? ' ' : c));
 
     public static IEnumerable<Problem> LineProblems(string field, string text, int longest, string example) =>
         text.Length > longest || text.Any(char.IsControl) ? [new Problem(field, $"must be one line of at most {longest} characters", example)] : [];

@@ -51,7 +51,9 @@ public static class JobDocument
     public static void WritePause(Utf8JsonWriter writer, Pause pause)
     {
         writer.WriteStartObject("paused");
-        if (pause.Reason.Length > 0) writer.WriteString("reason", pause.Reason);
+        // Earlier releases stored reasons that an import refuses.
+        var reason = JobDocumentReader.PauseText.Wrong(pause.Reason) is null ? pause.Reason : OperatorNote.Clean(pause.Reason, OperatorNote.LongestReason);
+        if (reason.Length > 0) writer.WriteString("reason", reason);
         if (pause.By.Length > 0) writer.WriteString("by", pause.By);
         if (pause.Until is { } until) writer.WriteString("until", Instants.ExactText(until));
         writer.WriteEndObject();

@@ -14,7 +14,7 @@ internal static class JobDocumentReader
     private const string Example = """{"schedule": "0 3 * * *", "work": {"kind": "shell", "command": "backup.sh"}}""";
     public const string EditExample = """{"timeout": "10m", "labels": {"team": "billing"}}""";
 
-    private static readonly TextRule PauseText = new(2048, Empty: true);
+    internal static readonly TextRule PauseText = new(2048, Empty: true);
 
     public static JobDefinition? Read(JsonElement root, JobId? nameFromUrl, JobDocumentProblems problems) =>
         JobDocumentObject.Open(root, "", problems, Example) is { } document ? Read(document, nameFromUrl, problems) : null;

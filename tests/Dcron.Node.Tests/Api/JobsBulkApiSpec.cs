@@ -234,6 +234,22 @@ public sealed class JobsBulkApiSpec : ApiSpec
     }
 
     [Fact]
+    public async Task A_reason_that_an_earlier_release_accepted_survives_an_export_and_an_undo()
+    {
+        await Host.PutJobAsync("old", Job("old"));
+        var job = (await Client.FindJobAsync(JobId.Of("old"), default))!;
+        Client.Keep(job with { Pause = new Pause(FakeClient.Now, "a\u001b" + new string('x', 5000)) });
+
+        var applied = await ApplyAsync((await Host.GetAsync("/api/jobs:export?full=true")).Text, query: "?dryRun=true");
+        await Host.SendAsync(HttpMethod.Post, "/api/changes", """{"action": "resume", "jobs": ["old"]}""");
+        var undone = await Host.SendAsync(HttpMethod.Post, "/api/changes/latest/undo");
+
+        Assert.Equal(["1 old unchanged"], Told(applied));
+        Assert.Equal("undone", undone.Json.GetProperty("state").GetString());
+        Assert.Equal("a " + new string('x', 497) + "…", (await Client.FindJobAsync(JobId.Of("old"), default))!.Pause!.Reason);
+    }
+
+    [Fact]
     public async Task Pauses_all_that_it_applies_where_it_is_asked_to()
     {
         await Host.PutJobAsync("same", Job("same"));
