@@ -1,136 +1,82 @@
-using System.Collections.Immutable;
 using System.Runtime.Serialization;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Calendars;
 using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
+using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>Calendars, and what is asked of them.</summary>
-internal static class Calendars
+// Calendars, their commands and their queries.
+internal static partial class WireMapper
 {
-    public static CalendarId Name(string text) =>
-        CalendarId.TryOf(text, out var name) ? name : throw new SerializationException($"'{text}' is not a calendar name: {CalendarId.Rule}.");
+    public static partial Proto.CalendarEntry ToProto(this CalendarEntry model);
+    public static partial CalendarEntry ToCore(this Proto.CalendarEntry proto);
+    public static partial Proto.ImportCalendar ToProto(this CalendarCommand.Import model);
+    public static partial CalendarCommand.Import ToCore(this Proto.ImportCalendar proto);
+    public static partial Proto.DeleteCalendar ToProto(this CalendarCommand.Delete model);
+    public static partial CalendarCommand.Delete ToCore(this Proto.DeleteCalendar proto);
+    public static partial Proto.CalendarAccepted ToProto(this CalendarReply.Accepted model);
+    public static partial CalendarReply.Accepted ToCore(this Proto.CalendarAccepted proto);
+    public static partial Proto.CalendarNotFound ToProto(this CalendarReply.NotFound model);
+    public static partial CalendarReply.NotFound ToCore(this Proto.CalendarNotFound proto);
+    public static partial Proto.CalendarRefused ToProto(this CalendarReply.Refused model);
+    public static partial CalendarReply.Refused ToCore(this Proto.CalendarRefused proto);
+    public static partial Proto.FindCalendar ToProto(this FindCalendar model);
+    public static partial FindCalendar ToCore(this Proto.FindCalendar proto);
+    public static partial Proto.CalendarsListed ToProto(this CalendarsListed model);
+    public static partial CalendarsListed ToCore(this Proto.CalendarsListed proto);
 
-    public static Proto.Calendar ToProto(this CalendarDefinition calendar)
-    {
-        var proto = new Proto.Calendar
-        {
-            Name = calendar.Name.Value,
-            Description = calendar.Description,
-            Dates = { calendar.Dates.Select(day => day.DayNumber) },
-            Yearly = { calendar.Yearly.Select(day => (day.Month * 100) + day.Day) },
-            Weekly = { calendar.Weekly.Select(day => (int)day) },
-            Windows = { calendar.Windows.Write(ToProto) },
-        };
-        if (calendar.TimeZone is { } zone) proto.TimeZone = zone;
-        if (calendar.Blackout is { } blackout) proto.Blackout = new Proto.Blackout { Labels = { blackout.Labels } };
-        return proto;
-    }
+    public static partial Proto.Calendar ToProto(this CalendarDefinition model);
 
     public static CalendarDefinition ToCore(this Proto.Calendar? calendar)
     {
         Require(calendar);
-        var name = Name(calendar.Name);
+        var name = CalendarName(calendar.Name);
         return new CalendarDefinition
         {
             Name = name,
             Description = calendar.Description,
             TimeZone = calendar.HasTimeZone ? calendar.TimeZone : null,
-            Dates = Days(calendar.Dates),
+            Dates = [.. calendar.Dates.Select(Day)],
             Yearly = [.. calendar.Yearly.Select(day => new YearlyDate(day / 100, day % 100))],
-            Weekly = [.. calendar.Weekly.Select(day => Known((DayOfWeek)day))],
+            Weekly = [.. calendar.Weekly.Select(Weekday)],
             Windows = calendar.Windows.Read(window => ToCore(window, name)),
             Blackout = calendar.Blackout is { } blackout ? new Blackout(blackout.Labels.Read()) : null,
         };
     }
 
-    public static Proto.CalendarEntry ToProto(this CalendarEntry entry) =>
-        new() { Version = entry.Version, Put = { entry.Put.Write(ToProto) }, Deleted = { entry.Deleted.Write(name => name.Value) } };
+    public static partial Proto.PutCalendar ToProto(this CalendarCommand.Put model);
+    public static CalendarCommand.Put ToCore(this Proto.PutCalendar command) => new(command.Definition.ToCore());
 
-    public static CalendarEntry ToCore(this Proto.CalendarEntry entry) => new(entry.Version, entry.Put.Read(ToCore), entry.Deleted.Read(Name));
-
-    public static Proto.PutCalendar ToProto(this CalendarCommand.Put command) => new() { Calendar = command.Definition.ToProto() };
-
-    public static CalendarCommand.Put ToCore(this Proto.PutCalendar command) => new(command.Calendar.ToCore());
-
-    public static Proto.ImportCalendar ToProto(this CalendarCommand.Import command) =>
-        new() { Name = command.Calendar.Value, Dates = { command.Dates.Select(day => day.DayNumber) } };
-
-    public static CalendarCommand.Import ToCore(this Proto.ImportCalendar command) => new(Name(command.Name), Days(command.Dates));
-
-    public static Proto.DeleteCalendar ToProto(this CalendarCommand.Delete command) => new() { Name = command.Calendar.Value };
-
-    public static CalendarCommand.Delete ToCore(this Proto.DeleteCalendar command) => new(Name(command.Name));
-
-    public static Proto.CalendarAccepted ToProto(this CalendarReply.Accepted reply) => new() { Change = Word(reply.Change), Unreached = { reply.Unreached } };
-
-    public static CalendarReply.Accepted ToCore(this Proto.CalendarAccepted reply) => new(Word(reply.Change), [.. reply.Unreached]);
-
-    public static Proto.CalendarNotFound ToProto(this CalendarReply.NotFound reply) => new() { Name = reply.Calendar.Value };
-
-    public static CalendarReply.NotFound ToCore(this Proto.CalendarNotFound reply) => new(Name(reply.Name));
-
-    public static Proto.CalendarRefused ToProto(this CalendarReply.Refused reply) => new() { Reason = reply.Reason };
-
-    public static CalendarReply.Refused ToCore(this Proto.CalendarRefused reply) => new(reply.Reason);
-
-    public static Proto.FindCalendar ToProto(this FindCalendar query) => new() { Name = query.Calendar.Value };
-
-    public static FindCalendar ToCore(this Proto.FindCalendar query) => new(Name(query.Name));
-
-    public static Proto.CalendarFound ToProto(this CalendarFound found) => new() { Calendar = found.Calendar?.ToProto() };
-
+    public static partial Proto.CalendarFound ToProto(this CalendarFound model);
     public static CalendarFound ToCore(this Proto.CalendarFound found) => new(found.Calendar is null ? null : found.Calendar.ToCore());
 
     public static Proto.ListCalendars ToProto(this ListCalendars _) => new();
-
     public static ListCalendars ToCore(this Proto.ListCalendars _) => new();
 
-    public static Proto.CalendarsListed ToProto(this CalendarsListed listed) => new() { Items = { listed.Items.Write(ToProto) } };
+    private static CalendarSummary ToCore(Proto.CalendarSummary summary) => Plain(summary) with { TimeZone = summary.HasTimeZone ? summary.TimeZone : null };
 
-    public static CalendarsListed ToCore(this Proto.CalendarsListed listed) => new(listed.Items.Read(ToCore));
+    [UserMapping(Default = false)]
+    private static partial CalendarSummary Plain(Proto.CalendarSummary proto);
 
-    private static Proto.CalendarSummary ToProto(CalendarSummary summary)
-    {
-        var proto = new Proto.CalendarSummary
-        {
-            Name = summary.Name.Value,
-            Description = summary.Description,
-            Dates = summary.Dates,
-            Yearly = summary.Yearly,
-            Weekly = { summary.Weekly.Select(day => (int)day) },
-            Windows = summary.Windows,
-            Blackout = summary.Blackout,
-        };
-        if (summary.TimeZone is { } zone) proto.TimeZone = zone;
-        return proto;
-    }
-
-    private static CalendarSummary ToCore(Proto.CalendarSummary summary) => new(
-        Name(summary.Name),
-        summary.Description,
-        summary.HasTimeZone ? summary.TimeZone : null,
-        summary.Dates,
-        summary.Yearly,
-        [.. summary.Weekly.Select(day => Known((DayOfWeek)day))],
-        summary.Windows,
-        summary.Blackout);
-
-    private static Proto.CalendarWindow ToProto(CalendarWindow window)
-    {
-        var proto = new Proto.CalendarWindow { Start = window.Start.Text, Duration = Millis(window.Duration) };
-        if (window.Start.TimeZone is { } zone) proto.TimeZone = zone;
-        return proto;
-    }
+    [MapProperty(nameof(@CalendarWindow.Start.TimeZone), nameof(Proto.CalendarWindow.TimeZone))]
+    private static partial Proto.CalendarWindow? ToProto(CalendarWindow model);
 
     private static CalendarWindow ToCore(Proto.CalendarWindow window, CalendarId calendar) =>
         new(ScheduleParser.Parse(window.Start, window.HasTimeZone ? window.TimeZone : null, JobId.Of(calendar.Value)), Duration(window.Duration));
 
-    private static ImmutableSortedSet<DateOnly> Days(IEnumerable<int> numbers) => [.. numbers.Select(Day)];
+    private static string CalendarText(CalendarId name) => name.Value;
+
+    private static CalendarId CalendarName(string text) =>
+        CalendarId.TryOf(text, out var name) ? name : throw new SerializationException($"'{text}' is not a calendar name: {CalendarId.Rule}.");
+
+    private static int DayNumber(DateOnly day) => day.DayNumber;
+    private static int DayNumber(YearlyDate day) => (day.Month * 100) + day.Day;
+    private static int DayNumber(DayOfWeek day) => (int)day;
+    private static DayOfWeek Weekday(int number) => Known((DayOfWeek)number);
 
     private static DateOnly Day(int number) =>
         number >= 0 && number <= DateOnly.MaxValue.DayNumber ? DateOnly.FromDayNumber(number) : throw new SerializationException($"Day {number} is in no calendar.");

@@ -1,98 +1,123 @@
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>What clients ask of a job, and the answers.</summary>
-internal static class Commands
+// Commands for jobs, pauses, and their replies.
+internal static partial class WireMapper
 {
-    public static Proto.PutJob ToProto(this JobCommand.Put command) => new()
-    {
-        Definition = command.Definition.ToProto(),
-        Expected = Expected(command.Expected),
-        Paused = command.Paused?.ToProto(),
-        Restores = command.Restores?.ToProto(),
-        Saved = BackupRows.Saved(command.Saved),
-        CatchesUp = command.CatchesUp,
-    };
+    public static partial Proto.Accepted ToProto(this JobReply.Accepted model);
+    public static partial JobReply.Accepted ToCore(this Proto.Accepted proto);
+    public static partial Proto.RunAccepted ToProto(this JobReply.RunAccepted model);
+    public static partial JobReply.RunAccepted ToCore(this Proto.RunAccepted proto);
+    public static partial Proto.KillAccepted ToProto(this JobReply.KillAccepted model);
+    public static partial JobReply.KillAccepted ToCore(this Proto.KillAccepted proto);
+    public static partial Proto.NotFound ToProto(this JobReply.NotFound model);
+    public static partial JobReply.NotFound ToCore(this Proto.NotFound proto);
+    public static partial Proto.Refused ToProto(this JobReply.Refused model);
+    public static partial JobReply.Refused ToCore(this Proto.Refused proto);
+    public static partial Proto.JobDiffers ToProto(this JobReply.Changed model);
+    public static partial JobReply.Changed ToCore(this Proto.JobDiffers proto);
+    public static partial JobVersion ToCore(this Proto.JobVersion proto);
+
+    public static partial Proto.PutJob ToProto(this JobCommand.Put model);
 
     public static JobCommand.Put ToCore(this Proto.PutJob command) => new(command.Definition.ToCore())
     {
         Expected = command.Expected?.ToCore(),
         Paused = command.Paused?.ToCore(),
         Restores = command.Restores?.ToCore(),
-        Saved = BackupRows.Saved(command.Saved, command.Definition),
+        Saved = Saved(command.Saved, command.Definition),
         CatchesUp = command.CatchesUp,
     };
 
-    public static Proto.DeleteJob ToProto(this JobCommand.Delete command) => new() { Job = command.Job.Value, Expected = Expected(command.Expected) };
-
+    public static partial Proto.DeleteJob ToProto(this JobCommand.Delete model);
     public static JobCommand.Delete ToCore(this Proto.DeleteJob command) => new(Job(command.Job)) { Expected = command.Expected?.ToCore() };
 
-    public static Proto.ResumeJob ToProto(this JobCommand.Resume command) => new() { Job = command.Job.Value };
-
+    public static partial Proto.ResumeJob ToProto(this JobCommand.Resume model);
     public static JobCommand.Resume ToCore(this Proto.ResumeJob command) => new(Job(command.Job));
 
-    public static Proto.RunJob ToProto(this JobCommand.Run command) =>
-        new() { Job = command.Job.Value, Suffix = command.Suffix, Force = command.Force, Overrides = command.Overrides.ToProto(), By = command.By, InPlaceOf = command.InPlaceOf?.ToProto() };
+    public static partial Proto.CancelBackfill ToProto(this JobCommand.CancelBackfill model);
+    public static JobCommand.CancelBackfill ToCore(this Proto.CancelBackfill command) => new(Job(command.Job));
+
+    public static partial Proto.RestartTally ToProto(this JobCommand.RestartTally model);
+    public static JobCommand.RestartTally ToCore(this Proto.RestartTally command) => new(Job(command.Job));
+
+    public static partial Proto.RunJob ToProto(this JobCommand.Run model);
 
     public static JobCommand.Run ToCore(this Proto.RunJob command) =>
-        new(Job(command.Job), command.Suffix) { Force = command.Force, Overrides = command.Overrides.ToCore() ?? RunOverrides.None, By = command.By, InPlaceOf = command.InPlaceOf?.ToCore() };
+        new(Job(command.Job), command.Suffix) { Force = command.Force, Overrides = OrNone(command.Overrides), By = command.By,
+            InPlaceOf = command.InPlaceOf?.ToCore() };
 
-    public static Proto.KillExecution ToProto(this JobCommand.Kill command) => new() { Execution = command.Execution.ToProto(), Reason = command.Reason };
-
+    public static partial Proto.KillExecution ToProto(this JobCommand.Kill model);
     public static JobCommand.Kill ToCore(this Proto.KillExecution command) => new(command.Execution.ToCore(), command.Reason);
-
-    public static Proto.KillAccepted ToProto(this JobReply.KillAccepted reply) => new() { Execution = reply.Execution.ToProto(), Nodes = { reply.Nodes } };
-
-    public static JobReply.KillAccepted ToCore(this Proto.KillAccepted reply) => new(reply.Execution.ToCore(), [.. reply.Nodes]);
 
     public static Proto.BackfillJob ToProto(this JobCommand.Backfill command) => new()
     {
         Job = command.Job.Value,
         Id = command.Id,
         Revision = command.Revision,
-        FromAt = Millis(command.From),
-        ToAt = Millis(command.To),
+        From = Millis(command.From),
+        To = Millis(command.To),
         Due = { command.Due.Write(Due) },
         MaxParallel = command.MaxParallel,
     };
 
     public static JobCommand.Backfill ToCore(this Proto.BackfillJob command) =>
-        new(Job(command.Job), command.Id, command.Revision, Instant(command.FromAt), Instant(command.ToAt), command.Due.Read(Due), command.MaxParallel);
+        new(Job(command.Job), command.Id, command.Revision, Instant(command.From), Instant(command.To), command.Due.Read(DueTime), command.MaxParallel);
 
-    public static Proto.CancelBackfill ToProto(this JobCommand.CancelBackfill command) => new() { Job = command.Job.Value };
+    // Most runs change nothing of their job's work, and then nothing is written.
+    public static Proto.RunOverrides? ToProto(this RunOverrides? overrides) =>
+        overrides is null or { IsEmpty: true }
+            ? null
+            : new() { Environment = { overrides.Environment }, Arguments = { overrides.Arguments }, SecretInputs = { overrides.SecretInputs } };
 
-    public static JobCommand.CancelBackfill ToCore(this Proto.CancelBackfill command) => new(Job(command.Job));
+    public static RunOverrides? ToCore(this Proto.RunOverrides? overrides) =>
+        overrides is null ? null : new RunOverrides(overrides.Environment.Read(), [.. overrides.Arguments]) { SecretInputs = [.. overrides.SecretInputs] };
 
-    public static Proto.RestartTally ToProto(this JobCommand.RestartTally command) => new() { Job = command.Job.Value };
+    private static Proto.RunOverrides? UnlessNone(RunOverrides overrides) => overrides.ToProto();
 
-    public static JobCommand.RestartTally ToCore(this Proto.RestartTally command) => new(Job(command.Job));
+    private static RunOverrides OrNone(Proto.RunOverrides? overrides) => overrides.ToCore() ?? RunOverrides.None;
 
-    public static Proto.Accepted ToProto(this JobReply.Accepted reply) =>
-        new() { Change = Word(reply.Change), Revision = reply.Revision, Unreached = { reply.Unreached } };
+    public static partial Proto.RunRequest? ToProto(this RunRequest? model);
 
-    public static JobReply.Accepted ToCore(this Proto.Accepted reply) => new(Word(reply.Change), reply.Revision, [.. reply.Unreached]);
+    public static RunRequest? ToCore(this Proto.RunRequest? request) =>
+        request is null ? null
+            : new RunRequest(request.Forced, OrNone(request.Overrides)) { By = request.By, InPlaceOf = request.HasInPlaceOf ? request.InPlaceOf : null };
 
-    public static Proto.RunAccepted ToProto(this JobReply.RunAccepted reply) => new() { Execution = reply.Execution.ToProto() };
+    public static partial Proto.PauseRules ToProto(this PauseRules model);
+    public static partial PauseRules ToCore(this Proto.PauseRules proto);
+    public static partial Proto.LiftPause ToProto(this LiftPause model);
+    public static partial LiftPause ToCore(this Proto.LiftPause proto);
+    public static partial Proto.PauseAnswer ToProto(this PauseAnswer model);
+    public static partial PauseAnswer ToCore(this Proto.PauseAnswer proto);
+    public static partial JobLabel ToCore(this Proto.JobLabel proto);
 
-    public static JobReply.RunAccepted ToCore(this Proto.RunAccepted reply) => new(reply.Execution.ToCore());
+    public static partial Proto.Pause ToProto(this Pause model);
 
-    public static Proto.NotFound ToProto(this JobReply.NotFound reply) => new() { Job = reply.Job.Value };
+    public static Pause ToCore(this Proto.Pause pause) =>
+        Plain(pause) with { Until = Instant(pause.HasUntil, pause.Until), Rule = pause.HasRule ? pause.Rule : null };
 
-    public static JobReply.NotFound ToCore(this Proto.NotFound reply) => new(Job(reply.Job));
+    [UserMapping(Default = false)]
+    private static partial Pause Plain(Proto.Pause proto);
 
-    public static Proto.Refused ToProto(this JobReply.Refused reply) => new() { Reason = reply.Reason };
+    public static partial Proto.PauseJob ToProto(this JobCommand.Pause model);
 
-    public static JobReply.Refused ToCore(this Proto.Refused reply) => new(reply.Reason);
+    public static JobCommand.Pause ToCore(this Proto.PauseJob command) =>
+        new(Job(command.Job), command.Reason) { By = command.By, Until = Instant(command.HasUntil, command.Until), OnlyExtends = command.OnlyExtends };
 
-    public static Proto.JobDiffers ToProto(this JobReply.Changed reply) => new() { Job = reply.Job.Value, Present = Expected(reply.Present) };
+    public static PauseRule ToCore(this Proto.PauseRule rule) =>
+        new(rule.Label?.ToCore(), rule.Reason, rule.By, Instant(rule.At), Instant(rule.HasUntil, rule.Until)) { ByAdministrator = rule.ByAdministrator };
 
-    public static JobReply.Changed ToCore(this Proto.JobDiffers reply) => new(Job(reply.Job), reply.Present.ToCore());
+    public static partial Proto.SetPause ToProto(this SetPause model);
 
-    private static Proto.JobVersion? Expected(JobVersion? version) =>
-        version is { } v ? new Proto.JobVersion { Revision = v.Revision, CreatedAt = Millis(v.CreatedAt) } : null;
+    public static SetPause ToCore(this Proto.SetPause command) =>
+        Plain(command) with { At = Instant(command.HasAt, command.At), Until = Instant(command.HasUntil, command.Until) };
 
-    private static JobVersion ToCore(this Proto.JobVersion version) => new(version.Revision, Instant(version.CreatedAt));
+    [UserMapping(Default = false)]
+    private static partial SetPause Plain(Proto.SetPause proto);
 }

@@ -3,98 +3,61 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;
+using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>A job as its user wrote it.</summary>
-internal static class Definitions
+// Job definitions. A new field that is not `optional` needs no code here.
+internal static partial class WireMapper
 {
-    public static Proto.JobDefinition ToProto(this JobDefinition job)
-    {
-        var proto = new Proto.JobDefinition
-        {
-            Name = job.Name.Value,
-            Description = job.Description,
-            Labels = { job.Labels },
-            Owner = new Proto.Owner { Name = job.Owner.Name, Email = job.Owner.Email },
-            Schedule = job.Schedule is AfterSchedule ? "" : job.Schedule.Text,
-            Work = job.Work.ToProto(),
-            Inputs = { job.Inputs.Write(Runs.ToProto) },
-            Target = job.Target.ToProto(),
-            Overlap = (Proto.OverlapPolicy)(int)Known(job.Overlap),
-            Misfire = new Proto.MisfirePolicy { Policy = (Proto.CatchUp)(int)Known(job.Misfire.Policy), Window = Millis(job.Misfire.Window) },
-            Retry = job.Retry.ToProto(),
-            KillGrace = Millis(job.KillGrace),
-            OnLost = (Proto.OnLost)(int)Known(job.OnLost),
-            Ephemeral = job.Ephemeral,
-            Priority = job.Priority,
-            History = job.History.ToProto(),
-            Foreign = { job.Foreign },
-            Calendars = { job.Calendars.Write(name => name.Value) },
-            OnExcluded = (Proto.OnExcluded)(int)Known(job.OnExcluded),
-            IgnoreBlackouts = job.IgnoreBlackouts,
-            Jitter = Millis(job.Jitter),
-            CopyOutput = { job.CopyOutput.Write(ToProto) },
-            Expect = job.Expect == Expectations.None ? null : Write(job.Expect),
-        };
-        if (job.Schedule is AfterSchedule after) proto.After = after.ToProto();
-        if (job.Schedule.TimeZone is { } zone) proto.TimeZone = zone;
-        if (job.Timeout is { } timeout) proto.Timeout = Millis(timeout);
-        if (job.StartsAt is { } starts) proto.StartsAt = Millis(starts);
-        if (job.ExpiresAt is { } expires) proto.ExpiresAt = Millis(expires);
-        return proto;
-    }
+    [MapProperty(nameof(JobDefinition.Schedule), nameof(Proto.JobDefinition.After))]
+    [MapProperty(nameof(@JobDefinition.Schedule.TimeZone), nameof(Proto.JobDefinition.TimeZone))]
+    public static partial Proto.JobDefinition ToProto(this JobDefinition model);
 
     public static JobDefinition ToCore(this Proto.JobDefinition? job)
     {
-        Require(job);
-        Require(job.Owner);
+        Require(Require(job).Owner);
         Require(job.Misfire);
-        var name = Job(job.Name);
-        return new JobDefinition
+        var read = Plain(job);
+        return read with
         {
-            Name = name,
-            Description = job.Description,
-            Labels = job.Labels.Read(),
-            Owner = Usual(new Owner(job.Owner.Name, job.Owner.Email), Owner.None),
-            Schedule = job.After is not null ? job.After.ToCore() : ScheduleParser.Parse(job.Schedule, job.HasTimeZone ? job.TimeZone : null, name),
-            Work = job.Work.ToCore(),
-            Inputs = job.Inputs.Read(Runs.ToCore),
-            Target = Usual(job.Target.ToCore(), Target.AnyOneNode),
-            Overlap = Known((OverlapPolicy)(int)job.Overlap),
-            Misfire = Usual(new MisfirePolicy(Known((CatchUp)(int)job.Misfire.Policy), Duration(job.Misfire.Window)), MisfirePolicy.Default),
-            Retry = Usual(job.Retry.ToCore(), RetryPolicy.None),
-            Timeout = job.HasTimeout ? Duration(job.Timeout) : null,
-            KillGrace = Duration(job.KillGrace),
-            OnLost = Known((OnLost)(int)job.OnLost),
-            StartsAt = Instant(job.HasStartsAt, job.StartsAt),
-            ExpiresAt = Instant(job.HasExpiresAt, job.ExpiresAt),
-            Ephemeral = job.Ephemeral,
-            Priority = job.Priority,
-            History = Usual(job.History.ToCore(), HistoryPolicy.Default),
-            Foreign = job.Foreign.Read(),
-            Calendars = job.Calendars.Read(Calendars.Name),
-            OnExcluded = Known((OnExcluded)(int)job.OnExcluded),
-            IgnoreBlackouts = job.IgnoreBlackouts,
-            Jitter = Duration(job.Jitter),
-            CopyOutput = job.CopyOutput.Read(ToCore),
-            Expect = job.Expect is null ? Expectations.None : Read(job.Expect),
+            Owner = Usual(read.Owner, Owner.None),
+            Target = Usual(read.Target, Target.AnyOneNode),
+            Misfire = Usual(read.Misfire, MisfirePolicy.Default),
+            Retry = Usual(read.Retry, RetryPolicy.None),
+            Timeout = job.HasTimeout ? read.Timeout : null,
+            StartsAt = job.HasStartsAt ? read.StartsAt : null,
+            ExpiresAt = job.HasExpiresAt ? read.ExpiresAt : null,
+            History = Usual(read.History, HistoryPolicy.Default),
         };
     }
 
-    private static Proto.Expectations Write(Expectations expect)
-    {
-        var proto = new Proto.Expectations();
-        if (expect.DoneBy is { } time) proto.DoneBy = Millis(time.ToTimeSpan());
-        if (expect.TimeZone is { } zone) proto.TimeZone = zone;
-        if (expect.StartsWithin is { } within) proto.StartsWithin = Millis(within);
-        if (expect.RunsAtMost is { } most) proto.RunsAtMost = Millis(most.Fixed ?? TimeSpan.Zero);
-        if (expect.RunsAtLeast is { } least) proto.RunsAtLeast = Millis(least.Fixed ?? TimeSpan.Zero);
-        return proto;
-    }
+    [MapPropertyFromSource(nameof(JobDefinition.Schedule))]
+    [UserMapping(Default = false)]
+    private static partial JobDefinition Plain(Proto.JobDefinition proto);
 
-    private static Expectations Read(Proto.Expectations expect) => new()
+    // What most of a hundred thousand jobs have in common is in memory once.
+    private static T Usual<T>(T read, T usual) where T : class => read.Equals(usual) ? usual : read;
+
+    private static string ScheduleText(Schedule schedule) => schedule is AfterSchedule ? "" : schedule.Text;
+
+    private static Proto.After? Parents(Schedule schedule) => (schedule as AfterSchedule)?.ToProto();
+
+    private static Schedule ScheduleOf(Proto.JobDefinition job) => job.After is { } after
+        ? new AfterSchedule(after.Jobs.Read(Job), Known((AfterOn)(int)after.On), Known((AfterJoin)(int)after.Join))
+        : ScheduleParser.Parse(job.Schedule, job.HasTimeZone ? job.TimeZone : null, Job(job.Name));
+
+    public static partial Proto.After ToProto(this AfterSchedule model);
+    public static partial Proto.Expectations ToProto(this Expectations model);
+    public static partial RetryPolicy ToCore(this Proto.RetryPolicy proto);
+
+    private static RetryPolicy Required(Proto.RetryPolicy? policy) => Require(policy).ToCore();
+    private static HistoryPolicy Required(Proto.HistoryPolicy? policy) => Require(policy).ToCore();
+
+    private static Proto.Expectations? UnlessNone(Expectations expect) => expect == Expectations.None ? null : expect.ToProto();
+
+    private static Expectations ToCore(Proto.Expectations? expect) => expect is null ? Expectations.None : new()
     {
         DoneBy = expect.HasDoneBy ? TimeOnly.FromTimeSpan(Duration(expect.DoneBy)) : null,
         TimeZone = expect.HasTimeZone ? expect.TimeZone : null,
@@ -103,51 +66,11 @@ internal static class Definitions
         RunsAtLeast = expect.HasRunsAtLeast ? LengthOf(expect.RunsAtLeast) : null,
     };
 
+    private static long SinceMidnight(TimeOnly time) => Millis(time.ToTimeSpan());
+
+    private static long FixedOrZero(RunLength length) => Millis(length.Fixed ?? TimeSpan.Zero);
+
     private static RunLength LengthOf(long millis) => millis == 0 ? RunLength.Usual : new RunLength(Duration(millis));
-
-    // What most of a hundred thousand jobs have in common is in memory once.
-    private static T Usual<T>(T read, T usual) where T : class => read.Equals(usual) ? usual : read;
-
-    public static Proto.OutputCopy ToProto(this OutputCopy copy)
-    {
-        var proto = new Proto.OutputCopy { To = (Proto.OutputPlace)(int)Known(copy.To), InHistory = copy.InHistory, BodyOnly = copy.BodyOnly };
-        if (copy.Folder is { } folder) proto.Folder = folder;
-        return proto;
-    }
-
-    public static OutputCopy ToCore(this Proto.OutputCopy copy) => new(Known((OutputPlace)(int)copy.To), copy.HasFolder ? copy.Folder : null, copy.InHistory) { BodyOnly = copy.BodyOnly };
-
-    public static Proto.WorkSpec ToProto(this WorkSpec work) => work switch
-    {
-        ShellWork shell => new Proto.WorkSpec { Shell = shell.ToProto() },
-        HttpWork http => new Proto.WorkSpec { Http = http.ToProto() },
-        NoopWork => new Proto.WorkSpec { Noop = new Proto.NoopWork() },
-        ConnectorWork connector => connector.ToForeign().ToProto(),
-        ForeignWork foreign => new Proto.WorkSpec { Foreign = new Proto.ForeignWork { Executor = foreign.Executor, Config = { foreign.Config }, Reason = foreign.Reason } },
-        _ => throw Unknown("Work", work.Kind),
-    };
-
-    public static WorkSpec ToCore(this Proto.WorkSpec? work)
-    {
-        Require(work);
-        return work.KindCase switch
-        {
-            Proto.WorkSpec.KindOneofCase.Shell => work.Shell.ToCore(),
-            Proto.WorkSpec.KindOneofCase.Http => work.Http.ToCore(),
-            Proto.WorkSpec.KindOneofCase.Noop => new NoopWork(),
-            Proto.WorkSpec.KindOneofCase.Foreign =>
-                ConnectorWork.From(new ForeignWork { Executor = work.Foreign.Executor, Config = work.Foreign.Config.Read(), Reason = work.Foreign.Reason }),
-            _ => throw Unknown("Work", work.KindCase),
-        };
-    }
-
-    private static Proto.Target ToProto(this Target target)
-    {
-        var proto = new Proto.Target { Tags = { target.Tags }, Place = (Proto.Placement)(int)Known(target.Place) };
-        if (target.Wait is { } wait) proto.Wait = Millis(wait);
-        if (target.Nodes is { } nodes) proto.Nodes = nodes;
-        return proto;
-    }
 
     private static Target ToCore(this Proto.Target? target)
     {
@@ -159,83 +82,78 @@ internal static class Definitions
         };
     }
 
-    private static Proto.RetryPolicy ToProto(this RetryPolicy retry) =>
-        new() { Attempts = retry.Attempts, Delay = Millis(retry.Delay), Backoff = retry.Backoff, MaxDelay = Millis(retry.MaxDelay), Jitter = retry.Jitter, OtherNode = retry.OtherNode };
+    public static OutputCopy ToCore(this Proto.OutputCopy copy) =>
+        new(Known((OutputPlace)(int)copy.To), copy.HasFolder ? copy.Folder : null, copy.InHistory) { BodyOnly = copy.BodyOnly };
 
-    private static RetryPolicy ToCore(this Proto.RetryPolicy? retry)
+    public static JobInput ToCore(Proto.JobInput input) => new(input.Name, Known((InputKind)(int)input.Kind))
     {
-        Require(retry);
-        return new RetryPolicy(retry.Attempts, Duration(retry.Delay), retry.Backoff, Duration(retry.MaxDelay)) { Jitter = retry.Jitter, OtherNode = retry.OtherNode };
-    }
+        Choices = [.. input.Choices],
+        Default = input.HasDefault ? input.Default : null,
+        Description = input.Description,
+    };
 
-    private static Proto.ShellWork ToProto(this ShellWork work)
+    public static Proto.WorkSpec ToProto(this WorkSpec work) => work switch
     {
-        var proto = new Proto.ShellWork { Arguments = { work.Arguments }, Environment = { work.Environment }, MarkStderr = work.MarkStderr };
-        if (work.Command is { } command) proto.Command = command;
-        if (work.Shell is { } shell) proto.Shell = shell;
-        if (work.WorkingDirectory is { } directory) proto.WorkingDirectory = directory;
-        if (work.User is { } user) proto.User = user;
-        if (work.Stdin is { } stdin) proto.Stdin = stdin;
-        if (work.MemoryLimit is { } limit) proto.MemoryLimit = limit;
-        if (work.OutputEncoding is { } encoding) proto.OutputEncoding = encoding;
-        return proto;
-    }
+        ShellWork shell => new() { Shell = ToProto(shell) },
+        HttpWork http => new() { Http = ToProto(http) },
+        NoopWork => new() { Noop = new() },
+        ConnectorWork connector => new() { Foreign = ToProto(connector.ToForeign()) },
+        ForeignWork foreign => new() { Foreign = ToProto(foreign) },
+        _ => throw Unknown("Work", work.Kind),
+    };
 
-    private static ShellWork ToCore(this Proto.ShellWork work) => new()
+    public static WorkSpec ToCore(this Proto.WorkSpec? work) => Require(work).KindCase switch
+    {
+        Proto.WorkSpec.KindOneofCase.Shell => work.Shell.ToCore(),
+        Proto.WorkSpec.KindOneofCase.Http => work.Http.ToCore(),
+        Proto.WorkSpec.KindOneofCase.Noop => new NoopWork(),
+        Proto.WorkSpec.KindOneofCase.Foreign => ConnectorWork.From(work.Foreign.ToCore()),
+        _ => throw Unknown("Work", work.KindCase),
+    };
+
+    private static partial Proto.ShellWork ToProto(ShellWork model);
+    private static partial Proto.HttpWork ToProto(HttpWork model);
+    private static partial Proto.ForeignWork ToProto(ForeignWork model);
+    private static partial ForeignWork ToCore(this Proto.ForeignWork proto);
+
+    private static ShellWork ToCore(this Proto.ShellWork work) => Plain(work) with
     {
         Command = work.HasCommand ? work.Command : null,
-        Arguments = [.. work.Arguments],
         Shell = work.HasShell ? work.Shell : null,
         WorkingDirectory = work.HasWorkingDirectory ? work.WorkingDirectory : null,
-        Environment = work.Environment.Read(),
         User = work.HasUser ? work.User : null,
         Stdin = work.HasStdin ? work.Stdin : null,
         MemoryLimit = work.HasMemoryLimit ? work.MemoryLimit : null,
         OutputEncoding = work.HasOutputEncoding ? work.OutputEncoding : null,
-        MarkStderr = work.MarkStderr,
     };
 
-    private static Proto.HttpWork ToProto(this HttpWork work)
-    {
-        var proto = new Proto.HttpWork
-        {
-            Method = work.Method,
-            Url = work.Url,
-            Headers = { work.Headers },
-            ExpectedStatus = { work.ExpectedStatus },
-            AnyStatus = work.AnyStatus,
-            Verbose = work.Verbose,
-            Tls = new Proto.HttpTls { SkipVerify = work.Tls.SkipVerify },
-        };
-        if (work.Body is { } body) proto.Body = body;
-        if (work.ExpectedBody is { } expected) proto.ExpectedBody = expected;
-        if (work.Remark is { } remark) proto.Remark = remark;
-        if (work.Tls.CaFile is { } ca) proto.Tls.CaFile = ca;
-        if (work.Tls.CertificateFile is { } certificate) proto.Tls.CertificateFile = certificate;
-        if (work.Tls.KeyFile is { } key) proto.Tls.KeyFile = key;
-        return proto;
-    }
+    [UserMapping(Default = false)]
+    private static partial ShellWork Plain(Proto.ShellWork proto);
 
-    private static HttpWork ToCore(this Proto.HttpWork work)
+    private static HttpWork ToCore(this Proto.HttpWork work) => Plain(work) with
     {
-        var tls = work.Tls;
-        Require(tls);
-        return new HttpWork
-        {
-            Method = work.Method,
-            Url = work.Url,
-            Headers = work.Headers.Read(),
-            Body = work.HasBody ? work.Body : null,
-            ExpectedStatus = [.. work.ExpectedStatus],
-            AnyStatus = work.AnyStatus,
-            ExpectedBody = work.HasExpectedBody ? work.ExpectedBody : null,
-            Verbose = work.Verbose,
-            Remark = work.HasRemark ? work.Remark : null,
-            Tls = new HttpTls(
-                tls.SkipVerify,
-                tls.HasCaFile ? tls.CaFile : null,
-                tls.HasCertificateFile ? tls.CertificateFile : null,
-                tls.HasKeyFile ? tls.KeyFile : null),
-        };
-    }
+        Body = work.HasBody ? work.Body : null,
+        ExpectedBody = work.HasExpectedBody ? work.ExpectedBody : null,
+        Remark = work.HasRemark ? work.Remark : null,
+    };
+
+    [UserMapping(Default = false)]
+    private static partial HttpWork Plain(Proto.HttpWork proto);
+
+    private static HttpTls ToCore(Proto.HttpTls? tls) => new(
+        Require(tls).SkipVerify, tls.HasCaFile ? tls.CaFile : null, tls.HasCertificateFile ? tls.CertificateFile : null, tls.HasKeyFile ? tls.KeyFile : null);
+
+    private static Proto.OverlapPolicy Convert(OverlapPolicy word) => (Proto.OverlapPolicy)(int)Known(word);
+    private static OverlapPolicy Convert(Proto.OverlapPolicy word) => Known((OverlapPolicy)(int)word);
+    private static Proto.CatchUp Convert(CatchUp word) => (Proto.CatchUp)(int)Known(word);
+    private static CatchUp Convert(Proto.CatchUp word) => Known((CatchUp)(int)word);
+    private static Proto.OnLost Convert(OnLost word) => (Proto.OnLost)(int)Known(word);
+    private static OnLost Convert(Proto.OnLost word) => Known((OnLost)(int)word);
+    private static Proto.OnExcluded Convert(OnExcluded word) => (Proto.OnExcluded)(int)Known(word);
+    private static OnExcluded Convert(Proto.OnExcluded word) => Known((OnExcluded)(int)word);
+    private static Proto.OutputPlace Convert(OutputPlace word) => (Proto.OutputPlace)(int)Known(word);
+    private static Proto.Placement Convert(PlacementPolicy word) => (Proto.Placement)(int)Known(word);
+    private static Proto.InputKind Convert(InputKind word) => (Proto.InputKind)(int)Known(word);
+    private static Proto.AfterOn Convert(AfterOn word) => (Proto.AfterOn)(int)Known(word);
+    private static Proto.AfterJoin Convert(AfterJoin word) => (Proto.AfterJoin)(int)Known(word);
 }

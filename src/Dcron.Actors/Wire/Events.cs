@@ -1,12 +1,13 @@
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
+using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 using Kind = Dcron.Actors.Wire.Proto.JobEvent.KindOneofCase;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>The events of a job.</summary>
-internal static class Events
+// The journal events of a job.
+internal static partial class WireMapper
 {
     public static Proto.JobEvent ToProto(this JobEvent fact)
     {
@@ -22,7 +23,7 @@ internal static class Events
             case JobEvent.Put e: proto.Put = Put(e); break;
             case JobEvent.CalendarsChanged: proto.CalendarsChanged = new(); break;
             case JobEvent.Deleted: proto.Deleted = new(); break;
-            case JobEvent.Paused e: proto.Paused = Pausing.ToProto(e); break;
+            case JobEvent.Paused e: proto.Paused = Paused(e); break;
             case JobEvent.Resumed: proto.Resumed = new(); break;
             case JobEvent.ExecutionPlanned e: proto.ExecutionPlanned = Planned(e); break;
             case JobEvent.AttemptPlanned e: proto.AttemptPlanned = new() { Execution = e.Execution.ToProto(e.Job), Attempt = ToProto(e.Attempt) }; break;
@@ -34,9 +35,9 @@ internal static class Events
             case JobEvent.AttemptFinished e: proto.AttemptFinished = new() { Attempt = e.Attempt.ToProto(e.Job), Result = e.Result.ToProto() }; break;
             case JobEvent.ExecutionKilled e: proto.ExecutionKilled = new() { Execution = e.Execution.ToProto(e.Job), Reason = e.Reason }; break;
             case JobEvent.ExecutionEnded e: proto.ExecutionEnded = Ended(e); break;
-            case JobEvent.ParentEnded e: proto.ParentEnded = e.ToProto(); break;
+            case JobEvent.ParentEnded e: proto.ParentEnded = ParentEnded(e); break;
             case JobEvent.FollowerTold e: proto.FollowerTold = new() { Follower = e.Follower.Value, Number = e.Number }; break;
-            case JobEvent.JoinSkipped e: proto.JoinSkipped = e.ToProto(); break;
+            case JobEvent.JoinSkipped e: proto.JoinSkipped = JoinSkipped(e); break;
             case JobEvent.BackfillBegan e: proto.BackfillChanged = new() { Began = e.Backfill.ToProto() }; break;
             case JobEvent.BackfillCancelled: proto.BackfillChanged = new(); break;
             case JobEvent.TallyRestarted: proto.TallyRestarted = new(); break;
@@ -53,7 +54,7 @@ internal static class Events
             case Kind.Put: return Put(job, at, fact.Put);
             case Kind.CalendarsChanged: return new JobEvent.CalendarsChanged(job, at);
             case Kind.Deleted: return new JobEvent.Deleted(job, at);
-            case Kind.Paused: return Pausing.ToCore(job, at, fact.Paused);
+            case Kind.Paused: return Paused(job, at, fact.Paused);
             case Kind.Resumed: return new JobEvent.Resumed(job, at);
             case Kind.ExecutionPlanned: return Planned(job, at, fact.ExecutionPlanned);
             case Kind.AttemptPlanned: return new JobEvent.AttemptPlanned(job, at, fact.AttemptPlanned.Execution.ToCore(job), ToCore(fact.AttemptPlanned.Attempt));
@@ -65,9 +66,9 @@ internal static class Events
             case Kind.AttemptFinished: return new JobEvent.AttemptFinished(job, at, fact.AttemptFinished.Attempt.ToCore(job), fact.AttemptFinished.Result.ToCore());
             case Kind.ExecutionEnded: return Ended(job, at, fact.ExecutionEnded);
             case Kind.ExecutionKilled: return new JobEvent.ExecutionKilled(job, at, fact.ExecutionKilled.Execution.ToCore(job), fact.ExecutionKilled.Reason);
-            case Kind.ParentEnded: return fact.ParentEnded.ToCore(job, at);
+            case Kind.ParentEnded: return ParentEnded(fact.ParentEnded, job, at);
             case Kind.FollowerTold: return new JobEvent.FollowerTold(job, at, Job(fact.FollowerTold.Follower), fact.FollowerTold.Number);
-            case Kind.JoinSkipped: return fact.JoinSkipped.ToCore(job, at);
+            case Kind.JoinSkipped: return JoinSkipped(fact.JoinSkipped, job, at);
             case Kind.BackfillChanged: return fact.BackfillChanged.ToCore(job, at);
             case Kind.TallyRestarted: return new JobEvent.TallyRestarted(job, at);
             default: throw Unknown("Job event", fact.KindCase);
@@ -79,35 +80,38 @@ internal static class Events
         Definition = e.Definition.ToProto(),
         Revision = e.Revision,
         Restored = e.Restored,
-        Earlier = { e.Earlier.Write(States.ToProto) },
+        Earlier = { e.Earlier.Write(ToProto) },
         Record = e.Record?.ToProto(e.Job),
-        Saved = BackupRows.Saved(e.Saved),
+        Saved = Saved(e.Saved),
     };
 
     private static JobEvent.Put Put(JobId job, DateTimeOffset at, Proto.JobPut e) => new(job, at, e.Definition.ToCore(), e.Revision)
     {
         Restored = e.Restored,
-        Earlier = e.Earlier.Read(States.ToCore),
+        Earlier = e.Earlier.Read(ToCore),
         Record = e.Record?.ToCore(job),
-        Saved = BackupRows.Saved(e.Saved, e.Definition),
+        Saved = Saved(e.Saved, e.Definition),
     };
+
+    private static partial Proto.JobPaused Paused(JobEvent.Paused e);
+
+    private static JobEvent.Paused Paused(JobId job, DateTimeOffset at, Proto.JobPaused e) =>
+        new(job, at, e.Reason) { By = e.By, Until = Instant(e.HasUntil, e.Until), Rule = e.HasRule ? e.Rule : null, ByAdministrator = e.ByAdministrator };
 
     private static Proto.ExecutionPlanned Planned(JobEvent.ExecutionPlanned e)
     {
-        var proto = PlannedFirst(e);
+        var proto = new Proto.ExecutionPlanned
+        {
+            Execution = e.Execution.ToProto(e.Job),
+            Trigger = Word(e.Trigger),
+            Attempts = { e.Attempts.Write(ToProto) },
+            Forced = e.Forced,
+            Overrides = e.Overrides.ToProto(),
+            By = e.By,
+        };
         if (e.InPlaceOf is { } place) proto.InPlaceOf = place;
         return proto;
     }
-
-    private static Proto.ExecutionPlanned PlannedFirst(JobEvent.ExecutionPlanned e) => new()
-    {
-        Execution = e.Execution.ToProto(e.Job),
-        Trigger = Word(e.Trigger),
-        Attempts = { e.Attempts.Write(ToProto) },
-        Forced = e.Forced,
-        Overrides = e.Overrides.ToProto(),
-        By = e.By,
-    };
 
     private static JobEvent.ExecutionPlanned Planned(JobId job, DateTimeOffset at, Proto.ExecutionPlanned e) =>
         new(job, at, e.Execution.ToCore(job), Word(e.Trigger), e.Attempts.Read(ToCore)) { Forced = e.Forced, Overrides = e.Overrides.ToCore(), By = e.By, InPlaceOf = e.HasInPlaceOf ? e.InPlaceOf : null };
@@ -117,8 +121,8 @@ internal static class Events
 
     private static Proto.DueTimesSkipped Skipped(JobEvent.DueTimesSkipped e) => new()
     {
-        AfterAt = Millis(e.After),
-        ThroughAt = Millis(e.Through),
+        After = Millis(e.After),
+        Through = Millis(e.Through),
         Reason = e.Reason,
         Followers = { e.Followers.Write(f => f.Value) },
         Told = { e.Told.Write(Due) },
@@ -126,10 +130,10 @@ internal static class Events
     };
 
     private static JobEvent.DueTimesSkipped Skipped(JobId job, DateTimeOffset at, Proto.DueTimesSkipped e) =>
-        new(job, at, Instant(e.AfterAt), Instant(e.ThroughAt), e.Reason)
+        new(job, at, Instant(e.After), Instant(e.Through), e.Reason)
         {
             Followers = e.Followers.Read(f => Job(f)),
-            Told = e.Told.Read(Due),
+            Told = e.Told.Read(DueTime),
             Unintended = e.Unintended,
         };
 
@@ -145,12 +149,20 @@ internal static class Events
     private static JobEvent.ExecutionEnded Ended(JobId job, DateTimeOffset at, Proto.ExecutionEnded e) =>
         new(job, at, e.Execution.ToCore(job), Word(e.Outcome), e.Reason) { Followers = e.Followers.Read(f => Job(f)), IsOrphan = e.IsOrphan };
 
-    private static Proto.PlannedAttempt ToProto(PlannedAttempt attempt) =>
-        new() { Node = attempt.Node, On = attempt.On.Value, Number = attempt.Number, StartAt = Millis(attempt.StartAt) };
+    private static partial Proto.ParentEnded ParentEnded(JobEvent.ParentEnded e);
+    private static partial JobEvent.ParentEnded ParentEnded(Proto.ParentEnded e, JobId job, DateTimeOffset at);
 
-    private static PlannedAttempt ToCore(Proto.PlannedAttempt? attempt)
-    {
-        Require(attempt);
-        return new PlannedAttempt(attempt.Node, Process(attempt.On), attempt.Number, Instant(attempt.StartAt));
-    }
+    [MapProperty(nameof(Proto.JoinSkipped.Due), nameof(Proto.JoinSkipped.Due), Use = nameof(Seconds))]
+    private static partial Proto.JoinSkipped JoinSkipped(JobEvent.JoinSkipped e);
+
+    [MapProperty(nameof(Proto.JoinSkipped.Due), nameof(Proto.JoinSkipped.Due), Use = nameof(FromSeconds))]
+    private static partial JobEvent.JoinSkipped JoinSkipped(Proto.JoinSkipped e, JobId job, DateTimeOffset at);
+
+    public static JobEvent ToCore(this Proto.BackfillChanged e, JobId job, DateTimeOffset at) =>
+        e.Began is null ? new JobEvent.BackfillCancelled(job, at) : new JobEvent.BackfillBegan(job, at, e.Began.ToCore());
+
+    public static partial Proto.PlannedAttempt ToProto(this PlannedAttempt model);
+
+    private static PlannedAttempt ToCore(Proto.PlannedAttempt? attempt) =>
+        new(Require(attempt).Node, Process(attempt.On), attempt.Number, Instant(attempt.StartAt));
 }

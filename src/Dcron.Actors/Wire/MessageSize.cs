@@ -33,11 +33,11 @@ internal static class MessageSize
     /// <summary>The size of a whole message, which must be a type of <see cref="WireTable"/>.</summary>
     public static int OfMessage(object message) => WireTable.ByType[message.GetType()].Write(message).Length;
 
-    public static int Of(Order order) => OfItem(Orders.ToProto(order));
+    public static int Of(Order order) => OfItem(order.ToProto());
 
-    public static int Of(Report report) => OfItem(Orders.ToProto(report));
+    public static int Of(Report report) => OfItem(report.ToProto());
 
-    public static int Of(Update update) => OfItem(Updates.ToProto(update));
+    public static int Of(Update update) => OfItem(update.ToProto());
 
     public static int Of(JobView job) => OfItem(job.ToProto());
 
@@ -55,13 +55,13 @@ internal static class MessageSize
 
     public static int Of(SkipRecord skip) => OfItem(skip.ToProto());
 
-    public static int Of(RecordedExecution execution) => OfItem(Records.ToProto(execution));
+    public static int Of(RecordedExecution execution) => OfItem(execution.ToProto());
 
-    public static int Of(QueuedView queued) => OfItem(Queueing.ToProto(queued));
+    public static int Of(QueuedView queued) => OfItem(queued.ToProto());
 
-    public static int Of(Alert alert) => OfItem(AlertRows.ToProto(alert));
+    public static int Of(Alert alert) => OfItem(alert.ToProto());
 
-    public static int Of(Delivery delivery) => OfItem(AlertRows.ToProto(delivery));
+    public static int Of(Delivery delivery) => OfItem(delivery.ToProto());
 
     public static int Of(string text) => TagBytes + CodedOutputStream.ComputeStringSize(text);
 

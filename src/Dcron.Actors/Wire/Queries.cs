@@ -1,117 +1,53 @@
 using Dcron.Actors.Protocol;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>What clients ask to see of the scheduler, and the answers.</summary>
-internal static class Queries
+// Queries to the scheduler and its partitions, and their answers.
+internal static partial class WireMapper
 {
-    public static Proto.FindJob ToProto(this FindJob query) => new() { Job = query.Job.Value, WithRoster = query.WithRoster, WithRuns = query.WithRuns, WithDeleted = query.WithDeleted };
+    public static partial Proto.FindJob ToProto(this FindJob model);
+    public static partial FindJob ToCore(this Proto.FindJob proto);
+    public static partial Proto.JobFound ToProto(this JobFound model);
+    public static partial JobFound ToCore(this Proto.JobFound proto);
+    public static partial Proto.JobsListed ToProto(this JobsListed model);
+    public static partial JobsListed ToCore(this Proto.JobsListed proto);
+    public static partial Proto.AskOpen ToProto(this AskOpen model);
+    public static partial AskOpen ToCore(this Proto.AskOpen proto);
+    public static partial Proto.OpenFound ToProto(this OpenFound model);
+    public static partial OpenFound ToCore(this Proto.OpenFound proto);
+    public static partial Proto.AskEarlier ToProto(this AskEarlier model);
+    public static partial AskEarlier ToCore(this Proto.AskEarlier proto);
+    public static partial Proto.EarlierFound ToProto(this EarlierFound model);
+    public static partial EarlierFound ToCore(this Proto.EarlierFound proto);
+    public static partial Proto.SchedulerShown ToProto(this SchedulerShown model);
+    public static partial SchedulerShown ToCore(this Proto.SchedulerShown proto);
+    public static partial Proto.NodesShown ToProto(this NodesShown model);
+    public static partial NodesShown ToCore(this Proto.NodesShown proto);
+    public static partial Proto.AskQueue ToProto(this AskQueue model);
+    public static partial AskQueue ToCore(this Proto.AskQueue proto);
+    public static partial Proto.QueueShown ToProto(this QueueShown model);
+    public static partial QueueShown ToCore(this Proto.QueueShown proto);
+    public static partial Proto.QueuedView ToProto(this QueuedView model);
+    public static partial QueuedView ToCore(this Proto.QueuedView proto);
+    public static partial LimitView ToCore(this Proto.LimitView proto);
+    public static partial Proto.FollowJobs ToProto(this FollowJobs model);
+    public static partial FollowJobs ToCore(this Proto.FollowJobs proto);
+    public static partial Proto.JobsTold ToProto(this JobsUpdate model);
+    public static partial JobsUpdate ToCore(this Proto.JobsTold proto);
 
-    public static FindJob ToCore(this Proto.FindJob query) => new(Job(query.Job)) { WithRoster = query.WithRoster, WithRuns = query.WithRuns, WithDeleted = query.WithDeleted };
-
-    public static Proto.JobFound ToProto(this JobFound found) => new()
-    {
-        Job = found.Job?.ToProto(),
-        Calendars = { found.Calendars.Write(Calendars.ToProto) },
-        Roster = found.Roster.ToProto(),
-        Left = { found.Left.Write(e => e.ToProto(default)) },
-        Closed = { found.Closed.Write(e => e.ToProto(default)) },
-        Deleted = found.Deleted?.ToProto(),
-    };
-
-    public static JobFound ToCore(this Proto.JobFound found) => new(found.Job?.ToCore())
-    {
-        Calendars = found.Calendars.Read(Calendars.ToCore),
-        Roster = found.Roster.ToCore(),
-        Left = found.Left.Read(e => e.ToCore(default)),
-        Closed = found.Closed.Read(e => e.ToCore(default)),
-        Deleted = found.Deleted?.ToCore(),
-    };
-
-    public static Proto.ListJobs ToProto(this ListJobs query)
-    {
-        var proto = new Proto.ListJobs { Limit = query.Limit, Deleted = query.Deleted };
-        if (query.After is { } after) proto.After = after.Value;
-        return proto;
-    }
-
+    public static partial Proto.ListJobs ToProto(this ListJobs model);
     public static ListJobs ToCore(this Proto.ListJobs query) => new(query.HasAfter ? Job(query.After) : null, query.Limit) { Deleted = query.Deleted };
 
-    public static Proto.JobsListed ToProto(this JobsListed listed) => new()
-    {
-        Items = { listed.Items.Write(Views.ToProto) },
-        More = listed.More,
-        Deleted = { listed.Deleted.Write(States.ToProto) },
-    };
-
-    public static JobsListed ToCore(this Proto.JobsListed listed) => new(listed.Items.Read(Views.ToCore), listed.More)
-    {
-        Deleted = listed.Deleted.Read(States.ToCore),
-    };
-
-    public static Proto.AskOpen ToProto(this AskOpen query) => new() { Id = query.Id.ToProto() };
-
-    public static AskOpen ToCore(this Proto.AskOpen query) => new(query.Id.ToCore());
-
-    public static Proto.OpenFound ToProto(this OpenFound found) =>
-        new() { Execution = found.Execution?.ToProto(default), Closed = found.Closed?.ToProto(default) };
-
-    public static OpenFound ToCore(this Proto.OpenFound found) => new(found.Execution?.ToCore(default)) { Closed = found.Closed?.ToCore(default) };
-
-    public static Proto.AskEarlier ToProto(this AskEarlier query) => new() { Job = query.Job.Value };
-
-    public static AskEarlier ToCore(this Proto.AskEarlier query) => new(Job(query.Job));
-
-    public static Proto.EarlierFound ToProto(this EarlierFound found) => new() { Found = found.Found, Earlier = { found.Earlier.Write(States.ToProto) } };
-
-    public static EarlierFound ToCore(this Proto.EarlierFound found) => new(found.Found, found.Earlier.Read(States.ToCore));
+    public static partial Proto.JobPage ToProto(this Page<JobView> model);
+    public static Page<JobView> ToCore(this Proto.JobPage page) => new(page.Items.Read(ToCore), page.HasNext ? page.Next : null);
 
     public static Proto.ShowScheduler ToProto(this ShowScheduler _) => new();
-
     public static ShowScheduler ToCore(this Proto.ShowScheduler _) => new();
 
-    public static Proto.SchedulerShown ToProto(this SchedulerShown shown) => new()
-    {
-        Node = shown.Node,
-        Address = shown.Address,
-        Term = shown.Term,
-        SinceAt = Millis(shown.Since),
-        Partitions = shown.Partitions,
-        PartitionsDown = shown.PartitionsDown,
-        Pauses = { shown.Pauses.Write(Pausing.ToProto) },
-        Terms = { shown.Terms.Write(States.ToProto) },
-        Journals = { shown.Journals.Write(Operating.ToProto) },
-        Members = shown.Members?.ToProto(),
-        Stalls = shown.Stalls is { } stalls ? Stalls.ToProto(stalls) : null,
-    };
-
-    public static SchedulerShown ToCore(this Proto.SchedulerShown shown) =>
-        new(shown.Node, shown.Address, shown.Term, Instant(shown.SinceAt), shown.Partitions, shown.PartitionsDown)
-        {
-            Pauses = shown.Pauses.Read(Pausing.ToCore),
-            Terms = shown.Terms.Read(States.ToCore),
-            Journals = shown.Journals.Read(Operating.ToCore),
-            Members = shown.Members?.ToCore(),
-            Stalls = shown.Stalls is { } stalls ? Stalls.ToCore(stalls) : null,
-        };
-
     public static Proto.AskNodes ToProto(this AskNodes _) => new();
-
     public static AskNodes ToCore(this Proto.AskNodes _) => new();
-
-    public static Proto.NodesShown ToProto(this NodesShown shown) => new() { Nodes = { shown.Nodes.Write(Views.ToProto) } };
-
-    public static NodesShown ToCore(this Proto.NodesShown shown) => new(shown.Nodes.Read(Views.ToCore));
-
-    public static Proto.JobPage ToProto(this Page<JobView> page)
-    {
-        var proto = new Proto.JobPage { Items = { page.Items.Write(Views.ToProto) } };
-        if (page.Next is { } next) proto.Next = next;
-        return proto;
-    }
-
-    public static Page<JobView> ToCore(this Proto.JobPage page) => new(page.Items.Read(Views.ToCore), page.HasNext ? page.Next : null);
 }

@@ -1,51 +1,33 @@
+using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
+using Dcron.Core.History;
 using Dcron.Core.Primitives;
+using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>What the history is told and asked, and what it answers.</summary>
-internal static class Records
+// History records, and the queries of the history.
+internal static partial class WireMapper
 {
-    public static Proto.AttemptRecord ToProto(this AttemptRecord record) => ToProto(record, default);
-
-    public static AttemptRecord ToCore(this Proto.AttemptRecord record) => ToCore(record, default);
-
-    public static Proto.SkipRecord ToProto(this SkipRecord skip)
-    {
-        var proto = new Proto.SkipRecord
-        {
-            Job = skip.Job.Value,
-            AfterAt = Millis(skip.After),
-            ThroughAt = Millis(skip.Through),
-            Reason = skip.Reason,
-            Schedule = skip.Schedule,
-            At = Millis(skip.At),
-            Suffix = skip.Suffix,
-        };
-        if (skip.TimeZone is { } zone) proto.TimeZone = zone;
-        if (skip.Keep is { } keep) proto.Keep = keep.ToProto();
-        return proto;
-    }
-
-    public static SkipRecord ToCore(this Proto.SkipRecord skip) => new(
-        Job(skip.Job),
-        Instant(skip.AfterAt),
-        Instant(skip.ThroughAt),
-        skip.Reason,
-        skip.Schedule,
-        skip.HasTimeZone ? skip.TimeZone : null,
-        Instant(skip.At))
-    {
-        Suffix = skip.Suffix,
-        Keep = skip.Keep is { } keep ? keep.ToCore() : null,
-    };
-
-    public static Proto.AttemptsRecorded ToProto(this AttemptsRecorded recorded) => new() { To = recorded.To.Value, Number = recorded.Number };
-
-    public static AttemptsRecorded ToCore(this Proto.AttemptsRecorded recorded) => new(Process(recorded.To), recorded.Number);
+    public static partial Proto.AttemptsRecorded ToProto(this AttemptsRecorded model);
+    public static partial AttemptsRecorded ToCore(this Proto.AttemptsRecorded proto);
+    public static partial Proto.SchedulerRecorded ToProto(this SchedulerRecorded model);
+    public static partial SchedulerRecorded ToCore(this Proto.SchedulerRecorded proto);
+    public static partial Proto.FindExecution ToProto(this FindExecution model);
+    public static partial FindExecution ToCore(this Proto.FindExecution proto);
+    public static partial Proto.ExecutionFound ToProto(this ExecutionFound model);
+    public static partial ExecutionFound ToCore(this Proto.ExecutionFound proto);
+    public static partial Proto.ReadRange ToProto(this ReadRange model);
+    public static partial ReadRange ToCore(this Proto.ReadRange proto);
+    public static partial Proto.DeleteHistory ToProto(this DeleteHistory model);
+    public static partial DeleteHistory ToCore(this Proto.DeleteHistory proto);
+    public static partial Proto.HistoryDeleted ToProto(this HistoryDeleted model);
+    public static partial HistoryDeleted ToCore(this Proto.HistoryDeleted proto);
+    public static partial Proto.HistoryFailed ToProto(this HistoryFailed model);
+    public static partial HistoryFailed ToCore(this Proto.HistoryFailed proto);
 
     public static Proto.RecordFromScheduler ToProto(this RecordFromScheduler record) =>
         new() { Number = record.Number, Attempts = { record.Attempts.Write(ToProto) }, Skips = { record.Skips.Write(ToProto) } };
@@ -53,85 +35,44 @@ internal static class Records
     public static RecordFromScheduler ToCore(this Proto.RecordFromScheduler record) =>
         new(record.Number, record.Attempts.Read(ToCore), record.Skips.Read(ToCore));
 
-    public static Proto.SchedulerRecorded ToProto(this SchedulerRecorded recorded) => new() { Number = recorded.Number };
+    public static Proto.AttemptRecord ToProto(this AttemptRecord record) => ToProto(record, default);
+    public static AttemptRecord ToCore(this Proto.AttemptRecord record) => ToCore(record, default);
 
-    public static SchedulerRecorded ToCore(this Proto.SchedulerRecorded recorded) => new(recorded.Number);
+    public static partial Proto.SkipRecord ToProto(this SkipRecord model);
+    public static SkipRecord ToCore(this Proto.SkipRecord skip) => Plain(skip) with { TimeZone = skip.HasTimeZone ? skip.TimeZone : null };
 
-    public static Proto.ListExecutions ToProto(this ListExecutions query)
-    {
-        var proto = new Proto.ListExecutions { Job = query.Job.Value, Limit = query.Limit };
-        if (query.Cursor is { } cursor) proto.Cursor = cursor;
-        return proto;
-    }
+    [UserMapping(Default = false)]
+    private static partial SkipRecord Plain(Proto.SkipRecord proto);
+
+    public static partial Proto.ListExecutions ToProto(this ListExecutions model);
 
     public static ListExecutions ToCore(this Proto.ListExecutions query) =>
         new(Job(query.Job), query.HasCursor ? query.Cursor : null, query.Limit);
 
-    public static Proto.ExecutionsListed ToProto(this ExecutionsListed listed)
-    {
-        var proto = new Proto.ExecutionsListed { Items = { listed.Page.Items.Write(ToProto) } };
-        if (listed.Page.Next is { } next) proto.Next = next;
-        return proto;
-    }
+    [MapNestedProperties(nameof(ExecutionsListed.Page))]
+    public static partial Proto.ExecutionsListed ToProto(this ExecutionsListed model);
 
     public static ExecutionsListed ToCore(this Proto.ExecutionsListed listed) =>
         new(new Page<RecordedExecution>(listed.Items.Read(ToCore), listed.HasNext ? listed.Next : null));
 
-    public static Proto.FindExecution ToProto(this FindExecution query) => new() { Id = query.Id.ToProto() };
-
-    public static FindExecution ToCore(this Proto.FindExecution query) => new(query.Id.ToCore());
-
-    public static Proto.ExecutionFound ToProto(this ExecutionFound found) => new() { Execution = found.Execution is null ? null : ToProto(found.Execution) };
-
-    public static ExecutionFound ToCore(this Proto.ExecutionFound found) => new(found.Execution is null ? null : ToCore(found.Execution));
-
-    public static Proto.ReadRange ToProto(this ReadRange query) =>
-        new() { Job = query.Job.Value, AfterAt = Millis(query.After), ThroughAt = Millis(query.Through) };
-
-    public static ReadRange ToCore(this Proto.ReadRange query) => new(Job(query.Job), Instant(query.AfterAt), Instant(query.ThroughAt));
-
-    public static Proto.RangeRead ToProto(this RangeRead read)
-    {
-        var proto = new Proto.RangeRead { Executions = { read.Range.Executions.Write(ToProto) }, Skips = { read.Range.Skips.Write(ToProto) } };
-        if (read.Range.TrimmedThrough is { } through) proto.TrimmedThrough = Millis(through);
-        return proto;
-    }
+    [MapNestedProperties(nameof(RangeRead.Range))]
+    public static partial Proto.RangeRead ToProto(this RangeRead model);
 
     public static RangeRead ToCore(this Proto.RangeRead read) =>
         new(new RecordedRange(read.Executions.Read(ToCore), read.Skips.Read(ToCore), Instant(read.HasTrimmedThrough, read.TrimmedThrough)));
 
-    public static Proto.DeleteHistory ToProto(this DeleteHistory query) => new() { Job = query.Job.Value };
-
-    public static DeleteHistory ToCore(this Proto.DeleteHistory query) => new(Job(query.Job));
-
-    public static Proto.HistoryDeleted ToProto(this HistoryDeleted deleted) => new() { Job = deleted.Job.Value };
-
-    public static HistoryDeleted ToCore(this Proto.HistoryDeleted deleted) => new(Job(deleted.Job));
-
-    public static Proto.HistoryFailed ToProto(this HistoryFailed failed) => new() { Reason = failed.Reason, TooMuch = failed.TooMuch };
-
-    public static HistoryFailed ToCore(this Proto.HistoryFailed failed) => new(failed.Reason) { TooMuch = failed.TooMuch };
-
     public static Proto.AskHistoryHealth ToProto(this AskHistoryHealth _) => new();
-
     public static AskHistoryHealth ToCore(this Proto.AskHistoryHealth _) => AskHistoryHealth.Instance;
 
-    public static Proto.HistoryHealth ToProto(this HistoryHealth health)
-    {
-        var proto = new Proto.HistoryHealth { Failures = health.Failures, Waiting = health.Waiting, Refused = health.Refused, LatestRefusal = health.LatestRefusal };
-        (proto.ReadsPacks, proto.Eviction) = (health.ReadsPacks, health.Eviction);
-        if (health.Failing is { } reason) proto.Failing = reason;
-        if (health.Since is { } since) proto.SinceAt = Millis(since);
-        return proto;
-    }
+    public static partial Proto.HistoryHealth ToProto(this HistoryHealth model);
 
     public static HistoryHealth ToCore(this Proto.HistoryHealth health) =>
-        new(health.HasFailing ? health.Failing : null, Instant(health.HasSinceAt, health.SinceAt), health.Failures, health.Waiting)
-        {
-            Refused = health.Refused, LatestRefusal = health.LatestRefusal, ReadsPacks = health.ReadsPacks, Eviction = health.Eviction,
-        };
+        Plain(health) with { Failing = health.HasFailing ? health.Failing : null, Since = Instant(health.HasSince, health.Since) };
 
-    public static Proto.RecordedExecution ToProto(RecordedExecution execution)
+    [UserMapping(Default = false)]
+    private static partial HistoryHealth Plain(Proto.HistoryHealth proto);
+
+    public static Proto.RecordedExecution ToProto(this RecordedExecution execution)
     {
         var job = execution.Id.Job;
         return new() { Id = execution.Id.ToProto(), Attempts = { execution.Attempts.Write(a => ToProto(a, job)) } };
@@ -169,4 +110,49 @@ internal static class Records
         record.Output,
         record.OutputCut,
         record.Keep.ToCore()) { ToStartAt = Instant(record.HasToStartAt, record.ToStartAt), PlannedAt = Instant(record.HasPlannedAt, record.PlannedAt), Request = record.Request.ToCore() };
+
+    [MapNestedProperties(nameof(SearchExecutions.Query))]
+    public static partial Proto.SearchExecutions ToProto(this SearchExecutions model);
+
+    public static SearchExecutions ToCore(this Proto.SearchExecutions search)
+    {
+        var query = new ExecutionQuery
+        {
+            Job = search.HasJob ? Job(search.Job) : null,
+            Node = search.HasNode ? search.Node : null,
+            Outcomes = search.Outcomes.Read(Word),
+            Trigger = search.Trigger == Proto.Trigger.Unspecified ? null : Word(search.Trigger),
+            From = Instant(search.HasFrom, search.From),
+            To = Instant(search.HasTo, search.To),
+            Output = search.HasOutput ? search.Output : null,
+        };
+        return new SearchExecutions(query, search.HasCursor ? search.Cursor : null, search.Limit);
+    }
+
+    public static partial Proto.ReadChart ToProto(this ReadChart model);
+
+    public static ReadChart ToCore(this Proto.ReadChart query) =>
+        new(Instant(query.From), Instant(query.To), Duration(query.Step), query.HasJob ? Job(query.Job) : null) { Except = query.Except.Read(ToCore) };
+
+    public static Proto.ChartRead ToProto(this ChartRead read)
+    {
+        var chart = read.Chart;
+        var proto = new Proto.ChartRead { Step = Millis(chart.Step), Steps = { chart.Steps.Write(ToProto) } };
+        if (!chart.Steps.IsEmpty) proto.FromAt = Millis(chart.Steps[0].From);
+        return proto;
+    }
+
+    public static ChartRead ToCore(this Proto.ChartRead read)
+    {
+        var (from, step) = (Instant(read.FromAt), Duration(read.Step));
+        return new ChartRead(new HistoryChart(step, [.. read.Steps.Select((s, i) => ToCore(s, from + (step * i)))]));
+    }
+
+    public static partial Proto.ChartStep ToProto(this ChartStep model);
+    public static partial ChartLateness ToCore(this Proto.ChartLateness proto);
+
+    private static Proto.OutcomeCount? ToProto(KeyValuePair<Outcome, int> count) => new() { Outcome = Word(count.Key), Count = count.Value };
+
+    private static ChartStep ToCore(Proto.ChartStep step, DateTimeOffset from) =>
+        new(from, step.Outcomes.ToImmutableSortedDictionary(o => Word(o.Outcome), o => o.Count), step.Lateness?.ToCore());
 }

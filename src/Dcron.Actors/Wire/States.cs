@@ -1,4 +1,7 @@
+using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -7,33 +10,50 @@ using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>What the journal and the snapshots of the scheduler hold.</summary>
-internal static class States
+// Journal entries and snapshots of the scheduler and its partitions.
+internal static partial class WireMapper
 {
+    public static partial Proto.OwedEnd ToProto(this OwedEnd model);
+    public static partial OwedEnd ToCore(this Proto.OwedEnd proto);
+    public static partial Proto.TermEntered ToProto(this TermEntered model);
+    public static partial TermEntered ToCore(this Proto.TermEntered proto);
+    public static partial Proto.TermBegan ToProto(this TermBegan model);
+    public static partial TermBegan ToCore(this Proto.TermBegan proto);
+    public static partial Proto.ClusterCreated ToProto(this ClusterCreated model);
+    public static partial ClusterCreated ToCore(this Proto.ClusterCreated proto);
+    public static partial Proto.SchedulerSnapshot ToProto(this SchedulerSnapshot model);
+    public static partial SchedulerSnapshot ToCore(this Proto.SchedulerSnapshot proto);
+    public static partial Proto.ParentsNoted ToProto(this ParentsNoted model);
+    public static partial ParentsNoted ToCore(this Proto.ParentsNoted proto);
+    public static partial Proto.EarlierDefinition ToProto(this EarlierDefinition model);
+    public static partial EarlierDefinition ToCore(this Proto.EarlierDefinition proto);
+
+    private static Proto.Drains? UnlessNone(Drains drains) => drains == Drains.None ? null : drains.ToProto();
+    private static Drains OrNone(Proto.Drains? drains) => drains?.ToCore() ?? Drains.None;
+
+    private static Proto.Follows ToProto(ImmutableArray<ParentsNoted> jobs) => new() { Jobs = { jobs.Write(ToProto) } };
+    private static ImmutableArray<ParentsNoted> ToCore(Proto.Follows follows) => follows.Jobs.Read(ToCore);
+
     public static Proto.PartitionEvents ToProto(this PartitionEvents entry) => new()
     {
-        Events = { entry.Events.Write(Events.ToProto) },
-        Roster = { entry.Roster.Write(Rosters.ToProto) },
+        Events = { entry.Events.Write(ToProto) },
+        Roster = { entry.Roster.Write(ToProto) },
         OwesEnds = entry.OwesEnds,
         EndsTold = { entry.EndsTold.Select(id => id.ToProto()) },
     };
 
-    public static PartitionEvents ToCore(this Proto.PartitionEvents entry) => new(entry.Events.Read(Events.ToCore))
+    public static PartitionEvents ToCore(this Proto.PartitionEvents entry) => new(entry.Events.Read(ToCore))
     {
-        Roster = entry.Roster.Read(Rosters.ToCore),
+        Roster = entry.Roster.Read(ToCore),
         OwesEnds = entry.OwesEnds,
         EndsTold = [.. entry.EndsTold.Select(id => id.ToCore())],
     };
 
-    private static Proto.OwedEnd ToProto(this OwedEnd end) => new() { Id = end.Id.ToProto(), Outcome = Word(end.Outcome), At = Millis(end.At) };
-
-    private static OwedEnd ToCore(this Proto.OwedEnd end) => new(end.Id.ToCore(), Word(end.Outcome), Instant(end.At));
-
     public static Proto.PartitionSnapshot ToProto(this PartitionSnapshot snapshot) => new()
     {
         Jobs = { snapshot.Jobs.Write(ToProto) },
-        UnrecordedAttempts = { snapshot.UnrecordedAttempts.Write(Records.ToProto) },
-        UnrecordedSkips = { snapshot.UnrecordedSkips.Write(Records.ToProto) },
+        UnrecordedAttempts = { snapshot.UnrecordedAttempts.Write(ToProto) },
+        UnrecordedSkips = { snapshot.UnrecordedSkips.Write(ToProto) },
         Calendars = snapshot.Calendars?.ToProto(),
         PauseRules = snapshot.PauseRules.Version == 0 ? null : snapshot.PauseRules.ToProto(),
         Roster = snapshot.Roster.ToProto(),
@@ -44,7 +64,7 @@ internal static class States
     };
 
     public static PartitionSnapshot ToCore(this Proto.PartitionSnapshot snapshot) =>
-        new(snapshot.Jobs.Read(ToCore), snapshot.UnrecordedAttempts.Read(Records.ToCore), snapshot.UnrecordedSkips.Read(Records.ToCore))
+        new(snapshot.Jobs.Read(ToCore), snapshot.UnrecordedAttempts.Read(ToCore), snapshot.UnrecordedSkips.Read(ToCore))
         {
             Calendars = snapshot.Calendars?.ToCore(),
             PauseRules = snapshot.PauseRules?.ToCore() ?? PauseRules.None,
@@ -55,27 +75,6 @@ internal static class States
             OwedEnds = [.. snapshot.OwedEnds.Select(end => end.ToCore())],
         };
 
-    public static Proto.TermEntered ToProto(this TermEntered entered) => new() { Term = entered.Term };
-
-    public static TermEntered ToCore(this Proto.TermEntered entered) => new(entered.Term);
-
-    public static Proto.TermBegan ToProto(this TermBegan began) => new()
-    {
-        Term = began.Term,
-        Node = began.Node,
-        At = Millis(began.At),
-        Rollback = began.Rollback is { } rollback ? new() { At = Millis(rollback.At), Through = Millis(rollback.Through) } : null,
-    };
-
-    public static TermBegan ToCore(this Proto.TermBegan began) => new(began.Term, began.Node, Instant(began.At))
-    {
-        Rollback = began.Rollback is { } rollback ? new StoreRollback(Instant(rollback.At), Instant(rollback.Through)) : null,
-    };
-
-    public static Proto.ClusterCreated ToProto(this ClusterCreated created) => new() { Partitions = created.Partitions, At = Millis(created.At) };
-
-    public static ClusterCreated ToCore(this Proto.ClusterCreated created) => new(created.Partitions, Instant(created.At));
-
     public static Proto.KeeperSnapshot ToProto(this ClusterStateSnapshot snapshot)
     {
         var type = WireTable.ByType[snapshot.State.GetType()];
@@ -85,25 +84,6 @@ internal static class States
     public static ClusterStateSnapshot ToCore(this Proto.KeeperSnapshot snapshot) => new(
         snapshot.Term,
         WireTable.ByManifest.TryGetValue(snapshot.Manifest, out var type) ? type.Read(snapshot.State.ToByteArray()) : throw Unknown("Kept state", snapshot.Manifest));
-
-    public static Proto.SchedulerSnapshot ToProto(this SchedulerSnapshot snapshot) =>
-        new()
-        {
-            Partitions = snapshot.Partitions,
-            Term = snapshot.Term,
-            Node = snapshot.Node,
-            At = Millis(snapshot.At),
-            Follows = snapshot.Follows is { } follows ? new Proto.Follows { Jobs = { follows.Write(ToProto) } } : null,
-            Terms = { snapshot.Terms.Write(ToProto) },
-            Drains = snapshot.Drains == Drains.None ? null : snapshot.Drains.ToProto(),
-        };
-
-    public static SchedulerSnapshot ToCore(this Proto.SchedulerSnapshot snapshot) =>
-        new(snapshot.Partitions, snapshot.Term, snapshot.Node, Instant(snapshot.At)) { Follows = snapshot.Follows?.Jobs.Read(ToCore), Terms = snapshot.Terms.Read(ToCore), Drains = snapshot.Drains?.ToCore() ?? Drains.None };
-
-    public static Proto.ParentsNoted ToProto(this ParentsNoted noted) => new() { Job = noted.Job.Value, Parents = { noted.Parents.Select(p => p.Value) } };
-
-    public static ParentsNoted ToCore(this Proto.ParentsNoted noted) => new(Job(noted.Job), noted.Parents.Read(p => Job(p)));
 
     public static Proto.JobState ToProto(this JobState state)
     {
@@ -120,7 +100,7 @@ internal static class States
             Open = { state.Open.Write(e => ToProto(e, job)) },
             Last = { state.Last.Write(o => o.ToProto(job)) },
             Tally = state.Counters.ToProto(),
-            RecentRuns = { state.RecentRuns.Write(r => Runs.ToProto(r, job)) },
+            RecentRuns = { state.RecentRuns.Write(r => ToProto(r, job)) },
             LastNode = state.LastNode,
             Rate = state.Rate == JobRate.None ? null : new Proto.JobRate { SinceAt = Millis(state.Rate.Since), Count = state.Rate.Count },
             Following = state.FollowerInbox.ToProto(),
@@ -152,7 +132,7 @@ internal static class States
             Open = state.Open.Read(e => ToCore(e, job)),
             Last = state.Last.Read(o => o.ToCore(job)),
             Counters = state.Tally.ToCore(),
-            RecentRuns = state.RecentRuns.Read(r => Runs.ToCore(r, job)),
+            RecentRuns = state.RecentRuns.Read(r => ToCore(r, job)),
             LastNode = state.LastNode,
             Rate = state.Rate is { } rate ? new JobRate(Instant(rate.SinceAt), rate.Count) : JobRate.None,
             FollowerInbox = state.Following.ToCore(),
@@ -162,11 +142,6 @@ internal static class States
             EarlierDefinitions = state.Earlier.Read(ToCore),
         };
     }
-
-    public static Proto.EarlierDefinition ToProto(this EarlierDefinition earlier) =>
-        new() { Revision = earlier.Revision, UntilAt = Millis(earlier.Until), Document = Google.Protobuf.ByteString.CopyFrom(earlier.Document.AsSpan()) };
-
-    public static EarlierDefinition ToCore(this Proto.EarlierDefinition earlier) => new(earlier.Revision, Instant(earlier.UntilAt), [.. earlier.Document.Span]);
 
     public static Proto.DeletedJob ToProto(this DeletedJob job)
     {
@@ -197,24 +172,33 @@ internal static class States
         new(record.Tally.ToCore(), record.Last.Read(o => o.ToCore(job)), new RecentOutcomes(record.Ended));
 
     // Nothing counted is left out: most of a hundred thousand jobs may never have run.
-    public static Proto.Tally? ToProto(this Counters counters)
-    {
-        if (counters == Counters.None) return null;
-        var proto = new Proto.Tally { Succeeded = counters.Succeeded, Failed = counters.Failed };
-        if (counters.LastSuccess is { } success) proto.LastSuccessAt = Millis(success);
-        if (counters.LastFailure is { } failure) proto.LastFailureAt = Millis(failure);
-        return proto;
-    }
+    public static Proto.Tally? ToProto(this Counters counters) => counters == Counters.None ? null : Plain(counters);
+
+    private static partial Proto.Tally Plain(Counters model);
 
     public static Counters ToCore(this Proto.Tally? counters) => counters is null
         ? Counters.None
-        : new Counters(counters.Succeeded, counters.Failed, Instant(counters.HasLastSuccessAt, counters.LastSuccessAt), Instant(counters.HasLastFailureAt, counters.LastFailureAt));
+        : new Counters(counters.Succeeded, counters.Failed, Instant(counters.HasLastSuccess, counters.LastSuccess),
+        Instant(counters.HasLastFailure, counters.LastFailure));
 
     public static Proto.LastOutcome ToProto(this LastOutcome last, JobId job) =>
         new() { Execution = last.Execution.ToProto(job), Outcome = Word(last.Outcome), Reason = last.Reason, At = Millis(last.At) };
 
     public static LastOutcome ToCore(this Proto.LastOutcome last, JobId job) =>
         new(last.Execution.ToCore(job), Word(last.Outcome), last.Reason, Instant(last.At));
+
+    public static Proto.RecentRun ToProto(RecentRun run, JobId job)
+    {
+        var proto = new Proto.RecentRun { Execution = run.Execution.ToProto(job), Fingerprint = run.Fingerprint };
+        if (run.At != run.Execution.Due) proto.At = Millis(run.At);
+        return proto;
+    }
+
+    public static RecentRun ToCore(Proto.RecentRun run, JobId job)
+    {
+        var read = new RecentRun(run.Execution.ToCore(job), run.Fingerprint);
+        return run.HasAt ? read with { At = Instant(run.At) } : read;
+    }
 
     private static Proto.OpenExecution ToProto(OpenExecution execution, JobId job)
     {

@@ -4,14 +4,13 @@ using Kind = Dcron.Actors.Wire.Proto.Update.KindOneofCase;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>What the event stream carries.</summary>
-internal static class Updates
+// The event stream.
+internal static partial class WireMapper
 {
     public static Proto.UpdateBatch ToProto(this UpdateBatch batch) => new() { Updates = { batch.Updates.Write(ToProto) } };
-
     public static UpdateBatch ToCore(this Proto.UpdateBatch batch) => new(batch.Updates.Read(ToCore));
 
-    public static Proto.Update ToProto(Update update)
+    public static Proto.Update ToProto(this Update update)
     {
         var proto = new Proto.Update { At = Millis(update.At) };
         switch (update)

@@ -2,13 +2,13 @@ using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Runtime.InteropServices;
 using System.Runtime.Serialization;
-using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
-using Dcron.Core.Work;
+using Google.Protobuf;
 using Google.Protobuf.Collections;
+using Riok.Mapperly.Abstractions;
 
 namespace Dcron.Actors.Wire;
 
@@ -16,8 +16,6 @@ namespace Dcron.Actors.Wire;
 internal static class Values
 {
     public static long Millis(DateTimeOffset instant) => instant.ToUnixTimeMilliseconds();
-
-    public static long? Millis(DateTimeOffset? instant) => instant?.ToUnixTimeMilliseconds();
 
     public static DateTimeOffset Instant(long millis) => DateTimeOffset.FromUnixTimeMilliseconds(millis);
 
@@ -28,83 +26,32 @@ internal static class Values
     public static TimeSpan Duration(long millis) => new(checked(millis * TimeSpan.TicksPerMillisecond));
 
     /// <summary>A due time is part of an identity, so one that would be cut is refused.</summary>
+    [UserMapping(Ignore = true)]
     public static long Due(DateTimeOffset due) =>
         due.UtcTicks % TimeSpan.TicksPerSecond == 0
             ? due.ToUnixTimeSeconds()
             : throw new SerializationException($"Due time {due:O} cannot be written: a due time is in whole seconds.");
 
-    public static DateTimeOffset Due(long seconds) => DateTimeOffset.FromUnixTimeSeconds(seconds);
+    [UserMapping(Ignore = true)]
+    public static DateTimeOffset DueTime(long seconds) => DateTimeOffset.FromUnixTimeSeconds(seconds);
 
-    /// <param name="within">The job that the whole message is about; its name is not repeated.</param>
-    public static Proto.ExecutionId ToProto(this ExecutionId id, JobId within = default) =>
-        new() { Job = id.Job == within ? "" : id.Job.Value, Due = Due(id.Due), Suffix = id.Suffix ?? "" };
+    public static string Text(JobId job) => job.Value;
 
-    public static ExecutionId ToCore(this Proto.ExecutionId? id, JobId within = default)
-    {
-        Require(id);
-        return new ExecutionId(Job(id.Job, within), Due(id.Due), id.Suffix);
-    }
+    public static JobId Job(string name) => Job(name, default);
 
-    public static Proto.AttemptId ToProto(this AttemptId id, JobId within = default) => new()
-    {
-        Job = id.Execution.Job == within ? "" : id.Execution.Job.Value,
-        Due = Due(id.Execution.Due),
-        Suffix = id.Execution.Suffix ?? "",
-        Node = id.Node,
-        Number = id.Number,
-    };
-
-    public static AttemptId ToCore(this Proto.AttemptId? id, JobId within = default)
-    {
-        Require(id);
-        return new AttemptId(new ExecutionId(Job(id.Job, within), Due(id.Due), id.Suffix), id.Node, id.Number);
-    }
-
-    public static JobId Job(string name, JobId within = default)
+    public static JobId Job(string name, JobId within)
     {
         if (name.Length == 0 && within != default) return within;
         return JobId.TryOf(name, out var job) ? job : throw new SerializationException($"'{name}' is not a job name: {JobId.Rule}.");
     }
 
-    public static Proto.AttemptResult ToProto(this AttemptResult result)
-    {
-        var proto = new Proto.AttemptResult { Outcome = Word(result.Outcome), Reason = result.Reason, FinishedAt = Millis(result.FinishedAt) };
-        if (result.Usage is { } usage) proto.Usage = usage.ToProto();
-        if (result.ExitCode is { } code) proto.ExitCode = code;
-        if (result.StartedAt is { } started) proto.StartedAt = Millis(started);
-        return proto;
-    }
-
-    public static AttemptResult ToCore(this Proto.AttemptResult? result)
-    {
-        Require(result);
-        return new AttemptResult(
-            Word(result.Outcome),
-            result.HasExitCode ? result.ExitCode : null,
-            result.Reason,
-            Instant(result.HasStartedAt, result.StartedAt),
-            Instant(result.FinishedAt)) { Usage = result.Usage?.ToCore() };
-    }
-
-    public static Proto.ResourceUsage ToProto(this ResourceUsage usage) => new() { Cpu = Millis(usage.Cpu), PeakMemory = usage.PeakMemory ?? 0 };
-
-    public static ResourceUsage ToCore(this Proto.ResourceUsage usage) =>
-        new(TimeSpan.FromMilliseconds(usage.Cpu), usage.PeakMemory > 0 ? usage.PeakMemory : null);
-
-    public static Proto.HistoryPolicy ToProto(this HistoryPolicy policy)
-    {
-        var proto = new Proto.HistoryPolicy { Keep = policy.Keep };
-        if (policy.MaxAge is { } age) proto.MaxAge = Millis(age);
-        return proto;
-    }
-
-    public static HistoryPolicy ToCore(this Proto.HistoryPolicy? policy)
-    {
-        Require(policy);
-        return new HistoryPolicy(policy.Keep, policy.HasMaxAge ? Duration(policy.MaxAge) : null);
-    }
+    public static long Number(Incarnation process) => process.Value;
 
     public static Incarnation Process(long value) => new(value);
+
+    public static ByteString Bytes(ImmutableArray<byte> bytes) => ByteString.CopyFrom(bytes.AsSpan());
+
+    public static ImmutableArray<byte> Bytes(ByteString bytes) => [.. bytes.Span];
 
     public static Proto.Outcome Word(Outcome word) => (Proto.Outcome)(int)Known(word);
     public static Outcome Word(Proto.Outcome word) => Known((Outcome)(int)word);
@@ -123,10 +70,7 @@ internal static class Values
         new($"{what} of kind {kind} is not known to this version of Dcron.");
 
     /// <summary>In proto3 a message left out is null; one that the model cannot do without is a fault of the sender.</summary>
-    public static void Require<T>([NotNull] T? part) where T : class
-    {
-        if (part is null) throw new SerializationException($"A message lacks its {typeof(T).Name}.");
-    }
+    public static T Require<T>([NotNull] T? part) where T : class => part ?? throw new SerializationException($"A message lacks its {typeof(T).Name}.");
 
     public static ImmutableArray<TCore> Read<TProto, TCore>(this RepeatedField<TProto> items, Func<TProto, TCore> read)
     {
@@ -144,6 +88,9 @@ internal static class Values
         return array;
     }
 
-    public static ImmutableSortedDictionary<string, string> Read(this MapField<string, string> map) =>
-        map.Count == 0 ? ImmutableSortedDictionary<string, string>.Empty : map.ToImmutableSortedDictionary();
+    // Mapperly takes the types that protoc generates for nullable, and uses a method only if its signature says the same.
+    public static ImmutableSortedDictionary<string, string> Read(this MapField<string?, string?> map) =>
+        map.Count == 0 ? ImmutableSortedDictionary<string, string>.Empty : ImmutableSortedDictionary.CreateRange<string, string>(map!);
+
+    public static ImmutableArray<string> Read(this RepeatedField<string?> texts) => texts.Read(text => text!);
 }

@@ -4,13 +4,21 @@ using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
+using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire;
 
-/// <summary>Jobs, executions and nodes as they are shown.</summary>
-internal static class Views
+// Views of jobs, executions and nodes.
+internal static partial class WireMapper
 {
+    public static partial Candidates ToCore(this Proto.Candidates proto);
+    public static partial NoCandidate ToCore(this Proto.NoCandidate proto);
+    public static partial Proto.ClusterView ToProto(this ClusterView model);
+
+    [MapperIgnoreTarget(nameof(ClusterView.Stalls))]
+    public static partial ClusterView ToCore(this Proto.ClusterView proto);
+
     public static Proto.JobView ToProto(this JobView view)
     {
         var job = view.Definition.Name;
@@ -28,7 +36,7 @@ internal static class Views
             Tally = view.Counters.ToProto(),
             NextExcluded = { view.NextExcluded.Write(e => new Proto.ExcludedDue { Due = Due(e.Due), Reason = e.Reason }) },
             Followers = { view.Followers.Write(f => f.Value) },
-            Waiting = { view.Waiting.Write(Follows.ToProto) },
+            Waiting = { view.Waiting.Write(ToProto) },
             Backfill = view.Backfill?.ToProto(),
             Recent = view.Recent.Packed,
         };
@@ -47,14 +55,14 @@ internal static class Views
             Instant(view.UpdatedAt),
             view.Pause?.ToCore(),
             Instant(view.CursorAt),
-            view.Next.Read(Due),
+            view.Next.Read(DueTime),
             view.Open.Read(e => e.ToCore(job)),
             view.Last.Read(o => o.ToCore(job)))
         {
             Counters = view.Tally.ToCore(),
-            NextExcluded = view.NextExcluded.Read(e => new ExcludedDue(Due(e.Due), e.Reason)),
+            NextExcluded = view.NextExcluded.Read(e => new ExcludedDue(DueTime(e.Due), e.Reason)),
             Followers = view.Followers.Read(f => Job(f)),
-            Waiting = view.Waiting.Read(Follows.ToCore),
+            Waiting = view.Waiting.Read(ToCore),
             Backfill = view.Backfill?.ToCore(),
             Recent = new RecentOutcomes(view.Recent),
             Fault = view.HasFault ? view.Fault : null,
@@ -84,27 +92,15 @@ internal static class Views
         return new ExecutionView(id, Word(view.Trigger), view.Revision, view.Attempts.Read(a => ToCore(a, id.Job)))
         {
             Reason = view.KillReason,
-            Request = new RunRequest(view.Forced, view.Overrides.ToCore() ?? RunOverrides.None) { By = view.By },
+            Request = new RunRequest(view.Forced, OrNone(view.Overrides)) { By = view.By },
         };
     }
 
-    public static Proto.ExecutionView ToProto(this ExecutionView view)
-    {
-        var proto = new Proto.ExecutionView
-        {
-            Id = view.Id.ToProto(),
-            Trigger = Word(view.Trigger),
-            Revision = view.Revision,
-            Reason = view.Reason,
-            Attempts = { view.Attempts.Write(ToProto) },
-            Forced = view.Request.Forced,
-            Overrides = view.Request.Overrides.ToProto(),
-            By = view.Request.By,
-            InPlaceOf = view.InPlaceOf?.ToProto(),
-        };
-        if (view.Outcome is { } outcome) proto.Outcome = Word(outcome);
-        return proto;
-    }
+    private static Proto.OpenExecutionView ToOpenView(ExecutionView view) => view.ToProto(default);
+    private static ExecutionView ToCore(Proto.OpenExecutionView view) => view.ToCore(default);
+
+    [MapNestedProperties(nameof(ExecutionView.Request))]
+    public static partial Proto.ExecutionView ToProto(this ExecutionView model);
 
     public static ExecutionView ToCore(this Proto.ExecutionView view)
     {
@@ -113,23 +109,15 @@ internal static class Views
         {
             Outcome = view.HasOutcome ? Word(view.Outcome) : null,
             Reason = view.Reason,
-            Request = new RunRequest(view.Forced, view.Overrides.ToCore() ?? RunOverrides.None) { By = view.By, InPlaceOf = view.InPlaceOf?.Suffix },
+            Request = new RunRequest(view.Forced, OrNone(view.Overrides)) { By = view.By, InPlaceOf = view.InPlaceOf?.Suffix },
         };
     }
 
-    public static Proto.AccountingEntry ToProto(this AccountingEntry entry)
-    {
-        var proto = new Proto.AccountingEntry { Due = Due(entry.Due), Outcome = entry.Outcome, Reason = entry.Reason, Execution = entry.Execution?.ToProto(), Suffix = entry.Suffix };
-        if (entry.Node is { } node) proto.Node = node;
-        if (entry.StartedAt is { } started) proto.StartedAt = Millis(started);
-        if (entry.ToStartAt is { } toStart) proto.ToStartAt = Millis(toStart);
-        if (entry.DecidedAt is { } decided) proto.DecidedAt = Millis(decided);
-        proto.Candidates = entry.Candidates?.ToProto();
-        return proto;
-    }
+    [MapProperty(nameof(AccountingEntry.Due), nameof(AccountingEntry.Due), Use = nameof(Seconds))]
+    public static partial Proto.AccountingEntry ToProto(this AccountingEntry model);
 
     public static AccountingEntry ToCore(this Proto.AccountingEntry entry) => new(
-        Due(entry.Due),
+        DueTime(entry.Due),
         entry.Outcome,
         entry.Reason,
         entry.HasNode ? entry.Node : null,
@@ -138,69 +126,25 @@ internal static class Views
         StartedAt = Instant(entry.HasStartedAt, entry.StartedAt),
         ToStartAt = Instant(entry.HasToStartAt, entry.ToStartAt),
         DecidedAt = Instant(entry.HasDecidedAt, entry.DecidedAt),
-        Candidates = entry.Candidates.ToCore(),
+        Candidates = entry.Candidates?.ToCore(),
         Suffix = entry.Suffix,
     };
 
-    public static Proto.NodeView ToProto(this NodeView view)
-    {
-        var proto = new Proto.NodeView { Name = view.Name, Address = view.Address, Roles = { view.Roles }, Tags = { view.Tags }, Status = view.Status };
-        if (view.Armed is { } armed) proto.Armed = armed;
-        if (view.Running is { } running) proto.Running = running;
-        if (view.Queued is { } queued) proto.Queued = queued;
-        if (view.ClockOffset is { } offset) proto.ClockOffset = Millis(offset);
-        if (view.MaxRunning is { } most) proto.MaxRunning = most;
-        if (view.Disagreement is { } disagreement) proto.Disagreement = disagreement;
-        if (view.Drain is { } drain) proto.Drain = drain.ToProto();
-        if (view.Version is { } version) proto.Version = version;
-        proto.IsLinked = view.IsLinked;
-        proto.InheritsAllVariables = view.InheritsAllVariables;
-        return proto;
-    }
+    public static partial Proto.NodeView ToProto(this NodeView model);
 
-    public static NodeView ToCore(this Proto.NodeView view) => new(
-        view.Name,
-        view.Address,
-        [.. view.Roles],
-        view.Tags.Read(),
-        view.Status,
-        view.HasArmed ? view.Armed : null,
-        view.HasRunning ? view.Running : null,
-        view.HasQueued ? view.Queued : null,
-        view.HasClockOffset ? Duration(view.ClockOffset) : null)
+    public static NodeView ToCore(this Proto.NodeView view) => Plain(view) with
     {
+        Armed = view.HasArmed ? view.Armed : null,
+        Running = view.HasRunning ? view.Running : null,
+        Queued = view.HasQueued ? view.Queued : null,
+        ClockOffset = view.HasClockOffset ? Duration(view.ClockOffset) : null,
         MaxRunning = view.HasMaxRunning ? view.MaxRunning : null,
         Disagreement = view.HasDisagreement ? view.Disagreement : null,
-        Drain = view.Drain?.ToCore(),
         Version = view.HasVersion ? view.Version : null,
-        IsLinked = view.IsLinked,
-        InheritsAllVariables = view.InheritsAllVariables,
     };
 
-    public static Proto.ClusterView ToProto(this ClusterView view) => new()
-    {
-        SchedulerNode = view.SchedulerNode,
-        SchedulerAddress = view.SchedulerAddress,
-        Term = view.Term,
-        SinceAt = Millis(view.Since),
-        Partitions = view.Partitions,
-        PartitionsDown = view.PartitionsDown,
-        Members = { view.Members.Write(ToProto) },
-        Pauses = { view.Pauses.Write(Pausing.ToProto) },
-        Terms = { view.Terms.Write(Operating.ToProto) },
-        Journals = { view.Journals.Write(Operating.ToProto) },
-        List = view.List?.ToProto(),
-    };
-
-    public static ClusterView ToCore(this Proto.ClusterView view) =>
-        new(view.SchedulerNode, view.SchedulerAddress, view.Term, Instant(view.SinceAt), view.Partitions, view.Members.Read(ToCore))
-        {
-            PartitionsDown = view.PartitionsDown,
-            Pauses = view.Pauses.Read(Pausing.ToCore),
-            Terms = view.Terms.Read(Operating.ToView),
-            Journals = view.Journals.Read(Operating.ToCore),
-            List = view.List?.ToCore(),
-        };
+    [UserMapping(Default = false)]
+    private static partial NodeView Plain(Proto.NodeView proto);
 
     private static Proto.OpenAttemptView ToProto(AttemptView view, JobId job)
     {
@@ -224,7 +168,7 @@ internal static class Views
         Instant(view.HasStartedAt, view.StartedAt),
         view.Result is null ? null : view.Result.ToCore()) { Reason = view.Reason, PlannedAt = Instant(view.HasPlannedAt, view.PlannedAt) };
 
-    private static Proto.AttemptView ToProto(AttemptView view)
+    private static Proto.AttemptView? ToProto(AttemptView view)
     {
         var proto = new Proto.AttemptView
         {

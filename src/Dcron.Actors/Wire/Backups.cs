@@ -1,0 +1,69 @@
+using Dcron.Core.Access;
+using Dcron.Core.Alerts;
+using Dcron.Core.Backups;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Google.Protobuf;
+using static Dcron.Actors.Wire.Values;
+
+namespace Dcron.Actors.Wire;
+
+// The pages of a backup, and what restores them.
+internal static partial class WireMapper
+{
+    public static Proto.BackupPage ToProto(TokenCommand.Restore asked) => ToProto(new BackupPage { Tokens = asked.Tokens });
+    public static TokenCommand.Restore ToTokenRestore(Proto.BackupPage page) => new(ToCore(page).Tokens);
+
+    public static Proto.BackupPage ToProto(RestoreIncidents asked) => ToProto(new BackupPage { Troubles = asked.Troubles });
+    public static RestoreIncidents ToIncidentRestore(Proto.BackupPage page) => new(ToCore(page).Troubles);
+
+    /// <summary>Without the definition, which stands beside it.</summary>
+    public static Proto.JobState? Saved(JobState? job)
+    {
+        var proto = job?.ToProto();
+        proto?.Definition = null;
+        return proto;
+    }
+
+    public static JobState? Saved(Proto.JobState? job, Proto.JobDefinition definition)
+    {
+        job?.Definition = definition;
+        return job?.ToCore();
+    }
+
+    public static Proto.ReadBackup ToProto(ReadBackup asked) =>
+        new() { Part = (int)asked.Part, Partition = asked.Partition, After = asked.After?.Value ?? "" };
+
+    public static ReadBackup ToCore(Proto.ReadBackup asked) => new(Known((BackupPart)asked.Part), asked.Partition, JobOrNone(asked.After));
+
+    public static Proto.BackupPage ToProto(BackupPage page) => new()
+    {
+        Drains = Encode(new Drains(0, page.Drains)),
+        Pauses = Encode(new PauseRules(0, page.Pauses)),
+        Tokens = Encode(new TokenEntry(page.Tokens, [])),
+        Calendars = { page.Calendars.Write(calendar => calendar.ToProto().ToByteString()) },
+        Jobs = { page.Jobs.Write(job => Encode(job)) },
+        Troubles = Encode(new AlertEntry { Watches = page.Troubles }),
+        UnderWay = { page.UnderWay.Write(id => id.ToString()) },
+        Next = page.Next?.Value ?? "",
+    };
+
+    public static BackupPage ToCore(Proto.BackupPage page) => new()
+    {
+        Drains = Decode<Drains>(page.Drains).Nodes,
+        Pauses = Decode<PauseRules>(page.Pauses).Rules,
+        Tokens = Decode<TokenEntry>(page.Tokens).Kept,
+        Calendars = page.Calendars.Read(bytes => Proto.Calendar.Parser.ParseFrom(bytes).ToCore()),
+        Jobs = page.Jobs.Read(Decode<JobState>),
+        Troubles = Decode<AlertEntry>(page.Troubles).Watches,
+        UnderWay = page.UnderWay.Read(id => ExecutionId.Parse(id)),
+        Next = JobOrNone(page.Next),
+    };
+
+    private static JobId? JobOrNone(string name) => name.Length == 0 ? null : Job(name);
+
+    private static ByteString Encode(object stored) => UnsafeByteOperations.UnsafeWrap(WireTable.ByType[stored.GetType()].Write(stored));
+
+    private static T Decode<T>(ByteString bytes) => (T)WireTable.ByType[typeof(T)].Read(bytes.ToByteArray());
+}

@@ -1,0 +1,50 @@
+using Dcron.Actors.Protocol;
+using Dcron.Core.Links;
+using Google.Protobuf;
+using static Dcron.Actors.Wire.Values;
+
+namespace Dcron.Actors.Wire;
+
+// Linked executors: their registry, and the messages on their connections.
+internal static partial class WireMapper
+{
+    public static partial Proto.RollChange ToProto(this RegistryChange model);
+    public static partial RegistryChange ToCore(this Proto.RollChange proto);
+    public static partial Proto.RollTold ToProto(this RegistryUpdate model);
+    public static partial RegistryUpdate ToCore(this Proto.RollTold proto);
+    public static partial Proto.LinesTold ToProto(this ConnectionsReport model);
+    public static partial ConnectionsReport ToCore(this Proto.LinesTold proto);
+    public static partial Proto.HubView ToProto(this GatewayView model);
+    public static partial GatewayView ToCore(this Proto.HubView proto);
+    public static partial Proto.LinkAdmitted ToProto(this LinkAdmitted model);
+    public static partial LinkAdmitted ToCore(this Proto.LinkAdmitted proto);
+    public static partial Proto.LinkRefused ToProto(this LinkRefused model);
+    public static partial LinkRefused ToCore(this Proto.LinkRefused proto);
+    public static partial Proto.LinkFarewell ToProto(this LinkShutdown model);
+    public static partial LinkShutdown ToCore(this Proto.LinkFarewell proto);
+    public static partial LinkedNode ToCore(this Proto.LinkedNode proto);
+    public static partial Bar ToCore(this Proto.LinkBar proto);
+
+    public static partial Proto.LinkCall ToProto(this LinkCall model);
+    public static LinkCall ToCore(this Proto.LinkCall call) => new(Require(call.Node).ToCore(), call.Term, checked((ushort)call.Port));
+
+    private static RegistryChange Required(Proto.RollChange? change) => Require(change).ToCore();
+
+    private static Absence ToCore(Proto.LinkAbsence absence) =>
+        new(Process(absence.Process), Instant(absence.HasStoppedBy, absence.StoppedBy), absence.HasLeft);
+
+    private static int Convert(LinkOffer word) => (int)word;
+    private static LinkOffer ToLinkOffer(int number) => Known((LinkOffer)number);
+
+    public static Proto.AskLinked ToProto(AskLinked asked)
+    {
+        var row = WireTable.ByType[asked.Question.GetType()];
+        return new() { Node = asked.Node, Manifest = row.Manifest, Question = ByteString.CopyFrom(row.Write(asked.Question)), IsPassedOn = asked.IsPassedOn };
+    }
+
+    // The executor takes it for the word of a scheduler node, so no order may travel in it.
+    public static AskLinked ToCore(Proto.AskLinked asked) =>
+        WireTable.ByManifest.TryGetValue(asked.Manifest, out var row) && AskLinked.Questions.Contains(row.Type)
+            ? new(asked.Node, row.Read(asked.Question.ToByteArray()), asked.IsPassedOn)
+            : throw Unknown("Question to a linked executor", asked.Manifest);
+}

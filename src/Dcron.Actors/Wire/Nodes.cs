@@ -1,0 +1,102 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Executions;
+using Dcron.Core.Health;
+using Dcron.Core.Membership;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Riok.Mapperly.Abstractions;
+using static Dcron.Actors.Wire.Values;
+
+namespace Dcron.Actors.Wire;
+
+// Membership, drains, and what operators see of nodes.
+internal static partial class WireMapper
+{
+    public static partial Proto.AskMembership ToProto(this AskMembership model);
+    public static partial AskMembership ToCore(this Proto.AskMembership proto);
+    public static partial Proto.MembershipSaid ToProto(this MembershipSaid model);
+    public static partial MembershipSaid ToCore(this Proto.MembershipSaid proto);
+    public static partial ListedNode ToCore(this Proto.ListedNode proto);
+    public static partial ListChange ToCore(this Proto.ListChange proto);
+    public static partial Drain ToCore(this Proto.Drain proto);
+    public static partial Proto.Drains ToProto(this Drains model);
+    public static partial Drains ToCore(this Proto.Drains proto);
+    public static partial Proto.UndrainNode ToProto(this UndrainNode model);
+    public static partial UndrainNode ToCore(this Proto.UndrainNode proto);
+    public static partial Proto.DrainAnswer ToProto(this DrainAnswer model);
+    public static partial DrainAnswer ToCore(this Proto.DrainAnswer proto);
+    public static partial Proto.Depart ToProto(this LeaveCluster model);
+    public static partial LeaveCluster ToCore(this Proto.Depart proto);
+    public static partial Proto.DownNodes ToProto(this DownNodes model);
+    public static partial DownNodes ToCore(this Proto.DownNodes proto);
+    public static partial Proto.SchedulerBeat ToProto(this SchedulerBeat model);
+    public static partial SchedulerBeat ToCore(this Proto.SchedulerBeat proto);
+
+    public static Proto.Departing ToProto(this Departing _) => new();
+    public static Departing ToCore(this Proto.Departing _) => new();
+
+    public static partial Proto.DrainNode ToProto(this DrainNode model);
+    public static DrainNode ToCore(this Proto.DrainNode asked) => new(asked.Node, asked.Reason, asked.By) { At = Instant(asked.HasAt, asked.At) };
+
+    public static partial Proto.AskAttempts ToProto(this AskAttempts model);
+    public static AskAttempts ToCore(this Proto.AskAttempts asked) => new(asked.Max) { Job = asked.HasJob ? JobId.Of(asked.Job) : null };
+
+    public static partial Proto.NodeAttempts ToProto(this NodeAttempts model);
+
+    public static NodeAttempts ToCore(this Proto.NodeAttempts attempts) =>
+        Plain(attempts) with { WaitReason = attempts.HasWaitReason ? attempts.WaitReason : null };
+
+    [UserMapping(Default = false)]
+    private static partial NodeAttempts Plain(Proto.NodeAttempts proto);
+
+    private static Proto.NodeAttempt? ToNodeAttempt(AttemptView attempt)
+    {
+        var startAt = attempt.StartAt ?? attempt.Id.Execution.Due;
+        var proto = new Proto.NodeAttempt { Id = attempt.Id.ToProto(), State = attempt.State.Word(), StartAt = Millis(startAt) };
+        if (attempt.StartedAt is { } started) proto.StartedAt = Millis(started);
+        return proto;
+    }
+
+    private static AttemptView ToCore(Proto.NodeAttempt attempt) =>
+        new(attempt.Id.ToCore(), State(attempt.State), Instant(attempt.StartAt), Instant(attempt.HasStartedAt, attempt.StartedAt), Result: null);
+
+    public static JournalView ToCore(this Proto.JournalView journal) =>
+        new(journal.Id, journal.SequenceNr, journal.Snapshot, journal.HasLastWrite ? Duration(journal.LastWrite) : null);
+
+    private static Proto.TermBegan? ToProto(TermView term) => new() { Term = term.Term, Node = term.Node, At = Millis(term.Since) };
+
+    public static TermView ToView(this Proto.TermBegan term) => new(term.Term, term.Node, Instant(term.At));
+
+    [MapProperty(nameof(ExpectedDue.Due), nameof(ExpectedDue.Due), Use = nameof(Seconds))]
+    private static partial Proto.ExpectedDue? ToProto(ExpectedDue model);
+
+    private static ExpectedDue ToCore(Proto.ExpectedDue expected) =>
+        new(Job(expected.Job), DueTime(expected.Due), expected.Schedule, expected.HasTimeZone ? expected.TimeZone : null);
+
+    public static Proto.Roster? ToProto(this Roster roster)
+    {
+        if (roster.Changes.IsEmpty) return null;
+        var proto = new Proto.Roster { Changes = { roster.Changes.Write(ToProto) } };
+        if (roster.KnownSince != DateTimeOffset.MinValue) proto.KnownSinceAt = Millis(roster.KnownSince);
+        return proto;
+    }
+
+    public static Roster ToCore(this Proto.Roster? roster) => roster is null
+        ? Roster.None
+        : new Roster(roster.Changes.Read(ToCore), roster.HasKnownSinceAt ? Instant(roster.KnownSinceAt) : DateTimeOffset.MinValue);
+
+    public static partial Proto.RosterChange ToProto(this RosterChange model);
+    public static partial RosterChange ToCore(this Proto.RosterChange proto);
+
+    private static Proto.NodeStanding Convert(NodeStanding word) => (Proto.NodeStanding)(int)Known(word);
+    private static NodeStanding Convert(Proto.NodeStanding word) => Known((NodeStanding)(int)word);
+    private static int Convert(ListChangeKind word) => (int)Known(word);
+    private static ListChangeKind ToListChangeKind(int number) => Known((ListChangeKind)number);
+
+    private static Proto.Stalls ToProto(ImmutableArray<Stall> stalls) => new() { Items = { stalls.Write(ToProto) } };
+    private static ImmutableArray<Stall> ToCore(Proto.Stalls stalls) => stalls.Items.Read(ToCore);
+
+    public static partial Proto.Stall ToProto(this Stall model);
+    public static partial Stall ToCore(this Proto.Stall proto);
+}

@@ -1,0 +1,93 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Riok.Mapperly.Abstractions;
+using static Dcron.Actors.Wire.Values;
+
+namespace Dcron.Actors.Wire;
+
+/// <summary>
+/// Converts between the model and its protobuf messages. Mapperly generates each <c>partial</c> method, and the nested messages that have no
+/// method, by matching names; a target member without a source fails the build. Null leaves an <c>optional</c> field absent.
+/// </summary>
+/// <remarks>
+/// Mapperly cannot see whether an <c>optional</c> field is present. Such a message is read by hand, or by a generated <c>Plain</c> method
+/// whose result is corrected with <c>with</c>. Messages whose identities leave out the job's name are mapped by hand too.
+/// </remarks>
+[Mapper(
+    AllowNullPropertyAssignment = false,
+    RequiredMappingStrategy = RequiredMappingStrategy.Target,
+    // No casts: each enum needs a method that refuses unknown numbers.
+    EnabledConversions = MappingConversionType.Enumerable | MappingConversionType.Dictionary)]
+[UseStaticMapper(typeof(Values))]
+internal static partial class WireMapper
+{
+    public static Proto.ExecutionId ToProto(this ExecutionId id) => id.ToProto(default);
+
+    /// <param name="within">The job that the whole message is about; its name is not repeated.</param>
+    public static Proto.ExecutionId ToProto(this ExecutionId id, JobId within) =>
+        new() { Job = id.Job == within ? "" : id.Job.Value, Due = Due(id.Due), Suffix = id.Suffix ?? "" };
+
+    public static ExecutionId ToCore(this Proto.ExecutionId? id) => id.ToCore(default);
+
+    public static ExecutionId ToCore(this Proto.ExecutionId? id, JobId within)
+    {
+        Require(id);
+        return new ExecutionId(Job(id.Job, within), DueTime(id.Due), id.Suffix);
+    }
+
+    // For members that may be null: Mapperly does not use a method for them that accepts null.
+    private static ExecutionId Present(Proto.ExecutionId id) => id.ToCore();
+
+    public static Proto.AttemptId ToProto(this AttemptId id) => id.ToProto(default);
+
+    public static Proto.AttemptId ToProto(this AttemptId id, JobId within) => new()
+    {
+        Job = id.Execution.Job == within ? "" : id.Execution.Job.Value,
+        Due = Due(id.Execution.Due),
+        Suffix = id.Execution.Suffix ?? "",
+        Node = id.Node,
+        Number = id.Number,
+    };
+
+    public static AttemptId ToCore(this Proto.AttemptId? id) => id.ToCore(default);
+
+    public static AttemptId ToCore(this Proto.AttemptId? id, JobId within)
+    {
+        Require(id);
+        return new AttemptId(new ExecutionId(Job(id.Job, within), DueTime(id.Due), id.Suffix), id.Node, id.Number);
+    }
+
+    public static partial Proto.AttemptResult ToProto(this AttemptResult model);
+
+    public static AttemptResult ToCore(this Proto.AttemptResult? result)
+    {
+        Require(result);
+        return new AttemptResult(
+            Word(result.Outcome),
+            result.HasExitCode ? result.ExitCode : null,
+            result.Reason,
+            Instant(result.HasStartedAt, result.StartedAt),
+            Instant(result.FinishedAt)) { Usage = result.Usage?.ToCore() };
+    }
+
+    public static partial Proto.ResourceUsage ToProto(this ResourceUsage model);
+
+    public static ResourceUsage ToCore(this Proto.ResourceUsage usage) =>
+        new(TimeSpan.FromMilliseconds(usage.Cpu), usage.PeakMemory > 0 ? usage.PeakMemory : null);
+
+    public static partial Proto.HistoryPolicy ToProto(this HistoryPolicy model);
+
+    public static HistoryPolicy ToCore(this Proto.HistoryPolicy policy)
+    {
+        Require(policy);
+        return new HistoryPolicy(policy.Keep, policy.HasMaxAge ? Duration(policy.MaxAge) : null);
+    }
+
+    [UserMapping(Default = false)]
+    private static long Seconds(DateTimeOffset due) => Due(due);
+
+    [UserMapping(Default = false)]
+    private static DateTimeOffset FromSeconds(long seconds) => DueTime(seconds);
+}
