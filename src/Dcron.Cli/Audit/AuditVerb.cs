@@ -59,7 +59,8 @@ internal static class AuditVerb
         await foreach (var entry in entries.Select(item => item.Value))
         {
             var times = entry.Count == 1 ? "" : $" ({entry.Count} times)";
-            grid.Add(Instants.Text(entry.At), entry.Who, entry.Address, entry.Door, entry.Action, entry.Thing, entry.Outcome + times, entry.Detail);
+            var at = Instants.Text(new DateTimeOffset(entry.At));
+            grid.Add(at, entry.Who, entry.Address, entry.Door, entry.Action, entry.Thing, entry.Outcome + times, entry.Detail);
         }
 
         grid.Print(terminal);

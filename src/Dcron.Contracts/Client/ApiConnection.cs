@@ -23,7 +23,7 @@ public sealed class ApiConnection : IDisposable
     /// <param name="translate">Makes the exception that is thrown in place of a <see cref="DcronApiException"/>.</param>
     public ApiConnection(IReadOnlyList<ApiEndpoint> endpoints, TimeSpan timeout, Func<DcronApiException, Exception>? translate = null)
     {
-        ArgumentOutOfRangeException.ThrowIfZero(endpoints.Count);
+        if (endpoints.Count == 0) throw new ArgumentException("Give at least one endpoint.", nameof(endpoints));
         (this.endpoints, this.timeout, this.translate) = (new EndpointFailover(endpoints, timeout), timeout, translate);
         http = new HttpClient(this.endpoints) { BaseAddress = EndpointFailover.Placeholder, Timeout = Timeout.InfiniteTimeSpan };
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
