@@ -10,12 +10,17 @@ namespace Dcron.Api.Http;
 /// <summary>Writes the members of a document, then those of its record, as one object. Extension data would come last, and need parsing first.</summary>
 internal sealed class DocumentResponseConverter<T> : JsonConverter<T> where T : DocumentResponse
 {
+    // A new one for each job of a list would be most of what the request allocates.
+    [ThreadStatic]
+    private static ArrayBufferWriter<byte>? scratch;
+
     public override T? Read(ref Utf8JsonReader reader, Type typeToConvert, JsonSerializerOptions options) =>
         ResponseReader.Read<T>(JsonElement.ParseValue(ref reader));
 
     public override void Write(Utf8JsonWriter writer, T value, JsonSerializerOptions options)
     {
-        var buffer = new ArrayBufferWriter<byte>(1024);
+        var buffer = scratch ??= new ArrayBufferWriter<byte>();
+        buffer.ResetWrittenCount();
         using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))
         {
             json.WriteStartObject();

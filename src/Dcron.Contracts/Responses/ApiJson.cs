@@ -37,7 +37,7 @@ public static class ApiJson
             if (type.Properties.FirstOrDefault(other => other.Name.Equals(omit.With, StringComparison.OrdinalIgnoreCase)) is { } decisive)
                 member.ShouldSerialize = (response, _) => decisive.Get!(response) is not null;
             else if (member.IsGetNullable) member.ShouldSerialize = (_, value) => value is not null;
-            else member.ShouldSerialize = (_, value) => value is IEnumerable items ? items.Cast<object>().Any() : value is true;
+            else member.ShouldSerialize = (_, value) => value is not (null or false or "" or ICollection { Count: 0 });
         }
     }
 
