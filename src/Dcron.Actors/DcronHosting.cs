@@ -114,7 +114,7 @@ public static class DcronHosting
     private static IActorRef StartMembership(ActorSystem system, DcronSettings settings, IMemberStore store, TimeProvider clock)
     {
         var cluster = Cluster.Get(system);
-        var self = new ListedNode(new Incarnation(cluster.SelfUniqueAddress.Uid), settings.NodeName, NodeDirectoryActor.AddressOf(cluster.SelfAddress));
+        var self = new ListedNode(new Incarnation(cluster.SelfUniqueAddress.Uid), settings.NodeName, ClusterMembers.AddressOf(cluster.SelfAddress));
         var mayPause = system.Settings.Config.GetTimeSpan("akka.cluster.failure-detector.acceptable-heartbeat-pause");
         var keeper = new MembershipCoordinator(self, settings.ClusterName, settings.Seeds, () => Guid.NewGuid().ToString("n"), mayPause)
         {
@@ -130,18 +130,17 @@ public static class DcronHosting
         var shutdown = CoordinatedShutdown.Get(system);
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeClusterShutdown, "leave-in-order", () =>
         {
-            if (!IsDowned()) keeper.Leave();
+            if (!NodeRemoval.IsRemoved(system)) keeper.Leave();
             return Task.FromResult(Done.Instance);
         });
         shutdown.AddTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate, "strike-off", async () =>
         {
-            if (!IsDowned()) await membership.Ask<Deregistered>(new Deregister(), StrikeOffWithin).ContinueWith(_ => Done.Instance, TaskScheduler.Default);
+            if (!NodeRemoval.IsRemoved(system))
+                await membership.Ask<Deregistered>(new Deregister(), StrikeOffWithin).ContinueWith(_ => Done.Instance, TaskScheduler.Default);
             await store.DisposeAsync();
             return Done.Instance;
         });
         return membership;
-
-        bool IsDowned() => shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
     }
 
     private static void StartWatchdog(ActorSystem system, ClusterPeers peers, TimeProvider clock)

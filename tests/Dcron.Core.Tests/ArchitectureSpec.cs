@@ -81,6 +81,18 @@ public sealed class ArchitectureSpec
     [InlineData("Akka.Persistence.Etcd/Journal", "Akka.Persistence.Etcd.Snapshot")]
     public void Does_not_know(string folder, string what) => Assert.Empty(UsersOf(what, folder));
 
+    [Fact]
+    public void Downs_nodes_in_one_place() =>
+        Assert.Equal(["Dcron.Actors/Nodes/NodeRemoval.cs"], FindInAkkaCode(@"(?<!Status)\.Down\b"));
+
+    /// <summary>The path in src of each match, in the files that use Akka.</summary>
+    private static IEnumerable<string> FindInAkkaCode(string pattern) =>
+        from file in SourceTree.FilesIn("src")
+        let text = File.ReadAllText(file)
+        where text.Contains("using Akka.", StringComparison.Ordinal)
+        from match in Regex.Matches(text, pattern, RegexOptions.None, TimeSpan.FromSeconds(10))
+        select Path.GetRelativePath(Path.Combine(SourceTree.Root, "src"), file).Replace('\\', '/');
+
     /// <summary>Files of a folder of src that name this in a using, as paths in it.</summary>
     private static IEnumerable<string> UsersOf(string what, string folder)
     {

@@ -28,7 +28,7 @@ internal static class Draining
         $"akka.coordinated-shutdown.phases.{CoordinatedShutdown.PhaseBeforeServiceUnbind}.timeout = {(long)Longest(settings).TotalMilliseconds} ms");
 
     public static void Register(ActorSystem system, IActorRef executor, DcronSettings settings, TimeProvider clock) =>
-        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () => IsDowned(system)
+        CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () => NodeRemoval.IsRemoved(system)
             ? DrainAsync(executor, StopWork.Unheard, TimeSpan.Zero, clock)
             : DrainAsync(executor, StopWork.Instance, settings.DrainTimeout, clock));
 
@@ -46,13 +46,11 @@ internal static class Draining
     /// <summary>The farewell of a cluster member. It goes to every scheduler node, because the active scheduler may be the one that stops.</summary>
     public static Task ReportStopAsync(ActorSystem system, Incarnation self, DateTimeOffset stoppedBy)
     {
-        if (IsDowned(system)) return Task.CompletedTask;
+        if (NodeRemoval.IsRemoved(system)) return Task.CompletedTask;
         var notice = new DrainNotice(Term: 0, self) { StoppedBy = stoppedBy };
         foreach (var watch in new ClusterPeers(system).CrashWatches()) watch.Tell(notice, ActorRefs.NoSender);
         return Task.CompletedTask;
     }
-
-    private static bool IsDowned(ActorSystem system) => CoordinatedShutdown.Get(system).ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
 
     private static async Task<Done> DrainAsync(IActorRef executor, StopWork stop, TimeSpan timeout, TimeProvider clock)
     {

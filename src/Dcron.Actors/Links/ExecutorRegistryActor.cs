@@ -11,6 +11,7 @@ using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
+using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Links;
 
@@ -137,6 +138,4 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     {
         if (LastSequenceNr % SnapshotEvery == 0 && call.Roll.Version > 0) SaveState(call.Roll.Whole());
     }
-
-    private static Incarnation ProcessOf(Member member) => new(member.UniqueAddress.Uid);
 }

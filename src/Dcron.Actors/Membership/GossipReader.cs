@@ -2,6 +2,7 @@ using Akka.Cluster;
 using Dcron.Actors.Nodes;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
+using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Membership;
 
@@ -20,10 +21,6 @@ internal sealed class GossipReader
         (this.cluster, this.stableAfter) = (cluster, stableAfter);
         silence = new UnreachableTracker(cluster.SelfUniqueAddress, hearing, stableAfter, cluster.Settings.MonitoredByNrOfMembers);
     }
-
-    public static Incarnation Process(Member member) => new(member.UniqueAddress.Uid);
-
-    public static string NameOf(Member member) => NodeRoles.NameOf(member.Roles) ?? NodeDirectoryActor.AddressOf(member.Address);
 
     public void Note(ClusterEvent.IClusterDomainEvent happened, TimeSpan now)
     {
@@ -46,7 +43,7 @@ internal sealed class GossipReader
     private bool Listens(Member member, TimeSpan now) => now - metAt.GetValueOrDefault(member.UniqueAddress, now) > 2 * stableAfter;
 
     private static SeenNode Seen(Member member) => new(
-        new ListedNode(Process(member), NameOf(member), NodeDirectoryActor.AddressOf(member.Address)),
+        new ListedNode(ProcessOf(member), NameOf(member), AddressOf(member.Address)),
         member.HasRole(NodeRoles.Scheduler),
         NodeRoles.KeepsList(member.Roles),
         member.Status switch

@@ -1,7 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using Akka.Remote;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
@@ -9,7 +8,7 @@ using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Runners.Platform;
-using static Dcron.Actors.Membership.GossipReader;
+using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Membership;
 
@@ -212,12 +211,10 @@ internal sealed class MembershipActor : UntypedActor
 
     private void TakeOut(MembershipStep.TakeOut step)
     {
-        foreach (var member in cluster.State.Members.Where(m => m.Status != MemberStatus.Down && step.Nodes.Any(n => n.Process == Process(m))))
+        foreach (var member in cluster.State.Members.Where(m => m.Status != MemberStatus.Down && step.Nodes.Any(n => n.Process == ProcessOf(m))))
         {
-            if (takenOut.Add(Process(member))) log.Warning("Node {0} is taken out of the cluster: {1}.", NameOf(member), step.Why);
-            // Gossip then counts it as terminated, and need not wait until every member has found it unreachable.
-            if (refusing.ContainsKey(Process(member))) Remoting.Quarantine(member.Address, member.UniqueAddress.Uid);
-            cluster.Down(member.Address);
+            if (takenOut.Add(ProcessOf(member))) log.Warning("Node {0} is taken out of the cluster: {1}.", NameOf(member), step.Why);
+            NodeRemoval.Remove(cluster, member, hasCrashed: refusing.ContainsKey(ProcessOf(member)));
         }
     }
 
@@ -243,8 +240,8 @@ internal sealed class MembershipActor : UntypedActor
         if (step.StoreRolledBack) effects.RecordRollback();
         ShutdownCause.Of(Context.System).Reason = step.Why;
         // One that is a member tells the others, if there are any who hear it.
-        if (keeper.IsMember) cluster.Down(cluster.SelfAddress);
-        else _ = CoordinatedShutdown.Get(Context.System).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
+        if (keeper.IsMember) NodeRemoval.RemoveSelf(cluster);
+        else _ = NodeRemoval.ShutDownAsync(Context.System);
     }
 
     // ---- Others on this node
@@ -284,7 +281,7 @@ internal sealed class MembershipActor : UntypedActor
     private void Answer(AskMembership asked)
     {
         if (!keeper.IsMember || hasEnded || keeper.List is not { } list || !list.Has(self.Process)) return;
-        Sender.Tell(new MembershipSaid(cluster.State.Members.Any(m => Process(m) == asked.From)));
+        Sender.Tell(new MembershipSaid(cluster.State.Members.Any(m => ProcessOf(m) == asked.From)));
     }
 
     private void OnLeft()
@@ -302,8 +299,6 @@ internal sealed class MembershipActor : UntypedActor
         var listed = string.Join(", ", (keeper.List?.Members ?? []).Select(m => m.Name));
         log.Info("This node looks for its cluster by the list in {0}, which names {1}.", store.Where, listed.Length == 0 ? "nobody" : listed);
     }
-
-    private static IRemoteActorRefProvider Remoting => (IRemoteActorRefProvider)((ExtendedActorSystem)Context.System).Provider;
 
     private static ActorSelection CrashWatch => Context.ActorSelection($"/user/{ClusterPeers.CrashWatchName}");
 

@@ -71,7 +71,7 @@ internal sealed class OutsiderWatch : UntypedActor
         if (IsMember) return;
         // It was taken out before its welcome arrived: as this process it will never be a member.
         log.Error("This node ends: {0} counts it as dead since it was cut off while it joined. Started again it joins anew.", by);
-        _ = CoordinatedShutdown.Get(Context.System).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
+        _ = NodeRemoval.ShutDownAsync(Context.System);
     }
 
     private void Ask()
@@ -85,7 +85,7 @@ internal sealed class OutsiderWatch : UntypedActor
         if (roundsOutside == Patience)
         {
             log.Error("This node ends: the cluster went on without it, and no scheduler node knows it any more. Started again it joins anew.");
-            cluster.Down(cluster.SelfAddress);
+            NodeRemoval.RemoveSelf(cluster);
             return;
         }
 

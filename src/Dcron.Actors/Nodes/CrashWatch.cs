@@ -6,6 +6,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
+using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;
 
@@ -105,8 +106,9 @@ internal sealed class CrashWatch : UntypedActor
 
     private void Count(PortRefused vote)
     {
-        var members = Members().ToList();
-        if (votes.Add(vote, [.. members.Where(m => m.HasRole(NodeRoles.Scheduler)).Select(Process)], [.. members.Select(Process)], clock.Now()) is not { } died) return;
+        var members = ActiveMembers().ToList();
+        var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler));
+        if (votes.Add(vote, [.. schedulers.Select(ProcessOf)], [.. members.Select(ProcessOf)], clock.Now()) is not { } died) return;
         if (listRules && IsScheduler(died.Node))
         {
             Context.System.EventStream.Publish(new Refuses(died.Node, IsCertain: true, died.StoppedBy));
@@ -115,10 +117,9 @@ internal sealed class CrashWatch : UntypedActor
 
         Certify(died);
         if (cluster.State.Members.FirstOrDefault(m => m.UniqueAddress.Uid == vote.Of.Value) is not { } member || member.Status == MemberStatus.Down) return;
-        log.Warning("Node {0} has crashed: its connections broke, and most scheduler nodes find its port closed. It is taken out of the cluster.", NodeRoles.NameOf(member.Roles) ?? NodeDirectoryActor.AddressOf(member));
-        // Quarantined first: gossip then counts it as terminated, and need not wait until every member has found it unreachable.
-        ((IRemoteActorRefProvider)((ExtendedActorSystem)Context.System).Provider).Quarantine(member.Address, member.UniqueAddress.Uid);
-        cluster.Down(member.Address);
+        log.Warning(
+            "Node {0} has crashed: its connections broke, and most scheduler nodes find its port closed. It is taken out of the cluster.", NameOf(member));
+        NodeRemoval.Remove(cluster, member, hasCrashed: true);
     }
 
     private void NoteStop(Incarnation node, DateTimeOffset stoppedBy)
@@ -133,13 +134,11 @@ internal sealed class CrashWatch : UntypedActor
         Context.System.EventStream.Publish(died);
     }
 
-    private bool IsScheduler(Incarnation node) => Schedulers().Any(m => Process(m) == node);
+    private bool IsScheduler(Incarnation node) => Schedulers().Any(m => ProcessOf(m) == node);
 
-    private IEnumerable<Member> Schedulers() => Members().Where(m => m.HasRole(NodeRoles.Scheduler));
+    private IEnumerable<Member> Schedulers() => ActiveMembers().Where(m => m.HasRole(NodeRoles.Scheduler));
 
-    private IEnumerable<Member> Members() => cluster.State.Members.Where(m => m.Status is MemberStatus.Up or MemberStatus.Leaving);
-
-    private static Incarnation Process(Member member) => new(member.UniqueAddress.Uid);
+    private IEnumerable<Member> ActiveMembers() => cluster.State.Members.Where(m => m.Status is MemberStatus.Up or MemberStatus.Leaving);
 
     private sealed record Probed(UniqueAddress Member, DateTimeOffset? RefusedSince);
 }

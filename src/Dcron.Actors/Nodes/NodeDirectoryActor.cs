@@ -9,6 +9,7 @@ using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
+using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;
 
@@ -99,10 +100,10 @@ public sealed class NodeDirectoryActor : UntypedActor
                 unreachable.Remove(e.Member.Address);
             }
 
-            loads.Remove(new Incarnation(e.Member.UniqueAddress.Uid));
-            clocks.Forget(new Incarnation(e.Member.UniqueAddress.Uid));
-            if (!IsSelf(e.Member)) log.Info("Node {0} ({1}) is gone.", NameOf(e.Member), AddressOf(e.Member));
-            Publish(new Update.NodeGone(clock.Now(), NameOf(e.Member), AddressOf(e.Member)));
+            loads.Remove(ProcessOf(e.Member));
+            clocks.Forget(ProcessOf(e.Member));
+            if (!IsSelf(e.Member)) log.Info("Node {0} ({1}) is gone.", NameOf(e.Member), AddressOf(e.Member.Address));
+            Publish(new Update.NodeGone(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
             CompareSettings();
             return;
         }
@@ -110,8 +111,8 @@ public sealed class NodeDirectoryActor : UntypedActor
         members[e.Member.Address] = e.Member;
         CompareSettings();
         if (e is not ClusterEvent.MemberUp) return;
-        if (!IsSelf(e.Member)) log.Info("Node {0} ({1}) is up.", NameOf(e.Member), AddressOf(e.Member));
-        Publish(new Update.NodeUp(clock.Now(), NameOf(e.Member), AddressOf(e.Member)));
+        if (!IsSelf(e.Member)) log.Info("Node {0} ({1}) is up.", NameOf(e.Member), AddressOf(e.Member.Address));
+        Publish(new Update.NodeUp(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
     }
 
     private void Note(LinkedNodes told)
@@ -133,12 +134,12 @@ public sealed class NodeDirectoryActor : UntypedActor
 
     private void NoteUnreachable(Member member)
     {
-        if (unreachable.Add(member.Address)) log.Warning("Node {0} ({1}) does not answer.", NameOf(member), AddressOf(member));
+        if (unreachable.Add(member.Address)) log.Warning("Node {0} ({1}) does not answer.", NameOf(member), AddressOf(member.Address));
     }
 
     private void NoteReachable(Member member)
     {
-        if (unreachable.Remove(member.Address)) log.Info("Node {0} ({1}) answers again.", NameOf(member), AddressOf(member));
+        if (unreachable.Remove(member.Address)) log.Info("Node {0} ({1}) answers again.", NameOf(member), AddressOf(member.Address));
     }
 
     private bool IsSelf(Member member) => member.UniqueAddress == cluster.SelfUniqueAddress;
@@ -169,11 +170,11 @@ public sealed class NodeDirectoryActor : UntypedActor
         var dead = members.Values.Where(m => asked.Nodes.Contains(NameOf(m))).ToList();
         foreach (var member in dead)
         {
-            log.Warning("Node {0} ({1}) counts as dead from now on: {2}.", NameOf(member), AddressOf(member), asked.Why);
-            if (!listRules) cluster.Down(member.Address);
+            log.Warning("Node {0} ({1}) counts as dead from now on: {2}.", NameOf(member), AddressOf(member.Address), asked.Why);
+            if (!listRules) NodeRemoval.Remove(cluster, member);
         }
 
-        if (listRules) membership.Tell(new WantedOut([.. dead.Select(m => new Incarnation(m.UniqueAddress.Uid))], asked.Why));
+        if (listRules) membership.Tell(new WantedOut([.. dead.Select(ProcessOf)], asked.Why));
         Sender.Tell(new Departing());
     }
 
@@ -210,12 +211,12 @@ public sealed class NodeDirectoryActor : UntypedActor
 
     private NodeView View(Member member)
     {
-        var load = loads.GetValueOrDefault(new Incarnation(member.UniqueAddress.Uid));
+        var load = loads.GetValueOrDefault(ProcessOf(member));
         var status = unreachable.Contains(member.Address) ? "unreachable" : member.Status.ToString().ToLowerInvariant();
         var name = NameOf(member);
         var differs = disagreements.Where(d => d.Concerns(name)).Select(d => d.OfNode(name)).ToList();
         return new NodeView(
-            name, AddressOf(member), NodeRoles.PartsOf(member.Roles), NodeRoles.TagsOf(member.Roles), status,
+            name, AddressOf(member.Address), NodeRoles.PartsOf(member.Roles), NodeRoles.TagsOf(member.Roles), status,
             load?.Armed, load?.Running, load?.Queued, load?.ClockOffset) 
         {
             MaxRunning = load?.Capacity is > 0 and var most ? most : null,
@@ -225,12 +226,6 @@ public sealed class NodeDirectoryActor : UntypedActor
             Disagreement = differs.Count > 0 ? string.Join("; ", differs) : null,
         };
     }
-
-    private static string NameOf(Member member) => NodeRoles.NameOf(member.Roles) ?? AddressOf(member);
-
-    internal static string AddressOf(Member member) => AddressOf(member.Address);
-
-    internal static string AddressOf(Address address) => $"{address.Host}:{address.Port}";
 
     private sealed record Load(int Armed, int Running, int Queued, TimeSpan ClockOffset, int Capacity, bool InheritsAllVariables);
 }

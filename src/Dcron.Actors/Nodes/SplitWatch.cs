@@ -3,6 +3,7 @@ using Akka.Cluster;
 using Akka.Event;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
+using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;
 
@@ -83,14 +84,14 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
         {
             log.Warning("This node ends, since {0}. Who does not hear whom: {1}.",
                 survivors.IsEmpty ? "no part of the cluster has most of the scheduler nodes" : "most of the scheduler nodes go on without it", Told(members, lasting));
-            cluster.Down(self.Address);
+            NodeRemoval.RemoveSelf(cluster);
         }
         else if (self.HasRole(NodeRoles.Scheduler))
         {
             foreach (var member in members.Where(m => !survivors.Contains(m.UniqueAddress)))
             {
                 log.Warning("Node {0} is taken out of the cluster, since it and others do not hear each other. Who does not hear whom: {1}.", NameOf(member), Told(members, lasting));
-                cluster.Down(member.Address);
+                NodeRemoval.Remove(cluster, member);
             }
         }
     }
@@ -109,8 +110,6 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
         var names = members.ToDictionary(m => m.UniqueAddress, NameOf);
         return string.Join("; ", unheard.Where(u => names.ContainsKey(u.By) && names.ContainsKey(u.Of)).GroupBy(u => names[u.By], u => names[u.Of]).Select(g => $"{g.Key} not {string.Join(", ", g)}"));
     }
-
-    private static string NameOf(Member member) => NodeRoles.NameOf(member.Roles) ?? NodeDirectoryActor.AddressOf(member);
 
     private sealed class Due : INoSerializationVerificationNeeded
     {

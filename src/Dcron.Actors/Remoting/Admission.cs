@@ -61,11 +61,11 @@ internal sealed class Admission(ActorSystem system, TlsSession session, Address 
 
     private string? Refuse(NodeProcessId process)
     {
-        var (address, place) = (process.Address, NodeDirectoryActor.AddressOf(process.Address));
+        var (address, place) = (process.Address, ClusterMembers.AddressOf(process.Address));
         if (gate is not null) return process == gate.Process ? null : "it says that it is another than before";
         if (address.Protocol != $"akka.{self.Protocol}" || address.System != self.System) return $"{address} is no address of a node";
-        if (place == NodeDirectoryActor.AddressOf(self)) return "it has the address of this node";
-        if (dialled is not null && place != NodeDirectoryActor.AddressOf(dialled)) return $"its address is {place}; name it so in akka.cluster.seed-nodes";
+        if (place == ClusterMembers.AddressOf(self)) return "it has the address of this node";
+        if (dialled is not null && place != ClusterMembers.AddressOf(dialled)) return $"its address is {place}; name it so in akka.cluster.seed-nodes";
         return session.Names(address.Host ?? "") ? null : $"its certificate does not name its host {address.Host}";
     }
 }

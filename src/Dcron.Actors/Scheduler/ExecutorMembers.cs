@@ -16,16 +16,14 @@ internal sealed class ExecutorMembers
 
     public IEnumerable<IActorRef> Links => links.Values;
 
-    public static Incarnation IncarnationOf(Member member) => new(member.UniqueAddress.Uid);
+    public IActorRef? LinkOf(Member member) => links.GetValueOrDefault(ClusterMembers.ProcessOf(member));
 
-    public IActorRef? LinkOf(Member member) => links.GetValueOrDefault(IncarnationOf(member));
-
-    public void Add(Member member, IActorRef link) => links[IncarnationOf(member)] = link;
+    public void Add(Member member, IActorRef link) => links[ClusterMembers.ProcessOf(member)] = link;
 
     /// <param name="warrantEnds">When its last warrant has run out.</param>
     public void Remove(Member member, DateTimeOffset warrantEnds)
     {
-        var incarnation = IncarnationOf(member);
+        var incarnation = ClusterMembers.ProcessOf(member);
         links.Remove(incarnation);
         leftUntil[incarnation] = dead.ContainsKey(incarnation) ? DateTimeOffset.MinValue : warrantEnds;
     }

@@ -95,8 +95,7 @@ internal sealed partial class SchedulerActor
     private IActorRef LinkTo(Member member)
     {
         if (members.LinkOf(member) is { } known) return known;
-        var (name, incarnation) = (NodeRoles.NameOf(member.Roles) ?? NodeDirectoryActor.AddressOf(member), ExecutorMembers.IncarnationOf(member));
-        var node = new NodeInfo(name, incarnation, NodeRoles.TagsOf(member.Roles));
+        var node = new NodeInfo(ClusterMembers.NameOf(member), ClusterMembers.ProcessOf(member), NodeRoles.TagsOf(member.Roles));
         var executor = Context.System.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.ExecutorName);
         var term = state.Term;
         var link = Context.ActorOf(Props.Create(() => new ExecutorLink(term, node, executor, partitions, clock)), $"link-{node.Incarnation}");

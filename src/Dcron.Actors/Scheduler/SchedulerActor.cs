@@ -379,11 +379,11 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
                 break;
             case ClusterEvent.MemberLeft or ClusterEvent.MemberExited:
                 // A scheduler that takes over finds it leaving already, and still has to hear how its work ended.
-                LinkTo(member).Tell(new NodeLeaving(ExecutorMembers.IncarnationOf(member)));
+                LinkTo(member).Tell(new NodeLeaving(ClusterMembers.ProcessOf(member)));
                 break;
             case ClusterEvent.MemberRemoved:
                 if (members.LinkOf(member) is { } link) Context.Stop(link);
-                TellPartitions(new NodeUnavailable(ExecutorMembers.IncarnationOf(member), Removed: true));
+                TellPartitions(new NodeUnavailable(ClusterMembers.ProcessOf(member), Removed: true));
                 members.Remove(member, clock.Now() + settings.Warrant);
                 SetTimer();
                 break;
@@ -421,7 +421,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
     private SchedulerShown Show()
     {
-        var address = $"{cluster.SelfAddress.Host}:{cluster.SelfAddress.Port}";
+        var address = ClusterMembers.AddressOf(cluster.SelfAddress);
         return new SchedulerShown(settings.NodeName, address, state.Term, Since, partitions.Count, partitions.Count - partitionsUp.Count)
         {
             Pauses = pauseRules.Rules,

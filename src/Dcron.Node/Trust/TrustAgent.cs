@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Cluster;
+using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Trust;
 using Dcron.Core.Primitives;
@@ -69,8 +70,8 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
         }
 
         log.LogError("This node was revoked, and ends");
-        if (system.TryGetExtension<Cluster>(out var cluster)) cluster.Down(cluster.SelfAddress);
-        else await CoordinatedShutdown.Get(system).Run(CoordinatedShutdown.ClusterDowningReason.Instance);
+        if (system.TryGetExtension<Cluster>(out var cluster)) NodeRemoval.RemoveSelf(cluster);
+        else await NodeRemoval.ShutDownAsync(system);
     }
 
     private async Task RefreshAsync(CancellationToken cancel)

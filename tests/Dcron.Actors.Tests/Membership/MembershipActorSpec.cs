@@ -113,7 +113,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
     {
         using var patience = new CancellationTokenSource(Patience);
         var address = Cluster.Get(Sys).SelfAddress;
-        var self = new ListedNode(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), "a", NodeDirectoryActor.AddressOf(address));
+        var self = new ListedNode(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), "a", ClusterMembers.AddressOf(address));
         var keeper = new MembershipCoordinator(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
         var stableAfter = TimeSpan.FromSeconds(2);
         var effects = new MembershipEffects(Sys, DcronSettings.From(DcronSettings.Reference) with { RollbackFile = rollback }, TimeProvider.System);

@@ -13,13 +13,13 @@ internal static class GatewayViewBuilder
     {
         var members = cluster.State.Members.Where(m => m.Status is not (MemberStatus.Down or MemberStatus.Exiting or MemberStatus.Removed)).ToList();
         var offer = members.Exists(m => m.UniqueAddress == cluster.SelfUniqueAddress) ? OfferOf(members.Select(m => m.Roles)) : LinkOffer.Later;
-        var self = NodeDirectoryActor.AddressOf(cluster.SelfAddress);
+        var self = ClusterMembers.AddressOf(cluster.SelfAddress);
         return new GatewayView(self, term, offer, Hubs(areUp: true), Hubs(areUp: false), LinkTimeouts.SpreadOf(roll.Nodes.Count));
 
         ImmutableArray<string> Hubs(bool areUp) =>
         [
             .. members.Where(m => m.HasRole(NodeRoles.Scheduler) && m.Status is MemberStatus.Up or MemberStatus.Leaving == areUp)
-                .Select(m => m.Address).Order(Member.AddressOrdering).Select(NodeDirectoryActor.AddressOf),
+                .Select(m => m.Address).Order(Member.AddressOrdering).Select(ClusterMembers.AddressOf),
         ];
     }
 
