@@ -6,6 +6,7 @@ using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.Event;
 using Akka.Hosting;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Client;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Executor.Starts;

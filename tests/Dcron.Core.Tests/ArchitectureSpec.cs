@@ -61,10 +61,15 @@ public sealed class ArchitectureSpec
         SourceTree.FilesIn(Path.Combine(SourceTree.Root, "src", "Dcron.Node")).Sum(file => File.ReadLines(file).Count()), 1, 10_000);
 
     [Theory]
-    [InlineData("Dcron.Actors", "Google.Protobuf", "Wire")]
-    [InlineData("Dcron.Actors", "Dcron.Actors.Wire.Proto", "Wire")]
-    public void Uses_it_in_one_folder_alone(string project, string what, string folder) =>
-        Assert.All(UsersOf(what, project), user => Assert.StartsWith(folder + "/", user, StringComparison.Ordinal));
+    [InlineData("Google.Protobuf", "^(Wire|AkkaInternals/Frames)/")]
+    [InlineData("Dcron.Actors.Wire.Proto", "^Wire/")]
+    public void Keeps_Protobuf_out_of_the_actors(string what, string folders) =>
+        Assert.All(UsersOf(what, "Dcron.Actors"), user => Assert.Matches(folders, user));
+
+    [Fact]
+    public void Keeps_Akka_internals_in_one_folder() => Assert.All(
+        FindInAkkaCode(@"ActorRefWithCell|ActorCell|IInternalActorRef|\(IRemoteActorRefProvider\)|BindingFlags|Akka\.[\w.]*Internal|""\$a"""),
+        file => Assert.StartsWith("Dcron.Actors/AkkaInternals/", file, StringComparison.Ordinal));
 
     [Theory]
     [InlineData("Dcron.Actors/Executor", "Dcron.Actors.Scheduler")]

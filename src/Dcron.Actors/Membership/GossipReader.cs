@@ -1,4 +1,5 @@
 using Akka.Cluster;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Nodes;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;

@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
 using static Dcron.Actors.Nodes.ClusterMembers;

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Cluster;
+using Dcron.Actors.AkkaInternals;
 
 namespace Dcron.Actors.Nodes;
 
@@ -86,6 +87,3 @@ internal sealed record Voter(UniqueAddress Id, bool Schedules, bool IsUp)
     /// <summary>It has been a member for long enough to know whom it does not hear.</summary>
     public bool Listens { get; init; } = true;
 }
-
-/// <summary><paramref name="By"/> gets no answer from <paramref name="Of"/>.</summary>
-internal readonly record struct Unheard(UniqueAddress By, UniqueAddress Of);

@@ -3,7 +3,7 @@ using System.Security.Authentication;
 using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Actors.Nodes;
-using Dcron.Actors.Wire.Frames;
+using Dcron.Actors.AkkaInternals.Frames;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Remoting;

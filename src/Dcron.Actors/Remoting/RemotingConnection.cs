@@ -4,7 +4,7 @@ using System.Threading.Channels;
 using Akka.Actor;
 using Akka.Event;
 using Akka.Remote.Transport;
-using Dcron.Actors.Wire.Frames;
+using Dcron.Actors.AkkaInternals.Frames;
 
 namespace Dcron.Actors.Remoting;
 

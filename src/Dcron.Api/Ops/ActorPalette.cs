@@ -1,4 +1,5 @@
 using Akka.Actor;
+using Dcron.Actors.AkkaInternals;
 
 namespace Dcron.Api.Ops;
 
@@ -13,13 +14,13 @@ internal static class ActorPalette
         [OpsCommand.Of("hierarchy", "all actors under /user, with what waits in their mailboxes", (_, _) => Task.FromResult(Show(system)))]);
 
     private static IEnumerable<string> Show(ActorSystem? system) =>
-        system is ExtendedActorSystem { Guardian: ActorRefWithCell root } ? Show(root, 0) : throw new OpsRefusedException("This process has no actor system.");
+        system is not null ? Show(ActorTree.Of(system), 0) : throw new OpsRefusedException("This process has no actor system.");
 
-    private static IEnumerable<string> Show(ActorRefWithCell actor, int depth)
+    private static IEnumerable<string> Show(ActorTree actor, int depth)
     {
-        var waiting = actor.Underlying.NumberOfMessages;
-        yield return $"{new string(' ', depth * 2)}{(depth == 0 ? "/" : "")}{actor.Path.Name} [{actor.Underlying.Props?.Type.Name}]{(waiting > 0 ? $", {waiting} messages wait" : "")}";
-        var children = actor.Children.OfType<ActorRefWithCell>().OrderBy(child => child.Path.Name, StringComparer.Ordinal).ToList();
+        var waiting = actor.PendingMessages > 0 ? $", {actor.PendingMessages} messages wait" : "";
+        yield return $"{new string(' ', depth * 2)}{(depth == 0 ? "/" : "")}{actor.Name} [{actor.Type?.Name}]{waiting}";
+        var children = actor.Children.OrderBy(child => child.Name, StringComparer.Ordinal).ToList();
         foreach (var child in children.Take(MaxAlike))
             foreach (var line in Show(child, depth + 1)) yield return line;
         if (children.Count > MaxAlike) yield return $"{new string(' ', (depth + 1) * 2)}... and {children.Count - MaxAlike} more";

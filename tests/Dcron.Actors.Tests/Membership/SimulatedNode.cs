@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Cluster;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 

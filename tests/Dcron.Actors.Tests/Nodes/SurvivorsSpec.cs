@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Cluster;
 using CsCheck;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Nodes;
 
 namespace Dcron.Actors.Tests.Nodes;

@@ -3,7 +3,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Tests.Wire;
 using Dcron.Actors.Wire;
-using Dcron.Actors.Wire.Frames;
+using Dcron.Actors.AkkaInternals.Frames;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;

@@ -4,10 +4,10 @@ using Dcron.Actors.Backups;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Tests.History;
 using Dcron.Actors.Wire;
-using Dcron.Actors.Wire.Frames;
+using Dcron.Actors.AkkaInternals.Frames;
 using Dcron.Core.Backups;
 using Google.Protobuf;
-using Frames = Dcron.Actors.Wire.Frames.Proto;
+using Frames = Dcron.Actors.AkkaInternals.Frames.Proto;
 
 namespace Dcron.Actors.Tests.Wire;
 

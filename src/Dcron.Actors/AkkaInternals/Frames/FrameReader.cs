@@ -1,8 +1,9 @@
 using Akka.Actor;
+using Dcron.Actors.Wire;
 using Dcron.Core.Nodes;
 using Google.Protobuf;
 
-namespace Dcron.Actors.Wire.Frames;
+namespace Dcron.Actors.AkkaInternals.Frames;
 
 /// <summary>Reads Akka's frames without its serializers, so that nothing is created or looked up before its sender has been checked.</summary>
 internal static class FrameReader

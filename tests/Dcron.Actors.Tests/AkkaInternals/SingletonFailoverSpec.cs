@@ -4,11 +4,11 @@ using Akka.Cluster.Tools.Singleton;
 using Akka.Configuration;
 using Akka.TestKit.TestActors;
 using Akka.TestKit.Xunit;
-using Dcron.Actors.Membership;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Tests.Wire;
 
-namespace Dcron.Actors.Tests.Membership;
+namespace Dcron.Actors.Tests.AkkaInternals;
 
 /// <summary>This spec's own system is the younger of two scheduler nodes, beside an executor.</summary>
 public sealed class SingletonFailoverSpec(ITestOutputHelper output) : TestKit(Settings("scheduler"), "succession", output)

@@ -1,9 +1,9 @@
 using System.Reflection;
 using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.Nodes;
+using Dcron.Actors.AkkaInternals;
 
-namespace Dcron.Actors.Tests.Nodes;
+namespace Dcron.Actors.Tests.AkkaInternals;
 
 /// <summary>What Akka.Cluster keeps to itself, made here as it makes it.</summary>
 public sealed class ReachabilitySpec

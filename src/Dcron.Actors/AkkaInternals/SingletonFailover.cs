@@ -3,7 +3,7 @@ using Akka.Cluster;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
 
-namespace Dcron.Actors.Membership;
+namespace Dcron.Actors.AkkaInternals;
 
 /// <summary>
 /// Hands the scheduler on as soon as its node is down. Akka's singleton waits until that node is removed, which takes every member to be heard:
@@ -14,7 +14,7 @@ namespace Dcron.Actors.Membership;
 /// <param name="proxyPath">Of its proxy on this node.</param>
 internal sealed class SingletonFailover(string managerPath, string proxyPath) : UntypedActor
 {
-    // The manager leaves it to its first child, which has no name, to know who is oldest. SuccessionSpec fails should Akka change that.
+    // The manager leaves it to its first child, which has no name, to know who is oldest. SingletonFailoverSpec fails should Akka change that.
     private const string OldestWatch = "$a";
 
     private readonly Cluster cluster = Cluster.Get(Context.System);

@@ -1,7 +1,8 @@
 using Akka.Actor;
+using Dcron.Actors.Wire;
 using Dcron.Core.Nodes;
 
-namespace Dcron.Actors.Wire.Frames;
+namespace Dcron.Actors.AkkaInternals.Frames;
 
 /// <summary>One frame of Akka's remoting, as far as it matters who sends it.</summary>
 internal abstract record Frame

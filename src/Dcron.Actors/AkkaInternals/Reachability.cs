@@ -2,7 +2,7 @@ using System.Collections;
 using System.Reflection;
 using Akka.Cluster;
 
-namespace Dcron.Actors.Nodes;
+namespace Dcron.Actors.AkkaInternals;
 
 /// <summary>
 /// Who does not hear whom, as gossip has it. Akka tells it to subscribers of all cluster events, in an event whose type is its own: this is
@@ -37,3 +37,6 @@ internal static class Reachability
     private static NotSupportedException Unknown(string what) =>
         new($"This version of Akka.Cluster has no {what}, which dcrond needs to tell a deaf node from a split. Use the version that dcrond is built with.");
 }
+
+/// <summary><paramref name="By"/> gets no answer from <paramref name="Of"/>.</summary>
+internal readonly record struct Unheard(UniqueAddress By, UniqueAddress Of);

@@ -2,7 +2,7 @@ using Akka.Actor;
 using Akka.Remote.Transport;
 using Google.Protobuf;
 
-namespace Dcron.Actors.Wire.Frames;
+namespace Dcron.Actors.AkkaInternals.Frames;
 
 /// <summary>Akka's handle of a connection, with frames as plain bytes in place of Protobuf's.</summary>
 internal abstract class FrameHandle(Address local, Address remote) : AssociationHandle(local, remote)

@@ -1,0 +1,13 @@
+using Akka.Actor;
+
+namespace Dcron.Actors.AkkaInternals;
+
+/// <summary>An actor with its descendants. Only Akka's internal actor cells know an actor's children and the length of its mailbox.</summary>
+public sealed record ActorTree(string Name, Type? Type, int PendingMessages, IEnumerable<ActorTree> Children)
+{
+    /// <summary>From /user down. Children are read when they are enumerated.</summary>
+    public static ActorTree Of(ActorSystem system) => Of((ActorRefWithCell)((ExtendedActorSystem)system).Guardian);
+
+    private static ActorTree Of(ActorRefWithCell actor) =>
+        new(actor.Path.Name, actor.Underlying.Props?.Type, actor.Underlying.NumberOfMessages, actor.Children.OfType<ActorRefWithCell>().Select(Of));
+}
