@@ -3,12 +3,13 @@ using System.Net;
 using Akka;
 using Akka.Actor;
 using Akka.Hosting;
-using Dcron.Actors.Client;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Links;
 using Dcron.Actors.Links.Dialling;
-using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
+using Dcron.Actors.Telemetry;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
@@ -19,7 +20,9 @@ namespace Dcron.Actors;
 /// <param name="Port">Which it holds while it lives.</param>
 /// <param name="Ready">Called whenever a scheduler has taken it on.</param>
 /// <param name="Follow">Takes who belongs to a cluster with certificates.</param>
-public sealed record LinkedExecutor(ImmutableSortedDictionary<string, string> Tags, IPEndPoint Port, Action Ready, Action<ClusterTrust> Follow);
+public sealed record LinkedExecutor(
+    ClusterContact Contact, ExecutionTraces? Traces, ImmutableSortedDictionary<string, string> Tags, IPEndPoint Port, Action Ready,
+        Action<ClusterTrust> Follow);
 
 /// <summary>Starts the actors of a linked executor: in a system without remoting, gossip or a store.</summary>
 public static class LinkHosting
@@ -38,26 +41,23 @@ public static class LinkHosting
                 var (self, peers, shutdown) = (NewProcess(settings, node.Tags), new LinkedPeers(), CoordinatedShutdown.Get(system));
                 var port = new LivenessPort(node.Port, self.Process, clock);
                 system.RegisterOnTermination(port.Dispose);
-                var executor = DcronHosting.StartExecutor(system, settings, self.Process, peers, clock);
+                var executor = DcronHosting.StartExecutor(system, settings, self.Process, peers, node.Traces, clock);
                 var served = new Uplink(executor, peers, node.Ready, reason => _ = shutdown.Run(reason), node.Follow);
-                var uplink = system.ActorOf(Props.Create<UplinkActor>(settings, new LinkCall(self, 0, port.Number), served, clock), "uplink");
+                var uplink = system.ActorOf(Props.Create<UplinkActor>(node.Contact, new LinkCall(self, 0, port.Number), served, clock), "uplink");
                 Draining.RegisterFarewell(system, executor, stoppedBy => uplink.Ask<Done>(new LinkShutdown(stoppedBy)));
                 // The way to the scheduler, for the reports of its certificate.
-                registry.Register<DcronClient>(uplink);
+                registry.Register<SchedulerProxy>(uplink);
             });
-
-    /// <summary>An executor learns new addresses only from a scheduler node that it still reaches.</summary>
-    public const string MovedAdvice = "If every scheduler node has a new address, add one to akka.cluster.seed-nodes and restart this node.";
 
     /// <summary>Asks the seeds whether their cluster takes links, for as long as none can say.</summary>
     /// <param name="waits">Hears why that is, now and then.</param>
     /// <returns>Why not, as a clause; null: it does.</returns>
-    public static async Task<string?> WhyNoLinkAsync(DcronSettings settings, Action<string> waits, TimeProvider clock, CancellationToken stop)
+    public static async Task<string?> WhyNoLinkAsync(ClusterContact contact, Action<string> waits, TimeProvider clock, CancellationToken stop)
     {
         for (var (hangUps, said) = (0, clock.GetTimestamp()); ; await Task.Delay(AskAgainAfter, clock, stop))
         {
             List<Dial> answers = [];
-            await foreach (var asked in Task.WhenEach(settings.Seeds.Select(AskAsync).ToList()))
+            await foreach (var asked in Task.WhenEach(contact.FindSeeds().Select(AskAsync).ToList()))
             {
                 answers.Add(await asked);
                 if (answers[^1] is not Dial.Answered { View.Offer: not LinkOffer.Later and var offer }) continue;
@@ -73,7 +73,7 @@ public static class LinkHosting
 
         async Task<Dial> AskAsync(string seed)
         {
-            var dial = await Dial.ToAsync(seed, settings.Trust, clock, stop);
+            var dial = await Dial.ToAsync(seed, contact.Trust, clock, stop);
             (dial as Dial.Answered)?.Line.Dispose();
             return dial;
         }
@@ -82,13 +82,4 @@ public static class LinkHosting
     internal static LinkedNode NewProcess(DcronSettings settings, ImmutableSortedDictionary<string, string> tags) => new(
         new Incarnation(Random.Shared.NextInt64(LinkedNode.FirstProcess, long.MaxValue)), settings.NodeName, Address: "", tags,
         typeof(LinkHosting).Assembly.GetName().Version!.ToString(fieldCount: 3), settings.Warrant);
-
-    /// <summary>As with members.</summary>
-    internal static LinkTimeouts PatienceOf(ActorSystem system)
-    {
-        // A line without pulses shows life every other second.
-        return new LinkTimeouts(Math.Max(3, 1 + Seconds("failure-detector.acceptable-heartbeat-pause")), Seconds("split-brain-resolver.stable-after"));
-
-        int Seconds(string key) => (int)Math.Ceiling(system.Settings.Config.GetTimeSpan($"akka.cluster.{key}").TotalSeconds);
-    }
 }

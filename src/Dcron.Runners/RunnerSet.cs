@@ -2,6 +2,7 @@ using System.Collections.Frozen;
 using Dcron.Core.Connectors;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Work;
@@ -33,6 +34,9 @@ public sealed class RunnerSet
 
     /// <summary>Runs an attempt's set-up. Tests that advance a fake clock replace it, since that clock would not wait for another thread.</summary>
     internal Func<Run, Func<WorkSpec>, CancellationToken, Task<WorkSpec>> SetUp { get; init; } = BlockingCalls.SetUpAsync;
+
+    /// <summary>Takes the executor's limit of running attempts; gives null if the open file limit need not be watched.</summary>
+    public Func<int, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.Measure;
 
     public IEnumerable<string> Kinds => byKind.Keys.Order(StringComparer.Ordinal);
 

@@ -21,7 +21,6 @@ public sealed partial class FolderCyclesSpec
     [Theory, MemberData(nameof(Projects))]
     public void Has_no_cycle_between_folders(string project)
     {
-        Assert.SkipWhen(project == "Dcron.Actors", "The scheduler still creates the actors that depend on it.");
         var edges = (from use in Imported(project).Concat(Compiled(project))
                      let edge = new Edge(FolderOf(project, use.From), FolderOf(project, use.To), use.Where)
                      where edge is { From: not null, To: not null } && edge.From != edge.To && (project != Plugin || edge.To != Root)

@@ -6,6 +6,7 @@ using Akka.Configuration;
 using Dcron.Actors;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Links.Dialling;
+using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
 using Dcron.Core.Links;
 using Dcron.Node.Configuration;
@@ -56,15 +57,16 @@ internal sealed class Crowd(NodeUnderTest seed, int first, int count) : IDisposa
         var config = NodeConfig.Load(["executor.conf"], set, new Hashtable());
         var system = ActorSystem.Create(
             "dcron", ConfigurationFactory.ParseString("akka { actor.provider = local, extensions = [], loglevel = ERROR }").WithFallback(config.Hocon));
-        var common = DcronSettings.From(config.Hocon) with { Seeds = config.Seeds, StartsFile = null };
+        var common = DcronSettings.From(config.Hocon) with { StartsFile = null };
         var (greeted, missing) = (new ConcurrentDictionary<int, bool>(), count);
         foreach (var number in Enumerable.Range(first, count))
         {
             var (settings, peers, clock) = (common with { NodeName = $"worker-{number:00000}" }, new LinkedPeers(), TimeProvider.System);
             var self = LinkHosting.NewProcess(settings, config.Tags.Add("pool", $"p{number % Pools}").Add("rack", $"r{number / 40}"));
-            var executor = system.ActorOf(Props.Create<ExecutorActor>(settings, self.Process, peers, new RunnerSet(new NoopRunner()), clock, new BootClock()));
+            var runners = new RunnerSet(new NoopRunner());
+            var executor = system.ActorOf(Props.Create<ExecutorActor>(settings, self.Process, peers, runners, clock, new BootClock(), null));
             var uplink = new Uplink(executor, peers, () => Greet(number), _ => Console.WriteLine($"{self.Name} was taken out"), _ => { });
-            system.ActorOf(Props.Create<UplinkActor>(settings, new LinkCall(self, 0, 0), uplink, clock));
+            system.ActorOf(Props.Create<UplinkActor>(new ClusterContact(config.Seeds), new LinkCall(self, 0, 0), uplink, clock));
         }
 
         while (Console.ReadLine() is not null)

@@ -2,9 +2,9 @@ using System.Collections.Immutable;
 using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Actors.ClusterState;
 using Dcron.Core.Access;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
@@ -37,6 +37,15 @@ internal sealed class TokenActor : ClusterStateActor
         (this.scheduler, this.apiNodes, this.clock) = (scheduler, apiNodes, clock);
         timer = new WakeTimer(clock, Self);
     }
+
+    public static SchedulerFeature Feature { get; } = new(
+        "tokens",
+        term =>
+        {
+            Func<IReadOnlyList<ApiNode>> apiNodes = () => ApiNode.AllOf(term.System);
+            return Props.Create(() => new TokenActor(term.Number, term.Scheduler, apiNodes, term.Clock)).Supervised();
+        },
+        message => message is TokenCommand or FollowTokens or OnBehalf) { StartsOnDemand = true };
 
     protected override void PostStop()
     {

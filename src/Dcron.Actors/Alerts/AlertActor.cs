@@ -1,10 +1,10 @@
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Actors.Backups;
+using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
-using Dcron.Actors.ClusterState;
+using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
 using Dcron.Core.Health;
@@ -44,6 +44,15 @@ internal sealed class AlertActor : ClusterStateActor
     }
 
     private AlertPolicy Policy => alerting.Policy;
+
+    public static SchedulerFeature Feature(Alerting alerting) => new(
+        "alerts",
+        term =>
+        {
+            var partitions = new PartitionAlertFacts(term.Partitions, term.Settings.ClientTimeout);
+            return Props.Create(() => new AlertActor(term.Number, term.Since, partitions, alerting, term.Clock)).Supervised();
+        },
+        message => message is AlertQuestion or ReadBackup { Part: BackupPart.Troubles } or JobsToEvaluate or StallsEvaluated or PartitionUp);
 
     protected override void PostStop()
     {

@@ -10,9 +10,14 @@ namespace Dcron.Actors.ClusterState;
 /// starts it again when its journal fails. Its writes are fenced by the term, as those of a partition are.
 /// </summary>
 /// <param name="what">Its id in the journal, and its name in the log.</param>
-internal abstract class ClusterStateActor(string what, long term) : UntypedPersistentActor
+/// <param name="factsFrom">The scheduler, for an actor that needs <see cref="Facts"/>. It waits for them before <see cref="Enter"/>.</param>
+internal abstract class ClusterStateActor(string what, long term, IActorRef? factsFrom = null) : UntypedPersistentActor
 {
+    private SchedulerFacts? facts;
+
     public sealed override string PersistenceId => what;
+
+    protected SchedulerFacts Facts => facts ?? throw new InvalidOperationException($"The actor of {what} has not subscribed to the scheduler's facts.");
 
     /// <summary>Its journal has been read, and no keeper of an earlier term can write any more.</summary>
     protected abstract void Enter();
@@ -35,13 +40,19 @@ internal abstract class ClusterStateActor(string what, long term) : UntypedPersi
         {
             case TermEntered entered when entered.Term > term: throw IsOver(entered.Term);
             case TermEntered: break;
-            case RecoveryCompleted: Persist(new TermEntered(term), _ => Enter()); break;
+            case RecoveryCompleted: Persist(new TermEntered(term), _ => Begin()); break;
             case SnapshotOffer { Snapshot: ClusterStateSnapshot { Term: var taken } } when taken > term: throw IsOver(taken);
             case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: var state } } when Recover(state): break;
             default:
                 if (!Recover(message)) throw new InvalidOperationException($"The keeper of {what}: unknown journal entry {message.GetType().FullName}. Was it written by a newer version?");
                 break;
         }
+    }
+
+    private void Begin()
+    {
+        if (factsFrom is null) Enter();
+        else factsFrom.Tell(new SubscribeToFacts());
     }
 
     /// <summary>Everything it holds, as one entry.</summary>
@@ -55,6 +66,9 @@ internal abstract class ClusterStateActor(string what, long term) : UntypedPersi
     {
         switch (message)
         {
+            case SchedulerFacts m when facts is null: facts = m; Stash.UnstashAll(); Enter(); break;
+            case SchedulerFacts m: facts = m; break;
+            case var _ when factsFrom is not null && facts is null: Stash.Stash(); break;
             case SaveSnapshotSuccess m: DeleteMessages(m.Metadata.SequenceNr - 1); DeleteSnapshots(new SnapshotSelectionCriteria(m.Metadata.SequenceNr - 1)); break;
             case SaveSnapshotFailure m: Log.Warning(m.Cause, "The keeper of {0}: a snapshot could not be saved; it recovers from its entries.", what); break;
             case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure: break;

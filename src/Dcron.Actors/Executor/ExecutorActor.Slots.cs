@@ -24,7 +24,7 @@ internal sealed partial class ExecutorActor
 
     private void MeasureCapacity()
     {
-        var files = settings.MeasureOpenFiles(settings.MaxRunning);
+        var files = runners.MeasureOpenFiles(settings.MaxRunning);
         // The measurement itself needs a descriptor: if it fails for lack of one, the lowered limit must stay.
         if (files is null && ledger.Capacity.OpenFileLimit is not null && ledger.SlotsInUse > 0) return;
         if (files is { } measured)

@@ -57,7 +57,7 @@ internal sealed partial class ExecutorActor
     private void NoteRuns(ArmedAttempt attempt, DateTimeOffset at)
     {
         meters.Started(attempt, at);
-        settings.Traces?.Started(attempt, at);
+        traces?.Started(attempt, at);
         Add(new Report.Started(attempt.Id, at));
     }
 
@@ -66,7 +66,7 @@ internal sealed partial class ExecutorActor
         foreach (var (ended, at) in over)
         {
             meters.Started(ended.Attempt, at);
-            settings.Traces?.Started(ended.Attempt, at);
+            traces?.Started(ended.Attempt, at);
             Book(ended, at);
         }
 

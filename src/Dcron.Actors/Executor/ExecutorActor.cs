@@ -30,7 +30,8 @@ internal sealed partial class ExecutorActor : UntypedActor
     private static readonly TimeSpan GiveBackWithin = TimeSpan.FromSeconds(3);
 
     private readonly DcronSettings settings;
-    private readonly bool inheritsAllVariables;
+    private readonly RunnerSet runners;
+    private readonly ExecutionTraces? traces;
     private readonly Incarnation self;
     private readonly IPeers peers;
     private readonly TimeProvider clock;
@@ -56,15 +57,16 @@ internal sealed partial class ExecutorActor : UntypedActor
     private DateTimeOffset lookedAt;
     private DateTimeOffset? missedSince;
 
-    public ExecutorActor(DcronSettings settings, Incarnation self, IPeers peers, RunnerSet runners, TimeProvider clock, IBootClock bootClock)
+    public ExecutorActor(
+        DcronSettings settings, Incarnation self, IPeers peers, RunnerSet runners, TimeProvider clock, IBootClock bootClock, ExecutionTraces? traces = null)
     {
-        (this.settings, this.self, this.peers, this.clock) = (settings, self, peers, clock);
+        (this.settings, this.self, this.peers, this.runners, this.clock, this.traces) = (settings, self, peers, runners, clock, traces);
         lookedAt = lastStart = clock.Now();
-        inheritsAllVariables = runners.Rules.Inherited.IsUnrestricted;
         var actor = Self;
         starts = StartLedger.Open(settings.StartsFile, self, BootId.Current(clock, bootClock), log);
         reports = new ExecutorReports(ledger, starts, self, log);
-        running = new RunningWork(runners, new OutputCopier(log, clock, new SystemLog()), settings, clock, ended => actor.Tell(ended, ActorRefs.NoSender), starts.Began);
+        running = new RunningWork(
+            runners, new OutputCopier(log, clock, new SystemLog()), settings, traces, clock, ended => actor.Tell(ended, ActorRefs.NoSender), starts.Began);
         orphans = new Orphans(settings.Orphans, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
         lease = new ExecutionLease(settings.Warrant, bootClock);
         pulses = new PulsePace(peers.AreLinked ? PulsePace.SecondsFor(settings.Warrant) : 1);
@@ -169,7 +171,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     {
         switch (order)
         {
-            case Order.Arm x: if (ledger.Arm(x.Attempt)) settings.Traces?.Armed(x.Attempt, clock.GetUtcNow()); break;
+            case Order.Arm x: if (ledger.Arm(x.Attempt)) traces?.Armed(x.Attempt, clock.GetUtcNow()); break;
             case Order.Disarm x: Add(ledger.Disarm(x.Attempt, x.Revocation)); break;
             case Order.Acknowledge x: reports.Acknowledged(x.Attempt); break;
             case Order.Kill x: End(x.Attempt, Outcome.Cancelled, x.Reason); break;
@@ -238,7 +240,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         var request = new PulseRequest(settings.NodeName, self, stamp, now, ledger.Armed, ledger.Running, queued)
         {
             Capacity = capacity,
-            InheritsAllVariables = inheritsAllVariables,
+            InheritsAllVariables = runners.Rules.Inherited.IsUnrestricted,
         };
         foreach (var directory in confirmers.Concat(coming)) directory.Tell(request with { RoundTrip = roundTrips.ShortestTo(AddressOf(directory)) }, Self);
     }

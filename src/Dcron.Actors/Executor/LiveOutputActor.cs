@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Akka.Actor;
+using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Primitives;
@@ -14,7 +15,7 @@ namespace Dcron.Actors.Executor;
 /// </summary>
 internal sealed class LiveOutputActor : UntypedActor
 {
-    public const string Name = "output";
+    public const string Name = ClusterPeers.OutputName;
 
     /// <summary>A reader who waits has an answer by then, be it empty.</summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);

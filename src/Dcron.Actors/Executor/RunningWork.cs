@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Settings;
+using Dcron.Actors.Telemetry;
 using Dcron.Core.Executions;
 using Dcron.Core.Primitives;
 using Dcron.Core.Work;
@@ -12,8 +13,8 @@ namespace Dcron.Actors.Executor;
 
 /// <summary>The work that runs on this node now: starts it, stops what takes too long, and says how each ended.</summary>
 /// <param name="began">Told the process of an attempt, on any thread.</param>
-internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronSettings settings, TimeProvider clock, Action<WorkEnded> ended,
-    Action<AttemptId, int> began)
+internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronSettings settings, ExecutionTraces? traces, TimeProvider clock,
+    Action<WorkEnded> ended, Action<AttemptId, int> began)
 {
     private const int MaxPast = 1000;
 
@@ -65,7 +66,7 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         var output = new OutputBuffer(settings.OutputLimit);
         var run = new Run(attempt, settings.NodeName, output, clock, pid => began(attempt.Id, pid))
         {
-            TraceParent = settings.Traces?.TraceParentOf(attempt.Id),
+            TraceParent = traces?.TraceParentOf(attempt.Id),
         };
         var work = new Work();
         running.Add(attempt.Id, work);

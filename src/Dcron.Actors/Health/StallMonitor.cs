@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.ClusterState;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
@@ -37,6 +38,9 @@ internal sealed class StallMonitor : UntypedActor
         meters = new StallMeters(settings.NodeName);
         timer = new WakeTimer(clock, Self);
     }
+
+    public static SchedulerFeature Feature { get; } =
+        new("stalls", term => Props.Create(() => new StallMonitor(term.Settings, term.Partitions, new ClusterPeers(term.System), term.Clock)));
 
     protected override void PreStart() => timer.At(clock.Now() + times.Interval);
 

@@ -2,10 +2,10 @@ using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
+using Dcron.Actors.ClusterState;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Actors.ClusterState;
 using Dcron.Core.Links;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
@@ -28,21 +28,22 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     private readonly HashSet<Incarnation> toldWhole = [];
     private readonly long term;
     private readonly IActorRef scheduler;
-    private readonly Func<MemberList?> list;
     private readonly TimeProvider clock;
     private readonly ExecutorRegistration call;
     private readonly WakeTimer timer;
     private readonly long began;
 
-    /// <param name="list">The latest list of scheduler nodes; null: the cluster keeps none.</param>
-    public ExecutorRegistryActor(long term, IActorRef scheduler, Func<MemberList?> list, TimeSpan lease, TimeProvider clock)
-        : base("links", term)
+    public ExecutorRegistryActor(long term, IActorRef scheduler, TimeSpan lease, TimeProvider clock)
+        : base("links", term, factsFrom: scheduler)
     {
-        (this.term, this.scheduler, this.list, this.clock) = (term, scheduler, list, clock);
-        call = new ExecutorRegistration(new Incarnation(cluster.SelfUniqueAddress.Uid), term, lease, LinkHosting.PatienceOf(Context.System));
+        (this.term, this.scheduler, this.clock) = (term, scheduler, clock);
+        call = new ExecutorRegistration(new Incarnation(cluster.SelfUniqueAddress.Uid), term, lease, LinkDefaults.TimeoutsOf(Context.System));
         timer = new WakeTimer(clock, Self);
         began = clock.GetTimestamp();
     }
+
+    public static SchedulerFeature Feature { get; } =
+        new("roll", term => Props.Create(() => new ExecutorRegistryActor(term.Number, term.Scheduler, term.Settings.Warrant, term.Clock)).Supervised());
 
     private IEnumerable<Member> SchedulerNodes => cluster.State.Members.Where(m => m.HasRole(NodeRoles.Scheduler));
 
@@ -98,10 +99,10 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         if (told.Version == 0 && call.Roll.Version > 0 && toldWhole.Add(told.From)) Sender.Tell(new RegistryUpdate(told.From, term, call.Roll.Whole()));
         // One that gossip has dropped confirms for as long as it finds itself on the list.
         var withoutHub = SchedulerNodes.Where(m => !NodeRoles.KnowsLinks(m.Roles)).Select(ProcessOf);
-        call.Await(SchedulerNodes.Select(ProcessOf).Concat(list()?.Members.Select(m => m.Process) ?? []).Except(withoutHub));
+        call.Await(SchedulerNodes.Select(ProcessOf).Concat(Facts.Members?.Members.Select(m => m.Process) ?? []).Except(withoutHub));
         call.Note(told);
         foreach (var (node, hub) in call.TakeRoutes()) scheduler.Tell(new LinkRouted(node, hub is { } by ? hubs[by] : null));
-        if (call.Decide(clock.GetElapsedTime(began), list()?.Number ?? 0) is not { } step) return;
+        if (call.Decide(clock.GetElapsedTime(began), Facts.Members?.Number ?? 0) is not { } step) return;
         Persist(step.Change, change =>
         {
             var before = call.Roll;

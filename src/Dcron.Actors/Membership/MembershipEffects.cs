@@ -8,14 +8,14 @@ using Dcron.Core.Primitives;
 namespace Dcron.Actors.Membership;
 
 /// <summary>The steps of the <see cref="MembershipActor"/> that involve the node's certificate and data folder.</summary>
-internal sealed class MembershipEffects(ActorSystem system, DcronSettings settings, TimeProvider clock)
+internal sealed class MembershipEffects(ActorSystem system, NodeTrust? trust, RollbackFile? rollbackFile, TimeProvider clock)
 {
     private bool hasWarned;
 
     /// <summary>Null: the read failed. The caller runs one read at a time.</summary>
     public async Task<RevokedNodes?> ReadRevocationsAsync()
     {
-        if (settings.Trust is not { } trust) return RevokedNodes.None;
+        if (trust is null) return RevokedNodes.None;
         try
         {
             var stored = await StoredTrust.ReadAsync(system);
@@ -36,7 +36,7 @@ internal sealed class MembershipEffects(ActorSystem system, DcronSettings settin
     /// <summary>Must finish before the shutdown begins: only this process knows of the rollback.</summary>
     public void RecordRollback()
     {
-        if (settings.RollbackFile is not { } file) return;
+        if (rollbackFile is not { } file) return;
         try
         {
             file.Write(new RollbackNotice(clock.Now(), CatchUp: false, Paused: file.Read() is { Paused: true }));

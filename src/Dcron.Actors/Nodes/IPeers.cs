@@ -42,6 +42,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     public const string HistoryName = "history";
     public const string NotifierName = "notifier";
     public const string ExecutorName = "executor";
+    public const string OutputName = "output";
     public const string CrashWatchName = "crashes";
     public const string WatchdogName = "watchdog";
     public const string MembershipName = "membership";
@@ -66,7 +67,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
 
     public ICanTell? Executor(string node) => OnExecutor(node, ExecutorName);
 
-    public ICanTell? OutputDesk(string node) => OnExecutor(node, $"{ExecutorName}/{Dcron.Actors.Executor.LiveOutputActor.Name}");
+    public ICanTell? OutputDesk(string node) => OnExecutor(node, $"{ExecutorName}/{OutputName}");
 
     private ICanTell? OnExecutor(string node, string name) => cluster.State.Members
         .Where(m => m.HasRole(NodeRoles.Executor) && NodeRoles.NameOf(m.Roles) == node)

@@ -1,8 +1,8 @@
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Actors.ClusterState;
 using Dcron.Actors.Wire;
 using Dcron.Core.Backups;
 using Dcron.Core.Jobs;
@@ -21,20 +21,23 @@ internal sealed class PauseActor : ClusterStateActor
 
     private readonly IActorRef scheduler;
     private readonly IReadOnlyList<IActorRef> partitions;
-    private readonly Func<SetPause?> initialPause;
     private readonly TimeProvider clock;
     private readonly WakeTimer timer;
     private readonly Acknowledgements followed;
     private PauseRules rules = PauseRules.None;
 
-    /// <param name="initialPause">A pause of all jobs to record before the partitions hear any rules. The scheduler gets the answer.</param>
-    public PauseActor(long term, IActorRef scheduler, IReadOnlyList<IActorRef> partitions, Func<SetPause?> initialPause, TimeProvider clock)
-        : base("pauses", term)
+    public PauseActor(long term, IActorRef scheduler, IReadOnlyList<IActorRef> partitions, TimeProvider clock)
+        : base("pauses", term, factsFrom: scheduler)
     {
-        (this.scheduler, this.partitions, this.initialPause, this.clock) = (scheduler, partitions, initialPause, clock);
+        (this.scheduler, this.partitions, this.clock) = (scheduler, partitions, clock);
         followed = new Acknowledgements(partitions.Count);
         timer = new WakeTimer(clock, Self);
     }
+
+    public static SchedulerFeature Feature { get; } = new(
+        "pauses",
+        term => Props.Create(() => new PauseActor(term.Number, term.Scheduler, term.Partitions, term.Clock)).Supervised(),
+        message => message is SetPause or LiftPause or ReadBackup { Part: BackupPart.Pauses } or PartitionUp);
 
     protected override void PostStop()
     {
@@ -52,7 +55,8 @@ internal sealed class PauseActor : ClusterStateActor
     protected override void Enter()
     {
         SaveState(rules);
-        if (initialPause() is not { } asked) TellAll();
+        // The initial pause is recorded before the partitions hear any rules. The scheduler gets the answer.
+        if (Facts.InitialPause is not { } asked) TellAll();
         else if (rules.Find(PauseRule.AllJobs) is { Until: null } existing) Answer(scheduler, JobChange.None, existing);
         else Set(asked, scheduler);
     }

@@ -11,10 +11,8 @@ internal sealed partial class SchedulerActor
 {
     private RollbackNotice? rollbackNotice;
 
-    // Requested from the pause keeper, also after its restart, until every partition has recorded it.
-    private volatile SetPause? initialPause;
-
-    private DcronSettings PartitionSettings => settings with { Rollback = state.Terms[^1].Rollback, StartsPaused = initialPause is not null };
+    // Requested from the pause actor, also after its restart, until every partition has recorded it.
+    private SetPause? initialPause;
 
     /// <summary>The rollback that the new term records; null: there has never been one.</summary>
     private StoreRollback? ReadRollback(DateTimeOffset now)
@@ -40,6 +38,7 @@ internal sealed partial class SchedulerActor
     private void DeleteRollbackNotice()
     {
         initialPause = null;
+        features.Publish(Facts);
         try
         {
             if (rollbackNotice is { } applied) settings.RollbackFile?.Delete(applied);

@@ -1,38 +1,41 @@
+using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Persistence;
-using Dcron.Actors.Alerts;
+using Dcron.Actors.ClusterState;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Access;
-using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
 using Dcron.Core.Health;
 using Dcron.Core.Jobs;
+using Dcron.Core.Links;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
-using Dcron.Core.Schedules;
-using Dcron.Core.Trust;
 using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Scheduler;
 
 /// <summary>
 /// The one scheduler of the cluster: a singleton on the oldest node with role scheduler, behind a supervisor that starts it again when its
-/// journal fails. Begins a term, supervises the partitions and one link per executor, and routes what clients ask. Owns the term and the
-/// number of partitions; when it dies, the next one begins a higher term and its partitions recover from the journal.
+/// journal fails. Begins a term, supervises the partitions, one link per executor and its features, and routes what clients ask. Owns the term
+/// and the number of partitions; when it dies, the next one begins a higher term and its partitions recover from the journal.
 /// </summary>
 internal sealed partial class SchedulerActor : UntypedPersistentActor
 {
+    /// <summary>They travel in one message with all else that the scheduler shows.</summary>
+    private const int MaxStallsShown = 100;
+
     private readonly DcronSettings settings;
+    private readonly PartitionOptions options;
+    private readonly FeatureRouter features;
     private readonly TimeProvider clock;
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly IActorRef mediator = DistributedPubSub.Get(Context.System).Mediator;
@@ -47,6 +50,9 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private readonly DependencyState follows;
     private readonly WaitingPuts puts;
     private readonly SortedDictionary<int, JournalView> journals = [];
+    private readonly HashSet<int> partitionsUp = [];
+    private IReadOnlyList<IActorRef> partitions = [];
+    private ImmutableArray<Stall> stalls = [];
     private PauseRules pauseRules = PauseRules.None;
     private bool mayBegin;
     private MemberList? list;
@@ -54,9 +60,11 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private bool knownTold;
     private long snapshot;
 
-    public SchedulerActor(DcronSettings settings, TimeProvider clock)
+    public SchedulerActor(DcronSettings settings, PartitionOptions options, IReadOnlyList<SchedulerFeature> features, TimeProvider clock)
     {
-        (this.settings, this.clock) = (settings, clock);
+        (this.settings, this.options, this.clock) = (settings, options, clock);
+        this.features = new FeatureRouter(features, StartFeature);
+        registry = settings.TakesLinks ? null : ExecutorRegistry.Empty;
         follows = new DependencyState(state.Parents);
         puts = new WaitingPuts(settings.ClientTimeout);
         timer = new WakeTimer(clock, Self);
@@ -71,6 +79,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 
     // One warrant after the term began: whoever is no member by then, and left before it, can start nothing any more.
     private DateTimeOffset KnownAt => Since + settings.Warrant;
+
+    private SchedulerFacts Facts => new(list, registry ?? ExecutorRegistry.Empty, initialPause);
 
     protected override void PostStop()
     {
@@ -135,7 +145,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         if (state.Partitions != settings.Partitions)
             log.Warning("This cluster was created with {0} partitions; dcron.scheduler.partitions = {1} is ignored.", state.Partitions, settings.Partitions);
         follows.TakeOver();
-        StartParts();
+        partitions = [.. Enumerable.Range(0, state.Partitions).Select(StartPartition)];
+        features.Start();
         if (initialPause is null) DeleteRollbackNotice();
         mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([new Update.TermBegan(Since, state.Term, settings.NodeName)])));
         Context.System.EventStream.Subscribe(Self, typeof(NodeDied));
@@ -144,6 +155,26 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         SetTimer();
     }
+
+    private IActorRef StartPartition(int index)
+    {
+        var history = Context.System.ActorSelection($"/user/{ClusterPeers.HistoryName}");
+        var (self, term) = (Self, state.Term);
+        var ofTerm = options with
+        {
+            Rollback = state.Terms[^1].Rollback,
+            StartsPaused = initialPause is not null,
+            ReportsSetbacks = features.Accepts(new JobsToEvaluate([])),
+        };
+        var props = Props.Create(() => new PartitionActor(index, term, settings, ofTerm, self, history, mediator, clock));
+        var partition = Context.ActorOf(props.Supervised(), $"partition-{index}");
+        // Before it hears of any node.
+        partition.Tell(state.Drains);
+        return partition;
+    }
+
+    private IActorRef StartFeature(SchedulerFeature feature) =>
+        Context.ActorOf(feature.Create(new SchedulerTerm(state.Term, Since, Self, partitions, settings, Context.System, clock)), feature.Name);
 
     protected override void OnCommand(object message)
     {
@@ -167,24 +198,22 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case Listed m: m.Asker.Tell(m.Answer); break;
             case ListFailed m: log.Warning(m.Cause, "A list of jobs could not be made: a partition did not answer. Whoever asked gets none."); break;
             case FollowJobs m: Follow(m); break;
+            case ReadBackup { Part: BackupPart.Jobs or BackupPart.Trash } m:
+                partitions.ElementAtOrDefault(m.Partition)?.Tell(new PartitionQuery(m.PageOf, Sender));
+                break;
 
             // From clients, about the cluster.
-            case CalendarCommand or FindCalendar or ListCalendars: calendars.Forward(message); break;
-            case TokenCommand or FollowTokens or OnBehalf: Tokens.Forward(message); break;
-            case TrustCommand or TrustReport: trust.Forward(message); break;
-            case SetPause or LiftPause: pauses.Forward(message); break;
-            case AlertQuestion when alerts is null: Sender.Tell(new AlertsShown()); break;
-            case AlertQuestion or JobsToEvaluate: alerts?.Forward(message); break;
             case DrainNode m: Change(DrainRules.Decide(state.Drains, m, clock.Now())); break;
             case UndrainNode m: Change(DrainRules.Decide(state.Drains, m)); break;
-            case ReadBackup m: Read(m); break;
+            case ReadBackup { Part: BackupPart.Drains }: Sender.Tell(new BackupPage { Drains = state.Drains.Nodes }); break;
             case ShowScheduler: Sender.Tell(Show()); break;
             case AskQueue m: Sender.Tell(Slots.Show(m, clock.Now())); break;
 
-            // From its partitions and keepers.
+            // From its partitions and features.
             case PartitionUp m: OnPartitionUp(m); break;
             case PartitionDown m: OnPartitionDown(m); break;
-            case StallsEvaluated m: OnStalls(m); break;
+            case SubscribeToFacts: features.Subscribe(Sender, Facts); break;
+            case StallsEvaluated m: stalls = [.. m.Report.Stalls.Take(MaxStallsShown)]; features.Forward(m); break;
             case JournalNoted m: journals[m.Index] = m.Journal; break;
             case PauseRules m: pauseRules = m; break;
             case PauseAnswer: DeleteRollbackNotice(); break;
@@ -199,11 +228,11 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case ClusterEvent.IMemberEvent m: OnMember(m); break;
             case ClusterEvent.UnreachableMember m: members.LinkOf(m.Member)?.Tell(new LinkReachable(false)); break;
             case ClusterEvent.ReachableMember m: members.LinkOf(m.Member)?.Tell(new LinkReachable(true)); break;
-            case RegistryPersisted m: OnRoll(m); break;
+            case RegistryPersisted m: OnRegistry(m); break;
             case LinkRouted m: OnRoute(m); break;
             case NodeReady m: OnNodeReady(m); break;
             case NodeDied m: members.Died(m); SetTimer(); break;
-            case MemberList m: list = m; break;
+            case MemberList m: list = m; features.Publish(Facts); break;
             case NodesShown m: TellPartitions(new NodeLoads(m.Nodes)); break;
             case TermKnown m: start.NoteTerm(m.Term); Directory.Tell(new TermKnown(state.Term)); break;
 
@@ -214,7 +243,9 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case SaveSnapshotSuccess m: snapshot = m.Metadata.SequenceNr; DeleteBefore(snapshot); break;
             case SaveSnapshotFailure m: log.Warning(m.Cause, "The scheduler's snapshot could not be saved."); break;
             case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure: break;
-            default: Unhandled(message); break;
+            default:
+                if (!features.Forward(message)) Unhandled(message);
+                break;
         }
     }
 
@@ -240,57 +271,6 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     {
         foreach (var (i, partition) in partitions.Index())
             partition.Tell(new ProjectionFollows(Sender, partitions.Count, follow.Anew.Contains(i), follow.Mark));
-    }
-
-    private void Put(JobCommand.Put put, IActorRef asker, bool mayWait)
-    {
-        if (HoldForFormat(put, asker, mayWait)) return;
-        if (put is { Definition.Schedule: AfterSchedule after, Saved: not { Deleted: true } }) PutAfter(put, after, asker);
-        else Overtake(put, asker);
-    }
-
-    private void RetryPuts(bool mayWait)
-    {
-        foreach (var (put, asker) in puts.TakeAll(clock.Now())) Put(put, asker, mayWait);
-    }
-
-    private void PutAfter(JobCommand.Put put, AfterSchedule after, IActorRef asker)
-    {
-        if (!follows.IsComplete) puts.Add(put, asker, clock.Now());
-        else if (follows.Refuse(put.Job, after.Jobs) is { } refusal) asker.Tell(refusal);
-        else Reserve(put, after, asker);
-    }
-
-    // The partitions of its parents, and the journal, know of it before it is saved.
-    private void Reserve(JobCommand.Put put, AfterSchedule after, IActorRef asker)
-    {
-        RefuseOvertaken(put.Job);
-        var asked = new Asked(put, asker, follows.Reserve(put.Job, after.Jobs));
-        TellFollowers();
-        if (state.Parents.Has(put.Job, after.Jobs))
-        {
-            Route(put.Job, asked);
-            return;
-        }
-
-        PersistAsync(new ParentsNoted(put.Job, after.Jobs), e =>
-        {
-            state.Apply(e);
-            Route(put.Job, asked);
-            if (state.Parents.IsSaveDue) Save();
-        });
-    }
-
-    private void Overtake(JobCommand command, IActorRef asker)
-    {
-        RefuseOvertaken(command.Job);
-        Route(command.Job, new Asked(command, asker));
-    }
-
-    // A definition that still waits is older than this command, and must not undo it later.
-    private void RefuseOvertaken(JobId job)
-    {
-        foreach (var (asker, reply) in puts.TakeOvertaken(job)) asker.Tell(reply);
     }
 
     private void TellFollowers()
@@ -334,12 +314,10 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         if (follows.All is { } known) partition.Tell(known);
         if (follows.IsComplete) RetryPuts(mayWait: true);
         // A partition that is started again has missed what was said meanwhile.
-        if (settings.TakesLinks && roll is { } linkedOnes) partition.Tell(Awaited(linkedOnes));
+        if (settings.TakesLinks && registry is { } linkedOnes) partition.Tell(Awaited(linkedOnes));
         foreach (var link in members.Links.Concat(linked.Values)) link.Tell(up);
-        calendars.Tell(up);
-        pauses.Tell(up);
-        alerts?.Tell(up);
-        if (KnownAt <= clock.Now() && roll is { } read) partition.Tell(Known(read));
+        features.Forward(up);
+        if (KnownAt <= clock.Now() && registry is { } read) partition.Tell(Known(read));
         SettleStart();
     }
 
@@ -349,52 +327,17 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         log.Warning("Partition {0} cannot write to the journal. What is armed runs; nothing else of its jobs happens until the journal is back.", down.Index);
     }
 
-    private void OnNodeReady(NodeReady ready)
-    {
-        // An executor that is asked again within this term has heard of it, and that says nothing of what was before.
-        if (ready.PreviousTerm < state.Term) start.NoteTerm(ready.PreviousTerm);
-        if (linked.ContainsKey(ready.Node.Incarnation)) linkedThatAnswered.Add(ready.Node.Incarnation);
-        start.NoteNode();
-        SettleStart();
-    }
-
     private void SettleStart()
     {
         start.Settle(allPartitions: partitionsUp.Count == partitions.Count, clock.Now());
         SetTimer();
     }
 
-    // Each member with role executor has a link, from when it is up until it is removed.
-    private void OnMember(ClusterEvent.IMemberEvent e)
-    {
-        var member = e.Member;
-        // Who asks for the list of nodes asks the directory of a scheduler node.
-        if (e is ClusterEvent.MemberUp && member.HasRole(NodeRoles.Scheduler))
-            Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName).Tell(state.Drains);
-        if (!member.HasRole(NodeRoles.Executor)) return;
-        switch (e)
-        {
-            case ClusterEvent.MemberUp or ClusterEvent.MemberWeaklyUp:
-                LinkTo(member);
-                break;
-            case ClusterEvent.MemberLeft or ClusterEvent.MemberExited:
-                // A scheduler that takes over finds it leaving already, and still has to hear how its work ended.
-                LinkTo(member).Tell(new NodeLeaving(ClusterMembers.ProcessOf(member)));
-                break;
-            case ClusterEvent.MemberRemoved:
-                if (members.LinkOf(member) is { } link) Context.Stop(link);
-                TellPartitions(new NodeUnavailable(ClusterMembers.ProcessOf(member), Removed: true));
-                members.Remove(member, clock.Now() + settings.Warrant);
-                SetTimer();
-                break;
-        }
-    }
-
     private void OnWake()
     {
         var now = clock.Now();
         foreach (var gone in members.TakeGone(now, list)) TellPartitions(gone);
-        if (!knownTold && now >= KnownAt && roll is { } read)
+        if (!knownTold && now >= KnownAt && registry is { } read)
         {
             knownTold = true;
             TellPartitions(Known(read));
@@ -405,7 +348,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         SetTimer();
     }
 
-    private void SetTimer() => timer.At(Instants.Earliest(members.NextGone, knownTold || roll is null ? null : KnownAt, start.Next, loads.Next));
+    private void SetTimer() => timer.At(Instants.Earliest(members.NextGone, knownTold || registry is null ? null : KnownAt, start.Next, loads.Next));
 
     private void Save()
     {

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Dcron.Actors.ClusterState;
+using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Watchdog;
 using Dcron.Core.Primitives;
@@ -34,6 +36,12 @@ internal sealed class SchedulerBeats : UntypedActor
         var self = Self;
         everySecond = clock.CreateTimer(_ => self.Tell(Beat.Instance, ActorRefs.NoSender), null, TimeSpan.Zero, Second);
     }
+
+    public static SchedulerFeature Feature { get; } = new("beats", term =>
+    {
+        Func<IReadOnlyList<ICanTell>> watchdogs = new ClusterPeers(term.System).Watchdogs;
+        return Props.Create(() => new SchedulerBeats(term.Number, term.Settings.NodeName, term.Scheduler, term.Partitions, watchdogs, term.Clock));
+    });
 
     protected override void PostStop() => everySecond.Dispose();
 

@@ -1,15 +1,10 @@
 using System.Collections.Immutable;
 using Akka.Configuration;
-using Dcron.Actors.Alerts;
-using Dcron.Actors.Telemetry;
-using Dcron.Actors.Trust;
-using Dcron.Actors.Upgrades;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
-using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Settings;
 
@@ -41,9 +36,6 @@ public sealed record DcronSettings
     /// <summary>Null: a share of <see cref="MaxRunning"/>.</summary>
     public int? ReservedSlots { get; init; }
 
-    /// <summary>Takes <see cref="MaxRunning"/>; gives null if the open file limit need not be watched.</summary>
-    public Func<int, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.Measure;
-
     /// <summary>Where an executor keeps what it has started; null: nowhere, since no data folder is set.</summary>
     public string? StartsFile { get; init; }
     public SlotLimits Limits { get; init; } = SlotLimits.None;
@@ -58,35 +50,11 @@ public sealed record DcronSettings
     /// <summary>This node has an actor <see cref="Dcron.Actors.Nodes.ClusterPeers.HubName"/>, where executors dial in.</summary>
     public bool TakesLinks { get; init; }
 
-    /// <summary>Its certificate, and whose it believes; null: it is a node of an open cluster.</summary>
-    public NodeTrust? Trust { get; init; }
-
     /// <summary>Where a store rollback is recorded until a scheduler has taken it over; null: no data folder is set.</summary>
     public RollbackFile? RollbackFile { get; init; }
 
-    /// <summary>The latest known store rollback. The scheduler sets it for its partitions.</summary>
-    internal StoreRollback? Rollback { get; init; }
-
-    /// <summary>The term begins with a pause of all jobs. The scheduler sets it for its partitions.</summary>
-    internal bool StartsPaused { get; init; }
-
-    /// <summary>Who is told of troubles; null: nobody, and none are looked for.</summary>
-    public Alerting? Alerts { get; init; }
-
-    /// <summary>Whether the store may get what an earlier release cannot read; null: it may.</summary>
-    public FormatGate? Formats { get; init; }
-
     /// <summary>What people call the cluster.</summary>
     public string ClusterName { get; init; } = "dcron";
-
-    /// <summary>Where other nodes of the cluster may be, each as host:port. To be read anew whenever they are missed, and only then.</summary>
-    public ImmutableArray<string> Seeds { get => FindSeeds is null ? field : [.. field.Union(FindSeeds())]; init; } = [];
-
-    /// <summary>Gives at once the seeds that were last found, and has them looked for again; null: they are only set.</summary>
-    public Func<ImmutableArray<string>>? FindSeeds { get; init; }
-
-    /// <summary>Null: no execution is traced.</summary>
-    public ExecutionTraces? Traces { get; init; }
 
     /// <summary>This node has an actor <see cref="Dcron.Actors.Nodes.ClusterPeers.NotifierName"/>, which tells others of executions.</summary>
     public bool Notifies { get; init; }

@@ -2,8 +2,9 @@ using System.Security.Cryptography;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Event;
-using Dcron.Actors.Protocol;
 using Dcron.Actors.ClusterState;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
@@ -14,8 +15,7 @@ namespace Dcron.Actors.Trust;
 /// Keeps invitations, nodes, revocations and the steps of a new authority; the scheduler starts it where its node has a certificate. It has no key and
 /// signs nothing. Nodes report to it every few seconds, so one that starts anew soon knows again whom to tell.
 /// </summary>
-/// <param name="linked">The names of the linked executors now.</param>
-internal sealed class TrustActor(long term, NodeTrust trust, Func<IEnumerable<string>> linked, TimeProvider clock) : ClusterStateActor(JournalId, term)
+internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust, TimeProvider clock) : ClusterStateActor(JournalId, term, factsFrom: scheduler)
 {
     public const string JournalId = "trust";
 
@@ -25,6 +25,13 @@ internal sealed class TrustActor(long term, NodeTrust trust, Func<IEnumerable<st
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly Dictionary<string, (TrustReport Report, IActorRef Waiting)> reports = [];
     private TrustState book = new(trust.Present.Cluster, [], []);
+
+    private IEnumerable<string> LinkedNames => Facts.Executors.Admitted.Keys;
+
+    public static SchedulerFeature Feature(NodeTrust trust) => new(
+        "trust",
+        term => Props.Create(() => new TrustActor(term.Number, term.Scheduler, trust, term.Clock)).Supervised(),
+        message => message is TrustCommand or TrustReport);
 
     protected override bool Recover(object entry)
     {
@@ -55,12 +62,12 @@ internal sealed class TrustActor(long term, NodeTrust trust, Func<IEnumerable<st
     {
         var members = cluster.State.Members.Select(member => NodeRoles.NameOf(member.Roles)).OfType<string>();
         var inFile = NodeRoles.SettingsOf(cluster.SelfRoles).GetValueOrDefault("store", "").StartsWith("SQLite", StringComparison.Ordinal);
-        var (next, refusal) = TrustRules.Decide(book, command, new TrustContext(clock.Now(), [.. members, .. linked()], SharesStore: !inFile));
+        var (next, refusal) = TrustRules.Decide(book, command, new TrustContext(clock.Now(), [.. members, .. LinkedNames], SharesStore: !inFile));
         Change(next, () => asker.Tell(new TrustAnswer(book, refusal, [.. book.Cluster.Admitted().SelectMany(HoldersOf).Where(IsBehind)])));
     }
 
     private IEnumerable<string> HoldersOf(TrustedNode node) =>
-        node.ToIdentity(book.Cluster).SharedPrefix() is { } prefix ? linked().Where(name => name.StartsWith(prefix, StringComparison.Ordinal)) : [node.Name];
+        node.ToIdentity(book.Cluster).SharedPrefix() is { } prefix ? LinkedNames.Where(name => name.StartsWith(prefix, StringComparison.Ordinal)) : [node.Name];
 
     private bool IsBehind(string node) => !reports.TryGetValue(node, out var last) || last.Report.Version < book.Cluster.Version;
 

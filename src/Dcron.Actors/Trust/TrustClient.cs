@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Akka.Hosting;
-using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Core.Trust;
@@ -36,7 +35,7 @@ public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings s
     {
         try
         {
-            return await (await registry.GetAsync<DcronClient>(cancel)).Ask<T>(message, within, cancel);
+            return await (await registry.GetAsync<SchedulerProxy>(cancel)).Ask<T>(message, within, cancel);
         }
         catch (AskTimeoutException)
         {

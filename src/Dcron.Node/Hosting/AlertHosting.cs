@@ -3,6 +3,7 @@ using Akka.Hosting;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Audit;
 using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Application.Access;
 using Dcron.Application.Alerts;
@@ -21,7 +22,7 @@ internal static class AlertHosting
     {
         if (!config.Has(NodeRoles.Scheduler) && !config.Has(NodeRoles.Api)) return services;
         services.AddSingleton(config.Alerts).AddSingleton<HttpSender>().AddSingleton<OutageProbe>().AddSingleton<IAlertClient>(s =>
-            new AlertClient(s.GetRequiredService<IReadOnlyActorRegistry>().Get<DcronClient>(), s.GetRequiredService<DcronSettings>().ClientTimeout));
+            new AlertClient(s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(), s.GetRequiredService<DcronSettings>().ClientTimeout));
         if (config.Alerts.Heartbeat is not null) services.AddHostedService<Heartbeat>();
         return config.Alerts.Policy.Channels.IsEmpty ? services : services
             .AddSingleton<IAlertSender>(s => PostOf(s, config))

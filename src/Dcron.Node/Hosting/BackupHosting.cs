@@ -1,6 +1,7 @@
 using Akka.Hosting;
 using Dcron.Actors.Backups;
 using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Application.Access;
 
@@ -9,7 +10,7 @@ namespace Dcron.Node.Hosting;
 internal static class BackupHosting
 {
     public static IServiceCollection AddDcronBackups(this IServiceCollection services) => services.AddSingleton<IBackups>(s => new ClusterBackups(
-        s.GetRequiredService<IReadOnlyActorRegistry>().Get<DcronClient>(),
+        s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
         s.GetRequiredKeyedService<IDcronClient>(Unguarded.Key),
         s.GetRequiredService<DcronSettings>().ClientTimeout,
         TimeProvider.System));

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Akka.Hosting;
 using Dcron.Actors.Access;
-using Dcron.Actors.Client;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Application.Access;
 using Dcron.Core.Nodes;
@@ -18,7 +18,7 @@ internal static class DcronAccess
     {
         services.AddSingleton(config.Access).AddSingleton<TokenCopy>().AddSingleton(new TokenFactory(fingerprint));
         services.AddSingleton<ITokenClient>(s => new TokenClient(
-            s.GetRequiredService<IReadOnlyActorRegistry>().Get<DcronClient>(),
+            s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
             s.GetRequiredService<TokenCopy>(),
             s.GetRequiredService<DcronSettings>().ClientTimeout));
         if (!config.Has(NodeRoles.Scheduler)) return services;
@@ -31,7 +31,7 @@ internal static class DcronAccess
     public static void FollowTokens(ActorSystem system, IReadOnlyActorRegistry registry, IServiceProvider services)
     {
         var (copy, asks) = (services.GetRequiredService<TokenCopy>(), services.GetRequiredService<AccessSettings>().Required);
-        var scheduler = registry.Get<DcronClient>();
+        var scheduler = registry.Get<SchedulerProxy>();
         system.ActorOf(Props.Create(() => new TokenSubscriber(copy, scheduler, asks, TimeProvider.System)), TokenSubscriber.Name);
     }
 }

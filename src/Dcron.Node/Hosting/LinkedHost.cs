@@ -1,6 +1,8 @@
 using System.Net;
 using Akka.Hosting;
 using Dcron.Actors;
+using Dcron.Actors.Links;
+using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
 using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
@@ -24,11 +26,11 @@ internal static class LinkedHost
         if (wish == "member" || config is { Seeds.IsEmpty: true, FindsSeeds: false } || ConnectionRules.WhyMember(config.Given) is not null) return false;
         // Who has set this wants the node to give up, as a member does.
         if (wish == "auto" && config.Given.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes") is { Text: not "off" }) return false;
-        log.Information("dialling the cluster of {Seeds:l}", string.Join(", ", SettingsOf(config).Seeds));
+        log.Information("dialling the cluster of {Seeds:l}", string.Join(", ", ContactOf(config).FindSeeds()));
         if (wish == "link") return true;
         var why = await LinkHosting.WhyNoLinkAsync(
-            SettingsOf(config),
-            trouble => log.Warning("dcrond waits for its cluster. {Trouble:l}. {Advice:l}", trouble.TrimEnd('.'), LinkHosting.MovedAdvice),
+            ContactOf(config),
+            trouble => log.Warning("dcrond waits for its cluster. {Trouble:l}. {Advice:l}", trouble.TrimEnd('.'), LinkDefaults.MovedAdvice),
             TimeProvider.System, stop);
         if (why is not null) log.Information("This node becomes a member, since {Reason:l}", why);
         return why is null;
@@ -36,7 +38,7 @@ internal static class LinkedHost
 
     public static IHost Build(NodeConfig config, ILogger log)
     {
-        var (builder, settings, systemd) = (Host.CreateEmptyApplicationBuilder(null), SettingsOf(config), new SystemdNotifier());
+        var (builder, settings, systemd) = (Host.CreateEmptyApplicationBuilder(null), DcronSettings.From(config.Hocon), new SystemdNotifier());
         var port = new IPEndPoint(PortCheck.RemotingAddress(config.RemotingHost), config.RemotingPort);
         var readiness = new Readiness();
         builder.Services
@@ -50,7 +52,7 @@ internal static class LinkedHost
                 .AddHocon(config.Hocon, HoconAddMode.Prepend)
                 .AddSetup(new AkkaLog.Target(log))
                 .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<AkkaLog>())
-                .WithLink(settings, new LinkedExecutor(config.Tags, port, SayReady, Follow), TimeProvider.System))
+                .WithLink(settings, new LinkedExecutor(ContactOf(config), config.Traces, config.Tags, port, SayReady, Follow), TimeProvider.System))
             .AddDcronTrust(config);
         var host = builder.Build();
         host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() => systemd.Notify(ServiceState.Stopping));
@@ -77,11 +79,5 @@ internal static class LinkedHost
         }
     }
 
-    private static DcronSettings SettingsOf(NodeConfig config) => DcronSettings.From(config.Hocon) with
-    {
-        Seeds = config.Seeds,
-        FindSeeds = config.SeedFinder is { } finder ? finder.Latest : null,
-        Traces = config.Traces,
-        Trust = config.Trust,
-    };
+    private static ClusterContact ContactOf(NodeConfig config) => new(config.Seeds, config.Trust, config.SeedFinder is { } finder ? finder.Latest : null);
 }

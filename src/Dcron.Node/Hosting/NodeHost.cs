@@ -10,6 +10,7 @@ using Dcron.Actors.Alerts;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
+using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Upgrades;
 using Dcron.Api;
@@ -96,16 +97,10 @@ internal static partial class NodeHost
             .AddSingleton(TimeProvider.System)
             // Not AddSystemd: it reports READY when the host has started, and a node is ready only as a member of its cluster.
             .AddSingleton<ISystemdNotifier, SystemdNotifier>()
-            .AddSingleton(services => DcronSettings.From(config.Hocon) with
+            .AddSingleton(_ => DcronSettings.From(config.Hocon) with
             {
                 Notifies = config.Webhooks.Any && config.Has(NodeRoles.Scheduler),
-                Alerts = services.GetService<Alerting>(),
-                Formats = services.GetService<FormatGate>(),
                 KeepsList = config.KeepsList,
-                Seeds = config.Seeds,
-                FindSeeds = config.SeedFinder is { } finder ? finder.Joinable : null,
-                Traces = config.Traces,
-                Trust = config.Trust,
             })
             .AddAkka("dcron", (akka, services) =>
             {
@@ -143,9 +138,7 @@ internal static partial class NodeHost
             loggers.ClearLoggers();
             loggers.AddLogger<AkkaLog>();
         })
-        .WithDcron(
-            services.GetRequiredService<DcronSettings>(), config.Roles, services.GetService<PackedHistory>(), MemberStore.Of(config.Storage),
-            TimeProvider.System)
+        .WithActorsOfRoles(config, services)
         .AddStartup((system, registry) =>
         {
             var settings = services.GetRequiredService<DcronSettings>();
@@ -164,6 +157,31 @@ internal static partial class NodeHost
             if (config is { StandsAlone: true, KeepsList: false }) cluster.Join(cluster.SelfAddress);
             _ = config.SeedFinder?.JoinAsync(cluster);
         });
+
+    // Actors start in this order.
+    private static AkkaConfigurationBuilder WithActorsOfRoles(this AkkaConfigurationBuilder akka, NodeConfig config, IServiceProvider services)
+    {
+        var (settings, traces, clock) = (services.GetRequiredService<DcronSettings>(), config.Traces, TimeProvider.System);
+        var contact = new ClusterContact(config.Seeds, config.Trust, config.SeedFinder is { } finder ? finder.Joinable : null);
+        akka.WithMembership(settings, contact, MemberStore.Of(config.Storage), clock);
+        if (config.Has(NodeRoles.Scheduler))
+        {
+            var formats = services.GetRequiredService<FormatGate>();
+            akka.WithHistory(settings, services.GetRequiredService<PackedHistory>(), formats, clock)
+                .WithWatchdog(clock)
+                .WithCalendars()
+                .WithPauses()
+                .WithExecutorRegistry(settings)
+                .WithTrust(config.Trust)
+                .WithAlerts(services.GetService<Alerting>())
+                .WithHealthMonitoring()
+                .WithTokens()
+                .WithScheduler(settings, formats, traces, clock);
+        }
+
+        if (config.Has(NodeRoles.Executor)) akka.WithExecutor(settings, traces, clock);
+        return akka.WithSchedulerProxy().WithTransport(settings, config.Trust, clock);
+    }
 
     private static void StartNotifier(NodeConfig config, IServiceProvider services, ActorSystem system, IReadOnlyActorRegistry registry, DcronSettings settings)
     {

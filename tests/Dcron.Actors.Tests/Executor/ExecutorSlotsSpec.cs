@@ -19,11 +19,8 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     [InlineData("dcron.executor { max-running = 200, reserved-slots = 10 }", 190)]
     public async Task Holds_one_job_to_its_share_of_the_slots(string hocon, int share)
     {
-        Settings = DcronSettings.From(ConfigurationFactory.ParseString(hocon).WithFallback(DcronSettings.Reference)) with
-        {
-            NodeName = "n1",
-            MeasureOpenFiles = _ => null,
-        };
+        Settings = DcronSettings.From(ConfigurationFactory.ParseString(hocon).WithFallback(DcronSettings.Reference)) with { NodeName = "n1" };
+        MeasureOpenFiles = _ => null;
         var executor = await StartObeyingAsync();
         await ConfirmAsync(executor);
 
@@ -55,7 +52,8 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Lets_attempts_wait_for_file_descriptors_names_the_limit_and_follows_it()
     {
         long limit = 1024;
-        Settings = Settings with { MaxRunning = 1500, MeasureOpenFiles = _ => new OpenFiles(Volatile.Read(ref limit), 866) };
+        Settings = Settings with { MaxRunning = 1500 };
+        MeasureOpenFiles = _ => new OpenFiles(Volatile.Read(ref limit), 866);
         var executor = await StartObeyingAsync();
         await ConfirmAsync(executor);
 

@@ -36,11 +36,14 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
     private protected TestProbe History => field ??= CreateTestProbe("history");
     private protected DcronSettings Settings { get; set; } = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
 
+    private protected Func<int, OpenFiles?> MeasureOpenFiles { get; set; } = FileDescriptors.Measure;
+
     private protected IActorRef Start() => Start(Self);
 
     private protected IActorRef Start(Incarnation self)
     {
-        var (settings, peers, runners, clock, boot) = (Settings, new Peers([Directory.Ref], [History.Ref]), new RunnerSet(Runner, Noop), Clock, BootClock);
+        var (settings, peers, clock, boot) = (Settings, new Peers([Directory.Ref], [History.Ref]), Clock, BootClock);
+        var runners = new RunnerSet(Runner, Noop) { MeasureOpenFiles = MeasureOpenFiles };
         return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)));
     }
 

@@ -27,13 +27,13 @@ public sealed class UplinkSpec : IAsyncDisposable
     private readonly Channel<object> heard = Channel.CreateUnbounded<object>();
     private readonly List<LinkConnection> lines = [];
     private readonly FakeTimeProvider clock = new();
-    private readonly DcronSettings settings;
+    private readonly ClusterContact contact;
     private ActorSystem? system;
 
     public UplinkSpec()
     {
         foreach (var hub in hubs) hub.Start();
-        settings = DcronSettings.From(DcronSettings.Reference) with { NodeName = "web", Seeds = [$"{hubs[0].LocalEndpoint}"] };
+        contact = new ClusterContact([$"{hubs[0].LocalEndpoint}"]);
     }
 
     [Fact]
@@ -62,7 +62,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     [InlineData("scheduler", false)]
     public async Task Links_only_where_all_scheduler_and_api_nodes_know_links(string other, bool links)
     {
-        var asking = LinkHosting.WhyNoLinkAsync(settings, _ => { }, new FakeTimeProvider(), patience.Token);
+        var asking = LinkHosting.WhyNoLinkAsync(contact, _ => { }, new FakeTimeProvider(), patience.Token);
         await AnswerAsync(0, GatewayViewBuilder.OfferOf([["scheduler", "setting:links=on"], other.Split(' ')]));
         Assert.Equal(links, await asking is null);
     }
@@ -72,7 +72,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     {
         system = ActorSystem.Create("dcron", "akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }");
         var seed = $"127.0.0.1:{((ExtendedActorSystem)system).Provider.DefaultAddress.Port}";
-        var why = await LinkHosting.WhyNoLinkAsync(settings with { Seeds = [seed] }, _ => { }, TimeProvider.System, patience.Token);
+        var why = await LinkHosting.WhyNoLinkAsync(contact with { Seeds = [seed] }, _ => { }, TimeProvider.System, patience.Token);
         Assert.Equal("none of its seeds takes a link", why);
     }
 
@@ -80,7 +80,7 @@ public sealed class UplinkSpec : IAsyncDisposable
     public async Task No_order_comes_from_an_executor_or_within_a_clients_question()
     {
         var order = new OrderBatch(1, default, 1, []);
-        var dialling = Dial.ToAsync(settings.Seeds[0], trust: null, new FakeTimeProvider(), patience.Token);
+        var dialling = Dial.ToAsync(contact.Seeds[0], trust: null, new FakeTimeProvider(), patience.Token);
         var hub = await AnswerAsync(0, LinkOffer.Open);
         using var executor = Assert.IsType<Dial.Answered>(await dialling).Line;
         executor.Send(order);
@@ -131,10 +131,11 @@ public sealed class UplinkSpec : IAsyncDisposable
             akka.loglevel = {{logLevel}}
             akka.cluster { failure-detector.acceptable-heartbeat-pause = 3s, split-brain-resolver.stable-after = 5s }
             """);
-        var self = LinkHosting.NewProcess(settings, ImmutableSortedDictionary<string, string>.Empty);
+        var self = LinkHosting.NewProcess(DcronSettings.From(DcronSettings.Reference) with { NodeName = "web" },
+            ImmutableSortedDictionary<string, string>.Empty);
         var executor = new ForwardingRef(system, new RootActorPath(Address.AllSystems), (message, _) => heard.Writer.TryWrite(message));
         var uplink = new Uplink(executor, new LinkedPeers(), () => { }, reason => heard.Writer.TryWrite(reason), _ => { });
-        system.ActorOf(Props.Create<UplinkActor>(settings, new LinkCall(self, 0, 0), uplink, clock));
+        system.ActorOf(Props.Create<UplinkActor>(contact, new LinkCall(self, 0, 0), uplink, clock));
         return self.Process;
     }
 

@@ -116,7 +116,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         var self = new ListedNode(new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid), "a", ClusterMembers.AddressOf(address));
         var keeper = new MembershipCoordinator(self, "payroll", [], () => Guid.NewGuid().ToString("n"));
         var stableAfter = TimeSpan.FromSeconds(2);
-        var effects = new MembershipEffects(Sys, DcronSettings.From(DcronSettings.Reference) with { RollbackFile = rollback }, TimeProvider.System);
+        var effects = new MembershipEffects(Sys, trust: null, rollback, TimeProvider.System);
         var membership = Sys.ActorOf(
             Props.Create(() => new MembershipActor(self, keeper, store, effects, stableAfter, TimeProvider.System, new BootClock())),
             ClusterPeers.MembershipName);

@@ -77,7 +77,7 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
 
     private async Task<IActorRef> StartAsync(params string[] roles)
     {
-        Settings = Settings with { Formats = new FormatGate(mark, () => [roles.ToHashSet(StringComparer.Ordinal)], NullLogger.Instance, Clock) };
+        Options = Options with { Formats = new FormatGate(mark, () => [roles.ToHashSet(StringComparer.Ordinal)], NullLogger.Instance, Clock) };
         await JoinAsync();
         return StartScheduler();
     }

@@ -4,10 +4,14 @@ using Akka.Cluster;
 using Akka.Configuration;
 using Akka.Pattern;
 using Akka.TestKit.Xunit;
+using Dcron.Actors.ClusterState;
 using Dcron.Actors.Executor;
+using Dcron.Actors.Health;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
+using Dcron.Actors.Scheduler.Calendars;
+using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Tests.Executor;
 using Dcron.Actors.Tests.Wire;
@@ -35,6 +39,8 @@ public abstract class OneNode : TestKit
     private protected FakeTimeProvider Clock { get; } = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
     private protected ScriptedRunner Runner { get; } = new();
     private protected DcronSettings Settings { get; set; } = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1", ArmAhead = TimeSpan.FromSeconds(2), Partitions = 3, NoNodeGrace = TimeSpan.FromDays(1) };
+    private protected PartitionOptions Options { get; set; } = new();
+    private protected List<SchedulerFeature> Features { get; } = [CalendarActor.Feature, PauseActor.Feature, SchedulerBeats.Feature, StallMonitor.Feature];
     private protected Store Journal => Store.Of(Sys);
 
     private protected async Task JoinAsync()
@@ -76,17 +82,15 @@ public abstract class OneNode : TestKit
         return Sys.ActorOf(Props.Create(() => new Forwarder(test)), ClusterPeers.ExecutorName);
     }
 
-    private protected IActorRef StartScheduler()
-    {
-        var (settings, clock) = (Settings, Clock);
-        return Sys.ActorOf(Props.Create(() => new SchedulerActor(settings, clock)));
-    }
+    private protected IActorRef StartScheduler() => Sys.ActorOf(SchedulerProps());
 
-    private protected IActorRef StartSupervisedScheduler()
+    private protected IActorRef StartSupervisedScheduler() =>
+        Sys.ActorOf(BackoffSupervisor.Props(Backoff.OnStop(SchedulerProps(), "actor", TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(10), 0, -1)));
+
+    private Props SchedulerProps()
     {
-        var (settings, clock) = (Settings, Clock);
-        var props = Props.Create(() => new SchedulerActor(settings, clock));
-        return Sys.ActorOf(BackoffSupervisor.Props(Backoff.OnStop(props, "actor", TimeSpan.FromMilliseconds(1), TimeSpan.FromMilliseconds(10), 0, -1)));
+        var (settings, options, features, clock) = (Settings, Options, Features.ToArray(), Clock);
+        return Props.Create(() => new SchedulerActor(settings, options, features, clock));
     }
 
     private protected async Task StopAsync(IActorRef actor)

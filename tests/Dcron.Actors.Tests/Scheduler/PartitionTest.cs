@@ -36,6 +36,7 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     private protected TestProbe Link1 => field ??= CreateTestProbe("link1");
     private protected TestProbe Link2 => field ??= CreateTestProbe("link2");
     private protected DcronSettings Settings { get; set; } = DcronSettings.From(DcronSettings.Reference) with { NodeName = "s1" };
+    private protected PartitionOptions Options { get; set; } = new();
 
     /// <summary>What the owner tells of who follows whom.</summary>
     private protected ImmutableDictionary<JobId, ImmutableArray<JobId>> Followers { get; set; } = ImmutableDictionary<JobId, ImmutableArray<JobId>>.Empty;
@@ -47,8 +48,8 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
     // That a reign ended is what these tests do themselves.
     private protected Props PropsOf(long term)
     {
-        var (settings, owner, history, watchers, clock) = (Settings, Owner.Ref, History.Ref, Watchers.Ref, Clock);
-        return Props.Create(() => new PartitionActor(0, term, settings, owner, history, watchers, clock));
+        var (settings, options, owner, history, watchers, clock) = (Settings, Options, Owner.Ref, History.Ref, Watchers.Ref, Clock);
+        return Props.Create(() => new PartitionActor(0, term, settings, options, owner, history, watchers, clock));
     }
 
     /// <summary>A partition that is up.</summary>

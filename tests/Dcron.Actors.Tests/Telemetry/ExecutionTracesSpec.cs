@@ -49,7 +49,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
         var (run, root) = (trace[2], trace[^1]);
         Assert.All(trace[..^1], span => Assert.Equal((root.TraceId, root.SpanId), (span.TraceId, span.ParentSpanId)));
         Assert.Equal((default, ActivityStatusCode.Error, TimeSpan.FromSeconds(16)), (root.ParentSpanId, root.Status, root.Duration));
-        Assert.Equal(Settings.Traces!.TraceParentOf(attempt), $"00-{run.TraceId}-{run.SpanId}-01");
+        Assert.Equal(Options.Traces!.TraceParentOf(attempt), $"00-{run.TraceId}-{run.SpanId}-01");
     }
 
     [Fact]
@@ -75,7 +75,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
     public void What_was_lost_has_the_span_that_its_work_was_told_of_and_what_was_taken_back_says_so()
     {
         using var listener = Listen();
-        var (round, lost, later) = (new RoundSpans(Settings.Traces!), AttemptOf("lost"), Due.AddSeconds(20));
+        var (round, lost, later) = (new RoundSpans(Options.Traces!), AttemptOf("lost"), Due.AddSeconds(20));
         round.Note(null, new JobEvent.AttemptFinished(lost.Execution.Job, later, lost, new AttemptResult(Outcome.Lost, null, "why", null, later)));
         round.Note(null, new JobEvent.AttemptDisarmed(JobId.Of("paused"), later, AttemptOf("paused")));
         Assert.Empty(spans);
@@ -83,7 +83,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
         round.Tell(term: 1, TimeSpan.Zero, later);
 
         Assert.Equal([("run", "Lost"), ("disarm", null)], spans.Select(span => (span.DisplayName, span.StatusDescription)));
-        Assert.Contains($"-{spans.First().SpanId}-", Settings.Traces!.TraceParentOf(lost));
+        Assert.Contains($"-{spans.First().SpanId}-", Options.Traces!.TraceParentOf(lost));
     }
 
     private async Task<List<Activity>> TraceAsync(AttemptId attempt)
@@ -95,7 +95,7 @@ public sealed class ExecutionTracesSpec(ITestOutputHelper output) : PartitionTes
 
     private ActivityListener Listen()
     {
-        Settings = Settings with { Traces = new ExecutionTraces("prod", 1) };
+        Options = Options with { Traces = new ExecutionTraces("prod", 1) };
         var listener = new ActivityListener
         {
             ShouldListenTo = source => source.Name == ExecutionTraces.Name,

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Backups;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
+using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Wire;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;

@@ -7,7 +7,6 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
-using Dcron.Actors.Settings;
 using Dcron.Core.Executor;
 using Dcron.Core.Links;
 using Dcron.Core.Primitives;
@@ -27,11 +26,11 @@ internal sealed class UplinkActor : UntypedActor
     private const int MaxHangUps = 60;
 
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private readonly LinkTimeouts patience = LinkHosting.PatienceOf(Context.System);
+    private readonly LinkTimeouts patience = LinkDefaults.TimeoutsOf(Context.System);
     private readonly Dictionary<string, GatewayEndpoint> hubs = [];
     private readonly GatewayViews views = new();
     private readonly CancellationTokenSource stop = new();
-    private readonly DcronSettings settings;
+    private readonly ClusterContact contact;
     private readonly Uplink uplink;
     private readonly TimeProvider clock;
     private readonly WakeTimer everySecond;
@@ -43,9 +42,9 @@ internal sealed class UplinkActor : UntypedActor
     private int hangUps;
     private bool isOut;
 
-    public UplinkActor(DcronSettings settings, LinkCall call, Uplink uplink, TimeProvider clock)
+    public UplinkActor(ClusterContact contact, LinkCall call, Uplink uplink, TimeProvider clock)
     {
-        (this.settings, this.call, this.uplink, this.clock) = (settings, call, uplink, clock);
+        (this.contact, this.call, this.uplink, this.clock) = (contact, call, uplink, clock);
         everySecond = new WakeTimer(clock, Self);
     }
 
@@ -81,7 +80,7 @@ internal sealed class UplinkActor : UntypedActor
         DialMissing();
         secondsAlone = hubs.Values.Any(hub => hub.IsAdmitted) ? 0 : secondsAlone + 1;
         if (secondsAlone % WarnEverySeconds == patience.Broken % WarnEverySeconds && secondsAlone > 0)
-            log.Warning("This node has no link, and goes on dialling. {0}. {1}", string.Join("; ", hubs.Values.Select(TroubleOf)), LinkHosting.MovedAdvice);
+            log.Warning("This node has no link, and goes on dialling. {0}. {1}", string.Join("; ", hubs.Values.Select(TroubleOf)), LinkDefaults.MovedAdvice);
         everySecond.At(clock.Now().AddSeconds(1));
 
         static string TroubleOf(GatewayEndpoint hub) =>
@@ -90,7 +89,7 @@ internal sealed class UplinkActor : UntypedActor
 
     private void DialMissing()
     {
-        HashSet<string> wanted = [.. views.Hubs, .. views.Coming, .. hubs.Values.Any(hub => hub.Line is not null) ? [] : settings.Seeds.Concat(hearsay)];
+        HashSet<string> wanted = [.. views.Hubs, .. views.Coming, .. hubs.Values.Any(hub => hub.Line is not null) ? [] : contact.FindSeeds().Concat(hearsay)];
         foreach (var (address, hub) in hubs)
             if (hub is { Line: null, IsDialled: false } && !wanted.Contains(address)) hubs.Remove(address);
         foreach (var hub in wanted.Select(HubAt).Where(hub => hub is { Line: null, IsDialled: false }))
@@ -104,7 +103,7 @@ internal sealed class UplinkActor : UntypedActor
     private async Task<Dial> DialAsync(string address, TimeSpan after, CancellationToken cancel)
     {
         await Task.Delay(after, clock, cancel).ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.SuppressThrowing);
-        return await Dial.ToAsync(address, settings.Trust, clock, cancel);
+        return await Dial.ToAsync(address, contact.Trust, clock, cancel);
     }
 
     private GatewayEndpoint HubAt(string address) =>
@@ -145,7 +144,7 @@ internal sealed class UplinkActor : UntypedActor
             while (true)
             {
                 var (message, lane) = await line.ReadAsync();
-                if (settings.Trust?.Present is { } present && !ReferenceEquals(present, checkedBy))
+                if (contact.Trust?.Present is { } present && !ReferenceEquals(present, checkedBy))
                     checkedBy = line.Peer.Tls!.IsTrusted ? present : throw new InvalidDataException("its certificate is not trusted any more");
                 // Before what follows: after its own revocation that is the end.
                 if (message is ClusterTrust told) uplink.Follow(told);

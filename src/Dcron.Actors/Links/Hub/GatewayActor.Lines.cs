@@ -115,7 +115,7 @@ internal sealed partial class GatewayActor
     {
         if (!refusal.IsFinal) Warn(line, refusal.Why);
         // So that one which was revoked knows that starting again does not help.
-        if (settings.Trust is { } trust) line.Send(ExcerptsOf(trust).For(line.Peer.Tls!.Peer.Name));
+        if (neighbours.Trust is { } trust) line.Send(ExcerptsOf(trust).For(line.Peer.Tls!.Peer.Name));
         line.Send(refusal);
         Close(line);
     }

@@ -16,7 +16,7 @@ internal sealed partial class GatewayActor
 
     private void OnTrustReport(LinkConnection line, TrustReport report)
     {
-        if (settings.Trust is not { } trust) return;
+        if (neighbours.Trust is not { } trust) return;
         if (report.Version < trust.Present.Cluster.Version) line.Send(ExcerptsOf(trust).For(report.Node));
         else neighbours.Scheduler.Tell(report, ActorRefs.NoSender);
     }
@@ -24,7 +24,7 @@ internal sealed partial class GatewayActor
     // Not within the actor: thousands of certificates take a while, and pulses must not wait.
     private void OnTrustChanged()
     {
-        var (open, told, hub) = (lines.Keys.ToList(), ExcerptsOf(settings.Trust!), Self);
+        var (open, told, hub) = (lines.Keys.ToList(), ExcerptsOf(neighbours.Trust!), Self);
         _ = Task.Run(() =>
         {
             foreach (var line in open)

@@ -7,6 +7,7 @@ using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
+using Dcron.Actors.Trust;
 using Dcron.Core.Executor;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
@@ -31,7 +32,7 @@ internal sealed partial class GatewayActor : UntypedActor
 
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter log = Context.GetLogger();
-    private readonly LinkTimeouts patience = LinkHosting.PatienceOf(Context.System);
+    private readonly LinkTimeouts patience = LinkDefaults.TimeoutsOf(Context.System);
     private readonly Dictionary<Incarnation, ExecutorSession> callers = [];
     private readonly Dictionary<Incarnation, Bar> downed = [];
     private readonly DcronSettings settings;
@@ -66,14 +67,14 @@ internal sealed partial class GatewayActor : UntypedActor
     protected override void PreStart()
     {
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
-        settings.Trust?.Changed += onTrust;
+        neighbours.Trust?.Changed += onTrust;
         everySecond.At(clock.Now());
     }
 
     protected override void PostStop()
     {
         cluster.Unsubscribe(Self);
-        settings.Trust?.Changed -= onTrust;
+        neighbours.Trust?.Changed -= onTrust;
         everySecond.Dispose();
         soon.Dispose();
         foreach (var line in lines.Keys) line.Dispose();
@@ -226,7 +227,7 @@ internal sealed partial class GatewayActor : UntypedActor
     private sealed record NewsDue;
 }
 
-/// <summary>The actors of its node that a hub speaks with.</summary>
+/// <summary>What a gateway needs from its node.</summary>
 /// <param name="Scheduler">The singleton's proxy.</param>
 /// <param name="Membership">Null: the node keeps no list.</param>
-internal sealed record GatewayDependencies(IActorRef Directory, ICanTell History, IActorRef Scheduler, IActorRef? Membership);
+internal sealed record GatewayDependencies(IActorRef Directory, ICanTell History, IActorRef Scheduler, IActorRef? Membership, NodeTrust? Trust);

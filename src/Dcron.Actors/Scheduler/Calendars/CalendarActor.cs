@@ -1,7 +1,7 @@
 using Akka.Actor;
+using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Actors.ClusterState;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
@@ -35,6 +35,11 @@ internal sealed class CalendarActor : ClusterStateActor
         recorded = new Acknowledgements(partitions.Count);
         repeat = new WakeTimer(clock, Self);
     }
+
+    public static SchedulerFeature Feature { get; } = new(
+        "calendars",
+        term => Props.Create(() => new CalendarActor(term.Number, term.Partitions, term.Clock)).Supervised(),
+        message => message is CalendarCommand or FindCalendar or ListCalendars or PartitionUp);
 
     protected override void PostStop()
     {

@@ -16,7 +16,7 @@ using Dcron.Core.Rules;
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>What a partition knows; changed only by <see cref="PartitionRound"/> and by recovery.</summary>
-internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int index = 0)
+internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int index = 0, PartitionOptions? options = null)
 {
     private long lastRevocation;
 
@@ -26,6 +26,8 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public long Began { get; set; }
 
     public DcronSettings Settings { get; } = settings;
+
+    public PartitionOptions Options { get; } = options ?? new();
 
     public ILoggingAdapter Log { get; } = log;
 
@@ -128,7 +130,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
             Stopped = Stopped.At(now),
             Calendars = Jobs.Calendars,
             PauseRules = PauseRules,
-            Rollback = Settings.Rollback,
+            Rollback = Options.Rollback,
             Runaway = Settings.Runaway,
             Slots = Slots,
             Followers = Followers,

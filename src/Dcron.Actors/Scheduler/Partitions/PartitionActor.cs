@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Persistence;
-using Dcron.Actors.Alerts;
 using Dcron.Actors.History;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
@@ -63,18 +62,19 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private long previousSnapshot;
     private bool loadsAsked;
 
-    public PartitionActor(int index, long term, DcronSettings settings, IActorRef scheduler, ICanTell history, IActorRef mediator, TimeProvider clock)
+    public PartitionActor(
+        int index, long term, DcronSettings settings, PartitionOptions options, IActorRef scheduler, ICanTell history, IActorRef mediator, TimeProvider clock)
     {
         (this.index, this.term, this.scheduler, this.history, this.mediator, this.clock) = (index, term, scheduler, history, mediator, clock);
-        partition = new Partition(settings, Context.GetLogger(), index);
-        (awaitsStoreCheck, awaitsPauses) = (settings.KeepsList, settings.StartsPaused);
+        partition = new Partition(settings, Context.GetLogger(), index, options);
+        (awaitsStoreCheck, awaitsPauses) = (settings.KeepsList, options.StartsPaused);
         snapshots = new SnapshotPace(partition);
         timer = new WakeTimer(clock, Self);
     }
 
     public override string PersistenceId => $"partition-{index}";
 
-    private FormatGate? Formats => partition.Settings.Formats;
+    private FormatGate? Formats => partition.Options.Formats;
 
     protected override void PostStop()
     {
@@ -267,7 +267,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         foreach (var send in partition.Outbox.Due(now)) history.Tell(new RecordFromScheduler(send.Batch.Number, send.Batch.Attempts, send.Batch.Skips), Self);
         AskHistory(now);
         if (partition.Settings.Notifies) Notify(updates, now);
-        if (partition.Settings.Alerts is not null && JobsToEvaluate.Of(round.Events) is { } news) scheduler.Tell(news);
+        if (partition.Options.ReportsSetbacks && JobsToEvaluate.Of(round.Events) is { } news) scheduler.Tell(news);
         if (round.Revoked) repeatRevocationsAt ??= now + RepeatRevocationAfter;
         var untold = partition.Feed.Tell(partition, term, now, Self);
         timer.At(Instants.Earliest(partition.Queue.Next, partition.Feed.Next, partition.Held.NextDeadline, partition.UncertainNodes.Next, partition.Outbox.Count > 0 ? now + HistoryOutbox.AnswerWithin : null, repeatRevocationsAt, partition.UndeliveredEnds.RepeatAt, partition.Inquiries.Next, partition.Ends.RepeatAt, partition.Closed.Next));

@@ -29,7 +29,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     public List<JobEvent> Events => events;
 
     /// <summary>Null: nothing is traced.</summary>
-    public RoundSpans? Spans { get; } = partition.Settings.Traces is { } traces ? new RoundSpans(traces) : null;
+    public RoundSpans? Spans { get; } = partition.Options.Traces is { } traces ? new RoundSpans(traces) : null;
 
     /// <summary>Whether this round asked for the answer to a revocation.</summary>
     public bool Revoked { get; private set; }

@@ -1,12 +1,11 @@
 using System.Globalization;
 using System.Net.Sockets;
 using System.Security.Authentication;
-using Dcron.Actors.Remoting;
 using Dcron.Actors.Trust;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 
-namespace Dcron.Actors.Nodes;
+namespace Dcron.Actors.Remoting;
 
 /// <summary>What came of dialling an address.</summary>
 internal abstract record Dial(string Address)

@@ -4,7 +4,7 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 
-namespace Dcron.Actors.Alerts;
+namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>A partition to the keeper of alerts, of what is durable: look at these jobs. Successes are no news.</summary>
 internal sealed record JobsToEvaluate(List<(JobId Job, Setback? Setback)> Jobs) : INoSerializationVerificationNeeded

@@ -1,6 +1,6 @@
 using Dcron.Actors.Trust;
 
-namespace Dcron.Actors.Nodes;
+namespace Dcron.Actors.Remoting;
 
 /// <summary>Remoting answers only to the address that a node calls its own, which may be a name where only its IP address is known.</summary>
 public static class OwnAddress

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Wire;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
@@ -7,7 +6,7 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
-namespace Dcron.Actors.Backups;
+namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>How a partition and the keeper of alerts cut what they hold into pages.</summary>
 internal static class BackupPages

@@ -1,0 +1,39 @@
+using Akka.Actor;
+using Dcron.Actors.ClusterState;
+
+namespace Dcron.Actors.Scheduler;
+
+/// <summary>The scheduler's features in one term: starts them in the order given, and passes them their messages.</summary>
+internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Func<SchedulerFeature, IActorRef> start)
+{
+    private readonly Dictionary<string, IActorRef> started = [];
+
+    // By path, so that a restarted actor replaces its predecessor.
+    private readonly Dictionary<ActorPath, IActorRef> subscribers = [];
+
+    public void Start()
+    {
+        foreach (var feature in features.Where(feature => !feature.StartsOnDemand)) ActorOf(feature);
+    }
+
+    public bool Accepts(object message) => Recipients(message).Any();
+
+    /// <summary>To every feature that accepts it. False: there is none.</summary>
+    public bool Forward(object message)
+    {
+        var recipients = Recipients(message).ToList();
+        foreach (var feature in recipients) ActorOf(feature).Forward(message);
+        return recipients.Count > 0;
+    }
+
+    public void Subscribe(IActorRef subscriber, SchedulerFacts facts) => (subscribers[subscriber.Path] = subscriber).Tell(facts);
+
+    public void Publish(SchedulerFacts facts)
+    {
+        foreach (var subscriber in subscribers.Values) subscriber.Tell(facts);
+    }
+
+    private IEnumerable<SchedulerFeature> Recipients(object message) => features.Where(feature => feature.Accepts?.Invoke(message) == true);
+
+    private IActorRef ActorOf(SchedulerFeature feature) => started.GetValueOrDefault(feature.Name) ?? (started[feature.Name] = start(feature));
+}

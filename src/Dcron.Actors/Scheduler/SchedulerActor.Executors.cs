@@ -1,0 +1,108 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Links;
+using Dcron.Core.Membership;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Scheduler;
+
+// One link for each executor. Gossip says which members are executors, and the executor registry says the same of linked ones.
+internal sealed partial class SchedulerActor
+{
+    private readonly Dictionary<Incarnation, IActorRef> linked = [];
+    private readonly HashSet<Incarnation> linkedThatAnswered = [];
+
+    /// <summary>Null: it has not been read yet, and nobody can be called gone.</summary>
+    private ExecutorRegistry? registry;
+
+    // Each member with role executor has a link, from when it is up until it is removed.
+    private void OnMember(ClusterEvent.IMemberEvent e)
+    {
+        var member = e.Member;
+        // Who asks for the list of nodes asks the directory of a scheduler node.
+        if (e is ClusterEvent.MemberUp && member.HasRole(NodeRoles.Scheduler))
+            Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName).Tell(state.Drains);
+        if (!member.HasRole(NodeRoles.Executor)) return;
+        switch (e)
+        {
+            case ClusterEvent.MemberUp or ClusterEvent.MemberWeaklyUp:
+                LinkTo(member);
+                break;
+            case ClusterEvent.MemberLeft or ClusterEvent.MemberExited:
+                // A scheduler that takes over finds it leaving already, and still has to hear how its work ended.
+                LinkTo(member).Tell(new NodeLeaving(ClusterMembers.ProcessOf(member)));
+                break;
+            case ClusterEvent.MemberRemoved:
+                if (members.LinkOf(member) is { } link) Context.Stop(link);
+                TellPartitions(new NodeUnavailable(ClusterMembers.ProcessOf(member), Removed: true));
+                members.Remove(member, clock.Now() + settings.Warrant);
+                SetTimer();
+                break;
+        }
+    }
+
+    private IActorRef LinkTo(Member member)
+    {
+        if (members.LinkOf(member) is { } known) return known;
+        var node = new NodeInfo(ClusterMembers.NameOf(member), ClusterMembers.ProcessOf(member), NodeRoles.TagsOf(member.Roles));
+        var executor = Context.System.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.ExecutorName);
+        var term = state.Term;
+        var link = Context.ActorOf(Props.Create(() => new ExecutorLink(term, node, executor, partitions, clock)), $"link-{node.Incarnation}");
+        members.Add(member, link);
+        return link;
+    }
+
+    private void OnNodeReady(NodeReady ready)
+    {
+        // An executor that is asked again within this term has heard of it, and that says nothing of what was before.
+        if (ready.PreviousTerm < state.Term) start.NoteTerm(ready.PreviousTerm);
+        if (linked.ContainsKey(ready.Node.Incarnation)) linkedThatAnswered.Add(ready.Node.Incarnation);
+        start.NoteNode();
+        SettleStart();
+    }
+
+    private NodesKnown Known(ExecutorRegistry read) => new(members.MayAct(clock.Now()).Union(read.Nodes.Keys)) { List = list };
+
+    private NodesAwaited Awaited(ExecutorRegistry read) =>
+        new([.. members.MayAct(DateTimeOffset.MaxValue), .. read.Admitted.Values.Select(node => node.Process)]);
+
+    private void OnRegistry(RegistryPersisted kept)
+    {
+        var ends = kept.Ends.ToDictionary(end => end.Process, end => end.StoppedBy);
+        foreach (var barred in kept.Roll.Barred.Keys) Unlink(barred, gone: null);
+        foreach (var (process, node) in (registry ?? ExecutorRegistry.Empty).Nodes)
+        {
+            if (kept.Roll.Nodes.ContainsKey(process)) continue;
+            var stoppedBy = ends.GetValueOrDefault(process);
+            var isFree = linkedThatAnswered.Remove(process) || stoppedBy is not null || !node.MayFollowOthers(list);
+            Unlink(process, isFree ? new NodeGone(process, stoppedBy) : NodeGone.WithoutWord(process));
+        }
+
+        if (registry is null) TellPartitions(Awaited(kept.Roll));
+        registry = kept.Roll;
+        features.Publish(Facts);
+        SetTimer();
+    }
+
+    private void OnRoute(LinkRouted routed)
+    {
+        if (!linked.TryGetValue(routed.Node.Process, out var link))
+        {
+            if (routed.Hub is null) return;
+            var node = new NodeInfo(routed.Node.Name, routed.Node.Process, routed.Node.Tags);
+            // Not by an expression, which costs more for each of thousands.
+            linked[node.Incarnation] = link = Context.ActorOf(Props.Create<ExecutorLink>(state.Term, node, routed.Hub, partitions, clock));
+        }
+
+        link.Tell(routed);
+    }
+
+    private void Unlink(Incarnation process, NodeGone? gone)
+    {
+        if (linked.Remove(process, out var link)) link.Tell(new LinkEnded(gone));
+        else if (gone is not null) TellPartitions(gone);
+    }
+}

@@ -1,0 +1,89 @@
+using Akka.Actor;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Actors.Scheduler;
+
+// Saving and deleting jobs: what has to be checked or recorded before a partition gets the command.
+internal sealed partial class SchedulerActor
+{
+    private void Put(JobCommand.Put put, IActorRef asker, bool mayWait)
+    {
+        if (HoldForFormat(put, asker, mayWait)) return;
+        if (put is { Definition.Schedule: AfterSchedule after, Saved: not { Deleted: true } }) PutAfter(put, after, asker);
+        else Overtake(put, asker);
+    }
+
+    private void RetryPuts(bool mayWait)
+    {
+        foreach (var (put, asker) in puts.TakeAll(clock.Now())) Put(put, asker, mayWait);
+    }
+
+    private void PutAfter(JobCommand.Put put, AfterSchedule after, IActorRef asker)
+    {
+        if (!follows.IsComplete) puts.Add(put, asker, clock.Now());
+        else if (follows.Refuse(put.Job, after.Jobs) is { } refusal) asker.Tell(refusal);
+        else Reserve(put, after, asker);
+    }
+
+    // The partitions of its parents, and the journal, know of it before it is saved.
+    private void Reserve(JobCommand.Put put, AfterSchedule after, IActorRef asker)
+    {
+        RefuseOvertaken(put.Job);
+        var asked = new Asked(put, asker, follows.Reserve(put.Job, after.Jobs));
+        TellFollowers();
+        if (state.Parents.Has(put.Job, after.Jobs))
+        {
+            Route(put.Job, asked);
+            return;
+        }
+
+        PersistAsync(new ParentsNoted(put.Job, after.Jobs), e =>
+        {
+            state.Apply(e);
+            Route(put.Job, asked);
+            if (state.Parents.IsSaveDue) Save();
+        });
+    }
+
+    private void Overtake(JobCommand command, IActorRef asker)
+    {
+        RefuseOvertaken(command.Job);
+        Route(command.Job, new Asked(command, asker));
+    }
+
+    // A definition that still waits is older than this command, and must not undo it later.
+    private void RefuseOvertaken(JobId job)
+    {
+        foreach (var (asker, reply) in puts.TakeOvertaken(job)) asker.Tell(reply);
+    }
+
+    /// <summary>A job that release 0.2.0 cannot read needs format 3. True: the request is refused, or waits for the store's upgrade.</summary>
+    /// <param name="mayWait">False: it has waited for one attempt to upgrade the store, and its client would not wait for more.</param>
+    private bool HoldForFormat(JobCommand.Put put, IActorRef asker, bool mayWait)
+    {
+        if (options.Formats is not { } gate || JobFormats.Format3Feature(put.Definition) is not { } feature) return false;
+        var passing = gate.PassAsync(StoreFormat.V3);
+        if (mayWait && !passing.IsCompleted)
+        {
+            puts.Add(put, asker, clock.Now());
+            _ = passing.PipeTo(Self, success: _ => new FormatDecided());
+            return true;
+        }
+
+        if (passing is { IsCompletedSuccessfully: true, Result: true }) return false;
+        var remedy = gate.HoldersOf(StoreFormat.V3) is { Count: > 0 } holders
+            ? $"That format is held back by {NameList.Some([.. holders.Order(StringComparer.Ordinal)])}. "
+                + "Upgrade all nodes and turn dcron.cluster.keep-way-back off. Saving the job then rules out a rollback to 0.2.0"
+            : "The store could not be upgraded to it. Check the active scheduler's log, and try again";
+        asker.Tell(new JobReply.Refused($"job '{put.Job}' uses {feature}, which needs storage format 3. {remedy}"));
+        return true;
+    }
+
+    private sealed record FormatDecided;
+}

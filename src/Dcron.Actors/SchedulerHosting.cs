@@ -1,0 +1,82 @@
+using Akka.Actor;
+using Akka.Cluster.Tools.Singleton;
+using Akka.Hosting;
+using Dcron.Actors.Access;
+using Dcron.Actors.Alerts;
+using Dcron.Actors.ClusterState;
+using Dcron.Actors.Health;
+using Dcron.Actors.Links;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Scheduler.Calendars;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Settings;
+using Dcron.Actors.Telemetry;
+using Dcron.Actors.Trust;
+using Dcron.Actors.Upgrades;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors;
+
+/// <summary>The scheduler and its features. Add the features before <see cref="WithScheduler"/>: each term starts them in that order.</summary>
+public static class SchedulerHosting
+{
+    internal const string ManagerName = "scheduler";
+    internal const string ProxyName = "scheduler-proxy";
+
+    public static AkkaConfigurationBuilder WithCalendars(this AkkaConfigurationBuilder builder) => builder.WithFeature(CalendarActor.Feature);
+
+    public static AkkaConfigurationBuilder WithPauses(this AkkaConfigurationBuilder builder) => builder.WithFeature(PauseActor.Feature);
+
+    public static AkkaConfigurationBuilder WithTokens(this AkkaConfigurationBuilder builder) => builder.WithFeature(TokenActor.Feature);
+
+    public static AkkaConfigurationBuilder WithExecutorRegistry(this AkkaConfigurationBuilder builder, DcronSettings settings) =>
+        settings.TakesLinks ? builder.WithFeature(ExecutorRegistryActor.Feature) : builder;
+
+    /// <param name="trust">Null: the cluster has no certificates.</param>
+    public static AkkaConfigurationBuilder WithTrust(this AkkaConfigurationBuilder builder, NodeTrust? trust) =>
+        trust is null ? builder : builder.WithFeature(TrustActor.Feature(trust));
+
+    /// <param name="alerting">Null: no channel is set up.</param>
+    public static AkkaConfigurationBuilder WithAlerts(this AkkaConfigurationBuilder builder, Alerting? alerting) =>
+        builder.WithFeature(alerting is null ? NoAlertsActor.Feature : AlertActor.Feature(alerting));
+
+    public static AkkaConfigurationBuilder WithHealthMonitoring(this AkkaConfigurationBuilder builder) =>
+        builder.WithFeature(SchedulerBeats.Feature).WithFeature(StallMonitor.Feature);
+
+    /// <summary>For nodes with role scheduler.</summary>
+    public static AkkaConfigurationBuilder WithScheduler(
+        this AkkaConfigurationBuilder builder, DcronSettings settings, FormatGate formats, ExecutionTraces? traces, TimeProvider clock) =>
+        builder.WithActors((system, registry) =>
+        {
+            var (options, features) = (new PartitionOptions(formats, traces), FeaturesOf(system).ToArray());
+            // A singleton manager does not replace a singleton that stopped: a failed journal write would end all scheduling without a supervisor.
+            var scheduler = Props.Create(() => new SchedulerActor(settings, options, features, clock)).Supervised();
+            var singleton = ClusterSingletonManagerSettings.Create(system).WithRole(NodeRoles.Scheduler);
+            registry.Register<SchedulerActor>(system.ActorOf(ClusterSingletonManager.Props(scheduler, PoisonPill.Instance, singleton), ManagerName));
+        });
+
+    /// <summary>For every member.</summary>
+    public static AkkaConfigurationBuilder WithSchedulerProxy(this AkkaConfigurationBuilder builder) => builder.WithActors((system, registry) =>
+    {
+        var proxy = ClusterSingletonProxy.Props($"/user/{ManagerName}", ClusterSingletonProxySettings.Create(system).WithRole(NodeRoles.Scheduler));
+        registry.Register<SchedulerProxy>(system.ActorOf(proxy, ProxyName));
+    });
+
+    private static AkkaConfigurationBuilder WithFeature(this AkkaConfigurationBuilder builder, SchedulerFeature feature) =>
+        builder.WithActors((system, registry) =>
+        {
+            if (registry.TryGet<SchedulerActor>(out _)) throw new InvalidOperationException($"Add the feature '{feature.Name}' before WithScheduler.");
+            FeaturesOf(system).Add(feature);
+        });
+
+    private static FeatureList FeaturesOf(ActorSystem system) => system.WithExtension<FeatureList, FeatureListId>();
+
+    private sealed class FeatureList : List<SchedulerFeature>, IExtension;
+
+    private sealed class FeatureListId : ExtensionIdProvider<FeatureList>
+    {
+        public override FeatureList CreateExtension(ExtendedActorSystem system) => new();
+    }
+}

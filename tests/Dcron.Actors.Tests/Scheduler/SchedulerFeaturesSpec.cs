@@ -1,0 +1,90 @@
+using Akka.Actor;
+using Dcron.Actors.Access;
+using Dcron.Actors.Alerts;
+using Dcron.Actors.ClusterState;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Backups;
+using Dcron.Core.Links;
+
+namespace Dcron.Actors.Tests.Scheduler;
+
+/// <summary>Features that the scheduler's code does not know.</summary>
+public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(output)
+{
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_new_feature_gets_its_messages_and_starts_again_in_each_term()
+    {
+        Features.Add(new SchedulerFeature("new", term => Props.Create(() => new FactsActor(term.Number, term.Scheduler)), message => message is string));
+        await JoinAsync();
+
+        foreach (var term in new[] { 1, 2 })
+        {
+            var scheduler = StartScheduler();
+            Assert.Equal(term, (await scheduler.Ask<Answer>("facts?", Until.Patience, Cancel)).Term);
+            await StopAsync(scheduler);
+        }
+    }
+
+    [Fact]
+    public async Task A_feature_hears_of_a_change_before_the_next_message()
+    {
+        Features.Add(new SchedulerFeature("new", term => Props.Create(() => new FactsActor(term.Number, term.Scheduler)), message => message is string));
+        await JoinAsync();
+        var scheduler = StartScheduler();
+        Assert.Equal(0, (await scheduler.Ask<Answer>("facts?", Until.Patience, Cancel)).Facts.Executors.Version);
+
+        scheduler.Tell(new RegistryPersisted(ExecutorRegistry.Empty with { Version = 7 }, []), TestActor);
+
+        Assert.Equal(7, (await scheduler.Ask<Answer>("facts?", Until.Patience, Cancel)).Facts.Executors.Version);
+    }
+
+    [Fact]
+    public async Task An_actor_that_needs_facts_keeps_its_messages_in_order_until_it_has_them()
+    {
+        var (scheduler, facts) = (CreateTestProbe(), new SchedulerFacts(null, ExecutorRegistry.Empty, null));
+        var actor = Sys.ActorOf(Props.Create(() => new FactsActor(1, scheduler.Ref)));
+        actor.Tell("during recovery", TestActor);
+        await scheduler.ExpectMsgAsync<SubscribeToFacts>(cancellationToken: Cancel);
+        actor.Tell("before the facts", TestActor);
+
+        actor.Tell(facts, scheduler.Ref);
+        actor.Tell("after them", TestActor);
+
+        foreach (var question in new[] { "during recovery", "before the facts", "after them" })
+            Assert.Equal(new Answer(question, 1, facts), await ExpectMsgAsync<Answer>(cancellationToken: Cancel));
+    }
+
+    [Fact]
+    public async Task Without_tokens_and_alert_channels_nothing_is_stored_for_them()
+    {
+        Features.AddRange([TokenActor.Feature, NoAlertsActor.Feature]);
+        await JoinAsync();
+        var scheduler = StartScheduler();
+
+        Assert.Empty((await scheduler.Ask<BackupPage>(new ReadBackup(BackupPart.Troubles), Until.Patience, Cancel)).Troubles);
+
+        Assert.Null((await Sys.ActorSelection(scheduler.Path / "tokens").Ask<ActorIdentity>(new Identify(null), Until.Patience, Cancel)).Subject);
+        Assert.Empty(Journal.Entries("alerts"));
+    }
+
+    private sealed record Answer(string Question, long Term, SchedulerFacts Facts);
+
+    private sealed class FactsActor(long term, IActorRef scheduler) : ClusterStateActor("facts", term, factsFrom: scheduler)
+    {
+        private readonly long term = term;
+
+        protected override void Enter()
+        {
+        }
+
+        protected override bool Recover(object entry) => false;
+
+        protected override bool Take(object message)
+        {
+            Sender.Tell(new Answer((string)message, term, Facts));
+            return true;
+        }
+    }
+}
