@@ -10,7 +10,7 @@ using Dcron.Actors.Executor;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.History;
 using Dcron.Actors.History.Packs;
-using Dcron.Actors.Links.Hub;
+using Dcron.Actors.Links.Gateway;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
@@ -56,10 +56,10 @@ public static class DcronHosting
             if (membership is not null) registry.Register<MembershipActor>(membership);
             Func<IEnumerable<string>> seeds = () => contact.FindSeeds();
             if (!Cluster.Get(system).SelfRoles.Contains(NodeRoles.Scheduler))
-                system.ActorOf(Props.Create(() => new OutsiderWatch(seeds, clock)), ClusterPeers.MembershipName);
+                system.ActorOf(Props.Create(() => new EvictionDetector(seeds, clock)), ClusterPeers.MembershipName);
             registry.Register<NodeDirectoryActor>(system.ActorOf(Props.Create(() => new NodeDirectoryActor(clock, membership)), ClusterPeers.DirectoryName));
             var probe = settings.DeathCertificate ? new PortProbe(clock) : null;
-            system.ActorOf(Props.Create(() => new CrashWatch(probe, clock)), ClusterPeers.CrashWatchName);
+            system.ActorOf(Props.Create(() => new CrashDetector(probe, clock)), ClusterPeers.CrashDetectorName);
         });
 
     /// <summary>For nodes with role scheduler.</summary>
@@ -96,10 +96,10 @@ public static class DcronHosting
             builder.AddHocon(RemotingSetup.Config, HoconAddMode.Prepend).AddSetup(new RemotingSetup(trust, clock, gateway?.Task));
         return gateway is null ? builder : builder.WithActors((system, registry) =>
         {
-            var (history, membership) = (system.ActorSelection($"/user/{ClusterPeers.HistoryName}"), registry.TryGet<MembershipActor>(out var own) ? own
-                : null);
+            var history = system.ActorSelection($"/user/{ClusterPeers.HistoryName}");
+            var membership = registry.TryGet<MembershipActor>(out var own) ? own : null;
             var neighbours = new GatewayDependencies(registry.Get<NodeDirectoryActor>(), history, registry.Get<SchedulerProxy>(), membership, trust);
-            gateway.SetResult(system.ActorOf(Props.Create(() => new GatewayActor(settings, neighbours, clock, new BootClock())), ClusterPeers.HubName));
+            gateway.SetResult(system.ActorOf(Props.Create(() => new GatewayActor(settings, neighbours, clock, new BootClock())), ClusterPeers.GatewayName));
         });
     }
 
@@ -148,8 +148,8 @@ public static class DcronHosting
         return membership;
     }
 
-    internal static IActorRef StartExecutor(ActorSystem system, DcronSettings settings, Incarnation incarnation, IPeers peers, ExecutionTraces? traces,
-        TimeProvider clock)
+    internal static IActorRef StartExecutor(
+        ActorSystem system, DcronSettings settings, Incarnation incarnation, IPeers peers, ExecutionTraces? traces, TimeProvider clock)
     {
         // A node that cannot keep this file, or that runs already, fails at its start and not at its first job.
         StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log).Dispose();

@@ -5,7 +5,7 @@ using Akka.Actor;
 using Akka.Hosting;
 using Dcron.Actors.Executor;
 using Dcron.Actors.Links;
-using Dcron.Actors.Links.Dialling;
+using Dcron.Actors.Links.Uplinks;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
@@ -22,7 +22,7 @@ namespace Dcron.Actors;
 /// <param name="Follow">Takes who belongs to a cluster with certificates.</param>
 public sealed record LinkedExecutor(
     ClusterContact Contact, ExecutionTraces? Traces, ImmutableSortedDictionary<string, string> Tags, IPEndPoint Port, Action Ready,
-        Action<ClusterTrust> Follow);
+    Action<ClusterTrust> Follow);
 
 /// <summary>Starts the actors of a linked executor: in a system without remoting, gossip or a store.</summary>
 public static class LinkHosting

@@ -43,7 +43,7 @@ public static class SchedulerHosting
         builder.WithFeature(alerting is null ? NoAlertsActor.Feature : AlertActor.Feature(alerting));
 
     public static AkkaConfigurationBuilder WithHealthMonitoring(this AkkaConfigurationBuilder builder) =>
-        builder.WithFeature(SchedulerBeats.Feature).WithFeature(StallMonitor.Feature);
+        builder.WithFeature(SchedulerHeartbeat.Feature).WithFeature(StallMonitor.Feature);
 
     /// <summary>For nodes with role scheduler.</summary>
     public static AkkaConfigurationBuilder WithScheduler(

@@ -5,7 +5,7 @@ using Akka.Actor;
 using Akka.Configuration;
 using Dcron.Actors;
 using Dcron.Actors.Executor;
-using Dcron.Actors.Links.Dialling;
+using Dcron.Actors.Links.Uplinks;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
 using Dcron.Core.Links;

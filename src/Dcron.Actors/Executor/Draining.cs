@@ -48,7 +48,7 @@ internal static class Draining
     {
         if (NodeRemoval.IsRemoved(system)) return Task.CompletedTask;
         var notice = new DrainNotice(Term: 0, self) { StoppedBy = stoppedBy };
-        foreach (var watch in new ClusterPeers(system).CrashWatches()) watch.Tell(notice, ActorRefs.NoSender);
+        foreach (var watch in new ClusterPeers(system).CrashDetectors()) watch.Tell(notice, ActorRefs.NoSender);
         return Task.CompletedTask;
     }
 

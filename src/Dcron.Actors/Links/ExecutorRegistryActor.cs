@@ -88,7 +88,7 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     {
         foreach (var member in SchedulerNodes.Where(m => NodeRoles.KnowsLinks(m.Roles)))
         {
-            var hub = Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.HubName);
+            var hub = Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.GatewayName);
             hub.Tell(new RegistryUpdate(ProcessOf(member), term, change));
         }
     }

@@ -272,7 +272,7 @@ internal sealed class MembershipActor : UntypedActor
     {
         foreach (var (process, refusal) in refusing)
         {
-            if (keeper.StandsStill(process, refusal.Since, DeadAfter)) CrashWatch.Tell(new NodeDied(process, refusal.StoppedBy));
+            if (keeper.StandsStill(process, refusal.Since, DeadAfter)) CrashDetector.Tell(new NodeDied(process, refusal.StoppedBy));
             else if (Now - refusal.Since < SayAgainAfter) continue;
             refusing.Remove(process);
         }
@@ -300,7 +300,7 @@ internal sealed class MembershipActor : UntypedActor
         log.Info("This node looks for its cluster by the list in {0}, which names {1}.", store.Where, listed.Length == 0 ? "nobody" : listed);
     }
 
-    private static ActorSelection CrashWatch => Context.ActorSelection($"/user/{ClusterPeers.CrashWatchName}");
+    private static ActorSelection CrashDetector => Context.ActorSelection($"/user/{ClusterPeers.CrashDetectorName}");
 
     private Address AddressAt(string hostAndPort) => ClusterPeers.AddressAt(cluster.SelfAddress, hostAndPort);
 

@@ -43,10 +43,10 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     public const string NotifierName = "notifier";
     public const string ExecutorName = "executor";
     public const string OutputName = "output";
-    public const string CrashWatchName = "crashes";
+    public const string CrashDetectorName = "crashes";
     public const string WatchdogName = "watchdog";
     public const string MembershipName = "membership";
-    public const string HubName = "hub";
+    public const string GatewayName = "hub";
 
     private readonly Cluster cluster = Cluster.Get(system);
 
@@ -74,13 +74,13 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
         .Select(m => Actor(m, name)).FirstOrDefault() ?? Linked(node);
 
     // Whether there is one of that name only a hub knows.
-    private ICanTell? Linked(string node) => cluster.State.Members.All(m => NodeRoles.NameOf(m.Roles) != node) && Hubs() is [var hub, ..]
+    private ICanTell? Linked(string node) => cluster.State.Members.All(m => NodeRoles.NameOf(m.Roles) != node) && Gateways() is [var hub, ..]
         ? new ForwardingRef(system, new RootActorPath(cluster.SelfAddress) / "linked", (question, asker) => hub.Tell(new AskLinked(node, question), asker))
         : null;
 
-    /// <summary>Hubs of the reachable scheduler-role members, this node's own first.</summary>
-    public IReadOnlyList<ICanTell> Hubs() =>
-        [.. Schedulers().Where(m => NodeRoles.KnowsLinks(m.Roles)).OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => Actor(m, HubName))];
+    /// <summary>Gateways of the reachable scheduler-role members, this node's own first.</summary>
+    public IReadOnlyList<ICanTell> Gateways() =>
+        [.. Schedulers().Where(m => NodeRoles.KnowsLinks(m.Roles)).OrderByDescending(m => m.Address == cluster.SelfAddress).Select(m => Actor(m, GatewayName))];
 
     /// <summary>Audits of the reachable scheduler-role members, this node's own first.</summary>
     public IReadOnlyList<ICanTell> Audits() =>
@@ -90,7 +90,7 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
     public IReadOnlyList<ICanTell> Watchdogs() => [.. Schedulers().Select(m => Actor(m, WatchdogName))];
 
     /// <summary>Crash watches of the reachable scheduler-role members.</summary>
-    public IReadOnlyList<ICanTell> CrashWatches() => [.. Schedulers().Select(m => Actor(m, CrashWatchName))];
+    public IReadOnlyList<ICanTell> CrashDetectors() => [.. Schedulers().Select(m => Actor(m, CrashDetectorName))];
 
     /// <summary>Whether this is the oldest scheduler-role member beside the one of this name, or the only one.</summary>
     public bool IsOldestBeside(string node)

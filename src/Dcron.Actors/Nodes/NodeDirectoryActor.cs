@@ -166,7 +166,7 @@ public sealed class NodeDirectoryActor : UntypedActor
             return;
         }
 
-        foreach (var hub in new ClusterPeers(Context.System).Hubs()) hub.Tell(asked, Self);
+        foreach (var hub in new ClusterPeers(Context.System).Gateways()) hub.Tell(asked, Self);
         var dead = members.Values.Where(m => asked.Nodes.Contains(NameOf(m))).ToList();
         foreach (var member in dead)
         {

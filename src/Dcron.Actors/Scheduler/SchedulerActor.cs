@@ -151,7 +151,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([new Update.TermBegan(Since, state.Term, settings.NodeName)])));
         Context.System.EventStream.Subscribe(Self, typeof(NodeDied));
         Context.System.EventStream.Subscribe(Self, typeof(MemberList));
-        Context.ActorSelection($"/user/{ClusterPeers.CrashWatchName}").Tell(new AskDead());
+        Context.ActorSelection($"/user/{ClusterPeers.CrashDetectorName}").Tell(new AskDead());
         cluster.Subscribe(Self, ClusterEvent.SubscriptionInitialStateMode.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent), typeof(ClusterEvent.IReachabilityEvent));
         SetTimer();
     }

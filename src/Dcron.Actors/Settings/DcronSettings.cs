@@ -47,7 +47,7 @@ public sealed record DcronSettings
     /// </summary>
     public bool KeepsList { get; init; }
 
-    /// <summary>This node has an actor <see cref="Dcron.Actors.Nodes.ClusterPeers.HubName"/>, where executors dial in.</summary>
+    /// <summary>This node has an actor <see cref="Dcron.Actors.Nodes.ClusterPeers.GatewayName"/>, where executors dial in.</summary>
     public bool TakesLinks { get; init; }
 
     /// <summary>Where a store rollback is recorded until a scheduler has taken it over; null: no data folder is set.</summary>

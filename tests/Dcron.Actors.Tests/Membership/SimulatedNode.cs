@@ -139,7 +139,7 @@ internal sealed class SimulatedNode(SimulatedWorld world, string name, int host,
         // Whoever has taken the place of its schedulers does not know it.
         if (!schedules) isStranger = world.IsStranger(this);
         strangerSince = isStranger ? strangerSince ?? world.Now : null;
-        if (strangerSince is { } since && world.Now - since > OutsiderWatch.Patience * SimulatedWorld.Second) world.End(this, "a stranger here");
+        if (strangerSince is { } since && world.Now - since > EvictionDetector.Patience * SimulatedWorld.Second) world.End(this, "a stranger here");
     }
 
     private void NoteComplaints() => hearing.Note([.. world.ComplaintsKnownTo(this).Select(Complaint)], world.Now);

@@ -40,7 +40,7 @@ public abstract class OneNode : TestKit
     private protected ScriptedRunner Runner { get; } = new();
     private protected DcronSettings Settings { get; set; } = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1", ArmAhead = TimeSpan.FromSeconds(2), Partitions = 3, NoNodeGrace = TimeSpan.FromDays(1) };
     private protected PartitionOptions Options { get; set; } = new();
-    private protected List<SchedulerFeature> Features { get; } = [CalendarActor.Feature, PauseActor.Feature, SchedulerBeats.Feature, StallMonitor.Feature];
+    private protected List<SchedulerFeature> Features { get; } = [CalendarActor.Feature, PauseActor.Feature, SchedulerHeartbeat.Feature, StallMonitor.Feature];
     private protected Store Journal => Store.Of(Sys);
 
     private protected async Task JoinAsync()

@@ -195,7 +195,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         await RunAsync(scheduler, "a");
         await StopAsync(scheduler);
         var dead = new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid);
-        var watch = Sys.ActorOf(Props.Create(() => new PlayedCrashWatch(dead)), ClusterPeers.CrashWatchName);
+        var watch = Sys.ActorOf(Props.Create(() => new PlayedCrashDetector(dead)), ClusterPeers.CrashDetectorName);
 
         scheduler = StartScheduler();
         await UntilAsync(scheduler, async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }], "it knows that the job runs");
@@ -216,7 +216,7 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
     {
         Settings = Settings with { DoubtGrace = TimeSpan.FromSeconds(1) };
         var scheduler = await StartAllAsync();
-        var watch = Sys.ActorOf(Props.Create(() => new CrashWatch(null, TimeProvider.System)), ClusterPeers.CrashWatchName);
+        var watch = Sys.ActorOf(Props.Create(() => new CrashDetector(null, TimeProvider.System)), ClusterPeers.CrashDetectorName);
         var executor = await Sys.ActorSelection($"/user/{ClusterPeers.ExecutorName}").ResolveOne(Runs.Deadline);
         await RunAsync(scheduler, "running");
         await PutAsync(scheduler, Job("armed", $"@at {Instants.Text(Clock.GetUtcNow().AddSeconds(2))}"));
@@ -310,8 +310,8 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         Work = work ?? new ShellWork { Command = "true" },
     };
 
-    private sealed class PlayedCrashWatch : ReceiveActor
+    private sealed class PlayedCrashDetector : ReceiveActor
     {
-        public PlayedCrashWatch(Incarnation dead) => Receive<AskDead>(_ => Sender.Tell(new NodeDied(dead, null)));
+        public PlayedCrashDetector(Incarnation dead) => Receive<AskDead>(_ => Sender.Tell(new NodeDied(dead, null)));
     }
 }

@@ -5,6 +5,7 @@ using Dcron.Actors.ClusterState;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Backups;
 using Dcron.Core.Links;
+using Dcron.Core.Membership;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
@@ -33,11 +34,17 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(ou
         Features.Add(new SchedulerFeature("new", term => Props.Create(() => new FactsActor(term.Number, term.Scheduler)), message => message is string));
         await JoinAsync();
         var scheduler = StartScheduler();
-        Assert.Equal(0, (await scheduler.Ask<Answer>("facts?", Until.Patience, Cancel)).Facts.Executors.Version);
+        Assert.Equal(new SchedulerFacts(null, ExecutorRegistry.Empty, null), await FactsAsync());
 
-        scheduler.Tell(new RegistryPersisted(ExecutorRegistry.Empty with { Version = 7 }, []), TestActor);
+        var members = new MemberList("id", "payroll", 3, [], []);
+        scheduler.Tell(members, TestActor);
+        Assert.Same(members, (await FactsAsync()).Members);
 
-        Assert.Equal(7, (await scheduler.Ask<Answer>("facts?", Until.Patience, Cancel)).Facts.Executors.Version);
+        var executors = ExecutorRegistry.Empty.With(new RegistryChange(0, 7, [], [], []));
+        scheduler.Tell(new RegistryPersisted(executors, []), TestActor);
+        Assert.Same(executors, (await FactsAsync()).Executors);
+
+        async Task<SchedulerFacts> FactsAsync() => (await scheduler.Ask<Answer>("facts?", Until.Patience, Cancel)).Facts;
     }
 
     [Fact]

@@ -10,7 +10,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Membership;
 
 /// <summary>An executor node in a cluster with one scheduler node, which is this spec's own system.</summary>
-public sealed class OutsiderWatchSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "outsider", output)
+public sealed class EvictionDetectorSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "outsider", output)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
@@ -26,7 +26,7 @@ public sealed class OutsiderWatchSpec(ITestOutputHelper output) : TestKit(Strict
         await cluster.JoinAsync(scheduler, patience.Token);
         await AwaitAssertAsync(() => Assert.Equal(2, cluster.State.Members.Count), Patience);
         Func<IEnumerable<string>> noSeeds = () => [];
-        var watch = executor.ActorOf(Props.Create(() => new OutsiderWatch(noSeeds, clock)));
+        var watch = executor.ActorOf(Props.Create(() => new EvictionDetector(noSeeds, clock)));
         await watch.Ask<ActorIdentity>(new Identify(null), Patience);
 
         executor.EventStream.Publish(new ThisActorSystemQuarantinedEvent(cluster.SelfAddress, scheduler));

@@ -5,7 +5,7 @@ using Dcron.Actors.Remoting;
 using Dcron.Core.Executor;
 using Dcron.Core.Links;
 
-namespace Dcron.Actors.Links.Hub;
+namespace Dcron.Actors.Links.Gateway;
 
 /// <summary>What a hub knows of one process of a linked executor, over all the lines that it has had to it.</summary>
 internal sealed class ExecutorSession

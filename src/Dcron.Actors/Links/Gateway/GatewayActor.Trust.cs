@@ -4,7 +4,7 @@ using Dcron.Actors.Remoting;
 using Dcron.Actors.Trust;
 using Dcron.Core.Links;
 
-namespace Dcron.Actors.Links.Hub;
+namespace Dcron.Actors.Links.Gateway;
 
 // Certificates. The keeper hears which each executor has; what it decides they hear from here.
 internal sealed partial class GatewayActor

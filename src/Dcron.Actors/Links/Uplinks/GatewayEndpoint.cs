@@ -3,7 +3,7 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Remoting;
 
-namespace Dcron.Actors.Links.Dialling;
+namespace Dcron.Actors.Links.Uplinks;
 
 /// <summary>A scheduler node as a linked executor has it, over all its lines there. What is told to it while there is none is lost, as in remoting.</summary>
 internal sealed class GatewayEndpoint(ActorSystem system, string address)

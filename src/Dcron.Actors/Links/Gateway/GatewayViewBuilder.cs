@@ -4,7 +4,7 @@ using Dcron.Actors.Nodes;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 
-namespace Dcron.Actors.Links.Hub;
+namespace Dcron.Actors.Links.Gateway;
 
 /// <summary>What a hub tells executors of gossip.</summary>
 internal static class GatewayViewBuilder

@@ -7,7 +7,7 @@ using Dcron.Core.Executor;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
 
-namespace Dcron.Actors.Links.Hub;
+namespace Dcron.Actors.Links.Gateway;
 
 // A line from its greeting to its end.
 internal sealed partial class GatewayActor
@@ -150,7 +150,7 @@ internal sealed partial class GatewayActor
         if (probed is not { RefusedSince: { } since, Caller: var caller } || !ReferenceEquals(caller.Call, probed.Call)) return;
         var process = caller.Call.Node.Process;
         var measured = caller.ClockOffset is { } offset ? new NodeClock(process, offset, caller.LastPulse?.RoundTrip) : null;
-        caller.End = (new Absence(process, CrashWatch.StoppedBy(since, measured)), boot.Milliseconds);
+        caller.End = (new Absence(process, CrashDetector.StoppedBy(since, measured)), boot.Milliseconds);
         NoteNews();
     }
 

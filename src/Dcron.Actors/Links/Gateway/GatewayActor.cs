@@ -14,7 +14,7 @@ using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 using Dcron.Runners.Platform;
 
-namespace Dcron.Actors.Links.Hub;
+namespace Dcron.Actors.Links.Gateway;
 
 /// <summary>
 /// Where linked executors dial in, one on each scheduler node at /user/hub. Has a copy of the roll, confirms the warrants of those on it, carries
@@ -213,7 +213,7 @@ internal sealed partial class GatewayActor : UntypedActor
         if (node is not null && HeardOf(node.Process) is { } caller) caller.Ask(asked.Question, Sender);
         else if (asked.IsPassedOn) return;
         else if (node is null && asked.Question is AskOutput) Sender.Tell(OutputRead.Nothing);
-        else foreach (var hub in new ClusterPeers(Context.System).Hubs()) hub.Tell(asked with { IsPassedOn = true }, Sender);
+        else foreach (var hub in new ClusterPeers(Context.System).Gateways()) hub.Tell(asked with { IsPassedOn = true }, Sender);
     }
 
     // Told again until it is in the journal, also to the next scheduler.

@@ -7,7 +7,7 @@ using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 
-namespace Dcron.Actors.Links.Hub;
+namespace Dcron.Actors.Links.Gateway;
 
 // Warrants. The roll says that an executor belongs, and the list in the store that this node does: so one word of the list serves all executors.
 internal sealed partial class GatewayActor

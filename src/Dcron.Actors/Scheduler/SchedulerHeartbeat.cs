@@ -12,7 +12,7 @@ namespace Dcron.Actors.Scheduler;
 /// The scheduler's sign of life; its child, one per term. Each second it asks the scheduler and every partition for an answer, and tells the
 /// watchdogs which of them have not given one. So a beat says that the scheduler works, not only that its process lives.
 /// </summary>
-internal sealed class SchedulerBeats : UntypedActor
+internal sealed class SchedulerHeartbeat : UntypedActor
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
@@ -27,7 +27,8 @@ internal sealed class SchedulerBeats : UntypedActor
     private long number;
 
     /// <param name="partitions">In order of their index.</param>
-    public SchedulerBeats(long term, string node, IActorRef scheduler, IReadOnlyList<IActorRef> partitions, Func<IReadOnlyList<ICanTell>> watchdogs, TimeProvider clock)
+    public SchedulerHeartbeat(long term, string node, IActorRef scheduler, IReadOnlyList<IActorRef> partitions, Func<IReadOnlyList<ICanTell>> watchdogs,
+        TimeProvider clock)
     {
         (this.term, this.node, this.watchdogs, this.clock) = (term, node, watchdogs, clock);
         asked = [.. partitions, scheduler];
@@ -40,7 +41,7 @@ internal sealed class SchedulerBeats : UntypedActor
     public static SchedulerFeature Feature { get; } = new("beats", term =>
     {
         Func<IReadOnlyList<ICanTell>> watchdogs = new ClusterPeers(term.System).Watchdogs;
-        return Props.Create(() => new SchedulerBeats(term.Number, term.Settings.NodeName, term.Scheduler, term.Partitions, watchdogs, term.Clock));
+        return Props.Create(() => new SchedulerHeartbeat(term.Number, term.Settings.NodeName, term.Scheduler, term.Partitions, watchdogs, term.Clock));
     });
 
     protected override void PostStop() => everySecond.Dispose();

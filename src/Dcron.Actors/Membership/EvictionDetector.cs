@@ -15,7 +15,7 @@ namespace Dcron.Actors.Membership;
 /// a member. It was cut off and taken out, or has outlived all scheduler nodes that there were.
 /// </summary>
 /// <param name="seeds">Where scheduler nodes may be besides those that gossip names, each as host:port.</param>
-internal sealed class OutsiderWatch : UntypedActor
+internal sealed class EvictionDetector : UntypedActor
 {
     /// <summary>So many times in a row it has to find itself outside.</summary>
     public const int Patience = 3;
@@ -32,7 +32,7 @@ internal sealed class OutsiderWatch : UntypedActor
     private bool isRefused;
     private int roundsOutside;
 
-    public OutsiderWatch(Func<IEnumerable<string>> seeds, TimeProvider clock)
+    public EvictionDetector(Func<IEnumerable<string>> seeds, TimeProvider clock)
     {
         (this.seeds, this.clock) = (seeds, clock);
         timer = new WakeTimer(clock, Self);

@@ -9,7 +9,7 @@ using Microsoft.Extensions.Time.Testing;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>The beats of a scheduler with one partition, both played by the test, to a watchdog that is a probe.</summary>
-public sealed class SchedulerBeatsSpec(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loggers = []", "beats", output)
+public sealed class SchedulerHeartbeatSpec(ITestOutputHelper output) : TestKit(Patient.Settings + "akka.loggers = []", "beats", output)
 {
     private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
     private TestProbe Scheduler => field ??= CreateTestProbe("scheduler");
@@ -72,7 +72,7 @@ public sealed class SchedulerBeatsSpec(ITestOutputHelper output) : TestKit(Patie
         var (scheduler, partition, watchdog, time) = (Scheduler.Ref, Partition.Ref, Watchdog.Ref, clock);
         Func<IReadOnlyList<ICanTell>> watchdogs = () => [watchdog];
         IReadOnlyList<IActorRef> asked = [partition];
-        return Sys.ActorOf(Props.Create(() => new SchedulerBeats(7, "s1", scheduler, asked, watchdogs, time)));
+        return Sys.ActorOf(Props.Create(() => new SchedulerHeartbeat(7, "s1", scheduler, asked, watchdogs, time)));
     }
 
     private async Task AnswerAsync(IActorRef beats, bool scheduler, bool partition, ExpectedDue? expected = null)

@@ -10,7 +10,7 @@ using Dcron.Core.Nodes;
 namespace Dcron.Actors.Tests.Nodes;
 
 /// <summary>A scheduler node whose connection to an executor node is said to break; nothing downs that node by itself.</summary>
-public sealed class CrashWatchSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "crash", output)
+public sealed class CrashDetectorSpec(ITestOutputHelper output) : TestKit(StrictNode.Settings("cluster"), "crash", output)
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
@@ -75,7 +75,7 @@ public sealed class CrashWatchSpec(ITestOutputHelper output) : TestKit(StrictNod
         await Cluster.Get(Sys).JoinAsync(seed, patience.Token);
         await Cluster.Get(other).JoinAsync(seed, patience.Token);
         await AwaitAssertAsync(() => Assert.Equal(2, Cluster.Get(Sys).State.Members.Count(m => m.Status == MemberStatus.Up)), Patience);
-        var watch = Sys.ActorOf(Props.Create(() => new CrashWatch(probe, TimeProvider.System)), ClusterPeers.CrashWatchName);
+        var watch = Sys.ActorOf(Props.Create(() => new CrashDetector(probe, TimeProvider.System)), ClusterPeers.CrashDetectorName);
         await watch.Ask<ActorIdentity>(new Identify(null), Patience);
         return watch;
     }

@@ -1,7 +1,7 @@
 using Akka.Actor;
 using Dcron.Actors.Nodes;
 
-namespace Dcron.Actors.Links.Dialling;
+namespace Dcron.Actors.Links.Uplinks;
 
 /// <summary><see cref="IPeers"/> by what the hubs have told. A linked executor knows no other nodes.</summary>
 internal sealed class LinkedPeers : IPeers

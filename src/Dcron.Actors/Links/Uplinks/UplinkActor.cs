@@ -12,7 +12,7 @@ using Dcron.Core.Links;
 using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 
-namespace Dcron.Actors.Links.Dialling;
+namespace Dcron.Actors.Links.Uplinks;
 
 /// <summary>
 /// A linked executor's end of its link: keeps a line to every scheduler node, and hands the executor what comes by them. It knows the ticket of its

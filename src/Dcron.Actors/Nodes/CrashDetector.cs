@@ -17,7 +17,7 @@ namespace Dcron.Actors.Nodes;
 /// resolver. Where a list in the store says which scheduler nodes belong, what becomes of one of them is decided there.
 /// It also keeps the stop times that members report as they leave, for the active scheduler and for the next one.
 /// </summary>
-internal sealed class CrashWatch : UntypedActor
+internal sealed class CrashDetector : UntypedActor
 {
     // What a clock may have drifted since it was measured, and the rounding to milliseconds; then what the measurement may be wrong by where
     // the way of a pulse is not known, and where there was none.
@@ -36,7 +36,7 @@ internal sealed class CrashWatch : UntypedActor
     private bool listRules;
 
     /// <param name="probe">Null: a closed port proves nothing in this network, so only reported stops count.</param>
-    public CrashWatch(IPortProbe? probe, TimeProvider clock)
+    public CrashDetector(IPortProbe? probe, TimeProvider clock)
     {
         (this.probe, this.clock) = (probe, clock);
         self = new Incarnation(cluster.SelfUniqueAddress.Uid);
@@ -93,7 +93,7 @@ internal sealed class CrashWatch : UntypedActor
         var stoppedBy = StoppedBy(since, clocks.GetValueOrDefault(of));
         if (listRules && IsScheduler(of)) Context.System.EventStream.Publish(new Refuses(of, IsCertain: false, stoppedBy));
         foreach (var scheduler in Schedulers().Where(m => m.UniqueAddress != probed.Member))
-            Context.ActorSelection(new RootActorPath(scheduler.Address) / "user" / ClusterPeers.CrashWatchName).Tell(new PortRefused(of, self, stoppedBy));
+            Context.ActorSelection(new RootActorPath(scheduler.Address) / "user" / ClusterPeers.CrashDetectorName).Tell(new PortRefused(of, self, stoppedBy));
     }
 
     /// <summary>What the clock of a node showed at most when its port was first found closed.</summary>
