@@ -15,28 +15,19 @@ namespace Dcron.Actors.Access;
 /// Keeps API tokens and sessions, and tells them to every api node; whoever changes one is answered when these have confirmed. The scheduler
 /// starts it with the first message for it, so a cluster without tokens has nothing of it in its journal. When it dies, uses of the last hour are forgotten.
 /// </summary>
-internal sealed class TokenActor : ClusterStateActor
+internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyList<ApiNode>> apiNodes, TimeProvider clock)
+    : ClusterStateActor("access", term, clock)
 {
     public static readonly TimeSpan ConfirmWithin = TimeSpan.FromSeconds(3);
 
     private const int SnapshotEvery = 200;
     private static readonly TimeSpan WriteUseAfter = TimeSpan.FromHours(1);
 
-    private readonly IActorRef scheduler;
-    private readonly Func<IReadOnlyList<ApiNode>> apiNodes;
-    private readonly TimeProvider clock;
-    private readonly WakeTimer timer;
     private readonly ImmutableArray<byte> sharedKey = [.. RandomNumberGenerator.GetBytes(32)];
     private readonly Dictionary<string, DateTimeOffset> used = [];
     private readonly List<Waiting> waiting = [];
     private TokenState book = TokenState.Empty;
     private long version;
-
-    public TokenActor(long term, IActorRef scheduler, Func<IReadOnlyList<ApiNode>> apiNodes, TimeProvider clock) : base("access", term)
-    {
-        (this.scheduler, this.apiNodes, this.clock) = (scheduler, apiNodes, clock);
-        timer = new WakeTimer(clock, Self);
-    }
 
     public static SchedulerFeature Feature { get; } = new(
         "tokens",
@@ -46,12 +37,6 @@ internal sealed class TokenActor : ClusterStateActor
             return Props.Create(() => new TokenActor(term.Number, term.Scheduler, apiNodes, term.Clock)).Supervised();
         },
         message => message is TokenCommand or FollowTokens or OnBehalf) { StartsOnDemand = true };
-
-    protected override void PostStop()
-    {
-        timer.Dispose();
-        base.PostStop();
-    }
 
     protected override bool Recover(object entry)
     {
@@ -81,13 +66,13 @@ internal sealed class TokenActor : ClusterStateActor
     // The node that sends it may have been cut off when the token was revoked.
     private void Pass(OnBehalf asked)
     {
-        if (book.WhyNot(asked.Caller, clock.Now()) is { } why) Sender.Tell(new JobReply.Refused(why));
+        if (book.WhyNot(asked.Caller, Clock.Now()) is { } why) Sender.Tell(new JobReply.Refused(why));
         else scheduler.Forward(asked.Command with { Caller = asked.Caller });
     }
 
     private void Decide(TokenCommand command, IActorRef asker)
     {
-        var (answer, entry) = TokenRules.Decide(book, command, clock.Now());
+        var (answer, entry) = TokenRules.Decide(book, command, Clock.Now());
         answer = answer with { Tokens = [.. answer.Tokens.Select(WithLastUse)] };
         if (command is TokenCommand.List || answer.Refusal is not null)
         {
@@ -119,7 +104,7 @@ internal sealed class TokenActor : ClusterStateActor
             one.Missing.RemoveAll(node => node.Address == Sender.Path.Address);
         AnswerConfirmed();
 
-        var now = clock.Now();
+        var now = Clock.Now();
         var shown = follow.Used.Select(book.Find).OfType<AccessToken>().ToList();
         foreach (var token in shown) used[token.Id] = now;
         ImmutableArray<AccessToken> due = [.. shown.Where(token => !(now - token.LastUsedAt < WriteUseAfter)).Select(WithLastUse)];
@@ -139,20 +124,20 @@ internal sealed class TokenActor : ClusterStateActor
     private void TellAll(IActorRef asker, TokenAnswer answer)
     {
         var (nodes, told) = (apiNodes(), new TokensUpdate(version, book.Whole, sharedKey));
-        waiting.Add(new Waiting(version, [.. nodes], clock.Now() + ConfirmWithin, asker, answer));
+        waiting.Add(new Waiting(version, [.. nodes], Clock.Now() + ConfirmWithin, asker, answer));
         foreach (var node in nodes) node.Follower.Tell(told, Self);
         AnswerConfirmed();
     }
 
     private void AnswerConfirmed()
     {
-        var now = clock.Now();
+        var now = Clock.Now();
         foreach (var over in waiting.FindAll(one => one.Missing.Count == 0 || now.Reaches(one.Until, ConfirmWithin)))
         {
             waiting.Remove(over);
             over.Asker.Tell(over.Answer with { Unreached = [.. over.Missing.Select(node => node.Name).Order(StringComparer.Ordinal)] });
         }
-        timer.At(waiting.FirstOrDefault()?.Until);
+        Timer.At(waiting.FirstOrDefault()?.Until);
     }
 
     private sealed record Waiting(long Version, List<ApiNode> Missing, DateTimeOffset Until, IActorRef Asker, TokenAnswer Answer);

@@ -16,7 +16,9 @@ namespace Dcron.Actors.Alerts;
 /// Keeps the book of alerts, and has its messages sent; a child of the scheduler where a channel is set up. An alert is in the journal with the
 /// trouble that it begins or ends, and each try before it is made. When it dies, the next one looks at all jobs anew and sends what is owed.
 /// </summary>
-internal sealed class AlertActor : ClusterStateActor
+/// <param name="since">When the term began: a cluster that gets its first channel is not told of its past.</param>
+internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock)
+    : ClusterStateActor("alerts", term, clock)
 {
     private const int SnapshotEvery = 200;
 
@@ -27,21 +29,9 @@ internal sealed class AlertActor : ClusterStateActor
     private readonly List<Action> forLookout = [];
     private readonly CancellationTokenSource life = new();
     private readonly AlertMeters meters = new();
-    private readonly DateTimeOffset since;
-    private readonly Alerting alerting;
-    private readonly AlertEvaluator evaluator;
-    private readonly TimeProvider clock;
-    private readonly WakeTimer timer;
+    private readonly AlertEvaluator evaluator = new(partitions, alerting, clock);
     private bool looking;
     private StallReport? stalls;
-
-    /// <param name="since">When the term began: a cluster that gets its first channel is not told of its past.</param>
-    public AlertActor(long term, DateTimeOffset since, PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock) : base("alerts", term)
-    {
-        (this.since, this.alerting, this.clock) = (since, alerting, clock);
-        evaluator = new AlertEvaluator(partitions, alerting, clock);
-        timer = new WakeTimer(clock, Self);
-    }
 
     private AlertPolicy Policy => alerting.Policy;
 
@@ -56,7 +46,6 @@ internal sealed class AlertActor : ClusterStateActor
 
     protected override void PostStop()
     {
-        timer.Dispose();
         life.Cancel();
         life.Dispose();
         meters.Dispose();
@@ -70,7 +59,7 @@ internal sealed class AlertActor : ClusterStateActor
         return true;
     }
 
-    protected override void Enter() => Write(new AlertEntry { Floor = book.Floor ?? since }, () => timer.At(clock.Now()));
+    protected override void Enter() => Write(new AlertEntry { Floor = book.Floor ?? since }, () => Timer.At(Clock.Now()));
 
     protected override bool Take(object message)
     {
@@ -82,8 +71,8 @@ internal sealed class AlertActor : ClusterStateActor
             case PartitionUp m: forLookout.Add(() => evaluator.Rescan(m.Index)); break;
             case Looked m: Raise(m); break;
             case Tried m: Settle(m); break;
-            case ShowAlerts m: Sender.Tell(AnswerLimit.Fit(AlertsShown.Of(book, Policy, m, clock.Now()))); break;
-            case TestAlert m: Answer(Routing.Test(book, m, Policy, clock.Now()), Sender); break;
+            case ShowAlerts m: Sender.Tell(AnswerLimit.Fit(AlertsShown.Of(book, Policy, m, Clock.Now()))); break;
+            case TestAlert m: Answer(Routing.Test(book, m, Policy, Clock.Now()), Sender); break;
             case RecordAlerts m: Answer(new AlertEntry { Alerts = m.Alerts, Deliveries = m.Deliveries.RemoveAll(d => !d.IsOver) }, Sender); break;
             case ReadBackup m: Sender.Tell(BackupPages.Troubles(book, m.After)); break;
             case RestoreIncidents m: Answer(new AlertEntry { Watches = m.Troubles.RemoveAll(w => book.Watches.ContainsKey(w.Key)) }, Sender); break;
@@ -95,17 +84,17 @@ internal sealed class AlertActor : ClusterStateActor
 
     private void OnWake()
     {
-        timer.At(clock.Now() + Second);
+        Timer.At(Clock.Now() + Second);
         if (!looking) Look();
-        Write(Routing.Letters(book, Policy, clock.Now()), RaiseStalls);
+        Write(Routing.Letters(book, Policy, Clock.Now()), RaiseStalls);
     }
 
     // Not through the lookout, which waits for partitions that may be the very ones that are stuck.
     private void RaiseStalls()
     {
-        var found = stalls is null ? new AlertEntry() : ClusterIncidents.JudgeStalls(book.Watches, stalls, clock.Now());
+        var found = stalls is null ? new AlertEntry() : ClusterIncidents.JudgeStalls(book.Watches, stalls, Clock.Now());
         stalls = null;
-        Write(Routing.Route(book, found, Policy, clock.Now()), () =>
+        Write(Routing.Route(book, found, Policy, Clock.Now()), () =>
         {
             AlertMeters.Raised(found.Alerts);
             Send();
@@ -133,7 +122,7 @@ internal sealed class AlertActor : ClusterStateActor
     {
         if (look.Failure is not (null or AskTimeoutException or SchedulerUnavailableException or OperationCanceledException))
             Log.Error(look.Failure, "Jobs could not be looked at for alerts; it is tried again.");
-        Write(Routing.Route(book, look.Found, Policy, clock.Now()), () =>
+        Write(Routing.Route(book, look.Found, Policy, Clock.Now()), () =>
         {
             AlertMeters.Raised(look.Found.Alerts);
             looking = false;
@@ -144,7 +133,7 @@ internal sealed class AlertActor : ClusterStateActor
 
     private void Send()
     {
-        var due = Dispatch.Due(book, Policy, underWay, clock.Now());
+        var due = Dispatch.Due(book, Policy, underWay, Clock.Now());
         Write(due, () =>
         {
             foreach (var delivery in due.Deliveries)
@@ -160,7 +149,7 @@ internal sealed class AlertActor : ClusterStateActor
     private void Settle(Tried tried)
     {
         if (!underWay.Remove(tried.Delivery.Id)) return;
-        var settled = Dispatch.Settle(tried.Delivery, tried.Receipt, Policy, clock.Now());
+        var settled = Dispatch.Settle(tried.Delivery, tried.Receipt, Policy, Clock.Now());
         AlertMeters.Tried(settled);
         if (settled.State == DeliveryState.Failed) Log.Error("Channel {0} is not told \"{1}\": {2}", settled.Channel, settled.Title, settled.Detail);
         Write(new AlertEntry { Deliveries = [settled] }, Send);

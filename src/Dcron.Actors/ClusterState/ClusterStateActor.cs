@@ -1,6 +1,7 @@
 using Akka.Actor;
 using Akka.Event;
 using Akka.Persistence;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.ClusterState;
@@ -11,11 +12,18 @@ namespace Dcron.Actors.ClusterState;
 /// </summary>
 /// <param name="what">Its id in the journal, and its name in the log.</param>
 /// <param name="factsFrom">The scheduler, for an actor that needs <see cref="Facts"/>. It waits for them before <see cref="Enter"/>.</param>
-internal abstract class ClusterStateActor(string what, long term, IActorRef? factsFrom = null) : UntypedPersistentActor
+internal abstract class ClusterStateActor(string what, long term, TimeProvider clock, IActorRef? factsFrom = null) : UntypedPersistentActor
 {
     private SchedulerFacts? facts;
 
     public sealed override string PersistenceId => what;
+
+    protected long Term => term;
+
+    protected TimeProvider Clock { get; } = clock;
+
+    /// <summary>Sends <see cref="Wake"/> to <see cref="Take"/>.</summary>
+    protected WakeTimer Timer { get; } = new(clock, Context.Self);
 
     protected SchedulerFacts Facts => facts ?? throw new InvalidOperationException($"The actor of {what} has not subscribed to the scheduler's facts.");
 
@@ -27,6 +35,12 @@ internal abstract class ClusterStateActor(string what, long term, IActorRef? fac
 
     /// <summary>False: it takes no such message.</summary>
     protected abstract bool Take(object message);
+
+    protected override void PostStop()
+    {
+        Timer.Dispose();
+        base.PostStop();
+    }
 
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {

@@ -26,19 +26,15 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly Dictionary<Incarnation, IActorRef> hubs = [];
     private readonly HashSet<Incarnation> toldWhole = [];
-    private readonly long term;
     private readonly IActorRef scheduler;
-    private readonly TimeProvider clock;
     private readonly ExecutorRegistration call;
-    private readonly WakeTimer timer;
     private readonly long began;
 
     public ExecutorRegistryActor(long term, IActorRef scheduler, TimeSpan lease, TimeProvider clock)
-        : base("links", term, factsFrom: scheduler)
+        : base("links", term, clock, factsFrom: scheduler)
     {
-        (this.term, this.scheduler, this.clock) = (term, scheduler, clock);
+        this.scheduler = scheduler;
         call = new ExecutorRegistration(new Incarnation(cluster.SelfUniqueAddress.Uid), term, lease, LinkDefaults.TimeoutsOf(Context.System));
-        timer = new WakeTimer(clock, Self);
         began = clock.GetTimestamp();
     }
 
@@ -46,12 +42,6 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         new("roll", term => Props.Create(() => new ExecutorRegistryActor(term.Number, term.Scheduler, term.Settings.Warrant, term.Clock)).Supervised());
 
     private IEnumerable<Member> SchedulerNodes => cluster.State.Members.Where(m => m.HasRole(NodeRoles.Scheduler));
-
-    protected override void PostStop()
-    {
-        timer.Dispose();
-        base.PostStop();
-    }
 
     protected override bool Recover(object entry)
     {
@@ -81,7 +71,7 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
     {
         toldWhole.Clear();
         TellHubs(new RegistryChange(call.Roll.Version, call.Roll.Version, [], [], []));
-        timer.At(clock.Now().AddSeconds(1));
+        Timer.At(Clock.Now().AddSeconds(1));
     }
 
     private void TellHubs(RegistryChange change)
@@ -89,20 +79,20 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         foreach (var member in SchedulerNodes.Where(m => NodeRoles.KnowsLinks(m.Roles)))
         {
             var hub = Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.GatewayName);
-            hub.Tell(new RegistryUpdate(ProcessOf(member), term, change));
+            hub.Tell(new RegistryUpdate(ProcessOf(member), Term, change));
         }
     }
 
     private void Note(ConnectionsReport told)
     {
         hubs[told.From] = Sender;
-        if (told.Version == 0 && call.Roll.Version > 0 && toldWhole.Add(told.From)) Sender.Tell(new RegistryUpdate(told.From, term, call.Roll.Whole()));
+        if (told.Version == 0 && call.Roll.Version > 0 && toldWhole.Add(told.From)) Sender.Tell(new RegistryUpdate(told.From, Term, call.Roll.Whole()));
         // One that gossip has dropped confirms for as long as it finds itself on the list.
         var withoutHub = SchedulerNodes.Where(m => !NodeRoles.KnowsLinks(m.Roles)).Select(ProcessOf);
         call.Await(SchedulerNodes.Select(ProcessOf).Concat(Facts.Members?.Members.Select(m => m.Process) ?? []).Except(withoutHub));
         call.Note(told);
         foreach (var (node, hub) in call.TakeRoutes()) scheduler.Tell(new LinkRouted(node, hub is { } by ? hubs[by] : null));
-        if (call.Decide(clock.GetElapsedTime(began), Facts.Members?.Number ?? 0) is not { } step) return;
+        if (call.Decide(Clock.GetElapsedTime(began), Facts.Members?.Number ?? 0) is not { } step) return;
         Persist(step.Change, change =>
         {
             var before = call.Roll;
@@ -123,13 +113,13 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
             if (before.Barred.ContainsKey(process) || !before.Nodes.TryGetValue(process, out var node)) continue;
             if (ends.GetValueOrDefault(process) is { HasLeft: true }) Log.Info("Node {0} ({1}) is gone.", node.Name, node.Address);
             else Log.Warning("Node {0} is taken out of the cluster: {1}.", node.Name, bars.GetValueOrDefault(process, "it has crashed"));
-            updates.Add(new Update.NodeGone(clock.Now(), node.Name, node.Address));
+            updates.Add(new Update.NodeGone(Clock.Now(), node.Name, node.Address));
         }
 
         foreach (var node in step.Change.Added.Where(n => !bars.ContainsKey(n.Process)))
         {
             Log.Info("Node {0} ({1}) is up, by a link.", node.Name, node.Address);
-            updates.Add(new Update.NodeUp(clock.Now(), node.Name, node.Address));
+            updates.Add(new Update.NodeUp(Clock.Now(), node.Name, node.Address));
         }
 
         if (updates.Count > 0) DistributedPubSub.Get(Context.System).Mediator.Tell(new Publish(UpdatesTopic.Name, new UpdateBatch([.. updates])));

@@ -14,36 +14,20 @@ namespace Dcron.Actors.Scheduler;
 /// Keeps the pauses of a label's jobs and of all jobs, and ends those whose time has come. What it has recorded it tells to every partition
 /// until each has recorded it too; whoever asked is answered when they have and nothing that was armed can start any more.
 /// </summary>
-internal sealed class PauseActor : ClusterStateActor
+internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<IActorRef> partitions, TimeProvider clock)
+    : ClusterStateActor("pauses", term, clock, factsFrom: scheduler)
 {
     /// <summary>All pauses travel in the scheduler's status, and the rest of that message needs room too.</summary>
     private const int MaxBytes = MessageSize.MaxBytes - MessageSize.BatchBytes;
 
-    private readonly IActorRef scheduler;
-    private readonly IReadOnlyList<IActorRef> partitions;
-    private readonly TimeProvider clock;
-    private readonly WakeTimer timer;
-    private readonly Acknowledgements followed;
+    private readonly IActorRef scheduler = scheduler;
+    private readonly Acknowledgements followed = new(partitions.Count);
     private PauseRules rules = PauseRules.None;
-
-    public PauseActor(long term, IActorRef scheduler, IReadOnlyList<IActorRef> partitions, TimeProvider clock)
-        : base("pauses", term, factsFrom: scheduler)
-    {
-        (this.scheduler, this.partitions, this.clock) = (scheduler, partitions, clock);
-        followed = new Acknowledgements(partitions.Count);
-        timer = new WakeTimer(clock, Self);
-    }
 
     public static SchedulerFeature Feature { get; } = new(
         "pauses",
         term => Props.Create(() => new PauseActor(term.Number, term.Scheduler, term.Partitions, term.Clock)).Supervised(),
         message => message is SetPause or LiftPause or ReadBackup { Part: BackupPart.Pauses } or PartitionUp);
-
-    protected override void PostStop()
-    {
-        timer.Dispose();
-        base.PostStop();
-    }
 
     protected override bool Recover(object entry)
     {
@@ -78,7 +62,7 @@ internal sealed class PauseActor : ClusterStateActor
     private void Set(SetPause asked, IActorRef asker)
     {
         var known = rules.Find(PauseRule.IdOf(asked.Label));
-        var at = asked.At ?? known?.At ?? clock.Now();
+        var at = asked.At ?? known?.At ?? Clock.Now();
         var rule = new PauseRule(asked.Label, asked.Reason, asked.By, at, asked.Until) { ByAdministrator = asked.ByAdministrator };
         if (rule == known) Answer(asker, JobChange.None, rule);
         else if (!Fits(rule)) asker.Tell(new JobReply.Refused($"The pauses of labels would exceed {MaxBytes} bytes together. Lift some of them first."));
@@ -96,7 +80,7 @@ internal sealed class PauseActor : ClusterStateActor
 
     private void LiftOver()
     {
-        var now = clock.Now();
+        var now = Clock.Now();
         if (rules.Rules.FirstOrDefault(r => r.Until <= now) is { } over) Change(rules.Without(over.Id), ActorRefs.Nobody, JobChange.Deleted, over);
     }
 
@@ -123,9 +107,9 @@ internal sealed class PauseActor : ClusterStateActor
 
     private void TellDue()
     {
-        foreach (var partition in followed.TakeDue(clock.Now())) partitions[partition].Tell(new FollowPauses(rules, Self));
+        foreach (var partition in followed.TakeDue(Clock.Now())) partitions[partition].Tell(new FollowPauses(rules, Self));
         SetTimer();
     }
 
-    private void SetTimer() => timer.At(Instants.Earliest(rules.Rules.Min(r => r.Until), followed.Next));
+    private void SetTimer() => Timer.At(Instants.Earliest(rules.Rules.Min(r => r.Until), followed.Next));
 }

@@ -15,7 +15,8 @@ namespace Dcron.Actors.Trust;
 /// Keeps invitations, nodes, revocations and the steps of a new authority; the scheduler starts it where its node has a certificate. It has no key and
 /// signs nothing. Nodes report to it every few seconds, so one that starts anew soon knows again whom to tell.
 /// </summary>
-internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust, TimeProvider clock) : ClusterStateActor(JournalId, term, factsFrom: scheduler)
+internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust, TimeProvider clock)
+    : ClusterStateActor(JournalId, term, clock, factsFrom: scheduler)
 {
     public const string JournalId = "trust";
 
@@ -62,7 +63,7 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
     {
         var members = cluster.State.Members.Select(member => NodeRoles.NameOf(member.Roles)).OfType<string>();
         var inFile = NodeRoles.SettingsOf(cluster.SelfRoles).GetValueOrDefault("store", "").StartsWith("SQLite", StringComparison.Ordinal);
-        var (next, refusal) = TrustRules.Decide(book, command, new TrustContext(clock.Now(), [.. members, .. LinkedNames], SharesStore: !inFile));
+        var (next, refusal) = TrustRules.Decide(book, command, new TrustContext(Clock.Now(), [.. members, .. LinkedNames], SharesStore: !inFile));
         Change(next, () => asker.Tell(new TrustAnswer(book, refusal, [.. book.Cluster.Admitted().SelectMany(HoldersOf).Where(IsBehind)])));
     }
 
@@ -88,7 +89,7 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
                 && identity.Covers(report.Node) && Array.TrueForAll([report.Trusts, report.Remoting, report.Https], text => text.Length <= LongestText))
             {
                 var node = new TrustedNode(identity.Name, NodeKeys.Of(own), identity.Roles, report.Remoting, report.Https);
-                return TrustRules.Note(book, node, SeenCertificate.Of(own, report.Trusts), clock.Now());
+                return TrustRules.Note(book, node, SeenCertificate.Of(own, report.Trusts), Clock.Now());
             }
         }
         catch (CryptographicException)

@@ -78,10 +78,8 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(ou
 
     private sealed record Answer(string Question, long Term, SchedulerFacts Facts);
 
-    private sealed class FactsActor(long term, IActorRef scheduler) : ClusterStateActor("facts", term, factsFrom: scheduler)
+    private sealed class FactsActor(long term, IActorRef scheduler) : ClusterStateActor("facts", term, TimeProvider.System, factsFrom: scheduler)
     {
-        private readonly long term = term;
-
         protected override void Enter()
         {
         }
@@ -90,7 +88,7 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(ou
 
         protected override bool Take(object message)
         {
-            Sender.Tell(new Answer((string)message, term, Facts));
+            Sender.Tell(new Answer((string)message, Term, Facts));
             return true;
         }
     }

@@ -13,39 +13,22 @@ namespace Dcron.Actors.Scheduler.Calendars;
 /// Keeps the calendars of the cluster. Takes one change at a time: records it, tells it to every partition until each has recorded it too,
 /// and then answers. Planning does not need it: should it die, partitions go on with the calendars that they have recorded.
 /// </summary>
-internal sealed class CalendarActor : ClusterStateActor
+internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitions, TimeProvider clock) : ClusterStateActor("calendars", term, clock)
 {
     private const int MaxWaiting = 100;
     private const int SnapshotAfterEntries = 20;
 
-    private readonly IReadOnlyList<IActorRef> partitions;
-    private readonly TimeProvider clock;
-    private readonly WakeTimer repeat;
     private readonly Queue<(CalendarCommand Command, IActorRef Asker)> waiting = new();
-    private readonly Acknowledgements recorded;
+    private readonly Acknowledgements recorded = new(partitions.Count);
     private CalendarCatalogue catalogue = CalendarCatalogue.Empty;
     private IActorRef? asker;
     private CalendarDeletion? deletion;
     private int entriesSinceSnapshot;
 
-    public CalendarActor(long term, IReadOnlyList<IActorRef> partitions, TimeProvider clock)
-        : base("calendars", term)
-    {
-        (this.partitions, this.clock) = (partitions, clock);
-        recorded = new Acknowledgements(partitions.Count);
-        repeat = new WakeTimer(clock, Self);
-    }
-
     public static SchedulerFeature Feature { get; } = new(
         "calendars",
         term => Props.Create(() => new CalendarActor(term.Number, term.Partitions, term.Clock)).Supervised(),
         message => message is CalendarCommand or FindCalendar or ListCalendars or PartitionUp);
-
-    protected override void PostStop()
-    {
-        repeat.Dispose();
-        base.PostStop();
-    }
 
     protected override bool Recover(object entry)
     {
@@ -163,7 +146,7 @@ internal sealed class CalendarActor : ClusterStateActor
 
     private void TellDue()
     {
-        var (now, told) = (clock.Now(), new CalendarsUpdate(catalogue, Self));
+        var (now, told) = (Clock.Now(), new CalendarsUpdate(catalogue, Self));
         foreach (var partition in recorded.TakeDue(now))
         {
             partitions[partition].Tell(told);
@@ -175,5 +158,5 @@ internal sealed class CalendarActor : ClusterStateActor
         SetTimer();
     }
 
-    private void SetTimer() => repeat.At(Instants.Earliest(recorded.Next, deletion?.Next));
+    private void SetTimer() => Timer.At(Instants.Earliest(recorded.Next, deletion?.Next));
 }
