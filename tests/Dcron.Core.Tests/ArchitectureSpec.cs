@@ -68,7 +68,7 @@ public sealed class ArchitectureSpec
 
     [Fact]
     public void Keeps_Akka_internals_in_one_folder() => Assert.All(
-        FindInAkkaCode(@"ActorRefWithCell|ActorCell|IInternalActorRef|\(IRemoteActorRefProvider\)|BindingFlags|Akka\.[\w.]*Internal|""\$a"""),
+        FindInAkkaCode(@"MinimalActorRef|ActorRefWithCell|ActorCell|IInternalActorRef|\(IRemoteActorRefProvider\)|BindingFlags|Akka\.[\w.]*Internal|""\$a"""),
         file => Assert.StartsWith("Dcron.Actors/AkkaInternals/", file, StringComparison.Ordinal));
 
     [Theory]

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.History;
 using Dcron.Actors.Primitives;
@@ -45,7 +46,7 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
     public void Send(IActorRef scheduler)
     {
         starts.Flush();
-        var parts = MessageSize.AppliesTo(scheduler) ? MessageBudget.Split(waiting, Max, MessageSize.Of) : waiting.InParts(Max);
+        var parts = ForwardingRef.IsRemote(scheduler) ? MessageBudget.Split(waiting, Max, MessageSize.Of) : waiting.InParts(Max);
         foreach (var part in parts) scheduler.Tell(new ReportBatch(ledger.Term, self, part));
         waiting.Clear();
     }

@@ -1,7 +1,7 @@
 using System.Globalization;
 using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.Primitives;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
 

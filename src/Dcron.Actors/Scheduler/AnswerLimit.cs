@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Alerts;
@@ -19,7 +20,7 @@ internal static class AnswerLimit
     private const int MaxReasonLength = 200;
 
     /// <summary>The answer that this recipient can receive; a <see cref="JobReply.Refused"/> where nothing useful fits.</summary>
-    public static object For(IActorRef recipient, object answer, ILoggingAdapter log) => MessageSize.AppliesTo(recipient) ? Fit(answer, log) : answer;
+    public static object For(IActorRef recipient, object answer, ILoggingAdapter log) => ForwardingRef.IsRemote(recipient) ? Fit(answer, log) : answer;
 
     public static object Fit(object answer, ILoggingAdapter log)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
@@ -109,7 +110,7 @@ internal sealed class ExecutorLink : UntypedActor
     private void ComeUp(LedgerReport report, ImmutableArray<LedgerEntry> entries)
     {
         up = true;
-        isRemote = Sender is { } from && MessageSize.AppliesTo(from);
+        isRemote = Sender is { } from && ForwardingRef.IsRemote(from);
         if (wasUp) log.Debug("Executor {0} told its ledger again: {1} attempts.", node.Name, entries.Length);
         else if (!isLinked) log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);
         wasUp = true;

@@ -1,5 +1,3 @@
-using Akka.Actor;
-using Dcron.Actors.Primitives;
 using Dcron.Actors.Wire.Ends;
 using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
@@ -26,9 +24,6 @@ internal static class MessageSize
 
     /// <summary>The most that the tag of a repeated field takes.</summary>
     private const int TagBytes = 2;
-
-    /// <summary>False for an actor of this process: messages to it are never encoded, and have no size limit.</summary>
-    public static bool AppliesTo(IActorRef recipient) => recipient is ForwardingRef || recipient.Path.Address.HasGlobalScope;
 
     /// <summary>The size of a whole message, which must be a type of <see cref="WireTable"/>.</summary>
     public static int OfMessage(object message) => WireTable.ByType[message.GetType()].Write(message).Length;

@@ -1,6 +1,6 @@
 using System.Net;
 using Akka.Actor;
-using Dcron.Actors.Primitives;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Remoting;
 using Dcron.Core.Executor;
 using Dcron.Core.Links;

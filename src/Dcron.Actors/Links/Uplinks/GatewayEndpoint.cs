@@ -1,6 +1,6 @@
 using Akka.Actor;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Nodes;
-using Dcron.Actors.Primitives;
 using Dcron.Actors.Remoting;
 
 namespace Dcron.Actors.Links.Uplinks;

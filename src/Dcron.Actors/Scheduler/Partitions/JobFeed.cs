@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
+using Dcron.Actors.AkkaInternals;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
@@ -142,7 +143,7 @@ internal sealed class JobFeed(int index)
     private sealed class Listener(IActorRef projection)
     {
         public IActorRef Projection { get; } = projection;
-        public bool IsRemote { get; } = MessageSize.AppliesTo(projection);
+        public bool IsRemote { get; } = ForwardingRef.IsRemote(projection);
         public DateTimeOffset Until { get; set; }
         public int Partitions { get; set; }
 
