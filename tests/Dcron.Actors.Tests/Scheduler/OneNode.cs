@@ -138,7 +138,7 @@ public abstract class OneNode : TestKit
 
     private Task IdentifyAsync(string name) => Sys.ActorSelection("/user/" + name).Ask<ActorIdentity>(new Identify(null), Patience);
 
-    private sealed class Forwarder : ReceiveActor
+    private protected sealed class Forwarder : ReceiveActor
     {
         public Forwarder(IActorRef to) => ReceiveAny(m => to.Forward(m));
     }

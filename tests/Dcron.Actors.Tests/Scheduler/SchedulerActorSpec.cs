@@ -195,12 +195,14 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         await RunAsync(scheduler, "a");
         await StopAsync(scheduler);
         var dead = new Incarnation(Cluster.Get(Sys).SelfUniqueAddress.Uid);
-        var watch = Sys.ActorOf(Props.Create(() => new PlayedCrashDetector(dead)), ClusterPeers.CrashDetectorName);
+        var detector = CreateTestProbe();
+        Sys.ActorOf(Props.Create(() => new Forwarder(detector.Ref)), ClusterPeers.CrashDetectorName);
 
         scheduler = StartScheduler();
+        await detector.ExpectMsgAsync<AskDead>(cancellationToken: TestContext.Current.CancellationToken);
         await UntilAsync(scheduler, async () => (await FindAsync(scheduler, "a"))!.Open is [{ Attempts: [{ StartedAt: not null }] }], "it knows that the job runs");
-        // It was asked at the beginning of the term: what it answered is with the scheduler before the removal is.
-        await watch.Ask<ActorIdentity>(new Identify(null), TimeSpan.FromSeconds(60));
+        // Only now: the executor of this test lives, and an earlier answer would race with its ledger.
+        detector.Reply(new NodeDied(dead, null));
         RemoveNode(scheduler);
         await PassAsync(scheduler, TimeSpan.FromMilliseconds(200));
 
@@ -309,9 +311,4 @@ public sealed class SchedulerActorSpec(ITestOutputHelper output) : OneNode(outpu
         Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
         Work = work ?? new ShellWork { Command = "true" },
     };
-
-    private sealed class PlayedCrashDetector : ReceiveActor
-    {
-        public PlayedCrashDetector(Incarnation dead) => Receive<AskDead>(_ => Sender.Tell(new NodeDied(dead, null)));
-    }
 }
