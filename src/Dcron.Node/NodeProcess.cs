@@ -2,7 +2,6 @@ using Akka.Actor;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
 using Dcron.Api.Ops;
-using Dcron.Core.Primitives;
 using Dcron.Node.Configuration;
 using Dcron.Node.Discovery;
 using Dcron.Node.Hosting;

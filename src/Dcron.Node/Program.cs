@@ -1,5 +1,4 @@
 using System.Text;
-using Dcron.Core.Primitives;
 using Dcron.Node;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;

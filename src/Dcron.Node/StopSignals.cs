@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using Dcron.Core.Primitives;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;

@@ -4,7 +4,6 @@ using Akka.Persistence.Etcd.Housekeeping;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Membership;
-using Dcron.Core.Primitives;
 using Dcron.Storage.Copy;
 using Dcron.Storage.Factories;
 using Dcron.Storage.Options;

@@ -2,8 +2,6 @@ using System.Data.Common;
 using Akka.Persistence.Etcd.Client;
 using Dcron.Actors.History;
 using Dcron.Actors.Protocol;
-using Dcron.Actors.Wire;
-using Dcron.Core.Primitives;
 using Dcron.Storage.Copy;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Managed;

@@ -8,7 +8,6 @@ using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
 using Dcron.Core.Health;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Alerts;
 

@@ -3,7 +3,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Alerts;
 

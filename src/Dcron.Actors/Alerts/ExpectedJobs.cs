@@ -3,7 +3,6 @@ using Dcron.Actors.Client;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Alerts;

@@ -2,7 +2,6 @@ using System.Security.Cryptography;
 using Akka.Event;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Audit;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Audit;
 

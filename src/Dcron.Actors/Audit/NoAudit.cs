@@ -1,5 +1,4 @@
 using Dcron.Core.Audit;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Audit;
 

@@ -4,7 +4,6 @@ using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Backups;

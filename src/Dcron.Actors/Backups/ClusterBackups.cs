@@ -9,7 +9,6 @@ using Dcron.Core.Health;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Backups;
 

@@ -4,7 +4,6 @@ using Dcron.Actors.Executor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Client;
 

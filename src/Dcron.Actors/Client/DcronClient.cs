@@ -10,7 +10,6 @@ using Dcron.Core.Health;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 

@@ -6,7 +6,6 @@ using Dcron.Core.Health;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Client;

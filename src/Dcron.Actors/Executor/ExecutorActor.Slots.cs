@@ -3,7 +3,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Health;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Executor;
 

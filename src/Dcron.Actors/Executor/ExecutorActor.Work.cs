@@ -4,7 +4,6 @@ using Dcron.Actors.Executor.Starts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Executor;
 

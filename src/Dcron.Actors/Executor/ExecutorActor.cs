@@ -12,7 +12,6 @@ using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Runners;
 using Dcron.Runners.Platform;
 

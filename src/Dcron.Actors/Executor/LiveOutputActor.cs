@@ -3,7 +3,6 @@ using Akka.Actor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Output;
 
 namespace Dcron.Actors.Executor;

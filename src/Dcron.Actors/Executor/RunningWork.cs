@@ -3,7 +3,6 @@ using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using Dcron.Runners;
 using Dcron.Runners.Attempts;

@@ -8,7 +8,6 @@ using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
 using Dcron.Core.Health;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Health;
 

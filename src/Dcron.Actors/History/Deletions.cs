@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History;
 

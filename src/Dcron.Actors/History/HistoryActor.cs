@@ -6,7 +6,6 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History;
 

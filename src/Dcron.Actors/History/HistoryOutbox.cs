@@ -3,7 +3,6 @@ using System.Text;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History;
 

@@ -1,9 +1,7 @@
 using System.Text;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
-using Dcron.Actors.Wire.Journal;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History;
 

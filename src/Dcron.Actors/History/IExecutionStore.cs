@@ -3,7 +3,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History;
 

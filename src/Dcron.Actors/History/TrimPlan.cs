@@ -1,7 +1,6 @@
 using Dcron.Actors.History.Packs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History;
 

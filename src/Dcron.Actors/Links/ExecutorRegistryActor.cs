@@ -7,9 +7,7 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Links;
-using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 using static Dcron.Actors.Nodes.ClusterMembers;
 

@@ -6,7 +6,6 @@ using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Membership;
 

@@ -3,7 +3,6 @@ using Akka.Event;
 using Akka.Persistence;
 using Dcron.Actors.Primitives;
 using Dcron.Core.Membership;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Membership;
 

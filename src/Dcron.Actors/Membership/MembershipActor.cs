@@ -6,7 +6,6 @@ using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Platform;
 using static Dcron.Actors.Nodes.ClusterMembers;
 

@@ -3,7 +3,6 @@ using Akka.Event;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Trust;
 using Dcron.Core.Membership;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Membership;
 

@@ -5,7 +5,6 @@ using Akka.Remote;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using static Dcron.Actors.Nodes.ClusterMembers;
 
 namespace Dcron.Actors.Nodes;

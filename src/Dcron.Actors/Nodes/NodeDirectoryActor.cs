@@ -7,7 +7,6 @@ using Akka.Util;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 using static Dcron.Actors.Nodes.ClusterMembers;
 

@@ -1,5 +1,4 @@
 using System.Net.Sockets;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Nodes;
 

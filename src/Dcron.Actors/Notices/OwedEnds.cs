@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Notices;
 

@@ -1,7 +1,6 @@
 using Dcron.Core.Connectors;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Actors.Projection;

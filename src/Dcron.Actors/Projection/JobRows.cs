@@ -1,6 +1,5 @@
 using System.Runtime.InteropServices;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Projection;
 

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Projection;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Actors.Protocol;
 
 /// <summary>Client to an executor: what have you to do? Answered by <see cref="NodeAttempts"/>.</summary>

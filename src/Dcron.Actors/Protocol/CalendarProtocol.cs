@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Protocol;

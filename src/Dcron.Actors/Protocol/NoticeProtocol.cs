@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Protocol;
 

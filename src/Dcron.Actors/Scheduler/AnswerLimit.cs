@@ -7,7 +7,6 @@ using Dcron.Actors.Wire;
 using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

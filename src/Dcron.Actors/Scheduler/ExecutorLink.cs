@@ -8,7 +8,6 @@ using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Actors.Scheduler;
 
 /// <summary>When to ask how busy the nodes are: again and again, but only once there is a job that is placed by it.</summary>

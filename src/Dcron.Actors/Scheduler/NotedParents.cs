@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

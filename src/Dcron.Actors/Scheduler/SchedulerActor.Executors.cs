@@ -3,9 +3,7 @@ using Akka.Cluster;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Links;
-using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

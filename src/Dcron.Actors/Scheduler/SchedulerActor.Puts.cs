@@ -3,8 +3,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
-using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Scheduler;

@@ -2,7 +2,6 @@ using Akka.Event;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

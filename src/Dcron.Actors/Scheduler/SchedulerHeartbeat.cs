@@ -4,7 +4,6 @@ using Dcron.Actors.ClusterState;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Watchdog;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler;
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Akka.Configuration;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executor;
-using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
 

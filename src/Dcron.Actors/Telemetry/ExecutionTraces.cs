@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using System.Text;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Telemetry;
 

@@ -1,6 +1,5 @@
 using System.Diagnostics.Metrics;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Telemetry;
 

@@ -1,7 +1,6 @@
 using System.Diagnostics.Metrics;
 using Dcron.Core.Alerts;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Telemetry;
 

@@ -1,5 +1,4 @@
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Upgrades;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Protocol;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Actors.Watchdog;

@@ -3,7 +3,6 @@ using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Telemetry;
-using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 
 namespace Dcron.Actors.Watchdog;

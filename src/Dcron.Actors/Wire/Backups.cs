@@ -3,7 +3,6 @@ using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
 

@@ -1,7 +1,6 @@
 using System.Runtime.Serialization;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Calendars;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Riok.Mapperly.Abstractions;

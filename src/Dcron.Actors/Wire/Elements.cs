@@ -11,7 +11,6 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Links;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Trust;
 using Dcron.Core.Work;

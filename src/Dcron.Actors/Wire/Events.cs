@@ -1,5 +1,4 @@
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 using Kind = Dcron.Actors.Wire.Proto.JobEvent.KindOneofCase;

@@ -3,7 +3,6 @@ using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Updates;
 using Google.Protobuf;

@@ -4,7 +4,6 @@ using Dcron.Core.Executions;
 using Dcron.Core.Health;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

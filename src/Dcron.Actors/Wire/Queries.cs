@@ -1,6 +1,5 @@
 using Dcron.Actors.Protocol;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using static Dcron.Actors.Wire.Values;
 

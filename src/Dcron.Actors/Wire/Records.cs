@@ -3,7 +3,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

@@ -4,7 +4,6 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Google.Protobuf;
 using static Dcron.Actors.Wire.Values;
 

@@ -5,7 +5,6 @@ using System.Runtime.Serialization;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Google.Protobuf;
 using Google.Protobuf.Collections;
 using Riok.Mapperly.Abstractions;

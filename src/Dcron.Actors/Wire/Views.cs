@@ -3,7 +3,6 @@ using Dcron.Core.Health;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Riok.Mapperly.Abstractions;
 using static Dcron.Actors.Wire.Values;
 

@@ -6,7 +6,6 @@ using System.Text.Json.Nodes;
 using System.Text.Json.Schema;
 using System.Text.Json.Serialization.Metadata;
 using Dcron.Contracts.Responses;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Api.Description;
 

@@ -6,7 +6,6 @@ using Dcron.Application.Migration;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Dkron;

@@ -1,6 +1,5 @@
 using System.Net;
 using Dcron.Api.Http;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Dkron;
 

@@ -3,7 +3,6 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Dkron;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Api.Dkron;

@@ -7,7 +7,6 @@ using Dcron.Application.Nodes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Dkron;
 

@@ -1,7 +1,6 @@
 using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Http;
 

@@ -1,6 +1,5 @@
 using System.Net;
 using Dcron.Contracts.Errors;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Http;
 

@@ -6,7 +6,6 @@ using System.Text;
 using System.Text.Unicode;
 using Dcron.Actors.Access;
 using Dcron.Application.Access;
-using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Dcron.Api.Http;

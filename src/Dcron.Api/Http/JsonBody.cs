@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.Unicode;
 using Dcron.Application.Dkron;
 using Dcron.Contracts.Errors;
-using Dcron.Core.Primitives;
 using Microsoft.Net.Http.Headers;
 
 namespace Dcron.Api.Http;

@@ -1,6 +1,5 @@
 using Dcron.Application.Errors;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Http;
 

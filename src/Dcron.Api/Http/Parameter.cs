@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Dcron.Core.Calendars;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Http;
 

@@ -1,5 +1,4 @@
 using Dcron.Contracts.Errors;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Http;
 

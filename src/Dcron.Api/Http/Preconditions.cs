@@ -1,7 +1,6 @@
 using Dcron.Actors.Client;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Microsoft.Extensions.Primitives;
 using Microsoft.Net.Http.Headers;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Http;
 

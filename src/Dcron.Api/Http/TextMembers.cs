@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Http;

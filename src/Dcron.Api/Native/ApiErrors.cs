@@ -4,7 +4,6 @@ using Dcron.Api.Authentication;
 using Dcron.Api.Http;
 using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

@@ -2,13 +2,11 @@ using Dcron.Actors.Client;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
-using Dcron.Application.Access;
 using Dcron.Application.Jobs;
 using Dcron.Contracts.Errors;
 using Dcron.Core.History;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

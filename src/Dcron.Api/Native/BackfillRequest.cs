@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

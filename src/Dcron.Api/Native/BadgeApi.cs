@@ -10,7 +10,6 @@ using Dcron.Core.Documents;
 using Dcron.Core.Health;
 using Dcron.Core.Identity;
 using Dcron.Core.Night;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

@@ -10,7 +10,6 @@ using Dcron.Core.Calendars;
 using Dcron.Core.Documents;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Microsoft.Net.Http.Headers;
 

@@ -7,7 +7,6 @@ using Dcron.Application.Jobs;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

@@ -6,7 +6,6 @@ using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

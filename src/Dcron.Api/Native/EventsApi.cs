@@ -4,7 +4,6 @@ using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Application.Events;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

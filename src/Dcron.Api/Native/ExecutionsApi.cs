@@ -5,7 +5,6 @@ using Dcron.Api.Views;
 using Dcron.Contracts.Errors;
 using Dcron.Core.History;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

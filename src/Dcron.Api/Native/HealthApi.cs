@@ -7,9 +7,7 @@ using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Contracts.Responses;
-using Dcron.Core.Access;
 using Dcron.Core.Health;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

@@ -1,4 +1,3 @@
-using Dcron.Actors.Wire;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
@@ -7,7 +6,6 @@ using Dcron.Contracts.Responses;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

@@ -6,7 +6,6 @@ using Dcron.Application.Access;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

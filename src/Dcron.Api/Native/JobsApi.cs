@@ -10,7 +10,6 @@ using Dcron.Contracts.Responses;
 using Dcron.Core.Documents;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Api.Native;

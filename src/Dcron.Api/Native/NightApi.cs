@@ -10,7 +10,6 @@ using Dcron.Application.Night;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Night;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Native;

@@ -6,7 +6,6 @@ using Dcron.Application.Access;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

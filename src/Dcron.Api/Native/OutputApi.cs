@@ -3,7 +3,6 @@ using Dcron.Actors.Client;
 using Dcron.Api.Http;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

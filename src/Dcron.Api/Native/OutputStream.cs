@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Text.Json;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

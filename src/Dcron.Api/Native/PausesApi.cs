@@ -9,7 +9,6 @@ using Dcron.Contracts.Responses;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

@@ -13,7 +13,6 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

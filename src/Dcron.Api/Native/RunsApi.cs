@@ -6,7 +6,6 @@ using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.Http.Features;
 
 namespace Dcron.Api.Native;

@@ -6,7 +6,6 @@ using Dcron.Api.Views;
 using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Native;

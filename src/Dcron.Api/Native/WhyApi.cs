@@ -3,7 +3,6 @@ using Dcron.Api.Http;
 using Dcron.Api.Views;
 using Dcron.Contracts.Responses;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Native;
 

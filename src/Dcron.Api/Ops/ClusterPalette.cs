@@ -5,7 +5,6 @@ using Dcron.Application.Nodes;
 using Dcron.Core.Health;
 using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 
 namespace Dcron.Api.Ops;

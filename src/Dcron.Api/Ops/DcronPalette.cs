@@ -8,7 +8,6 @@ using Dcron.Core.Definitions;
 using Dcron.Core.History;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Ops;
 

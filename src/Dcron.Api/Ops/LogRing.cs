@@ -1,6 +1,5 @@
 using System.Globalization;
 using Dcron.Application.Events;
-using Dcron.Core.Primitives;
 using Serilog.Core;
 using Serilog.Events;
 using Serilog.Formatting.Display;

@@ -4,7 +4,6 @@ using Akka.Actor;
 using Akka.Cluster;
 using Dcron.Application.Nodes;
 using Dcron.Core.Definitions;
-using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
 
 namespace Dcron.Api.Ops;

@@ -9,7 +9,6 @@ using Dcron.Application.Nodes;
 using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Ops;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Application.Dkron;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Ops;
 

@@ -1,7 +1,6 @@
 using Dcron.Actors.Protocol;
 using Dcron.Api.Authentication;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 using Microsoft.IdentityModel.JsonWebTokens;
 using Microsoft.IdentityModel.Tokens;
 

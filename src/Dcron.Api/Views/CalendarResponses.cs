@@ -1,4 +1,3 @@
-using Dcron.Actors.Wire;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
 using Dcron.Core.Documents;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using Dcron.Application.Changes;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Changes;
-using Dcron.Core.Night;
 
 namespace Dcron.Api.Views;
 

@@ -2,7 +2,6 @@ using Dcron.Contracts.Responses;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Views;
 

@@ -1,12 +1,9 @@
 using System.Text.Json;
-using Dcron.Actors.Wire;
-using Dcron.Api.Http;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Api.Views;
 

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dcron.Api.Http;
 using Dcron.Application.Night;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Night;

@@ -5,7 +5,6 @@ using Dcron.Contracts.Errors;
 using Dcron.Core.Access;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Access;
 

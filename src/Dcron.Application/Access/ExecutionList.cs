@@ -3,7 +3,6 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Access;
 

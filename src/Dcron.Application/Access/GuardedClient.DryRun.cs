@@ -2,7 +2,6 @@ using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Access;
 

@@ -4,7 +4,6 @@ using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 

@@ -5,7 +5,6 @@ using Dcron.Contracts.Errors;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Access;
 

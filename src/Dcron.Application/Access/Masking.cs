@@ -8,7 +8,6 @@ using Dcron.Core.Documents;
 using Dcron.Core.Executions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Application.Access;

@@ -3,7 +3,6 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 

@@ -6,7 +6,6 @@ using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Access;
 

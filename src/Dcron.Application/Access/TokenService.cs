@@ -4,7 +4,6 @@ using Dcron.Application.Errors;
 using Dcron.Core.Access;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 
 namespace Dcron.Application.Access;

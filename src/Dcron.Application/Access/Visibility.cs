@@ -5,7 +5,6 @@ using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Access;
 

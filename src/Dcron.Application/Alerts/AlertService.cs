@@ -4,7 +4,6 @@ using Dcron.Application.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Alerts;
 

@@ -7,7 +7,6 @@ using Dcron.Application.Options;
 using Dcron.Core.Health;
 using Dcron.Core.History;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Alerts;
 

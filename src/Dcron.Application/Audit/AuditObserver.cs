@@ -4,7 +4,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Core.Audit;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Application.Audit;

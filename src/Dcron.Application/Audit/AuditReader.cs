@@ -1,10 +1,8 @@
 using Dcron.Actors.Audit;
 using Dcron.Application.Access;
-using Dcron.Core.Access;
 using Dcron.Core.Audit;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Audit;
 

@@ -3,7 +3,6 @@ using Dcron.Application.Access;
 using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Backups;
 

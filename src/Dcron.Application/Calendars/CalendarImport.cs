@@ -1,7 +1,6 @@
 using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Files;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Calendars;
 

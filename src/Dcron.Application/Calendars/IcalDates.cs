@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
 using Dcron.Core.Calendars;
-using Dcron.Core.Primitives;
 using Ical.Net;
 using Ical.Net.CalendarComponents;
 using Ical.Net.DataTypes;

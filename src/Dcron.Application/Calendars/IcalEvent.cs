@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using System.Text.RegularExpressions;
-using Dcron.Core.Primitives;
 using NodaTime;
 using NodaTime.TimeZones;
 

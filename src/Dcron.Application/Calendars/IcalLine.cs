@@ -1,5 +1,4 @@
 using System.Text.RegularExpressions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Calendars;
 

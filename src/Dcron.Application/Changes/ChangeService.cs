@@ -4,12 +4,10 @@ using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
-using Dcron.Core.Access;
 using Dcron.Core.Changes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Changes;
 

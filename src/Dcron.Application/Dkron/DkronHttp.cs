@@ -6,7 +6,6 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;

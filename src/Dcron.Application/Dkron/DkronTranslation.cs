@@ -3,7 +3,6 @@ using System.Text.Json;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Application.Dkron;

@@ -1,6 +1,5 @@
 using Dcron.Contracts.Errors;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Errors;
 

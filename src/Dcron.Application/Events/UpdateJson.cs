@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Dcron.Contracts.Responses;
-using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;

@@ -3,7 +3,6 @@ using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Updates;
 
 namespace Dcron.Application.Events;

@@ -1,6 +1,5 @@
 using Dcron.Core.Calendars;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Jobs;
 

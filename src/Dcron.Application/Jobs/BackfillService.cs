@@ -3,7 +3,6 @@ using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Jobs;

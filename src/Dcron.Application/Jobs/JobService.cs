@@ -6,7 +6,6 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Jobs;
 

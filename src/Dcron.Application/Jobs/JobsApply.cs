@@ -12,7 +12,6 @@ using Dcron.Core.Documents;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 

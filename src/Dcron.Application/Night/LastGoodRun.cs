@@ -10,7 +10,6 @@ using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Night;
 

@@ -4,7 +4,6 @@ using Dcron.Actors.Projection;
 using Dcron.Core.Connectors;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Application.Night;

@@ -8,7 +8,6 @@ using Dcron.Application.Options;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 
 namespace Dcron.Application.Nodes;

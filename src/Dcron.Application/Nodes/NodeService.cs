@@ -7,7 +7,6 @@ using Dcron.Contracts.Errors;
 using Dcron.Core.Definitions;
 using Dcron.Core.Health;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Application.Nodes;

@@ -1,5 +1,4 @@
 using Dcron.Actors.Protocol;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Notifications;
 

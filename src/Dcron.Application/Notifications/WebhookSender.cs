@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Application.Notifications;
 
 /// <summary>Posts to whoever wants to be told, a few at a time, and tries again for a while where nobody is there to take it.</summary>

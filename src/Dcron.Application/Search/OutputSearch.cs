@@ -3,7 +3,6 @@ using Dcron.Actors.Client;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Night;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Search;
 

@@ -4,7 +4,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Application.Dkron;
 using Dcron.Application.Notifications;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Webhooks;
 

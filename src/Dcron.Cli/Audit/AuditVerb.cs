@@ -4,7 +4,6 @@ using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Client;
 using Dcron.Contracts.Responses;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Audit;
 

@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Dcron.Cli.Primitives;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Commands;
 

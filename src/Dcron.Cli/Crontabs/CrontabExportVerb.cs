@@ -5,7 +5,6 @@ using Dcron.Cli.Jobs;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Crontabs;
 

@@ -6,7 +6,6 @@ using Dcron.Cli.Output;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Cli.Crontabs;

@@ -1,6 +1,5 @@
 using Dcron.Contracts.Responses;
 using Dcron.Core.Health;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Doctor;
 

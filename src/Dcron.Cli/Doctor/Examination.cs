@@ -1,7 +1,6 @@
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Client;
 using Dcron.Contracts.Responses;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Doctor;
 

@@ -4,7 +4,6 @@ using Dcron.Contracts.Client;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Connectors;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Doctor;

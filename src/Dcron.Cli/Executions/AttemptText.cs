@@ -1,5 +1,4 @@
 using Dcron.Contracts.Responses;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Executions;
 

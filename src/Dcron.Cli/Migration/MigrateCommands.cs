@@ -1,6 +1,5 @@
 using System.CommandLine;
 using Dcron.Cli.Commands;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Migration;
 

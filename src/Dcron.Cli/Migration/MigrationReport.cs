@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Migration;
 

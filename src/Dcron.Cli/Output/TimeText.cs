@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using Dcron.Cli.Primitives;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Output;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Cli.Output;
 
 /// <summary>Values of responses as they are printed for people.</summary>

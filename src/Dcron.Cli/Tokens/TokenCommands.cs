@@ -3,7 +3,6 @@ using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Responses;
-using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 
 namespace Dcron.Cli.Tokens;

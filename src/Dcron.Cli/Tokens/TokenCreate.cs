@@ -3,7 +3,6 @@ using Dcron.Cli.Commands;
 using Dcron.Cli.Primitives;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Cli.Tokens;
 

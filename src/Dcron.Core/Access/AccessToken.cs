@@ -1,5 +1,4 @@
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Access;
 

@@ -4,7 +4,6 @@ using System.Text.Json;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Access;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Access;
 

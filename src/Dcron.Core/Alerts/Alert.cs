@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Alerts;
 

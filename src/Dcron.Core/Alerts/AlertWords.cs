@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Alerts;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Core.Alerts;
 
 /// <summary>When a message leaves, and whether it is tried again. Those for one receiver leave in order: no recovery overtakes its failure.</summary>

@@ -1,6 +1,5 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using static Dcron.Core.Alerts.AlertWords;
 

@@ -4,7 +4,6 @@ using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Backups;
 

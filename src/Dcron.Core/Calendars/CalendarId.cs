@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Calendars;
 

@@ -5,7 +5,6 @@ using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Changes;
 

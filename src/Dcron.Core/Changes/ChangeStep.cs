@@ -3,7 +3,6 @@ using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Changes;
 

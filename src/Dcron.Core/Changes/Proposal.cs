@@ -4,7 +4,6 @@ using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Core.Changes;

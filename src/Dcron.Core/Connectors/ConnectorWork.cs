@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Connectors;

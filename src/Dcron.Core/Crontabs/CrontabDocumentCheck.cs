@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;

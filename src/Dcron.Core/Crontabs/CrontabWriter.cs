@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;

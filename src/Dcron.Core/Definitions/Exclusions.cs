@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dcron.Core.Calendars;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Definitions;

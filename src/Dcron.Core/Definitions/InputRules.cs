@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Definitions;

@@ -1,5 +1,4 @@
 using Dcron.Core.Connectors;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Definitions;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Definitions;
 

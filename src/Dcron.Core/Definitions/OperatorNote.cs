@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Core.Definitions;
 
 /// <summary>What an operator says with a command: why, who asks, and for a pause until when. Empty or null: not said.</summary>

@@ -3,7 +3,6 @@ using System.Diagnostics.CodeAnalysis;
 using System.Text;
 using System.Text.Json;
 using Dcron.Core.Calendars;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Documents;
 

@@ -2,7 +2,6 @@ using System.Text;
 using System.Text.Json;
 using Dcron.Core.Connectors;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Documents;
 

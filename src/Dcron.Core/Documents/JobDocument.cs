@@ -5,7 +5,6 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Documents;
 

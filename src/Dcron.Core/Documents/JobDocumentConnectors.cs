@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Dcron.Core.Connectors;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Documents;
 

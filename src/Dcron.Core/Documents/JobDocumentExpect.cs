@@ -1,6 +1,5 @@
 using System.Text.Json;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Documents;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using static Dcron.Core.Documents.JobDocumentPolicies;
 using static Dcron.Core.Documents.JobDocumentWriter;

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using static Dcron.Core.Documents.JobDocumentWork;
 using static Dcron.Core.Documents.JobDocumentWriter;

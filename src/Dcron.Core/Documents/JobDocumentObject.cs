@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Documents;
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using static Dcron.Core.Documents.JobDocumentFields;
 using static Dcron.Core.Documents.JobDocumentWriter;
 

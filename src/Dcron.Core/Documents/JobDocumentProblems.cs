@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Core.Documents;
 
 /// <summary>Gathers what is wrong with one document, up to a bound: a hostile body must not be answered by a larger one.</summary>

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Core.Connectors;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using static Dcron.Core.Documents.JobDocumentWriter;
 

@@ -1,5 +1,4 @@
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Executor;
 

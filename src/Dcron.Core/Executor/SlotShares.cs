@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Core.Executor;
 
 /// <summary>The slots that one job holds, and its attempts that wait for one.</summary>

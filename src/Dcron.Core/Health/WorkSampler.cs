@@ -3,7 +3,6 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Work;
 

@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.History;
 

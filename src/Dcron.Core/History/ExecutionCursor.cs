@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.History;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Core.Jobs;
 
 /// <summary>Why a job did not run for a due time, as it is told to all that comes after it: the first thing that went another way, however far up the chain.</summary>

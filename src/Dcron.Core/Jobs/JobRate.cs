@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Core.Jobs;
 
 /// <summary>How many executions have been planned since the present minute began.</summary>

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Jobs;
 

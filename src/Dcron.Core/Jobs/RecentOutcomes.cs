@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Numerics;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Jobs;
 

@@ -1,6 +1,5 @@
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Core.Night;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Core.Night;

@@ -1,7 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Night;
 

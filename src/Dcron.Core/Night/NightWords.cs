@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Core.Night;
 
 /// <summary>The sentences that page, letter and command line share. Names of jobs stand in backticks.</summary>

@@ -1,5 +1,4 @@
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Night;
 

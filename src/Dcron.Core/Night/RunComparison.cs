@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Night;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dcron.Core.Primitives;
 using Stretch = (System.DateTimeOffset From, System.DateTimeOffset To);
 
 namespace Dcron.Core.Night;

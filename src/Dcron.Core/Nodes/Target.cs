@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Nodes;
 

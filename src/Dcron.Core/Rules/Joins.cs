@@ -3,7 +3,6 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Rules;

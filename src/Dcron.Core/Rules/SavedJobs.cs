@@ -1,7 +1,6 @@
 using System.Text.Json;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Rules;
 

@@ -3,7 +3,6 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Rules;
 

@@ -1,5 +1,4 @@
 using Cronos;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Schedules;
 

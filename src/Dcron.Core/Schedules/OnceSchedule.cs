@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Core.Schedules;
 
 /// <summary><c>@at 2026-12-24T18:00:00+01:00</c>: due once, at that instant.</summary>

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Schedules;
 

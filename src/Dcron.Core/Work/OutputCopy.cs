@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Core.Work;
 
 /// <summary>A place to which the output of each attempt goes when it has ended, besides the history.</summary>

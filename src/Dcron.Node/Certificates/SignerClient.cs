@@ -2,7 +2,6 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
-using Dcron.Core.Primitives;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Certificates;

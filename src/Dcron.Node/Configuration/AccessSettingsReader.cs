@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Net;
 using Dcron.Application.Access;
 using Dcron.Core.Access;
-using Dcron.Core.Primitives;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;

@@ -3,7 +3,6 @@ using System.Globalization;
 using Akka.Configuration;
 using Dcron.Application.Alerts;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using System.Globalization;
 using Akka.Configuration;
 using Dcron.Application.Alerts;
-using Dcron.Core.Primitives;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;

@@ -7,7 +7,6 @@ using Dcron.Application.Webhooks;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Night;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Node.Hocon;
 using MailKit.Security;

@@ -1,5 +1,4 @@
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Connectors;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Node.Hocon;
 using Dcron.Runners.Connectors;
 

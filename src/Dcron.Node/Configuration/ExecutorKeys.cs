@@ -1,7 +1,6 @@
 using Akka.Configuration;
 using Dcron.Core.Connectors;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using Dcron.Node.Hocon;
 using Dcron.Runners.Policy;

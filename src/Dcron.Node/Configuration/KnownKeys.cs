@@ -1,6 +1,5 @@
 using System.Net;
 using System.Reflection;
-using Dcron.Core.Primitives;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Configuration;

@@ -1,4 +1,3 @@
-using Dcron.Core.Primitives;
 using Dcron.Node.Hocon;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;

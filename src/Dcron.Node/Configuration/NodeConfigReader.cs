@@ -7,7 +7,6 @@ using Akka.Configuration;
 using Dcron.Application.Webhooks;
 using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Node.Discovery;
 using Dcron.Node.Hocon;
 

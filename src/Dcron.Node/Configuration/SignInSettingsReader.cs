@@ -5,7 +5,6 @@ using Akka.Configuration;
 using Dcron.Api.SignIn;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 using Dcron.Node.Hocon;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Configuration;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Node.Hocon;
 using Dcron.Storage.Options;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Configuration;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 using Dcron.Node.Certificates;
 using Dcron.Node.Hocon;

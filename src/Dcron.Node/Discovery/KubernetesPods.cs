@@ -2,7 +2,6 @@ using Akka.Actor;
 using Akka.Configuration;
 using Akka.Discovery;
 using Akka.Discovery.KubernetesApi;
-using Dcron.Core.Primitives;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Discovery;

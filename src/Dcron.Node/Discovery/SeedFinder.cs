@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
-using Dcron.Actors.Nodes;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Trust;
 using ILogger = Serilog.ILogger;

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.Collections.Immutable;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Hocon;
 

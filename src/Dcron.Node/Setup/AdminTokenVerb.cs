@@ -1,6 +1,5 @@
 using Dcron.Application.Access;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Node.Configuration;
 using Dcron.Runners.Platform;
 

@@ -1,5 +1,4 @@
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;

@@ -1,6 +1,5 @@
 using System.Collections;
 using System.CommandLine;
-using Dcron.Core.Primitives;
 using Dcron.Node.Certificates;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;

@@ -1,6 +1,5 @@
 using System.Diagnostics.Tracing;
 using System.Globalization;
-using Dcron.Core.Primitives;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node.Telemetry;

@@ -1,6 +1,5 @@
 using Dcron.Actors.Telemetry;
 using Dcron.Api.Metrics;
-using Dcron.Core.Primitives;
 using Dcron.Node.Configuration;
 using OpenTelemetry;
 using OpenTelemetry.Exporter;

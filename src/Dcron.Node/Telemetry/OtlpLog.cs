@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dcron.Core.Primitives;
 using Serilog.Core;
 using Serilog.Events;
 using Serilog.Formatting.Display;

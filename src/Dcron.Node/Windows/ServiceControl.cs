@@ -2,7 +2,6 @@ using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.Versioning;
 using System.ServiceProcess;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Node.Windows;

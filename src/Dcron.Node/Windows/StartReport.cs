@@ -3,7 +3,6 @@ using System.Runtime.Versioning;
 using System.Security.AccessControl;
 using System.Security.Principal;
 using System.Text;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Windows;
 

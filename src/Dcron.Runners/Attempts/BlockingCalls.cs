@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Attempts;

@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Runners.Limits;
 
 /// <summary>The cgroup of one attempt.</summary>

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Sockets;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Runners.Platform;
 

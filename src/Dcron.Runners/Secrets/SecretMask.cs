@@ -1,6 +1,5 @@
 using System.Buffers;
 using System.Text;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Runners.Secrets;
 

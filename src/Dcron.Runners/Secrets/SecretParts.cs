@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.RegularExpressions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Runners.Secrets;
 

@@ -1,5 +1,4 @@
 using Akka.Persistence.Etcd.Client;
-using Dcron.Core.Primitives;
 using Dcron.Storage.Etcd;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;

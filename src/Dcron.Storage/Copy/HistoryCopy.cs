@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using System.Security.Cryptography;
 using Dcron.Actors.History.Packs;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 using Dcron.Storage.Etcd;
 using Dcron.Storage.Factories;
 using Dcron.Storage.Formats;

@@ -2,7 +2,6 @@ using Dcron.Actors.History.Packs;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
 using Mvccpb;

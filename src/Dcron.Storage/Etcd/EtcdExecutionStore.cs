@@ -8,7 +8,6 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Storage.Sql;
 
 namespace Dcron.Storage.Etcd;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Dcron.Actors.History.Packs;
-using Dcron.Core.Primitives;
 using Dcron.Storage.Sql;
 using Google.Protobuf;
 

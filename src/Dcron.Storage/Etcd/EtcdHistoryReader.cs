@@ -4,7 +4,6 @@ using System.Runtime.CompilerServices;
 using Akka.Persistence.Etcd.Client;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
 using Google.Protobuf;

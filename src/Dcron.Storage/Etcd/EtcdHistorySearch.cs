@@ -3,7 +3,6 @@ using Akka.Persistence.Etcd.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
 using Google.Protobuf;

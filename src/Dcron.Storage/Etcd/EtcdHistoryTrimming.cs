@@ -2,7 +2,6 @@ using System.Globalization;
 using Akka.Persistence.Etcd.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 using Dcron.Storage.Sql;
 using Etcdserverpb;
 using Google.Protobuf;

@@ -1,7 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Text.Json;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Sidecars;
 using Dcron.Storage.EtcdMembers;

@@ -1,7 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using Dcron.Core.Primitives;
 using Dcron.Storage.EtcdMembers;
 
 namespace Dcron.Storage.Managed;

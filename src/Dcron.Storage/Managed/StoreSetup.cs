@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dcron.Core.Primitives;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Dcron.Storage.Sql;

@@ -1,5 +1,4 @@
 using Akka.Persistence.Etcd.Client;
-using Dcron.Core.Primitives;
 using Dcron.Storage.EtcdMembers;
 
 namespace Dcron.Storage.Options;

@@ -1,5 +1,4 @@
 using Dcron.Actors.Settings;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Storage.Options;
 

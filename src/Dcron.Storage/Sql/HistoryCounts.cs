@@ -2,7 +2,6 @@ using System.Text.Json;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Data;

@@ -1,6 +1,5 @@
 using System.Data.Common;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Storage.Sql;
 

@@ -3,7 +3,6 @@ using Dcron.Actors.History.Packs;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Storage.Sql;
 

@@ -6,7 +6,6 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using LinqToDB;
 using LinqToDB.Async;
 using LinqToDB.Data;

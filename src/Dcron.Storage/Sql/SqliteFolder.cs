@@ -1,4 +1,3 @@
-using Dcron.Core.Primitives;
 using Dcron.Storage.EtcdMembers;
 using Dcron.Storage.Options;
 using Microsoft.Data.Sqlite;

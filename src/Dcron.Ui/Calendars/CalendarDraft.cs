@@ -3,7 +3,6 @@ using System.Text.Json.Nodes;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Ui.Calendars;
 

@@ -10,7 +10,6 @@ using Dcron.Core.Changes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Identity;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Access;
 using Dcron.Ui.Changes;
 using Dcron.Ui.Live;

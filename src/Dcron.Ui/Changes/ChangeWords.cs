@@ -1,6 +1,5 @@
 using Dcron.Application.Changes;
 using Dcron.Core.Changes;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Changes;

@@ -2,7 +2,6 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using Dcron.Core.Changes;
 using Dcron.Core.Documents;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Ui.Changes;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Dcron.Application.Access;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Charts;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Dcron.Application.Access;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Ui.Charts;
 

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Dcron.Application.Access;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Ui.Charts;
 

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Dcron.Actors.Projection;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 

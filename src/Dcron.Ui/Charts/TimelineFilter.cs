@@ -1,7 +1,6 @@
 using Dcron.Actors.Projection;
 using Dcron.Application.Access;
 using Dcron.Core.Definitions;
-using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.WebUtilities;
 
 namespace Dcron.Ui.Charts;

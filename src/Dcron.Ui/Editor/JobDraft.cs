@@ -5,7 +5,6 @@ using System.Text.Json.Nodes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Core.Work;

@@ -1,6 +1,5 @@
 using Dcron.Core.Changes;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;

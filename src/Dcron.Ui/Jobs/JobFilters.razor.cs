@@ -1,7 +1,6 @@
 using System.Globalization;
 using Dcron.Actors.Projection;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;

@@ -1,7 +1,6 @@
 using Dcron.Actors.Projection;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Ui.Live;
 

@@ -1,7 +1,6 @@
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;
 

@@ -4,7 +4,6 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.Components;
 
 namespace Dcron.Ui.Jobs;

@@ -6,7 +6,6 @@ using Dcron.Application.Errors;
 using Dcron.Application.Night;
 using Dcron.Core.Definitions;
 using Dcron.Core.Night;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 using Microsoft.AspNetCore.Components;

@@ -2,7 +2,6 @@ using Dcron.Actors.Projection;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Night;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Live;
 using Microsoft.AspNetCore.Components;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Projection;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Ui.Now;
 

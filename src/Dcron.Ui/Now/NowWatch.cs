@@ -7,7 +7,6 @@ using Dcron.Application.Errors;
 using Dcron.Application.Events;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;
 

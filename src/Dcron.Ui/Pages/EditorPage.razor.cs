@@ -10,7 +10,6 @@ using Dcron.Core.Changes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Changes;
 using Dcron.Ui.Editor;
 using Dcron.Ui.Live;

@@ -3,7 +3,6 @@ using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 using Dcron.Ui.Runs;

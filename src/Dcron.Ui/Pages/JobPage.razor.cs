@@ -4,7 +4,6 @@ using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Audit;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;

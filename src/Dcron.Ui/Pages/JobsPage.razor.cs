@@ -3,7 +3,6 @@ using Dcron.Actors.Projection;
 using Dcron.Application.Access;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;

@@ -7,7 +7,6 @@ using Dcron.Application.Errors;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Ui.Charts;
 using Dcron.Ui.Live;
 using Microsoft.AspNetCore.Components;

@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Ui.Parts;
 
 /// <summary>How outcomes and states are called and coloured, in one place.</summary>

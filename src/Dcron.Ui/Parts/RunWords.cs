@@ -1,5 +1,4 @@
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Ui.Parts;

@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Ui.Parts;
 
 /// <summary>Small things of English that many pages need.</summary>

@@ -2,7 +2,6 @@ using System.Globalization;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Errors;
-using Dcron.Core.Primitives;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
 

@@ -1,7 +1,6 @@
 using System.Text;
 using Akka.Event;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Output;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using System.Text;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;

@@ -5,7 +5,6 @@ using Akka.Event;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;

@@ -1,7 +1,6 @@
 using System.Globalization;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;

@@ -4,7 +4,6 @@ using System.Text;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Executor.Starts;

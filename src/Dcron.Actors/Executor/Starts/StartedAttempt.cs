@@ -1,6 +1,5 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using Dcron.Runners.Platform;
 

@@ -1,5 +1,4 @@
 using System.Globalization;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell;
 

@@ -2,7 +2,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History.Packs;
 

@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>Many ends in one row or key of a store, which does not look inside. Due times are in Unix seconds.</summary>

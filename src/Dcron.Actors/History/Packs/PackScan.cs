@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Runtime.InteropServices;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History.Packs;
 

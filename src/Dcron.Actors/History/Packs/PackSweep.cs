@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Actors.History.Packs;
 
 /// <summary>One try at deleting from the packs of a bucket what its jobs do not keep. After it no execution of theirs is both in packs and in rows.</summary>

@@ -1,6 +1,5 @@
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History.Packs;
 

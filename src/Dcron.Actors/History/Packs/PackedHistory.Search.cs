@@ -1,7 +1,6 @@
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History.Packs;
 

@@ -1,5 +1,4 @@
 using System.Text;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History.Packs;
 

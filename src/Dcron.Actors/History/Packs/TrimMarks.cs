@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.History.Packs;
 

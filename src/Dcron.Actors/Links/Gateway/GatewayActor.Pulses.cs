@@ -5,7 +5,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Executor;
 using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Links.Gateway;
 

@@ -11,7 +11,6 @@ using Dcron.Actors.Trust;
 using Dcron.Core.Executor;
 using Dcron.Core.Links;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Runners.Platform;
 
 namespace Dcron.Actors.Links.Gateway;

@@ -9,7 +9,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Core.Executor;
 using Dcron.Core.Links;
-using Dcron.Core.Primitives;
 using Dcron.Core.Trust;
 
 namespace Dcron.Actors.Links.Uplinks;

@@ -3,7 +3,6 @@ using Dcron.Actors.Wire;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;

@@ -3,7 +3,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;

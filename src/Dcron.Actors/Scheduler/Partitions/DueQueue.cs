@@ -1,5 +1,3 @@
-using Dcron.Core.Primitives;
-
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>When each job of a partition wants to be looked at next. One timer serves them all, however many there are.</summary>

@@ -1,6 +1,5 @@
 using Akka.Actor;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -1,5 +1,4 @@
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;

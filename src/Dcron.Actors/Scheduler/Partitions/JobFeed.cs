@@ -6,7 +6,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -2,7 +2,6 @@ using Akka.Actor;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

@@ -2,7 +2,6 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

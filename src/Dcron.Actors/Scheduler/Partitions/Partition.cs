@@ -10,7 +10,6 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Health;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Partitions;

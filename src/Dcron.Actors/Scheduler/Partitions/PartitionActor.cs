@@ -16,7 +16,6 @@ using Dcron.Actors.Wire.Journal;
 using Dcron.Core.Executions;
 using Dcron.Core.Health;
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Updates;
 

@@ -6,7 +6,6 @@ using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
-using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Core.Updates;

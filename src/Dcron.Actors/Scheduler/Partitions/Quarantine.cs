@@ -1,5 +1,4 @@
 using Akka.Event;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

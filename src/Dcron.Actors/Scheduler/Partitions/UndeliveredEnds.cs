@@ -1,5 +1,4 @@
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 

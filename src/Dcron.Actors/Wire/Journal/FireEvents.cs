@@ -1,5 +1,4 @@
 using Dcron.Core.Jobs;
-using Dcron.Core.Primitives;
 using static Dcron.Actors.Wire.Values;
 
 namespace Dcron.Actors.Wire.Journal;

@@ -1,5 +1,4 @@
 using Dcron.Core.Alerts;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Alerts.Channels;
 

@@ -1,7 +1,6 @@
 using System.Collections.Immutable;
 using System.Text;
 using Dcron.Core.Alerts;
-using Dcron.Core.Primitives;
 
 namespace Dcron.Application.Alerts.Channels;
 
