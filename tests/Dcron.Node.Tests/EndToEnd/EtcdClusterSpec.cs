@@ -94,8 +94,10 @@ public sealed class EtcdClusterSpec
 
         await Task.WhenAll(scheduler.KillAsync(), second.KillAsync());
         await Until.TrueAsync($"a term above {term}", Patience, async () => await cluster.TermAsync(last) > term, () => cluster.AllLogs);
-        var dead = (await last.GetAsync("/api/cluster")).GetProperty("membership").GetProperty("changes").EnumerateArray().Where(c => c.GetProperty("change").GetString() == "taken-out");
-        Assert.Equal(new[] { scheduler.Name, second.Name }.Order(), dead.SelectMany(c => c.GetProperty("nodes").EnumerateArray()).Select(n => n.GetString()!).Order());
+        // If the survivor is older than the second node, its term can begin before that node is removed.
+        List<string> removed = [];
+        await Until.TrueAsync("two nodes are removed", Patience, async () => (removed = await RemovedAsync(last)).Count >= 2, () => cluster.AllLogs);
+        Assert.Equal(new[] { scheduler.Name, second.Name }.Order(), removed.Order());
 
         await last.KillAsync();
         second.Restart();
@@ -109,6 +111,14 @@ public sealed class EtcdClusterSpec
         var unrun = await runs.UnrunAsync(second, () => cluster.AllLogs);
         Assert.All(unrun, e => Assert.Equal("Lost", e.GetProperty("outcome").GetString()));
     }
+
+    private static async Task<List<string>> RemovedAsync(TestNode asked) =>
+    [
+        .. from change in (await asked.GetAsync("/api/cluster")).GetProperty("membership").GetProperty("changes").EnumerateArray()
+           where change.GetProperty("change").ValueEquals("taken-out")
+           from node in change.GetProperty("nodes").EnumerateArray()
+           select node.GetString()!,
+    ];
 
     private static Task UntilAsync(ThreeNodes cluster, string phase, Func<bool> condition) => Until.TrueAsync(phase, Patience, condition, () => cluster.AllLogs);
 }
