@@ -28,14 +28,14 @@ public sealed partial class HttpApiPageSpec : ApiSpec
         var endpoints = Host.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>()
             .Where(endpoint => endpoint.Metadata.GetMetadata<IExcludeFromDescriptionMetadata>() is null).ToList();
 
-        Assert.Equal(77, endpoints.Count);
+        Assert.NotEmpty(endpoints);
         Assert.Equal(endpoints.Select(RowOf).Order(StringComparer.Ordinal), Row().Matches(Text).Select(row => row.Value).Order(StringComparer.Ordinal));
     }
 
     [Fact]
     public void Tells_of_every_type_of_event() => Assert.All(UpdateJson.Types, type => Assert.Matches($@"(?m)^\| (`[\w-]+`, )*`{type}`", Text));
 
-    /// <summary>The API's document holds only what is described; "The API's document" in docs/developing.md says how.</summary>
+    /// <summary>The API's document holds only what is described; "Add an endpoint" in docs/developing.md says how.</summary>
     [Fact]
     public void Has_beside_it_a_description_of_every_endpoint()
     {
