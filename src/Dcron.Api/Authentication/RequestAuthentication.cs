@@ -15,7 +15,7 @@ public sealed class RequestAuthentication(
     public static IPAddress AddressOf(HttpContext http) =>
         http.Connection.RemoteIpAddress is { IsIPv4MappedToIPv6: true } mapped ? mapped.MapToIPv4() : http.Connection.RemoteIpAddress ?? IPAddress.None;
 
-    /// <summary>Lets whoever it is enter the request's <see cref="CallerContext"/>. Null: the request shows nothing.</summary>
+    /// <summary>Sets the caller of the request's <see cref="CallerContext"/>. Null: the request has no credentials.</summary>
     /// <inheritdoc cref="CheckTokenAsync"/>
     public async ValueTask<Proof?> IdentifyAsync(HttpContext http)
     {

@@ -5,7 +5,7 @@ using Dcron.Contracts.Responses;
 
 namespace Dcron.Api.Native;
 
-/// <summary>Nodes taken out of work and given back.</summary>
+/// <summary>Draining and undraining nodes.</summary>
 internal static class DrainsApi
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromHours(24);
@@ -17,7 +17,7 @@ internal static class DrainsApi
         if (query.Refusal is { } refusal) return refusal;
         var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
 
-        // This node may be the one that is to stop: it does not wait for whoever waits.
+        // This node may be the one that is to stop: it does not wait for pending requests.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(http.RequestAborted, lifetime.ApplicationStopping);
         var until = clock.GetUtcNow() + wait;
         var (answer, tied) = await nodes.DrainAsync(name, note, http.RequestAborted);
