@@ -18,6 +18,9 @@ namespace Dcron.Actors.Health;
 /// </summary>
 internal sealed class StallMonitor : UntypedActor
 {
+    /// <summary>They share one message with the rest of the scheduler's status.</summary>
+    private const int MaxStallsShown = 100;
+
     private static readonly TimeSpan MinProbeTimeout = TimeSpan.FromSeconds(2);
 
     private readonly StallTimes times;
@@ -69,6 +72,7 @@ internal sealed class StallMonitor : UntypedActor
         var report = detector.Evaluate(now);
         Log(report);
         meters.Note(report.Stalls);
+        Context.Parent.Tell(new StatusPart(Feature.Name, status => status with { Stalls = [.. report.Stalls.Take(MaxStallsShown)] }));
         Context.Parent.Tell(new StallsEvaluated(report));
 
         Context.ActorSelection($"/user/{ClusterPeers.DirectoryName}").Tell(new AskNodes(), Self);

@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Dcron.Actors.ClusterState;
+using Dcron.Actors.Protocol;
 
 namespace Dcron.Actors.Scheduler;
 
@@ -7,6 +8,7 @@ namespace Dcron.Actors.Scheduler;
 internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Func<SchedulerFeature, IActorRef> start)
 {
     private readonly Dictionary<string, IActorRef> started = [];
+    private readonly Dictionary<string, StatusPart> status = [];
 
     // By path, so that a restarted actor replaces its predecessor.
     private readonly Dictionary<ActorPath, IActorRef> subscribers = [];
@@ -32,6 +34,10 @@ internal sealed class FeatureRouter(IReadOnlyList<SchedulerFeature> features, Fu
     {
         foreach (var subscriber in subscribers.Values) subscriber.Tell(facts);
     }
+
+    public void Keep(StatusPart part) => status[part.Feature] = part;
+
+    public SchedulerShown AddStatus(SchedulerShown own) => status.Values.Aggregate(own, (shown, part) => part.AddTo(shown));
 
     private IEnumerable<SchedulerFeature> Recipients(object message) => features.Where(feature => feature.Accepts?.Invoke(message) == true);
 

@@ -99,7 +99,8 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
 
     private void TellAll()
     {
-        scheduler.Tell(rules);
+        var current = rules.Rules;
+        scheduler.Tell(new StatusPart(Feature.Name, status => status with { Pauses = current }));
         followed.Ask(rules.Version);
         TellDue();
     }

@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
@@ -28,9 +27,6 @@ namespace Dcron.Actors.Scheduler;
 /// </summary>
 internal sealed partial class SchedulerActor : UntypedPersistentActor
 {
-    /// <summary>They travel in one message with all else that the scheduler shows.</summary>
-    private const int MaxStallsShown = 100;
-
     private readonly DcronSettings settings;
     private readonly PartitionOptions options;
     private readonly FeatureRouter features;
@@ -50,8 +46,6 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private readonly SortedDictionary<int, JournalView> journals = [];
     private readonly HashSet<int> partitionsUp = [];
     private IReadOnlyList<IActorRef> partitions = [];
-    private ImmutableArray<Stall> stalls = [];
-    private PauseRules pauseRules = PauseRules.None;
     private bool mayBegin;
     private MemberList? list;
     private TimeSpan? beganAfter;
@@ -211,9 +205,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case PartitionUp m: OnPartitionUp(m); break;
             case PartitionDown m: OnPartitionDown(m); break;
             case SubscribeToFacts: features.Subscribe(Sender, Facts); break;
-            case StallsEvaluated m: stalls = [.. m.Report.Stalls.Take(MaxStallsShown)]; features.Forward(m); break;
+            case StatusPart m: features.Keep(m); break;
             case JournalNoted m: journals[m.Index] = m.Journal; break;
-            case PauseRules m: pauseRules = m; break;
             case PauseAnswer: DeleteRollbackNotice(); break;
             case ParentsSaved m: follows.Take(m); TellFollowers(); break;
             case ParentEnds m: Route(m.Follower, m); break;
@@ -363,14 +356,12 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private SchedulerShown Show()
     {
         var address = ClusterMembers.AddressOf(cluster.SelfAddress);
-        return new SchedulerShown(settings.NodeName, address, state.Term, Since, partitions.Count, partitions.Count - partitionsUp.Count)
+        return features.AddStatus(new SchedulerShown(settings.NodeName, address, state.Term, Since, partitions.Count, partitions.Count - partitionsUp.Count)
         {
-            Pauses = pauseRules.Rules,
-            Stalls = stalls,
             Terms = state.Terms,
             Members = list,
             Journals = [new JournalView(PersistenceId, LastSequenceNr, snapshot, beganAfter), .. journals.Values],
-        };
+        });
     }
 
     private sealed record Listed(object Answer, IActorRef Asker);
