@@ -13,7 +13,9 @@ internal sealed class Verb : Command
         Example = example;
         SetAction(async (parsed, cancel) =>
         {
-            using var session = options.Open(parsed);
+            var session = options.Open(parsed);
+            // Closing connections runs code that is not precompiled, and the end of the process closes them anyway.
+            using var owned = options.Terminal.IsOfProcess ? null : session;
             await act(parsed, session, cancel);
             return 0;
         });

@@ -28,7 +28,7 @@ internal static class JobShow
                 var job = await session.Api.GetJobAsync(JobName.Checked(parsed.GetRequiredValue(name)), cancel);
                 string[] names = [new JobOutline(job.Json).Name];
                 if (parsed.GetValue(document)) session.Print(DocumentOf(job.Json), names, () => JsonOutput.Print(session.Terminal, DocumentOf(job.Json)));
-                else session.Print(job.Json, names, () => Print(session.Terminal, job.Value, DocumentOf(job.Json)));
+                else session.Print(job.Json, names, () => Print(session.Terminal, job.Value, job.Json));
             })
         { name, document };
     }
@@ -43,10 +43,13 @@ internal static class JobShow
         json.WriteEndObject();
     });
 
-    private static void Print(Terminal terminal, JobResponse job, JsonElement document)
+    private static void Print(Terminal terminal, JobResponse job, JsonElement json)
     {
         var facts = new Facts();
-        foreach (var member in document.EnumerateObject()) Add(facts, member.Name, member.Value);
+        // Not through DocumentOf: starting a JSON writer would slow down the command.
+        foreach (var member in json.EnumerateObject())
+            if (!ServerOwned.Contains(member.Name)) Add(facts, member.Name, member.Value);
+
         facts.Add("state", JobList.State(job));
         facts.Add("fault", job.Fault);
         if (job.Paused is { } pause)
@@ -55,8 +58,11 @@ internal static class JobShow
             facts.Add("paused", PauseOptions.Line(pause.At, pause.Until, pause.By, pause.Reason) + withOthers);
         }
 
-        var within = new JobOutline(document).Jitter is { Length: > 0 } jitter ? $" within {jitter} after" : "";
-        facts.Add("next due", string.Join('\n', job.Next.Select(due => due.Text() + within)));
+        var within = new JobOutline(json).Jitter is { Length: > 0 } jitter ? $" within {jitter} after" : "";
+        // LINQ over a value type is not precompiled.
+        var next = new string[job.Next.Count];
+        for (var index = 0; index < next.Length; index++) next[index] = job.Next[index].Text() + within;
+        facts.Add("next due", string.Join('\n', next));
         facts.Add("excluded", string.Join('\n', job.NextExcluded.Select(excluded => $"{excluded.Due.Text()} {excluded.Reason}")));
         facts.Add("open", string.Join('\n', job.Open.Select(execution => execution.Id)));
         facts.Add("last", string.Join('\n', job.Last.Select(last => $"{last.ExecutionId} {last.Outcome} {last.Reason}".TrimEnd())));

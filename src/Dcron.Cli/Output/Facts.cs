@@ -25,5 +25,5 @@ internal sealed class Facts
         }
     }
 
-    private static string Legible(string line) => new([.. line.Select(c => char.IsControl(c) ? ' ' : c)]);
+    private static string Legible(string line) => line.Any(char.IsControl) ? new([.. line.Select(c => char.IsControl(c) ? ' ' : c)]) : line;
 }

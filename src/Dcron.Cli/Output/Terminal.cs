@@ -20,6 +20,9 @@ internal sealed record Terminal(
     /// <summary>The terminal shows colours, and its user wants them.</summary>
     public bool HasColours { get; init; }
 
+    /// <summary>The process ends when the command does. False in tests.</summary>
+    public bool IsOfProcess { get; private init; }
+
     /// <summary>The name of the account; null: the system does not say.</summary>
     public string? Account => Variable("USER") ?? Variable("USERNAME");
 
@@ -43,6 +46,7 @@ internal sealed record Terminal(
             Environment.GetEnvironmentVariable,
             TimeProvider.System)
         {
+            IsOfProcess = true,
             CanAsk = !Console.IsInputRedirected && !Console.IsErrorRedirected,
             HasColours = !Console.IsOutputRedirected && ShowsColours(),
             Size = () => (Console.WindowWidth, Console.WindowHeight),
