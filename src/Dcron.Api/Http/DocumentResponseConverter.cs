@@ -1,7 +1,7 @@
 using System.Buffers;
+using System.Runtime.InteropServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using Dcron.Actors.Wire;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Documents;
 
@@ -21,16 +21,18 @@ internal sealed class DocumentResponseConverter<T> : JsonConverter<T> where T : 
     {
         var buffer = scratch ??= new ArrayBufferWriter<byte>();
         buffer.ResetWrittenCount();
-        using (var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions))
-        {
-            json.WriteStartObject();
-            value.WriteDocument!(json);
-        }
+        using var json = new Utf8JsonWriter(buffer, JobDocument.WriterOptions with { SkipValidation = true });
+        json.WriteStartObject();
+        value.WriteDocument!(json);
+        json.Flush();
+        json.Reset();
+        var seam = buffer.WrittenCount;
+        JsonSerializer.Serialize(json, value, ApiJson.Writer<T>());
 
-        // The record's object is appended without its opening brace.
-        var members = JsonSerializer.SerializeToUtf8Bytes(value, ApiJson.Writer<T>()).AsSpan(1);
-        if (members.Length > 1) buffer.Write(","u8);
-        buffer.Write(members);
-        writer.WriteRawValue(buffer.WrittenSpan, skipInputValidation: true);
+        // The record's opening brace becomes a comma, or the closing brace if the record has no members.
+        var both = MemoryMarshal.AsMemory(buffer.WrittenMemory).Span;
+        if (both[seam..].SequenceEqual("{}"u8)) both = both[..^1];
+        both[seam] = (byte)(both.Length == seam + 1 ? '}' : ',');
+        writer.WriteRawValue(both, skipInputValidation: true);
     }
 }

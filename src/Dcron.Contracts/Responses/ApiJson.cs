@@ -49,9 +49,11 @@ public static class ApiJson
         public override void Write(Utf8JsonWriter writer, DateTimeOffset value, JsonSerializerOptions options)
         {
             Span<byte> text = stackalloc byte[32];
-            var format = value.Millisecond == 0 ? "yyyy-MM-dd'T'HH:mm:ss'Z'" : "yyyy-MM-dd'T'HH:mm:ss.fff'Z'";
-            value.UtcDateTime.TryFormat(text, out var length, format, CultureInfo.InvariantCulture);
-            writer.WriteStringValue(text[..length]);
+            // Cutting the round-trip format short is faster than a custom format.
+            value.UtcDateTime.TryFormat(text, out _, "O", CultureInfo.InvariantCulture);
+            var end = value.Millisecond == 0 ? "yyyy-MM-ddTHH:mm:ss".Length : "yyyy-MM-ddTHH:mm:ss.fff".Length;
+            text[end] = (byte)'Z';
+            writer.WriteStringValue(text[..(end + 1)]);
         }
     }
 }
