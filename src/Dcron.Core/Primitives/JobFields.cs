@@ -13,6 +13,7 @@ public sealed class JobFields
     public static readonly JobFields All = new(_ => true);
     public static readonly JobFields Secret = new(field => field.Secrecy == Secrecy.Secret);
     public static readonly JobFields Rearming = new(field => field.OnEdit == OnEdit.Rearm);
+    public static readonly JobFields AlteringRuns = new(field => field.AltersRuns);
     public static readonly JobFields OffFastPath = new(field => !field.FastPath);
     public static readonly JobFields Format3 = new(field => field.Format == 3);
 
@@ -26,9 +27,10 @@ public sealed class JobFields
     {
         if (ReferenceEquals(one, other)) return true;
         if (one is null || one.GetType() != other?.GetType()) return false;
-        if (one is IList parts) return other is IList others && parts.Count == others.Count && Items(parts).Zip(Items(others), AreEqual).All(equal => equal);
+        if (one is IList parts) return AreAllEqual(parts, (IList)other);
         foreach (var property in Of(one.GetType()))
         {
+            if (property.PartType is null && property.IsEqualIn(one, other)) continue;
             var (a, b) = (property.ValueIn(one), property.ValueIn(other));
             if (!(property.PartType is null ? HaveEqualContent(a, b) : AreEqual(a, b))) return false;
         }
@@ -75,8 +77,11 @@ public sealed class JobFields
     // Which fields an abstract part has depends on its kind.
     private bool Includes(JobProperty property) => property.PartType is { } part ? part.IsAbstract || Of(part).Length > 0 : includes(property.Traits);
 
+    private bool AreAllEqual(IList parts, IList others) =>
+        parts.Count == others.Count && (parts.Count == 0 || Items(parts).Zip(Items(others), AreEqual).All(equal => equal));
+
     private static bool HaveEqualContent(object? a, object? b) =>
-        Equals(a, b) || (a is ICollection some && b is ICollection others && Items(some).SequenceEqual(Items(others)));
+        a is ICollection some && b is ICollection others && some.Count == others.Count && (some.Count == 0 || Items(some).SequenceEqual(Items(others)));
 
     private static IEnumerable<object?> Items(IEnumerable collection) => collection.Cast<object?>();
 }

@@ -12,7 +12,7 @@ internal sealed class JobProperty(PropertyInfo property)
 
     private readonly JobFieldAttribute? declared = property.GetCustomAttribute<JobFieldAttribute>();
     private readonly object? zero = property.PropertyType.IsValueType ? Activator.CreateInstance(property.PropertyType) : null;
-    private Func<object, object?>? getter;
+    private Accessor? accessor;
 
     public string Name { get; } = JsonNamingPolicy.CamelCase.ConvertName(property.Name);
 
@@ -24,7 +24,10 @@ internal sealed class JobProperty(PropertyInfo property)
     public static IEnumerable<JobProperty> Of(Type type) =>
         type.GetProperties().Where(one => one.SetMethod is { IsPublic: true }).Select(one => new JobProperty(one));
 
-    public object? ValueIn(object owner) => (getter ??= CreateGetter())(owner);
+    public object? ValueIn(object owner) => (accessor ??= CreateAccessor()).ValueIn(owner);
+
+    /// <summary>Whether the values are equal by their own <c>Equals</c>, which for a collection compares references.</summary>
+    public bool IsEqualIn(object one, object other) => (accessor ??= CreateAccessor()).IsEqualIn(one, other);
 
     /// <summary>An unclassified field always counts as set: nothing says which of its values is harmless.</summary>
     public bool IsSetIn(object owner) =>
@@ -44,15 +47,23 @@ internal sealed class JobProperty(PropertyInfo property)
         return type.IsDefined(typeof(JobPartAttribute)) ? type : null;
     }
 
-    // Planning reads fields for each fire, so reflection only creates the delegate.
-    private Func<object, object?> CreateGetter() =>
-        new Func<MethodInfo, Func<object, object?>>(Getter<object, object>).Method.GetGenericMethodDefinition()
-            .MakeGenericMethod(property.DeclaringType!, property.PropertyType)
-            .CreateDelegate<Func<MethodInfo, Func<object, object?>>>()(property.GetMethod!);
+    // Planning reads fields for each fire, so reflection only creates the accessor.
+    private Accessor CreateAccessor() =>
+        (Accessor)Activator.CreateInstance(typeof(Accessor<,>).MakeGenericType(property.DeclaringType!, property.PropertyType), property.GetMethod)!;
 
-    private static Func<object, object?> Getter<TOwner, TValue>(MethodInfo method)
+    private abstract class Accessor
     {
-        var get = method.CreateDelegate<Func<TOwner, TValue>>();
-        return owner => get((TOwner)owner);
+        public abstract object? ValueIn(object owner);
+
+        public abstract bool IsEqualIn(object one, object other);
+    }
+
+    private sealed class Accessor<TOwner, TValue>(MethodInfo getter) : Accessor
+    {
+        private readonly Func<TOwner, TValue> get = getter.CreateDelegate<Func<TOwner, TValue>>();
+
+        public override object? ValueIn(object owner) => get((TOwner)owner);
+
+        public override bool IsEqualIn(object one, object other) => EqualityComparer<TValue>.Default.Equals(get((TOwner)one), get((TOwner)other));
     }
 }
