@@ -7,8 +7,11 @@ public static class Excerpt
     public static string Of(string text) => Within(text, 80);
 
     /// <summary>At most <paramref name="length"/> characters, including a trailing "...".</summary>
-    public static string Within(string text, int length) => text.Length > length ? text[..(length - 3)] + "..." : text;
+    public static string Within(string text, int length) => text.Length > length ? First(text, length - 3) + "..." : text;
 
-    /// <summary>The first characters and an ellipsis. Never splits a surrogate pair.</summary>
-    public static string Head(string text, int most) => text.Length <= most ? text : text[..(char.IsLowSurrogate(text[most]) ? most - 1 : most)] + "…";
+    /// <summary>The first characters and an ellipsis.</summary>
+    public static string Head(string text, int most) => text.Length <= most ? text : First(text, most) + "…";
+
+    // Half of a surrogate pair cannot be encoded.
+    private static string First(string text, int count) => text[..(char.IsLowSurrogate(text[count]) ? count - 1 : count)];
 }
