@@ -1,0 +1,25 @@
+using Dcron.Actors.Executor;
+using Dcron.Actors.Settings;
+using Dcron.Runners.Policy;
+
+namespace Dcron.Runners.Tests.Policy;
+
+public sealed class RunnerOptionsSpec
+{
+    [Fact]
+    public void The_defaults_are_those_of_the_reference_configuration()
+    {
+        var configured = RunnerSettings.Read(DcronSettings.Reference);
+
+        Assert.All(configured.Allow.Values, list => Assert.Equal(["*"], list));
+        // A missing list allows everything too. The other three depend on the node's data folder, store and telemetry.
+        var own = configured with
+        {
+            Allow = new Dictionary<string, string[]>(),
+            ProtectedPaths = [],
+            CredentialVariables = [],
+            SecretsFolder = Path.GetFileName(configured.SecretsFolder),
+        };
+        Assert.Equivalent(new RunnerOptions(), own, strict: true);
+    }
+}
