@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
 using Dcron.Cli.Alerts;
 using Dcron.Cli.Audit;
 using Dcron.Cli.Backups;
@@ -44,6 +45,7 @@ internal static class CommandLine
         {
             var parsed = Build(terminal).Parse(args, Parsing);
             if (parsed.Action is ParseErrorAction) throw WrongCall(parsed);
+            if (UnknownOption(parsed) is { } unknown) throw Failure.WrongCall($"Unknown option '{unknown}'. Run '{PathOf(parsed)} --help' for usage.");
             var how = new InvocationConfiguration { EnableDefaultExceptionHandler = false, Output = terminal.Out, Error = terminal.Error };
             return await parsed.InvokeAsync(how);
         }
@@ -117,7 +119,7 @@ internal static class CommandLine
     private static Failure WrongCall(ParseResult parsed)
     {
         var command = parsed.CommandResult.Command;
-        var path = string.Join(' ', Path(parsed.CommandResult).Reverse());
+        var path = PathOf(parsed);
         var errors = parsed.Errors.Select(error => OneLine(error.Message)).Distinct().ToList();
         var unknown = command.Subcommands.Count > 0 ? parsed.UnmatchedTokens.FirstOrDefault(token => !token.StartsWith('-')) : null;
         var message = unknown is not null ? $"'{path}' has no command '{unknown}'; it has {string.Join(", ", command.Subcommands.Select(c => c.Name))}"
@@ -126,9 +128,28 @@ internal static class CommandLine
         return Failure.WrongCall($"{message.TrimEnd('.')}. '{path} --help' says more.");
     }
 
-    private static IEnumerable<string> Path(System.CommandLine.Parsing.CommandResult result)
+    // The parser takes an unknown option for an argument, so 'job delete a --dry-run' would delete a. A job may be named '-backup', though.
+    private static string? UnknownOption(ParseResult parsed)
     {
-        for (var at = result; at is not null; at = at.Parent as System.CommandLine.Parsing.CommandResult)
+        if (parsed.Action is { ClearsParseErrors: true } || !parsed.CommandResult.Command.TreatUnmatchedTokensAsErrors) return null;
+        foreach (var token in parsed.Tokens)
+        {
+            if (token.Type == TokenType.DoubleDash) break;
+            if (token is { Type: TokenType.Argument, Value: ['-', '-', _, ..] or ['-', >= 'A'] }
+                && parsed.CommandResult.Children.Any(child => child is ArgumentResult && child.Tokens.Contains(token)))
+            {
+                return token.Value;
+            }
+        }
+
+        return null;
+    }
+
+    private static string PathOf(ParseResult parsed) => string.Join(' ', Path(parsed.CommandResult).Reverse());
+
+    private static IEnumerable<string> Path(CommandResult result)
+    {
+        for (var at = result; at is not null; at = at.Parent as CommandResult)
             yield return at.Command is RootCommand ? "dcron" : at.Command.Name;
     }
 

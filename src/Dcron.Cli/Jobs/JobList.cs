@@ -16,7 +16,7 @@ internal static class JobList
         var outcome = Text("--outcome", "OUTCOME", "Only those whose last execution ended so, such as Failed.");
         var node = Text("--node", "NAME", "Only those that have something armed or running on this node.");
         var sort = Text("--sort", "ORDER", "name, next, last or state; --sort=-next turns it round.");
-        var deleted = new Option<bool>("--deleted") { Description = "Those that were deleted and can be restored, instead." };
+        var deleted = new Option<bool>("--deleted") { Description = "List all deleted jobs that can be restored. Filters do not apply." };
         var watching = new Watching();
         return new Verb(
             "list",
@@ -25,10 +25,15 @@ internal static class JobList
             options,
             (parsed, session, cancel) =>
             {
-                if (parsed.GetValue(deleted)) return JobRestore.PrintAsync(session, cancel);
                 var filter = new JobFilter(
                     parsed.GetValue(search), parsed.GetValue(label), parsed.GetValue(state), parsed.GetValue(outcome), parsed.GetValue(node),
                     parsed.GetValue(sort));
+                if (parsed.GetValue(deleted))
+                {
+                    if (filter != new JobFilter()) session.Terminal.Note("--deleted lists all deleted jobs. Filters and --sort are ignored.");
+                    return JobRestore.PrintAsync(session, cancel);
+                }
+
                 return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, cancel), cancel);
             })
         { search, label, state, outcome, node, sort, deleted, watching.Option };

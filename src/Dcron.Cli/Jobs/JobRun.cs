@@ -27,7 +27,7 @@ internal static class JobRun
         var by = new Option<string?>("--by") { Description = "Who asks; without it the name of the account.", HelpName = "NAME" };
         var follow = new Option<bool>("--follow", "-f") { Description = "Stay until it has ended, and print what it writes; the exit code is 1 unless it succeeded." };
         var arguments = new Argument<string[]>("ARGS") { Description = "After --: arguments for this run, behind the job's own.", Arity = ArgumentArity.ZeroOrMore };
-        return new Verb(
+        var verb = new Verb(
             "run",
             "Runs a job now, beside its schedule, and prints the id of the execution.",
             "dcron job run nightly-backup --env LEVEL=debug -- --full",
@@ -47,6 +47,8 @@ internal static class JobRun
                 else session.Say(answer, answer.Value.ExecutionId, answer.Value.ExecutionId);
             })
         { name, inputs, inputFiles, environment, force, inPlaceOf, key, by, follow, arguments };
+        verb.TreatUnmatchedTokensAsErrors = false;
+        return verb;
     }
 
     private static async Task FollowAsync(Session session, string id, CancellationToken cancel)

@@ -15,6 +15,12 @@ public sealed class CommandLineSpec
     [InlineData("job list --endpoint ftp://localhost")]
     [InlineData("job list --timeout soon")]
     [InlineData("job list --timeout 0s")]
+    [InlineData("job delete a --dry-run")]
+    [InlineData("job delete -n a")]
+    [InlineData("job pause a --untill 2h")]
+    [InlineData("job resume a --dry-run")]
+    [InlineData("job restore a --dry-run")]
+    [InlineData("token create --dry-run")]
     [InlineData("job show")]
     [InlineData("job show a b")]
     [InlineData("job show ..")]
@@ -36,6 +42,20 @@ public sealed class CommandLineSpec
 
         Assert.Equal((2, ""), (run.ExitCode, run.Out));
         Assert.StartsWith("dcron: ", Assert.Single(run.ErrorLines));
+    }
+
+    [Theory]
+    [InlineData("job show -backup", "-backup")]
+    [InlineData("job show -- --backup", "--backup")]
+    [InlineData("job pause a --reason --why", "a")]
+    public async Task Accepts_names_and_values_that_begin_with_a_dash(string call, string job)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (404, """{"title":"No such job"}"""));
+
+        var run = await CliRun.OfAsync(["--endpoint", server.Url, .. call.Split(' ')]);
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains($"/api/jobs/{job}", Assert.Single(server.Requests).ToString());
     }
 
     [Fact]
