@@ -32,6 +32,9 @@ public sealed partial class DcronApiClient
         var body = RequestBody.Of(
             ("environment", run.Environment), ("inputs", run.Inputs), ("arguments", run.Arguments), ("force", run.Force ? true : null),
             ("inPlaceOf", run.InPlaceOf), ("by", run.By));
+        // HttpClient would report it as a failed connection, which callers retry.
+        if (run.IdempotencyKey is { } key && key.Any(c => c is < ' ' or > '~'))
+            throw connection.Translated(new(ApiError.Refused, "The idempotency key must consist of printable ASCII characters."));
         return connection.SendAsync<RunStartedResponse>(HttpMethod.Post, PathOf("jobs", name) + "/run", body, cancel, ("Idempotency-Key", run.IdempotencyKey));
     }
 

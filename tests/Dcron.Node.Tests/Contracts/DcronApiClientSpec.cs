@@ -23,6 +23,19 @@ public sealed class DcronApiClientSpec
     }
 
     [Theory]
+    [InlineData("münchen")]
+    [InlineData("a\r\nX-Other: b")]
+    public async Task Refuses_an_idempotency_key_that_is_no_header_value(string key)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (202, "{}"));
+        using var client = new DcronApiClient(new Uri(server.Url));
+
+        var thrown = await Assert.ThrowsAsync<DcronApiException>(() => client.RunJobAsync("a", new RunRequest { IdempotencyKey = key }, Cancel));
+
+        Assert.Equal((ApiError.Refused, null), (thrown.Error, thrown.Status));
+    }
+
+    [Theory]
     [InlineData(400, ApiError.Refused)]
     [InlineData(401, ApiError.NoCredentials)]
     [InlineData(503, ApiError.Unavailable)]
