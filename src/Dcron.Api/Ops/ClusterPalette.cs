@@ -1,4 +1,3 @@
-using Akka.Actor;
 using Dcron.Actors.Client;
 using Dcron.Application.Events;
 using Dcron.Application.Nodes;
@@ -12,14 +11,13 @@ namespace Dcron.Api.Ops;
 /// <summary>The members of the cluster.</summary>
 internal static class ClusterPalette
 {
-    /// <param name="system">Null: this process has none.</param>
-    public static OpsPalette Of(IDcronClient client, NodeService nodes, UpdateRing updates, ActorSystem? system) => new("cluster", "the nodes of the cluster",
+    public static OpsPalette Of(IDcronClient client, NodeService nodes, UpdateRing updates) => new("cluster", "the nodes of the cluster",
     [
         OpsCommand.Of("show", "the nodes, with status, roles and what they run", async (_, cancel) => Rows(await client.ListNodesAsync(cancel)))
             .Needs(Right.See),
         OpsCommand.Of("status", "who schedules, and whether all is well", async (_, cancel) => Status(await client.ShowClusterAsync(cancel)))
             .Needs(Right.See),
-        .. MemberCommands.OfCluster(nodes, system),
+        .. MemberCommands.OfCluster(nodes),
         new OpsCommand("tail", "nodes and schedulers as they come and go", [], (_, cancel) => OpsTail.FollowAsync(updates, updates.Last, Say, cancel))
         {
             IsEndless = true,

@@ -34,7 +34,7 @@ public static class DcronPalette
             (values, cancel) => WhyAsync(client, JobOf(values), cancel),
             Job).Needs(Right.See),
         OpsCommand.Of("leader", "the node that schedules", async (_, cancel) => [(await client.ShowClusterAsync(cancel)).SchedulerNode]).Needs(Right.See),
-        .. MemberCommands.OfWork(nodes),
+        .. MemberCommands.OfWork(client, nodes),
     ]);
 
     private static JobId JobOf(OpsValues values) =>

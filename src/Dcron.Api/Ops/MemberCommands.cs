@@ -1,7 +1,5 @@
 using System.Collections.Immutable;
-using System.Net;
-using Akka.Actor;
-using Akka.Cluster;
+using Dcron.Actors.Client;
 using Dcron.Application.Nodes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Rules;
@@ -14,42 +12,33 @@ internal static class MemberCommands
     private static readonly OpsArgument Node = new("node", "-n", "the node's name");
     private static readonly OpsArgument Reason = new("reason", "-r", "why", Required: false);
 
-    /// <param name="system">Null: this process has none.</param>
-    public static ImmutableArray<OpsCommand> OfCluster(NodeService nodes, ActorSystem? system) =>
+    public static ImmutableArray<OpsCommand> OfCluster(NodeService nodes) =>
     [
         OpsCommand.Of(
             "join",
             "makes this node join the cluster of another, when it has found none by itself",
-            (values, _) => Task.FromResult(Join(system, values["address"])),
+            (values, cancel) => JoinAsync(nodes, values["address"], cancel),
             new OpsArgument("address", "-a", "host:port of the other node")),
         OpsCommand.Of("leave", "makes a node stop in order and leave", (values, cancel) => LeaveAsync(nodes, values, cancel), Node, Reason),
         OpsCommand.Of("down", "lets a node that does not answer count as dead", (values, cancel) => DownAsync(nodes, values, cancel), Node, Reason),
         OpsCommand.Of("down-unreachable", "the same for every node that does not answer", (values, cancel) => DownAsync(nodes, values, cancel), Reason),
     ];
 
-    public static ImmutableArray<OpsCommand> OfWork(NodeService nodes) =>
+    public static ImmutableArray<OpsCommand> OfWork(IDcronClient client, NodeService nodes) =>
     [
         OpsCommand.Of("drain", "takes a node out of work; what runs there may end", (values, cancel) => DrainAsync(nodes, values, cancel), Node, Reason),
-        OpsCommand.Of(
-            "undrain",
-            "lets a drained node work again",
-            async (values, cancel) =>
-                (await nodes.UndrainAsync(values["node"], cancel)).Drain is null ? [$"{values["node"]} was not drained"] : [$"undrained {values["node"]}"],
-            Node),
+        OpsCommand.Of("undrain", "lets a drained node work again", (values, cancel) => UndrainAsync(client, values["node"], cancel), Node),
     ];
 
-    private static IEnumerable<string> Join(ActorSystem? system, string address)
+    private static async Task<IEnumerable<string>> JoinAsync(NodeService nodes, string address, CancellationToken cancel)
     {
-        if (system is null) throw new OpsRefusedException("This process has no actor system.");
-        var cluster = Cluster.Get(system);
-        if (cluster.SelfMember.Status is MemberStatus.Up or MemberStatus.Joining or MemberStatus.WeaklyUp)
-            throw new OpsRefusedException("This node is in a cluster already; a node changes its cluster by its configuration and a restart.");
-        if (!IPEndPoint.TryParse(address, out _) && address.Split(':') is not [{ Length: > 0 }, _]) throw new OpsRefusedException($"'{address}' is not host:port.");
-        var colon = address.LastIndexOf(':');
-        if (!int.TryParse(address[(colon + 1)..], out var port)) throw new OpsRefusedException($"'{address}' is not host:port.");
-        cluster.Join(cluster.SelfAddress.WithHost(address[..colon]).WithPort(port));
+        await nodes.JoinAsync(address, cancel);
         return [$"joining {address}; cluster status tells whether it has"];
     }
+
+    // Unlike the HTTP API, this command succeeds for an unknown node, and scripts may rely on that.
+    private static async Task<IEnumerable<string>> UndrainAsync(IDcronClient client, string node, CancellationToken cancel) =>
+        [(await client.UndrainNodeAsync(node, cancel)).Drain is null ? $"{node} was not drained" : $"undrained {node}"];
 
     private static async Task<IEnumerable<string>> LeaveAsync(NodeService nodes, OpsValues values, CancellationToken cancel)
     {

@@ -33,7 +33,7 @@ internal static class OpsApi
         var (client, nodes) = (services.GetRequiredService<IDcronClient>(), services.GetRequiredService<NodeService>());
         return new OpsConsole(
         [
-            ClusterPalette.Of(client, nodes, services.GetRequiredService<UpdateRing>(), services.GetService<ActorSystem>()),
+            ClusterPalette.Of(client, nodes, services.GetRequiredService<UpdateRing>()),
             DcronPalette.Of(client, nodes),
             ActorPalette.Of(services.GetService<ActorSystem>()),
             LogPalette.Of(services.GetRequiredService<LogRing>()),

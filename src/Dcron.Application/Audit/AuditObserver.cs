@@ -35,7 +35,8 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key
         new AuditEntry(access.Caller.ForAudit(access.From, access.Door), action, thing) { Detail = detail }.WithTokenCreator(access.TokenCreator);
 
     // These repair a cluster without a scheduler, lock out an intruder, or save the data of a store that is full.
-    private static bool CannotWait(string action) => action is "node.down" or "node.leave" or "node.revoke" or "token.revoke" or "backup.create";
+    private static bool CannotWait(string action) =>
+        action is "node.join" or "node.down" or "node.leave" or "node.revoke" or "token.revoke" or "backup.create";
 
     private async Task<AuditEntry> WithThingAsync(AuditEntry entry, Change change, CancellationToken cancel) => change switch
     {

@@ -1,3 +1,6 @@
+using System.Net;
+using Akka.Actor;
+using Akka.Cluster;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
@@ -6,15 +9,37 @@ using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Definitions;
 using Dcron.Core.Health;
+using Dcron.Core.Identity;
 using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
 
 namespace Dcron.Application.Nodes;
 
-/// <summary>Leave, down, handover and drain. What would harm the cluster is refused, unless it is forced.</summary>
-public sealed class NodeService(IDcronClient client, IJobProjection jobs, TimeProvider clock)
+/// <summary>Join, leave, down, handover and drain. What would harm the cluster is refused, unless it is forced.</summary>
+/// <param name="system">Null: this process has none.</param>
+public sealed class NodeService(IDcronClient client, IJobProjection jobs, CallerContext access, TimeProvider clock, ActorSystem? system = null)
 {
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
+
+    /// <summary>Makes this node, which is in no cluster, ask the node at that address to admit it.</summary>
+    public async Task JoinAsync(string address, CancellationToken cancel)
+    {
+        var cluster = Cluster.Get(system ?? throw Refusal("This process has no actor system."));
+        if (cluster.SelfMember.Status is MemberStatus.Up or MemberStatus.Joining or MemberStatus.WeaklyUp)
+            throw Refusal("This node is in a cluster already; a node changes its cluster by its configuration and a restart.");
+        var colon = address.LastIndexOf(':');
+        if (colon < 1 || (!IPEndPoint.TryParse(address, out _) && address.IndexOf(':') != colon) || !int.TryParse(address[(colon + 1)..], out var port))
+            throw Refusal($"'{address}' is not host:port.");
+        await access.ChangeAsync(Right.Administer, new Change("node.join", "cluster", $"through {address}"), () =>
+        {
+            // Cluster.Join gives up after a second and returns to the configured seeds. As a seed, the address is tried until a node answers.
+            var seed = cluster.SelfAddress.WithHost(address[..colon]).WithPort(port);
+            cluster.JoinSeedNodes([seed, .. cluster.Settings.SeedNodes.Except([seed, cluster.SelfAddress])]);
+            return Task.FromResult(true);
+        }, cancel);
+
+        static RefusalException Refusal(string why) => new(ProblemKind.ClusterRefused, why);
+    }
 
     public async Task LeaveAsync(string name, OperatorNote note, bool force, CancellationToken cancel)
     {

@@ -83,6 +83,9 @@ public sealed class OpsApiSpec : ApiSpec
     }
 
     [Fact]
+    public async Task Undraining_an_unknown_node_succeeds() => Assert.Equal("gone was not drained\n", await RunAsync("dcron undrain gone"));
+
+    [Fact]
     public async Task Is_a_problem_when_no_scheduler_answers()
     {
         Client.Fault = new SchedulerUnavailableException("No scheduler answered.");
