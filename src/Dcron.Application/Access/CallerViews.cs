@@ -34,7 +34,7 @@ public sealed class CallerViews(
         var seen = caller.May(Right.SeeValues) && !caller.IsLimited ? jobs : new JobReadModelFilter(jobs, caller.Sees, caller.Sees);
         var access = new CallerContext(AccessSettings.Open, tokens, clock);
         access.Enter(Caller.Anybody with { Role = Role.Viewer, Labels = caller.Labels }, from: "", door: "");
-        var reader = new GuardedClient(client, seen, access);
+        var reader = new GuardedClient(client, jobs, seen, access);
         return new CallerView(reader, seen, new Timeline(reader, seen, clock), new JobWarner(reader, seen, jobs, clock));
     }
 }

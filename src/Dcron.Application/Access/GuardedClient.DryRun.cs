@@ -14,10 +14,10 @@ public sealed partial class GuardedClient
     /// <summary>A client for one dry run. It changes nothing, and so it writes no audit entries.</summary>
     /// <param name="known">Jobs in it are not read from the scheduler again; null: all are.</param>
     public GuardedClient DryRun(JobReadModel? known = null) =>
-        new(whole, jobs, access.Unaudited()) { simulation = new SchedulerSimulation(whole, jobs, access.Now), snapshot = known };
+        new(whole, allJobs, jobs, access.Unaudited()) { simulation = new SchedulerSimulation(whole, allJobs, access.Now), snapshot = known };
 
     /// <inheritdoc cref="CallerContext.As"/>
-    public GuardedClient As(Role role) => new(whole, jobs, access.As(role)) { simulation = simulation, snapshot = snapshot };
+    public GuardedClient As(Role role) => new(whole, allJobs, jobs, access.As(role)) { simulation = simulation, snapshot = snapshot };
 
     // The scheduler refuses neither.
     private static Task<PauseAnswer> SimulatePause(SchedulerSimulation _) => Task.FromResult(new PauseAnswer(JobChange.Updated, null, []));

@@ -18,14 +18,18 @@ namespace Dcron.Application.Access;
 /// A job outside of the caller's labels is not there. This file has what changes something.
 /// </summary>
 /// <param name="jobs">As the caller sees them.</param>
-public sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] IDcronClient whole, IJobProjection jobs, CallerContext access) : IDcronClient
+/// <param name="allJobs">For dry runs only: the scheduler's rules count every job.</param>
+public sealed partial class GuardedClient(
+    [FromKeyedServices(Unguarded.Key)] IDcronClient whole, [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, IJobProjection jobs, CallerContext access)
+    : IDcronClient
 {
     /// <summary>Reads a job before a change. If it is outside the caller's labels it is not found, and the attempt is audited as denied.</summary>
     /// <param name="action">As the audit names it, such as <c>job.run</c>.</param>
     public async Task<JobView?> FindToChangeAsync(JobId job, string action, CancellationToken cancel)
     {
         var (caller, found) = (Reader, await FindAnyJobAsync(job, cancel));
-        if (found is not null && !caller.Covers(found.Definition)) AuditOutsideLabels(caller, new Change(action, $"job/{job}"));
+        if (found is null ? await IsOnlyInTrashOfOthersAsync(caller, job, cancel) : !caller.Covers(found.Definition))
+            AuditOutsideLabels(caller, new Change(action, $"job/{job}"));
         return caller.Sees(found);
     }
 
@@ -147,7 +151,10 @@ public sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] IDc
     // The partition applies the same rule when it decides. Its reply hides the job, so the audit could not tell a denial from it.
     private async Task<JobReply?> RefuseOutsideLabelsAsync(JobCommand signed, JobView? present, Change change, CancellationToken cancel)
     {
-        if (signed.Caller is not { IsLimited: true } caller || (present is null && signed is not JobCommand.Put)) return null;
+        if (signed.Caller is not { IsLimited: true } caller) return null;
+        // A deleted job may still run without being in the trash, so only its partition knows whose run a kill means.
+        if (present is null && signed is not JobCommand.Put && (signed is JobCommand.Kill || !await IsOnlyInTrashOfOthersAsync(caller, signed.Job, cancel)))
+            return null;
         var reply = LabelLimits.Refuse(signed, present?.Definition, present is null ? await whole.FindDeletedAsync(signed.Job, cancel) : null);
         if (reply is not null) AuditOutsideLabels(caller, change);
         return reply;
@@ -187,6 +194,9 @@ public sealed partial class GuardedClient([FromKeyedServices(Unguarded.Key)] IDc
 
     private async Task<bool> IsInTrashOfOthersAsync(Caller caller, JobId job, CancellationToken cancel) =>
         await whole.FindDeletedAsync(job, cancel) is { } deleted && deleted.Entries().Any(one => !caller.Covers(one.Definitions[0]));
+
+    private async Task<bool> IsOnlyInTrashOfOthersAsync(Caller caller, JobId job, CancellationToken cancel) =>
+        caller.IsLimited && await whole.FindDeletedAsync(job, cancel) is { } deleted && !deleted.Entries().Any(one => caller.Covers(one.Definitions[0]));
 
     private static string ActionOf(JobCommand command) => command switch
     {

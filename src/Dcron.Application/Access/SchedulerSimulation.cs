@@ -12,6 +12,7 @@ namespace Dcron.Application.Access;
 /// Stands in for the scheduler during one dry run: it answers commands by the scheduler's own rules and changes nothing. Later commands see
 /// the calendars, dependencies and job names of earlier ones. Definitions are not kept, because one request may carry a gigabyte of them.
 /// </summary>
+/// <param name="jobs">All of them, whatever the caller's labels.</param>
 internal sealed class SchedulerSimulation(IDcronClient whole, IJobProjection jobs, DateTimeOffset now)
 {
     private readonly Lock gate = new();
@@ -47,6 +48,12 @@ internal sealed class SchedulerSimulation(IDcronClient whole, IJobProjection job
     {
         var known = await CalendarsAsync(cancel);
         var decision = CalendarRules.Decide(known, command);
+        if (decision.Change == JobChange.Deleted)
+        {
+            var users = (await jobs.FreshAsync(cancel)).Jobs.Select(job => job.Definition).Where(job => job.Calendars.Contains(command.Calendar)).ToList();
+            if (CalendarRules.WhyNotDelete(command.Calendar, users.Count, users.Select(job => job.Name)) is { } why) return new CalendarReply.Refused(why);
+        }
+
         if (decision.Put is { } put)
             lock (gate) calendars = Task.FromResult(known.With(0, [put], []));
         return decision.Reply ?? new CalendarReply.Accepted(decision.Change, []);
@@ -56,7 +63,8 @@ internal sealed class SchedulerSimulation(IDcronClient whole, IJobProjection job
 
     private JobState? StateOf(JobView? job) => job is null ? null : new JobState
     {
-        Definition = job.Definition, Revision = job.Revision, CreatedAt = job.CreatedAt, UpdatedAt = job.UpdatedAt, Pause = job.Pause, Cursor = now,
+        Definition = job.Definition, Revision = job.Revision, CreatedAt = job.CreatedAt, UpdatedAt = job.UpdatedAt, Pause = job.Pause,
+        Cursor = Instants.Later(now, job.Cursor), Backfill = job.Backfill,
     };
 
     private Task<CalendarCatalogue> CalendarsAsync(CancellationToken cancel) => OnceAsync(ref calendars, () => whole.ReadCalendarsAsync(cancel));

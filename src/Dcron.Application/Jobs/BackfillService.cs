@@ -42,7 +42,8 @@ public sealed class BackfillService(GuardedClient client)
             throw RefusalException.Invalid(new Problem("to", $"leaves {plan.Missing.Length} due times to run, {limit}", Instants.Text(command.To)));
         }
 
-        if (!dryRun) await SendAsync(command with { MaxParallel = maxParallel }, plan, cancel);
+        // An empty plan already says that nothing would run, and programs ask for one to learn that nothing is missing.
+        if (!dryRun || !command.Due.IsEmpty) await SendAsync(dryRun ? client.DryRun() : client, command with { MaxParallel = maxParallel }, plan, cancel);
         return plan;
     }
 
@@ -52,10 +53,10 @@ public sealed class BackfillService(GuardedClient client)
         var (plan, _) = await PlanAsync(command.Job, command.From, command.To, cancel);
         if (command.Due.Except(plan.Missing).Any())
             throw new RefusalException(ProblemKind.Refused, "Some of these are no longer missing, so nothing was begun. See again what is missing.");
-        await SendAsync(command, plan, cancel);
+        await SendAsync(client, command, plan, cancel);
     }
 
-    private async Task SendAsync(JobCommand.Backfill command, BackfillPlan plan, CancellationToken cancel)
+    private static async Task SendAsync(GuardedClient target, JobCommand.Backfill command, BackfillPlan plan, CancellationToken cancel)
     {
         if (command.Due.IsEmpty)
         {
@@ -63,6 +64,6 @@ public sealed class BackfillService(GuardedClient client)
             throw new RefusalException(ProblemKind.Refused, $"No due time of job '{command.Job}' is missing from {command.From:u} to {command.To:u}: {why}.");
         }
 
-        if (await client.SendAsync(command, cancel) is not JobReply.Accepted and var reply) throw RefusalException.Of(reply);
+        if (await target.SendAsync(command, cancel) is not JobReply.Accepted and var reply) throw RefusalException.Of(reply);
     }
 }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dcron.Actors.Client;
 using Dcron.Application.Access;
 using Dcron.Application.Changes;
 using Dcron.Core.Definitions;
@@ -10,7 +9,7 @@ using Dcron.Core.Jobs;
 namespace Dcron.Application.Jobs;
 
 /// <summary>The use cases for jobs that take more than one plain command of the <see cref="GuardedClient"/>.</summary>
-public sealed class JobService(IDcronClient client, CallerContext access)
+public sealed class JobService(GuardedClient client, CallerContext access)
 {
     /// <summary>A rerun inherits the values of the execution that it replaces, unless it sets them.</summary>
     public async Task<JobReply> RunAsync(JobCommand.Run run, CancellationToken cancel)
@@ -45,7 +44,11 @@ public sealed class JobService(IDcronClient client, CallerContext access)
     public async Task<JobReply> RestoreAsync(JobId job, CancellationToken cancel)
     {
         if (await client.FindDeletedAsync(job, cancel) is not { } deleted)
-            return await client.FindJobAsync(job, cancel) is { } back ? new JobReply.Accepted(JobChange.None, back.Revision, []) : new JobReply.NotFound(job);
+        {
+            var back = await client.FindToChangeAsync(job, "job.restore", cancel);
+            return back is null ? new JobReply.NotFound(job) : new JobReply.Accepted(JobChange.None, back.Revision, []);
+        }
+
         using var document = JsonDocument.Parse(deleted.Definitions[0].Document.AsMemory());
         return JobDocument.TryRead(document.RootElement, job, out var definition, out var problems)
             ? await client.SendAsync(new JobCommand.Put(definition) { Expected = JobVersion.Absent, Paused = deleted.Pause, Restores = deleted }, cancel)

@@ -17,12 +17,15 @@ public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Unti
 
     /// <summary>Makes stored text valid. Imports and earlier releases accept more than <see cref="Problems"/> does.</summary>
     public static string Clean(string text, int longest) =>
-        string.Concat((text.Length > longest ? Excerpt.Head(text, longest - 1) : text).Select(c => char.IsControl(c) ? ' ' : c));
+        string.Concat((text.Length > longest ? Excerpt.Head(text, longest - 1) : text).Select(c => IsForbidden(c) ? ' ' : c));
 
     public static IEnumerable<Problem> LineProblems(string field, string text, int longest, string example) =>
-        text.Length > longest || text.Any(char.IsControl) ? [new Problem(field, $"must be one line of at most {longest} characters", example)] : [];
+        text.Length > longest || text.Any(IsForbidden) ? [new Problem(field, $"must be one line of at most {longest} characters", example)] : [];
 
     public IEnumerable<Problem> Problems(DateTimeOffset now) => LineProblems("reason", Reason, LongestReason, "while the disk is replaced")
         .Concat(LineProblems("by", By, LongestBy, "ada@example.org"))
         .Concat(Until <= now ? [new Problem("until", $"must lie ahead; it is {Instants.Text(now)}")] : []);
+
+    // As in job documents: a tab neither breaks the line nor commands a terminal.
+    private static bool IsForbidden(char c) => char.IsControl(c) && c != '\t';
 }

@@ -7,6 +7,8 @@ namespace Dcron.Core.Rules;
 /// <summary>The rules for what clients ask of a calendar. Pure.</summary>
 public static class CalendarRules
 {
+    private const int FewJobs = 5;
+
     /// <param name="Reply">Not null: nothing is to be done but to answer.</param>
     /// <param name="Put">The calendar as it is to be; null: it goes, or stays as it is.</param>
     public readonly record struct Decision(CalendarReply? Reply, JobChange Change, CalendarDefinition? Put);
@@ -21,6 +23,17 @@ public static class CalendarRules
             CalendarCommand.Delete x => present is null ? new Decision(new CalendarReply.NotFound(x.Calendar), JobChange.None, null) : new Decision(null, JobChange.Deleted, null),
             _ => throw new InvalidOperationException($"Unknown command {command.GetType().Name}."),
         };
+    }
+
+    /// <summary>Null: no job names the calendar.</summary>
+    /// <param name="users">How many jobs name it.</param>
+    /// <param name="names">At least the first few of them.</param>
+    public static string? WhyNotDelete(CalendarId calendar, int users, IEnumerable<JobId> names)
+    {
+        if (users == 0) return null;
+        var first = string.Join(", ", names.Order().Take(FewJobs));
+        var (jobs, them) = users == 1 ? ("job", "it") : ("jobs", "them");
+        return $"calendar '{calendar}' is named by {users} {jobs}: {first}{(users > FewJobs ? ", ..." : "")}; take it out of {them} first";
     }
 
     private static Decision Put(CalendarCatalogue known, CalendarDefinition? present, CalendarDefinition wanted)

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Tests.Api;
 
@@ -32,6 +33,16 @@ public sealed class BackfillApiSpec : ApiSpec
 
         Assert.Equal("""{"dryRun":true,"due":["2026-11-24T07:00:00Z"],"executed":5,"unknown":6,"pending":7}""", answer.Json.GetRawText());
         Assert.DoesNotContain(Client.Commands, c => c is JobCommand.Backfill);
+    }
+
+    [Fact]
+    public async Task A_dry_run_with_nothing_missing_succeeds()
+    {
+        await PlanAsync(0);
+
+        var answer = await Host.SendAsync(HttpMethod.Post, Path, Range.Replace("}", ",\"dryRun\":true}"));
+
+        Assert.Equal((200, 0), (answer.Status, answer.Json.GetProperty("due").GetArrayLength()));
     }
 
     [Fact]
@@ -98,6 +109,7 @@ public sealed class BackfillApiSpec : ApiSpec
     private async Task PlanAsync(int missing)
     {
         await Host.PutJobAsync("backup", Backup);
+        Client.Keep((await Client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))! with { Revision = 4, Cursor = FakeClient.Now.AddHours(1) });
         Client.Plan = new BackfillPlan(4, [.. Enumerable.Range(0, missing).Select(i => FakeClient.Now.AddSeconds(i))], 5, 6, 7);
     }
 }

@@ -7,5 +7,5 @@ internal sealed partial class FakeClient
 {
     public CallerContext Anybody() => new(AccessSettings.Open, Tokens.Copy, Tokens.Clock);
 
-    public GuardedClient Guarded() => new(this, Projection, Anybody());
+    public GuardedClient Guarded() => new(this, Projection, Projection, Anybody());
 }

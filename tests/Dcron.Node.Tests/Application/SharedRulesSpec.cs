@@ -65,6 +65,28 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
         [
             .. Applies(Own, "'after': {'jobs': ['JOB-child']}"), .. DkronPuts(Own, "'parent_job': 'JOB-child'"),
         ]),
+        ["a cycle through another team's job is refused"] = new(Role.Editor, Own, @"itself: [\w-]+ \S+ [\w-]+-hidden \S+ [\w-]+-last \S+ [\w-]+; take",
+            [.. Applies(Own, "'after': {'jobs': ['JOB-last']}"), .. DkronPuts(Own, "'parent_job': 'JOB-last'")])
+        {
+            Setup = [("PUT /api/jobs/JOB-hidden", Child("JOB", Other)), ("PUT /api/jobs/JOB-last", Child("JOB-hidden", Own))],
+        },
+        ["a calendar in use stays"] = new(Role.Administrator, Own, "is named by 1 job: rule-",
+        [
+            PageForecast(job => Proposal.DeleteCalendar(job.Definition.Calendars.Single())),
+            PageChange(job => Proposal.DeleteCalendar(job.Definition.Calendars.Single())), Native("DELETE /api/calendars/JOB"),
+        ])
+        {
+            Setup =
+            [
+                ("PUT /api/calendars/JOB", "{'dates': ['05-01']}"),
+                ("PUT /api/jobs/JOB", "{'schedule': '0 0 29 2 *', 'calendars': ['JOB'], 'work': {'kind': 'noop'}}"),
+            ],
+        },
+        ["a job has one backfill at a time"] = new(Role.Operator, Own, "^409 .*is under way",
+            [Native("POST /api/jobs/JOB/backfill", $"{{{Year(2020)}, 'dryRun': true}}"), Native("POST /api/jobs/JOB/backfill", $"{{{Year(2020)}}}")])
+        {
+            Setup = [("POST /api/jobs/JOB/pause", null), ("POST /api/jobs/JOB/backfill", $"{{{Year(2024)}}}")],
+        },
     };
 
     public static TheoryData<string> Names => [.. Rules.Keys];
@@ -76,6 +98,8 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
         var (rule, job) = (Rules[name], JobId.Of($"rule-{StableHash.Of(name):x}"));
         await cluster.DoAsync($"PUT /api/jobs/{job}", AskingCluster.Document(job.Value, rule.Team));
         await cluster.DoAsync($"PUT /api/jobs/{job}-child", Child(job.Value, rule.Team));
+        foreach (var (request, body) in rule.Setup)
+            await cluster.DoAsync(request.Replace("JOB", job.Value), body?.Replace("JOB", job.Value).Replace('\'', '"'));
         var token = await cluster.TokenAsync(job.Value, rule.Role, rule.Role == Role.Administrator ? null : Own);
         var before = await StateAsync(job);
 
@@ -89,6 +113,24 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
         if (rule.DeniedAs is not { } action) return;
         foreach (var call in rule.Calls) await AuditedAsync($"job/{job}", $"{call.Door} {action} Denied");
         Assert.DoesNotContain(await AuditAsync($"job/{job}"), entry => entry.Contains(" Failed", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Every_interface_accepts_a_tab_in_a_reason()
+    {
+        var (job, token) = (JobId.Of("rule-tab"), await cluster.TokenAsync("rule-tab", Role.Operator, Own));
+        await cluster.DoAsync($"PUT /api/jobs/{job}", AskingCluster.Document(job.Value, Own));
+        var pauses = 0;
+
+        foreach (var call in Pauses("disk\tfull"))
+        {
+            Assert.DoesNotContain("one line", await call.SendAsync(cluster, token, job));
+            if ((await cluster.DoAsync($"GET /api/jobs/{job}")).GetRawText().Contains(@"disk\tfull")) pauses++;
+            await cluster.DoAsync($"POST /api/jobs/{job}/resume");
+        }
+
+        // The other two are dry runs.
+        Assert.Equal(4, pauses);
     }
 
     [Fact]
@@ -144,7 +186,9 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
     private static string Child(string parent, string team) =>
         $"{{'labels': {{'team': '{team}'}}, 'after': {{'jobs': ['{parent}']}}, 'work': {{'kind': 'noop'}}}}".Replace('\'', '"');
 
-    private static string Escaped(string text) => text.Replace("\u001b", @"\u001b", StringComparison.Ordinal);
+    private static string Escaped(string text) => text.Replace("\u001b", @"\u001b", StringComparison.Ordinal).Replace("\t", @"\t", StringComparison.Ordinal);
+
+    private static string Year(int year) => $"'from': '{year}-01-01T00:00:00Z', 'to': '{year}-12-31T00:00:00Z'";
 
     private static InterfaceCall[] Pauses(string reason) =>
     [
@@ -200,5 +244,8 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
     {
         /// <summary>The action that the audit records as denied for each interface; null: not checked.</summary>
         public string? DeniedAs { get; init; }
+
+        /// <summary>What an administrator requests first.</summary>
+        public (string Request, string? Body)[] Setup { get; init; } = [];
     }
 }

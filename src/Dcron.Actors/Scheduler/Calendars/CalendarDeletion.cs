@@ -1,14 +1,13 @@
 using Dcron.Actors.Protocol;
 using Dcron.Actors.ClusterState;
 using Dcron.Core.Calendars;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Calendars;
 
 /// <summary>A calendar that goes unless a job names it: which partitions have yet to say so, and what the others have said.</summary>
 internal sealed class CalendarDeletion
 {
-    private const int FewJobs = 5;
-
     private readonly Acknowledgements asked;
     private readonly Dictionary<int, CalendarUsers> answers = [];
 
@@ -24,17 +23,7 @@ internal sealed class CalendarDeletion
     public DateTimeOffset? Next => asked.Next;
 
     /// <summary>Why the calendar stays, once every partition has answered; null: no job names it.</summary>
-    public string? Refusal
-    {
-        get
-        {
-            var users = answers.Values.Sum(a => a.Count);
-            if (users == 0) return null;
-            var first = string.Join(", ", answers.Values.SelectMany(a => a.First).Order().Take(FewJobs));
-            var (jobs, them) = users == 1 ? ("job", "it") : ("jobs", "them");
-            return $"calendar '{Calendar}' is named by {users} {jobs}: {first}{(users > FewJobs ? ", ..." : "")}; take it out of {them} first";
-        }
-    }
+    public string? Refusal => CalendarRules.WhyNotDelete(Calendar, answers.Values.Sum(a => a.Count), answers.Values.SelectMany(a => a.First));
 
     public IReadOnlyList<int> TakeDue(DateTimeOffset now) => asked.TakeDue(now);
 

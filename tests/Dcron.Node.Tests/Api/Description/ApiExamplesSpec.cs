@@ -9,6 +9,9 @@ public sealed class ApiExamplesSpec : ApiSpec
         foreach (var example in Host.Contract.Operations.SelectMany(ApiExample.Of))
         {
             ApiWorld.Fill(Client);
+            // The examples that show and cancel a backfill need one under way, and those that begin one need none.
+            if ($"{example}".StartsWith("POST /api/jobs/{name}/backfill", StringComparison.Ordinal))
+                await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup/backfill");
             var answer = await example.SendAsync(Host);
             Assert.True(answer.Status < 300, $"{example}: the example was answered by {answer.Status}: {answer.Text}\nWhat it speaks of has to be put there by {nameof(ApiWorld)}.");
         }

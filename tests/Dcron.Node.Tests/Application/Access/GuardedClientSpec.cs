@@ -24,8 +24,8 @@ public sealed class GuardedClientSpec : IDisposable
     {
         access = new CallerContext(new AccessSettings(Required: true), whole.Tokens.Copy, whole.Tokens.Clock);
         access.Enter(new Caller(CallerKind.Person, "ada", Role.Editor, [new("team", "web")]), "127.0.0.1", "ui");
-        client = new GuardedClient(whole, new GuardedProjection(access, new CallerViews(whole, whole.Projection, whole.Tokens.Copy, whole.Tokens.Clock)),
-            access);
+        client = new GuardedClient(
+            whole, whole.Projection, new GuardedProjection(access, new CallerViews(whole, whole.Projection, whole.Tokens.Copy, whole.Tokens.Clock)), access);
     }
 
     public void Dispose() => access.Dispose();

@@ -153,7 +153,7 @@ public sealed class RestrictionsSpec
         var sights = new CallerViews(whole, whole.Projection, whole.Tokens.Copy, whole.Tokens.Clock);
         try
         {
-            await act(new GuardedClient(whole, new GuardedProjection(access, sights), access));
+            await act(new GuardedClient(whole, whole.Projection, new GuardedProjection(access, sights), access));
             return true;
         }
         catch (RefusalException denied)

@@ -1,6 +1,9 @@
 using System.Text.Json;
+using Dcron.Application.Access;
+using Dcron.Application.Jobs;
 using Dcron.Core.Identity;
 using Dcron.Core.Primitives;
+using static Dcron.Node.Tests.Application.Interfaces;
 
 namespace Dcron.Node.Tests.Application.Access;
 
@@ -102,6 +105,42 @@ public sealed class ReusedNameSpec(AskingCluster cluster)
             Assert.Contains($"work of {team}", (await cluster.SendAsync(token, "GET /api/jobs/house")).Text);
             await cluster.DoAsync("DELETE /api/jobs/house");
         }
+    }
+
+    [Fact]
+    public async Task No_interface_reads_restores_or_overwrites_the_deleted_job_of_another_team()
+    {
+        const string notFound = "^404|There is no job|not kept any more|^null$", taken = "is taken by a job";
+        const string dkron = "{'name': 'JOB', 'metadata': {'team': 'finders'}, 'schedule': '@daily', 'executor': 'shell', 'executor_config': {'command': 'x'}}";
+        var (job, token) = (JobId.Of("lost"), await cluster.TokenAsync("finders", Role.Editor, "finders"));
+        var (run, own) = (await cluster.JobWithRunAsync(job.Value, "losers"), AskingCluster.Document(job.Value, "finders"));
+        var deletion = (await cluster.DoAsync("POST /api/changes", """{"action": "delete", "jobs": ["lost"]}""")).GetProperty("id").GetString();
+        string[] reads = ["", "/revisions", "/executions", "/accounting", "/why", "/audit"];
+        (string Answer, InterfaceCall Call)[] calls =
+        [
+            .. reads.Select(path => (notFound, Native($"GET /api/jobs/JOB{path}"))),
+            (notFound, Native($"GET /api/executions/{run}")), (notFound, Native($"GET /api/executions/{run}/output")),
+            (notFound, Dkron("GET /v1/jobs/JOB")), (notFound, Dkron("GET /v1/jobs/JOB/executions")), (notFound, Pbm("dcron why JOB")),
+            (notFound, InPage<GuardedClient>(async (client, _) => (await client.FindDeletedAsync(job, CancellationToken.None))?.ToString() ?? "null")),
+            ("^200 (?!.*lost)", Native("GET /api/jobs:deleted")),
+            (notFound, Native("POST /api/jobs/JOB/restore")), (notFound, Native($"POST /api/changes/{deletion}/undo")),
+            (notFound, InPage<JobService>((jobs, _) => RefusalsAsync(jobs.RestoreAll([job])))),
+            (notFound, Native("DELETE /api/jobs/JOB")), (notFound, Dkron("DELETE /v1/jobs/JOB/executions")), (notFound, Pbm("dcron resume JOB")),
+            (taken, Native("PUT /api/jobs/JOB", own)), (taken, Native("POST /api/jobs:apply?dryRun=true", $"[{own}]")),
+            (taken, Native("POST /api/jobs:apply", $"[{own}]")), (taken, Dkron("POST /v1/jobs?dryrun", dkron)), (taken, Dkron("POST /v1/jobs", dkron)),
+        ];
+
+        var answers = new List<string>();
+        foreach (var (_, call) in calls) answers.Add(await call.SendAsync(cluster, token, job));
+
+        Assert.All(answers, (answer, i) => Assert.Matches(calls[i].Answer, answer));
+
+        string[] denied = ["api job.delete", "api job.put", "api job.restore", "dkron job.delete-history", "dkron job.put", "ops job.resume", "ui job.restore"];
+        await Until.TrueAsync("every attempt is audited as denied", TimeSpan.FromSeconds(30), async () =>
+            (await cluster.DoAsync("GET /api/audit?thing=job/lost&outcome=Denied")).GetProperty("items").EnumerateArray()
+                .Select(one => $"{one.GetProperty("door")} {one.GetProperty("action")}").ToHashSet().SetEquals(denied));
+        Assert.Contains("work of losers", (await cluster.DoAsync("POST /api/jobs/lost/restore")).GetRawText());
+        Assert.Contains("work of losers", (await cluster.DoAsync($"GET /api/executions/{run}")).GetRawText());
     }
 
     [Fact]

@@ -26,7 +26,7 @@ public sealed class StallAccessSpec
         using var access = new CallerContext(new AccessSettings(Required: true), whole.Tokens.Copy, whole.Tokens.Clock);
         access.Enter(new Caller(CallerKind.Person, "ada", Role.Viewer, team is null ? [] : [new JobLabel("team", team)]), "127.0.0.1", "ui");
         var sights = new CallerViews(whole, whole.Projection, whole.Tokens.Copy, whole.Tokens.Clock);
-        var client = new GuardedClient(whole, new GuardedProjection(access, sights), access);
+        var client = new GuardedClient(whole, whole.Projection, new GuardedProjection(access, sights), access);
 
         var cluster = await client.ShowClusterAsync(TestContext.Current.CancellationToken);
 

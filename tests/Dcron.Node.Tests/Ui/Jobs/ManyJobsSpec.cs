@@ -57,7 +57,7 @@ public sealed class ManyJobsSpec
     [Fact]
     public async Task Runs_each_job_once_under_one_name()
     {
-        await new JobService(client, client.Anybody()).RunAll([.. (await PutAsync("a", "b")).Select(job => job.Definition.Name)], "").Ended;
+        await new JobService(client.Guarded(), client.Anybody()).RunAll([.. (await PutAsync("a", "b")).Select(job => job.Definition.Name)], "").Ended;
 
         var runs = client.Commands.OfType<JobCommand.Run>().ToList();
         Assert.Equal(["a", "b"], runs.Select(r => r.Job.Value).Order());

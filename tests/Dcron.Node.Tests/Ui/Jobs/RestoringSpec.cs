@@ -19,7 +19,7 @@ public sealed class RestoringSpec
         foreach (var job in jobs) await client.SendAsync(new JobCommand.Delete(job.Definition.Name), CancellationToken.None);
         await PutAsync("taken", "0 5 * * *");
 
-        var undo = new JobService(client, client.Anybody()).RestoreAll([JobId.Of("forgotten"), .. jobs.Select(job => job.Definition.Name)]);
+        var undo = new JobService(client.Guarded(), client.Anybody()).RestoreAll([JobId.Of("forgotten"), .. jobs.Select(job => job.Definition.Name)]);
         await undo.Ended;
 
         Assert.Equal(jobs[0].Definition, (await client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Definition);
