@@ -83,7 +83,7 @@ public sealed class Forecast
         if (staying == 0) return;
         if (was.Job.Jitter != will.Job.Jitter) Note(ImpactKind.Moved, staying, new(job, was.Job.StartOf(old[0]), will.Job.StartOf(runs[0])));
         else if (moved > 0) Note(ImpactKind.Moved, moved, new(job, times.Gone[0], times.New[0]));
-        if (!RunsAlike(was.Job, will.Job)) Note(ImpactKind.Altered, runs.Length, new(job, null, runs[0]));
+        if (!JobFields.AlteringRuns.AreEqual(was.Job, will.Job)) Note(ImpactKind.Altered, runs.Length, new(job, null, runs[0]));
         ComparePlaces(new ImpactedJob(job, null, null), was, will, staying);
     }
 
@@ -116,20 +116,4 @@ public sealed class Forecast
     }
 
     private static DateTimeOffset? First(IReadOnlyList<DateTimeOffset>? times) => times is [var first, ..] ? first : null;
-
-    // But for words, times and places, which are told by themselves.
-    private static bool RunsAlike(JobDefinition was, JobDefinition will) => was.Equals(will with
-    {
-        Description = was.Description,
-        Labels = was.Labels,
-        Owner = was.Owner,
-        Schedule = was.Schedule,
-        Jitter = was.Jitter,
-        StartsAt = was.StartsAt,
-        ExpiresAt = was.ExpiresAt,
-        Calendars = was.Calendars,
-        OnExcluded = was.OnExcluded,
-        IgnoreBlackouts = was.IgnoreBlackouts,
-        Target = will.Target with { Tags = was.Target.Tags, Nodes = was.Target.Nodes },
-    });
 }

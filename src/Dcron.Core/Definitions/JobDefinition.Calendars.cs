@@ -6,18 +6,18 @@ namespace Dcron.Core.Definitions;
 public sealed partial record JobDefinition
 {
     /// <summary>The calendars on whose days and in whose windows the job does not run, each named once.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public ImmutableArray<CalendarId> Calendars { get; init; } = [];
 
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public OnExcluded OnExcluded { get; init; } = OnExcluded.Skip;
 
     /// <summary>Calendars that apply to jobs which do not name them do not apply to this one.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public bool IgnoreBlackouts { get; init; }
 
     /// <summary>Each execution starts within this time after its due time, at an instant that its identity alone decides; whole seconds, zero: at the due time.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public TimeSpan Jitter { get; init; } = TimeSpan.Zero;
 
     /// <summary>What the calendars that apply say, once <see cref="Bind"/> has been asked. No part of the definition: neither compared nor stored.</summary>

@@ -14,16 +14,16 @@ public sealed partial record JobDefinition
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public required JobId Name { get; init; }
 
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)]
     public string Description { get; init; } = "";
 
-    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)]
     public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 
     public Owner Owner { get; init; } = Owner.None;
 
     /// <summary>When the job is due; holds its time zone.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public required Schedule Schedule { get; init; }
 
     public required WorkSpec Work { get; init; }
@@ -57,11 +57,11 @@ public sealed partial record JobDefinition
     public OnLost OnLost { get; init; } = OnLost.Mark;
 
     /// <summary>No due time before this instant counts.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public DateTimeOffset? StartsAt { get; init; }
 
     /// <summary>No due time at or after this instant counts.</summary>
-    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public DateTimeOffset? ExpiresAt { get; init; }
 
     /// <summary>Delete the job once an execution of it has succeeded.</summary>
@@ -106,8 +106,8 @@ public sealed partial record JobDefinition
 /// <summary>Who answers for a job.</summary>
 [JobPart]
 public sealed record Owner(
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] string Name,
-    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)] string Email)
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)] string Name,
+    [property: JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false)] string Email)
 {
     public static readonly Owner None = new("", "");
 }

@@ -7,8 +7,8 @@ namespace Dcron.Core.Nodes;
 /// <param name="Nodes">How many of the matching nodes; null: all of them.</param>
 [JobPart]
 public sealed record Target(
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] ImmutableSortedDictionary<string, string> Tags,
-    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)] int? Nodes)
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)] ImmutableSortedDictionary<string, string> Tags,
+    [property: JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)] int? Nodes)
 {
     /// <summary>Which of the nodes that match, where there are more than it asks for.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm)]

@@ -1,7 +1,7 @@
 namespace Dcron.Core.Primitives;
 
 /// <summary>
-/// Classifies a field of a job, of its work or of one of its policies. Masking, edits, the fast path and the storage format follow from it.
+/// Classifies a field of a job, of its work or of one of its policies. Masking, edits, forecasts, the fast path and the storage format follow from it.
 /// A field without it is masked, rearms on an edit and keeps the job off the fast path, and <c>JobFieldsSpec</c> fails.
 /// </summary>
 [AttributeUsage(AttributeTargets.Property)]
@@ -13,6 +13,9 @@ public sealed class JobFieldAttribute(Secrecy secrecy, OnEdit onEdit) : Attribut
 
     /// <summary><c>SteadyJob</c> is correct for every value. Otherwise a job takes that fast path only while the field is false, zero or empty.</summary>
     public bool FastPath { get; init; }
+
+    /// <summary>False: it only describes the job, or decides when or where it runs. A forecast reports an edit of any other field as altered runs.</summary>
+    public bool AltersRuns { get; init; } = true;
 
     /// <summary>The storage format that a job needs unless the field is false, zero or empty. Release 0.2.0 reads format 2.</summary>
     public int Format { get; init; } = 2;

@@ -16,6 +16,8 @@ public sealed class ForecastSpec
     [InlineData("@hourly", "@hourly", "'jitter': '5m'", "Moved 24/1")]
     [InlineData("@hourly", "@hourly", "'timeout': '5m'", "Altered 24/1")]
     [InlineData("@hourly", "0 * * * *", "'description': 'words'", "")]
+    [InlineData("@hourly", "@hourly", "'labels': {'team': 'a'}, 'owner': {'name': 'a'}, 'ignoreBlackouts': true", "")]
+    [InlineData("@hourly", "@hourly", "'priority': 1", "Altered 24/1")]
     [InlineData("@hourly", "@hourly", "'target': {'tags': {'host': 'a'}}", "OtherNode 12/1")]
     [InlineData("@hourly", "@hourly", "'target': {'tags': {'host': 'z'}}", "LosesNode 24/1")]
     [InlineData("@hourly", "@hourly", "'target': {'nodes': 'all'}", "MoreNodes 24/1")]
