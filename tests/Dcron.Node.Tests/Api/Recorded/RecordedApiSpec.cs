@@ -38,7 +38,9 @@ public sealed class RecordedApiSpec : ApiSpec
             .Where(operation => operation.Node["responses"]!.ToJsonString().Contains("\"application/json\"", StringComparison.Ordinal))
             .Where(operation => !succeeded.Exists(words => words[1] == operation.Method && operation.Matches(words[2]))).ToList();
 
-        Assert.True(missing.Count == 0, $"Add a line '> METHOD PATH [BODY]' to {Folder}/minimal.txt for: {string.Join(", ", missing)}");
+        Assert.True(
+            missing.Count == 0,
+            $"Add a line '> METHOD PATH [BODY]' to {Folder}/minimal.txt, and then its recorded response, for: {string.Join(", ", missing)}");
     }
 
     [Fact]
