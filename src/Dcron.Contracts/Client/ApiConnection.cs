@@ -209,7 +209,7 @@ public sealed class ApiConnection : IDisposable
         return Translated(new(error, $"{said.TrimEnd('.')} ({status})") { Status = status, ProblemType = type, Details = details });
     }
 
-    private Exception Translated(DcronApiException error) => translate?.Invoke(error) ?? error;
+    internal Exception Translated(DcronApiException error) => translate?.Invoke(error) ?? error;
 
     // Nothing was refused: there is nobody just now who could do it, behind a proxy or not.
     private static bool IsAway(int status) => status is 502 or 503 or 504;
