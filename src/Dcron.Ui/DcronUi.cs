@@ -34,7 +34,7 @@ public static class DcronUi
             .AddSingleton<Ticker>()
             .AddSingleton<SharedViews>()
             .AddSingleton<SignInRoutes>()
-            .AddScoped<Changer>()
+            .AddScoped<ChangePrompt>()
             .AddScoped<CircuitCaller>()
             .AddScoped<CircuitHandler>(page => page.GetRequiredService<CircuitCaller>())
             .AddScoped<CircuitHandler, OrderedCircuit>()

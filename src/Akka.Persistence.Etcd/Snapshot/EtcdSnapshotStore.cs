@@ -22,7 +22,7 @@ public sealed class EtcdSnapshotStore : SnapshotStore
     private readonly SnapshotWriter writer;
 
     // Saves and deletes of one persistence id take effect in the order they were asked for.
-    private readonly InTurn turns = new();
+    private readonly KeyedTaskQueue turns = new();
 
     /// <param name="config">The plugin's section.</param>
     /// <exception cref="ConfigurationException">A setting is unknown or out of range; the message names it.</exception>

@@ -96,7 +96,7 @@ internal sealed class MembershipActor : UntypedActor
             case Confirming m: Sender.Tell(m.Pulse with { Word = keeper.WordOn(m.Pulse.To, Now) }); break;
             case AskMembership m: Answer(m); break;
             case AskBelongs: askers.Add((Sender, Now)); LookNow(); break;
-            case WantedOut m: keeper.TakeOut(m.Nodes, m.Why); LookNow(); break;
+            case RemovalRequested m: keeper.RemoveMembers(m.Nodes, m.Why); LookNow(); break;
             case Deregister: OnLeft(); break;
             default: Unhandled(message); break;
         }
@@ -195,7 +195,7 @@ internal sealed class MembershipActor : UntypedActor
             switch (step)
             {
                 case MembershipStep.Write x: Write(x); break;
-                case MembershipStep.TakeOut x: TakeOut(x); break;
+                case MembershipStep.RemoveMembers x: RemoveMembers(x); break;
                 case MembershipStep.Join x: Join(x); break;
                 case MembershipStep.Begin x: Begin(x.Why); break;
                 case MembershipStep.ReadRevocations: _ = effects.ReadRevocationsAsync().PipeTo(Self, success: read => new RevocationsRead(read)); break;
@@ -208,7 +208,7 @@ internal sealed class MembershipActor : UntypedActor
         SayIfAlone();
     }
 
-    private void TakeOut(MembershipStep.TakeOut step)
+    private void RemoveMembers(MembershipStep.RemoveMembers step)
     {
         foreach (var member in cluster.State.Members.Where(m => m.Status != MemberStatus.Down && step.Nodes.Any(n => n.Process == ProcessOf(m))))
         {

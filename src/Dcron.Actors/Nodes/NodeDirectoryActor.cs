@@ -173,7 +173,7 @@ public sealed class NodeDirectoryActor : UntypedActor
             if (!listRules) NodeRemoval.Remove(cluster, member);
         }
 
-        if (listRules) membership.Tell(new WantedOut([.. dead.Select(ProcessOf)], asked.Why));
+        if (listRules) membership.Tell(new RemovalRequested([.. dead.Select(ProcessOf)], asked.Why));
         Sender.Tell(new Departing());
     }
 

@@ -26,7 +26,7 @@ internal sealed record Belongs(MemberList? List);
 internal sealed record Confirming(Pulse Pulse);
 
 /// <summary>From the directory of the node: a person wants these out.</summary>
-internal sealed record WantedOut(IReadOnlyCollection<Incarnation> Nodes, string Why);
+internal sealed record RemovalRequested(IReadOnlyCollection<Incarnation> Nodes, string Why);
 
 /// <summary>On the event stream of a scheduler node, whenever it changes: whether the list decides who belongs.</summary>
 internal sealed record MembershipMode(bool Holds);

@@ -17,19 +17,19 @@ public sealed class RequestAuthentication(
 
     /// <summary>Sets the caller of the request's <see cref="CallerContext"/>. Null: the request has no credentials.</summary>
     /// <inheritdoc cref="CheckTokenAsync"/>
-    public async ValueTask<Proof?> IdentifyAsync(HttpContext http)
+    public async ValueTask<AuthenticationResult?> IdentifyAsync(HttpContext http)
     {
-        var proof = settings.Required ? await ProveAsync(http) : Proof.Of(Caller.Anybody);
+        var proof = settings.Required ? await ProveAsync(http) : AuthenticationResult.Of(Caller.Anybody);
         http.RequestServices.GetRequiredService<CallerContext>().Enter(proof?.Caller, AddressOf(http).ToString(), DoorOf(http.Request.Path));
         return proof;
     }
 
     /// <exception cref="SchedulerUnavailableException">This node cannot tell, and no scheduler answers.</exception>
-    public async ValueTask<Proof> CheckTokenAsync(HttpContext http, string text)
+    public async ValueTask<AuthenticationResult> CheckTokenAsync(HttpContext http, string text)
     {
-        if (!Token.TryParse(text, out var shown, out var problem)) return Proof.Refused(problem);
+        if (!Token.TryParse(text, out var shown, out var problem)) return AuthenticationResult.Refused(problem);
         if (shown.Kind == Token.Join)
-            return Proof.Refused("This is an invitation, good for 'dcrond join' alone. The API takes a token of 'dcron token create'.");
+            return AuthenticationResult.Refused("This is an invitation, good for 'dcrond join' alone. The API takes a token of 'dcron token create'.");
         // It may be newer than this node's copy. Whoever guesses does not get to keep the keeper busy.
         if (!tokens.IsGood || (tokens.Book.Find(shown.Id) is null && !failed.IsBlocked(http)))
         {
@@ -38,13 +38,13 @@ public sealed class RequestAuthentication(
         }
 
         if (tokens.Book.Find(shown.Id) is not { } known || !shown.Matches(known.Hash) || shown.Kind != TokenFactory.KindOf(known.Use))
-            return Proof.Refused(TokenState.Unknown);
-        if (known.WhyNot(clock.GetUtcNow()) is { } ended) return Proof.Refused(ended);
+            return AuthenticationResult.Refused(TokenState.Unknown);
+        if (known.WhyNot(clock.GetUtcNow()) is { } ended) return AuthenticationResult.Refused(ended);
         tokens.NoteUse(known.Id);
-        return Proof.Of(known.Caller);
+        return AuthenticationResult.Of(known.Caller);
     }
 
-    private async ValueTask<Proof?> ProveAsync(HttpContext http)
+    private async ValueTask<AuthenticationResult?> ProveAsync(HttpContext http)
     {
         var shown = RequestCredentials.Of(http.Request);
         if (!RequestCredentials.IsToken(shown))

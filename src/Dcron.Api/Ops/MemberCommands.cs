@@ -54,7 +54,7 @@ internal static class MemberCommands
     {
         var (_, tied) = await nodes.DrainAsync(values["node"], NoteOf(values), cancel);
         var said = $"drained {values["node"]}; cluster show tells what is left there";
-        return TiedJobs.Warn(values["node"], [.. (tied ?? []).Select(job => job.Value)]) is { } warning ? [said, warning] : [said];
+        return PinnedJobs.Warn(values["node"], [.. (tied ?? []).Select(job => job.Value)]) is { } warning ? [said, warning] : [said];
     }
 
     private static OperatorNote NoteOf(OpsValues values) => new(values.Find("reason") ?? "", "ops");

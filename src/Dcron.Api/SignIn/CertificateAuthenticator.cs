@@ -26,20 +26,21 @@ internal sealed class CertificateAuthenticator(ClientCertificateSettings setting
 #pragma warning restore MA0039
     }
 
-    public ValueTask<Proof?> AuthenticateAsync(HttpContext http) =>
+    public ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http) =>
         new(http.Connection.ClientCertificate is { } shown && !site.IsForeign(http.Request) ? Judge(shown) : null);
 
-    private Proof Judge(X509Certificate2 certificate)
+    private AuthenticationResult Judge(X509Certificate2 certificate)
     {
         var name = Chains.NameOf(certificate);
-        if (Problem(certificate) is { } problem) return Proof.Refused($"The client '{name}' is not let in: {problem}. Show another certificate, or a token.");
+        if (Problem(certificate) is { } problem)
+            return AuthenticationResult.Refused($"The client '{name}' is not let in: {problem}. Show another certificate, or a token.");
         var groups = certificate.SubjectName.EnumerateRelativeDistinguishedNames()
             .Where(part => !part.HasMultipleElements && Attributes.ContainsKey(part.GetSingleElementType().Value!))
             .Select(part => $"{Attributes[part.GetSingleElementType().Value!]}={part.GetSingleElementValue()}")
             .ToList();
         return settings.Roles.Of(groups) is [var grant, ..]
-            ? Proof.Of(grant.To(CallerKind.Certificate, name, certificate.Subject) with { ExpiresAt = Chains.EndOf(certificate) })
-            : Proof.Refused(settings.Roles.WhyNone(name, "the certificate's subject", groups));
+            ? AuthenticationResult.Of(grant.To(CallerKind.Certificate, name, certificate.Subject) with { ExpiresAt = Chains.EndOf(certificate) })
+            : AuthenticationResult.Refused(settings.Roles.WhyNone(name, "the certificate's subject", groups));
     }
 
     private string? Problem(X509Certificate2 certificate)

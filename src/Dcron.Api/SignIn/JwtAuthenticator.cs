@@ -24,22 +24,24 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
         ValidateLifetime = false,
     };
 
-    public async ValueTask<Proof?> AuthenticateAsync(HttpContext http)
+    public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http)
     {
         // So begins a JSON object in base64. What else stands there may be meant for a proxy.
         if (RequestCredentials.Of(http.Request) is not { } text || !text.StartsWith("eyJ", StringComparison.Ordinal)) return null;
         // It is not the caller's fault, so the answer is "ask again".
         if (await provider.ProblemAsync(http.RequestAborted) is { } problem) throw new SchedulerUnavailableException(problem);
         var result = await handler.ValidateTokenAsync(text, rules);
-        if (!result.IsValid || result.SecurityToken is not JsonWebToken jwt) return Proof.Refused(await WhyAsync(result.Exception, http.RequestAborted));
-        if (WhyNotNow(jwt) is { } untimely) return Proof.Refused(untimely);
+        if (!result.IsValid || result.SecurityToken is not JsonWebToken jwt)
+            return AuthenticationResult.Refused(await WhyAsync(result.Exception, http.RequestAborted));
+        if (WhyNotNow(jwt) is { } untimely) return AuthenticationResult.Refused(untimely);
 
         var claims = ClaimSet.OfPayload(jwt.EncodedPayload);
         var (name, groups) = (claims.First("sub", "client_id"), claims.All(settings.RoleClaim));
-        if (name.Length == 0) return Proof.Refused("The JWT does not say whose it is. Have the provider put the claim 'sub' into it.");
+        if (name.Length == 0) return AuthenticationResult.Refused("The JWT does not say whose it is. Have the provider put the claim 'sub' into it.");
         return settings.Roles.Of(groups) is [var grant, ..]
-            ? Proof.Of(grant.To(CallerKind.Machine, name, $"{jwt.Issuer} {name}") with { ExpiresAt = Utc(jwt.ValidTo) })
-            : Proof.Refused(settings.Roles.WhyNone(name, $"the claim '{settings.RoleClaim}'", groups, new MissingClaim().Explain(claims, settings.RoleClaim)));
+            ? AuthenticationResult.Of(grant.To(CallerKind.Machine, name, $"{jwt.Issuer} {name}") with { ExpiresAt = Utc(jwt.ValidTo) })
+            : AuthenticationResult.Refused(
+                settings.Roles.WhyNone(name, $"the claim '{settings.RoleClaim}'", groups, new MissingClaim().Explain(claims, settings.RoleClaim)));
     }
 
     private async Task<string> WhyAsync(Exception? fault, CancellationToken cancel) => fault switch

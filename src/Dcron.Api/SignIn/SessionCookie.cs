@@ -13,7 +13,7 @@ public sealed class SessionCookie(string cluster, OwnSite site, FailedAttempts f
 
     private readonly string name = "dcron-session-" + cluster;
 
-    public async ValueTask<Proof?> AuthenticateAsync(HttpContext http)
+    public async ValueTask<AuthenticationResult?> AuthenticateAsync(HttpContext http)
     {
         if (http.Request.Cookies[name] is not { Length: > 0 } text || !CountsFor(http.Request)) return null;
         var proof = await http.RequestServices.GetRequiredService<RequestAuthentication>().CheckTokenAsync(http, text);

@@ -98,10 +98,10 @@ public sealed class ChangeService(GuardedClient client, IJobProjection jobs, Cal
         return new ChangeRun(proposal.Steps, step => new StepExecutor(target, clock, proposal.IsUndo).TakeAsync(step));
     }
 
-    private async Task<T> ReckonAsync<T>(Func<Situation, IReadOnlyList<JobView>, T> reckon, CancellationToken cancel)
+    private async Task<T> ReckonAsync<T>(Func<ForecastInput, IReadOnlyList<JobView>, T> reckon, CancellationToken cancel)
     {
         var (all, cluster) = ((await jobs.FreshAsync(cancel)).Jobs, await client.ShowClusterAsync(cancel));
         var calendars = await client.ReadCalendarsAsync(cancel);
-        return await Task.Run(() => reckon(Situation.Of(all, cluster.Members, calendars, cluster.Pauses), all), cancel);
+        return await Task.Run(() => reckon(ForecastInput.Of(all, cluster.Members, calendars, cluster.Pauses), all), cancel);
     }
 }

@@ -80,11 +80,11 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     }
 
     /// <returns>With the jobs that no other node can run; null: this node does not know all jobs yet.</returns>
-    public async Task<(DrainAnswer Answer, IReadOnlyList<JobId>? TiedJobs)> DrainAsync(string name, OperatorNote note, CancellationToken cancel)
+    public async Task<(DrainAnswer Answer, IReadOnlyList<JobId>? PinnedJobs)> DrainAsync(string name, OperatorNote note, CancellationToken cancel)
     {
         var nodes = await client.ListNodesAsync(cancel);
         var answer = await client.DrainNodeAsync(new DrainNode(name, note.Reason, note.By), cancel);
-        return (answer, jobs.Current is { Complete: true } all ? TiedJobs.To(nodes.Named(name), nodes, all.Jobs) : null);
+        return (answer, jobs.Current is { Complete: true } all ? PinnedJobs.To(nodes.Named(name), nodes, all.Jobs) : null);
     }
 
     /// <returns>What is left on the node; null: it does not answer.</returns>

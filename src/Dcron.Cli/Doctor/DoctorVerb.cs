@@ -19,7 +19,7 @@ internal static class DoctorVerb
         async (_, session, cancel) =>
         {
             var findings = new List<Finding>();
-            await foreach (var finding in new Examination(session.Api, session.Terminal.Clock).RunAsync(cancel)) findings.Add(finding);
+            await foreach (var finding in new DoctorChecks(session.Api, session.Terminal.Clock).RunAsync(cancel)) findings.Add(finding);
             session.Print(json => Write(json, findings), findings.Where(finding => finding.Status != Finding.Good).Select(finding => finding.Check), () => Print(session.Terminal, findings));
             if (findings.Count(finding => finding.Status == Finding.Fail) is > 0 and var failed) throw Failure.Refused(failed == 1 ? "1 check fails" : $"{failed} checks fail", []);
         });

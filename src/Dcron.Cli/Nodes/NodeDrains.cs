@@ -24,7 +24,7 @@ internal static class NodeDrains
                 if (patience is not null && !DurationText.TryParse(patience, out _)) throw Failure.WrongCall($"--wait '{patience}' is not a duration, such as 10m.");
                 var answer = await session.Api.DrainNodeAsync(node, reason.Read(parsed, session.Terminal), patience, cancel);
                 session.Say(answer, node, $"drained {node}{Left(answer.Value)}");
-                if (TiedJobs.Warn(node, [.. answer.Value.TiedJobs ?? []]) is { } warning) session.Terminal.Note(warning);
+                if (PinnedJobs.Warn(node, [.. answer.Value.TiedJobs ?? []]) is { } warning) session.Terminal.Note(warning);
                 if (patience is not null && !answer.Value.Empty) throw Failure.Refused($"{node} is drained, but not empty after {patience}", []);
             })
         { name, wait };

@@ -14,17 +14,17 @@ public sealed class Forecast
     private readonly Dictionary<(DateTimeOffset[], DateTimeOffset[]), (DateTimeOffset[] Gone, DateTimeOffset[] New)> differences = [];
     private readonly Dictionary<(HashSet<string>, HashSet<string>), int> lostNodes = [];
     private readonly DateTimeOffset now;
-    private readonly Outlook before;
-    private readonly Outlook after;
+    private readonly ForecastWindow before;
+    private readonly ForecastWindow after;
 
-    private Forecast(Situation present, Situation wanted, DateTimeOffset now, int most) =>
-        (this.now, before, after) = (now, new Outlook(present, now, now + Span, most), new Outlook(wanted, now, now + Span, most));
+    private Forecast(ForecastInput present, ForecastInput wanted, DateTimeOffset now, int most) =>
+        (this.now, before, after) = (now, new ForecastWindow(present, now, now + Span, most), new ForecastWindow(wanted, now, now + Span, most));
 
     /// <summary>The gravest first; none: nothing changes.</summary>
     /// <param name="most">So many due times are looked at on either side.</param>
     /// <exception cref="OperationCanceledException">Nobody wants it any more.</exception>
     public static ImmutableArray<Impact> Of(
-        Situation present, Proposal proposal, DateTimeOffset now, int most = DuePlan.MaxDueTimes, CancellationToken cancel = default)
+        ForecastInput present, Proposal proposal, DateTimeOffset now, int most = DuePlan.MaxDueTimes, CancellationToken cancel = default)
     {
         var wanted = present.After(proposal.Steps);
         var forecast = new Forecast(present, wanted, now, most);
@@ -65,7 +65,7 @@ public sealed class Forecast
         else if (Next(was) != Next(will)) Note(ImpactKind.Later, 0, new(job, Next(was), Next(will)));
     }
 
-    private void Compare(JobId job, Outlook.Prospect? was, Outlook.Prospect? will, DateTimeOffset[] old, DateTimeOffset[] runs)
+    private void Compare(JobId job, ForecastWindow.ForecastEntry? was, ForecastWindow.ForecastEntry? will, DateTimeOffset[] old, DateTimeOffset[] runs)
     {
         if (!differences.TryGetValue((old, runs), out var times)) differences[(old, runs)] = times = ([.. old.Except(runs)], [.. runs.Except(old)]);
         var moved = Math.Min(times.Gone.Length, times.New.Length);
@@ -87,7 +87,7 @@ public sealed class Forecast
         ComparePlaces(new ImpactedJob(job, null, null), was, will, staying);
     }
 
-    private void ComparePlaces(ImpactedJob job, Outlook.Prospect was, Outlook.Prospect will, int runs)
+    private void ComparePlaces(ImpactedJob job, ForecastWindow.ForecastEntry was, ForecastWindow.ForecastEntry will, int runs)
     {
         if (!lostNodes.TryGetValue((was.Nodes, will.Nodes), out var lost)) lostNodes[(was.Nodes, will.Nodes)] = lost = was.Nodes.Except(will.Nodes).Count();
         var gained = will.Nodes.Count - was.Nodes.Count + lost;
@@ -96,7 +96,7 @@ public sealed class Forecast
         if (Used(will) != Used(was)) Note(Used(will) < Used(was) ? ImpactKind.FewerNodes : ImpactKind.MoreNodes, runs, job);
         else if (share > 0) Note(ImpactKind.OtherNode, runs * share, job);
 
-        static int Used(Outlook.Prospect one) => Math.Min(one.Job.Target.Nodes ?? int.MaxValue, one.Nodes.Count);
+        static int Used(ForecastWindow.ForecastEntry one) => Math.Min(one.Job.Target.Nodes ?? int.MaxValue, one.Nodes.Count);
     }
 
     // The last due time by one schedule, where the next by the other is so near to it that both stand for the same turn: 02:00 and 02:30, at 02:10.
@@ -106,7 +106,7 @@ public sealed class Forecast
             ? last
             : null;
 
-    private DateTimeOffset? Next(Outlook.Prospect? job) =>
+    private DateTimeOffset? Next(ForecastWindow.ForecastEntry? job) =>
         job is null || job.From == DateTimeOffset.MaxValue ? null : First(DueTimes.Coming(job.Job, Instants.Later(now, job.From.AddTicks(-1)), 1).Run);
 
     private void Note(ImpactKind kind, double runs, ImpactedJob job)

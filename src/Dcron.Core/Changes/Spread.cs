@@ -25,9 +25,9 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
 
     /// <param name="jobs">All of the situation: also those that stay take room.</param>
     /// <param name="mayMove">Which are asked for.</param>
-    public static Spread Of(Situation situation, IReadOnlyList<JobView> jobs, Func<JobDefinition, bool> mayMove, DateTimeOffset from, DateTimeOffset now)
+    public static Spread Of(ForecastInput situation, IReadOnlyList<JobView> jobs, Func<JobDefinition, bool> mayMove, DateTimeOffset from, DateTimeOffset now)
     {
-        var outlook = new Outlook(situation, from.AddMinutes(-Hour).AddTicks(-1), from.AddMinutes(Minutes).AddTicks(-1), DuePlan.MaxDueTimes);
+        var outlook = new ForecastWindow(situation, from.AddMinutes(-Hour).AddTicks(-1), from.AddMinutes(Minutes).AddTicks(-1), DuePlan.MaxDueTimes);
         var (load, joined) = (new Load(), Joined(situation));
         var (movable, left) = (new List<(JobDefinition Job, int[] Busy, int Minute, int Room)>(), new List<Remark>());
         var (unknown, uncounted) = (0, 0);
@@ -102,7 +102,7 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
         CronMinute.Number(CronMinute.Of(job.Schedule)) is { } minute && job.NextDue(now.AddMinutes(minute - Hour)) is { } due && due <= now
         && !Enumerable.Range(0, TimeSpan.HoursPerDay).All(hours => job.NextDue(due.AddHours(hours)) <= due.AddHours(hours + 1));
 
-    private static HashSet<JobId> Joined(Situation situation)
+    private static HashSet<JobId> Joined(ForecastInput situation)
     {
         var joined = situation.Jobs.Keys.Select(Parents).Where(parents => parents.Length > 1).SelectMany(parents => parents).ToHashSet();
         for (var open = new Queue<JobId>(joined); open.TryDequeue(out var job);)

@@ -108,7 +108,7 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
     public void HasLeft() => (leaves, hasLeft) = (true, true);
 
     /// <summary>A person says that these are dead.</summary>
-    public void TakeOut(IEnumerable<Incarnation> nodes, string why) => wantedOut = ([.. nodes], why);
+    public void RemoveMembers(IEnumerable<Incarnation> nodes, string why) => wantedOut = ([.. nodes], why);
 
     /// <summary>What became of the last <see cref="MembershipStep.Write"/>. Whatever it was, the next look tells what holds.</summary>
     /// <param name="isStored">Null: that is not known.</param>
@@ -173,7 +173,7 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
         foreach (var change in list.Changes.Where(c => c.Kind == ListChangeKind.TakenOut))
         {
             ImmutableArray<ListedNode> still = [.. change.Nodes.Where(n => gossip.Find(n.Process) is { Status: not SeenStatus.Down })];
-            if (!still.IsEmpty) steps.Add(new MembershipStep.TakeOut(still, change.Why));
+            if (!still.IsEmpty) steps.Add(new MembershipStep.RemoveMembers(still, change.Why));
         }
 
         return steps.ToImmutable();

@@ -14,7 +14,7 @@ public abstract record MembershipStep
     public sealed record Write(MemberList Next, ImmutableArray<string> Forgotten) : MembershipStep;
 
     /// <summary>Tell gossip that these are out.</summary>
-    public sealed record TakeOut(ImmutableArray<ListedNode> Nodes, string Why) : MembershipStep;
+    public sealed record RemoveMembers(ImmutableArray<ListedNode> Nodes, string Why) : MembershipStep;
 
     /// <summary>Join the cluster through one of these.</summary>
     public sealed record Join(ImmutableArray<string> Addresses) : MembershipStep;

@@ -32,7 +32,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     /// <returns>The jobs that have more of them.</returns>
     public async Task<IReadOnlyCollection<JobId>> TrimThroughAsync(IEnumerable<ExecutionId> newest, int most, CancellationToken cancel)
     {
-        var (doomed, more) = (new List<Doomed>(), new List<JobId>());
+        var (doomed, more) = (new List<TrimCandidate>(), new List<JobId>());
         foreach (var id in newest)
         {
             var end = EtcdHistoryKeys.EndOf(keys.Attempt(EtcdHistoryKeys.Execution(id.Job.Value, id.Due.ToUnixTimeSeconds(), id.Suffix)));
@@ -49,7 +49,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     /// <returns>How many rows were deleted.</returns>
     public async Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel)
     {
-        var doomed = new List<Doomed>();
+        var doomed = new List<TrimCandidate>();
         await foreach (var kv in reader.KeysAsync(keys.NewestFrom(before.ToUnixTimeSeconds()), EtcdHistoryKeys.EndOf(keys.Newest), descending: false, cancel))
         {
             if (doomed.Count == most) break;
@@ -64,7 +64,7 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
     public Task DeleteEntriesAsync(IEnumerable<ByteString> entries, CancellationToken cancel) => DeleteAsync([.. entries.Select(entry => Of(entry))], cancel);
 
     // The newest that are to be kept are counted off; what comes before them goes.
-    private async Task<List<Doomed>> ExcessAsync(string job, int keep, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> ExcessAsync(string job, int keep, int most, CancellationToken cancel)
     {
         var start = keys.Attempts(job);
         var executions = new List<string>();
@@ -79,15 +79,15 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         return await AttemptsAsync(start, end, _ => true, most, cancel);
     }
 
-    private async Task<List<Doomed>> ExcessSkipsAsync(string job, int keep, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> ExcessSkipsAsync(string job, int keep, int most, CancellationToken cancel)
     {
         var start = keys.Skips(job);
-        var skips = new List<Doomed>();
+        var skips = new List<TrimCandidate>();
         await foreach (var kv in reader.KeysAsync(start, EtcdHistoryKeys.EndOf(start), descending: false, cancel)) skips.Add(Of(EtcdHistoryValues.Skip(kv.Value)));
         return [.. skips.Take(Math.Min(most, skips.Count - keep))];
     }
 
-    private async Task<List<Doomed>> TooOldAsync(string job, DateTimeOffset before, List<Doomed> already, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> TooOldAsync(string job, DateTimeOffset before, List<TrimCandidate> already, int most, CancellationToken cancel)
     {
         var millis = before.ToUnixTimeMilliseconds();
         var paths = already.Select(d => d.Path).ToHashSet(StringComparer.Ordinal);
@@ -103,28 +103,28 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         return doomed;
     }
 
-    private async Task<List<Doomed>> AttemptsAsync(ByteString start, ByteString end, Func<AttemptRow, bool> which, int most, CancellationToken cancel)
+    private async Task<List<TrimCandidate>> AttemptsAsync(ByteString start, ByteString end, Func<AttemptRow, bool> which, int most, CancellationToken cancel)
     {
-        var doomed = new List<Doomed>();
+        var doomed = new List<TrimCandidate>();
         await foreach (var kv in reader.KeysAsync(start, end, descending: false, cancel))
         {
             if (doomed.Count == most) break;
             var row = EtcdHistoryValues.Attempt(kv.Value);
-            if (which(row)) doomed.Add(new Doomed(false, EtcdHistoryKeys.Path(row), keys.NewestOf(false, EtcdHistoryKeys.Path(row))));
+            if (which(row)) doomed.Add(new TrimCandidate(false, EtcdHistoryKeys.Path(row), keys.NewestOf(false, EtcdHistoryKeys.Path(row))));
         }
 
         return doomed;
     }
 
-    private Doomed Of(SkipRow skip) => new(true, EtcdHistoryKeys.Path(skip), keys.NewestOf(true, EtcdHistoryKeys.Path(skip)));
+    private TrimCandidate Of(SkipRow skip) => new(true, EtcdHistoryKeys.Path(skip), keys.NewestOf(true, EtcdHistoryKeys.Path(skip)));
 
-    private Doomed Of(ByteString entry)
+    private TrimCandidate Of(ByteString entry)
     {
         var (isSkip, path) = keys.OfEntry(entry);
-        return new Doomed(isSkip, path, entry);
+        return new TrimCandidate(isSkip, path, entry);
     }
 
-    private async Task DeleteAsync(IReadOnlyCollection<Doomed> doomed, CancellationToken cancel)
+    private async Task DeleteAsync(IReadOnlyCollection<TrimCandidate> doomed, CancellationToken cancel)
     {
         var marks = doomed.Select(d => EtcdHistoryKeys.DueOf(d.IsSkip, d.Path)).GroupBy(d => d.Job, d => d.Due, StringComparer.Ordinal).Select(g => (Job: g.Key, Through: g.Max()));
         var options = new ParallelOptions { MaxDegreeOfParallelism = AtOnce, CancellationToken = cancel };
@@ -164,5 +164,5 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
         throw new StoreUnavailableException($"The history of {marks[0].Job} and other jobs in etcd is trimmed by several nodes at once. It is tried again in a minute.");
     }
 
-    private readonly record struct Doomed(bool IsSkip, string Path, ByteString Entry);
+    private readonly record struct TrimCandidate(bool IsSkip, string Path, ByteString Entry);
 }

@@ -55,7 +55,7 @@ internal sealed class SignInRoutes(
         {
             // A session that was made of another would outlive its sign-out.
             var proof = Token.TryParse(text, out var token, out _) && token.Kind != TokenFactory.KindOf(TokenUse.Api)
-                ? Proof.Refused("This is no API token. Take one that 'dcron token create' or 'dcrond init' has printed.")
+                ? AuthenticationResult.Refused("This is no API token. Take one that 'dcron token create' or 'dcrond init' has printed.")
                 : await authentication.CheckTokenAsync(http, text);
             return proof.Caller is { } caller ? await BeginAsync(http, caller, to) : Refuse(http, to, proof.Refusal!);
         });

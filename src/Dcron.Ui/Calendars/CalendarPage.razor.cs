@@ -57,7 +57,7 @@ public sealed partial class CalendarPage
     private IJobProjection Jobs { get; set; } = null!;
 
     [Inject]
-    private Changer Changer { get; set; } = null!;
+    private ChangePrompt ChangePrompt { get; set; } = null!;
 
     [Inject]
     private TimeProvider Clock { get; set; } = null!;
@@ -149,13 +149,13 @@ public sealed partial class CalendarPage
             request.Problem = $"The calendar is not saved: {problems[0]}";
         else if (present != draft.BegunAs)
             (draft.BegunAs, request.Problem) = (present, "Somebody has changed this calendar meanwhile. Save again to replace their version.");
-        else if (await Changer.ConfirmAsync(Proposal.EditCalendar(stored, wanted), $"Calendar {id} is saved"))
+        else if (await ChangePrompt.ConfirmAsync(Proposal.EditCalendar(stored, wanted), $"Calendar {id} is saved"))
             Begin(wanted);
     }
 
     private async Task DeleteAsync()
     {
-        if (!await Changer.ConfirmAsync(Proposal.DeleteCalendar(id), $"Calendar {id} is deleted")) return;
+        if (!await ChangePrompt.ConfirmAsync(Proposal.DeleteCalendar(id), $"Calendar {id} is deleted")) return;
         Begin(null);
         Navigation.NavigateTo("calendars");
     }

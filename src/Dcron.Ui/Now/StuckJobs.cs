@@ -12,7 +12,7 @@ public sealed record StuckJobs(ImmutableArray<StuckJob> First, int Total)
 
     public static readonly StuckJobs None = new([], 0);
 
-    internal static StuckJobs Of(IEnumerable<JobView> jobs, JobObstacles hindrances)
+    internal static StuckJobs Of(IEnumerable<JobView> jobs, JobBlockers hindrances)
     {
         var found = jobs.Select(job => (job.Definition.Name, Why: hindrances.Why(job))).Where(j => j.Why is not null).Select(j => new StuckJob(j.Name, j.Why!)).ToList();
         return new StuckJobs([.. found.OrderBy(j => j.Job).Take(MaxShown)], found.Count);

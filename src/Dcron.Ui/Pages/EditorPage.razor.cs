@@ -68,7 +68,7 @@ public sealed partial class EditorPage
     private ISnackbar Snackbar { get; set; } = null!;
 
     [Inject]
-    private Changer Changer { get; set; } = null!;
+    private ChangePrompt ChangePrompt { get; set; } = null!;
 
     private Proposal? Edited => present is not null && draft?.Definition is { } job && IsDirty && !IsOvertaken ? Proposal.Edit(present, job) : null;
 
@@ -185,7 +185,7 @@ public sealed partial class EditorPage
 
         saving = true;
         if (present is null) await CreateAsync(job);
-        else if (await Changer.MakeAsync(Proposal.Edit(present, job), $"{job.Name} is saved") is { } whyNot) Refuse($"{whyNot.TrimEnd('.')}.");
+        else if (await ChangePrompt.MakeAsync(Proposal.Edit(present, job), $"{job.Name} is saved") is { } whyNot) Refuse($"{whyNot.TrimEnd('.')}.");
         else Leave(job);
         saving = false;
     }

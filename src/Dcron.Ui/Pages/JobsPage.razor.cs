@@ -21,7 +21,7 @@ public sealed partial class JobsPage
     private Virtualize<JobView>? rest;
     private DateTimeOffset now;
     private bool reaching;
-    private JobObstacles hindrances = JobObstacles.None;
+    private JobBlockers hindrances = JobBlockers.None;
 
     [Inject]
     private CallerContext CallerContext { get; set; } = null!;
@@ -80,7 +80,7 @@ public sealed partial class JobsPage
     protected override void OnInitialized()
     {
         shown = new ShownJobs(Jobs, Clock);
-        hindrances = JobObstacles.Of(Jobs.Current, Cluster);
+        hindrances = JobBlockers.Of(Jobs.Current, Cluster);
         now = ThisSecond();
     }
 
@@ -102,7 +102,7 @@ public sealed partial class JobsPage
     protected override async Task RefreshAsync()
     {
         now = ThisSecond();
-        hindrances = JobObstacles.Of(Jobs.Current, Cluster);
+        hindrances = JobBlockers.Of(Jobs.Current, Cluster);
         shown.Held = reaching || picked.Count > 0;
         if (shown.Follow() && rest is not null) await rest.RefreshDataAsync();
     }

@@ -214,7 +214,7 @@ internal sealed partial class SimulatedWorld : IBootClock
                     CheckFounder(node, x.Next);
                     AskStore(node, store => store.TryReplace(x.Next, node.Self.Process, Now), (isStored, _) => Written(node, isStored), () => Written(node, null), mayArrive: true);
                     break;
-                case MembershipStep.TakeOut x:
+                case MembershipStep.RemoveMembers x:
                     foreach (var out_ in x.Nodes.Where(n => node.Members.GetValueOrDefault(n.Process.Value, Standing.Removed) < Standing.Down)) node.Set(out_.Process.Value, Standing.Down);
                     break;
                 case MembershipStep.Join x:

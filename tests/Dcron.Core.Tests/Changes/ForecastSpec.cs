@@ -79,6 +79,6 @@ public sealed class ForecastSpec
         Assert.Equal("Dropped 288000/200, Uncounted 0/1", Told(With(jobs), Proposal.Delete(jobs), most: 2000));
     }
 
-    private static string Told(Situation present, Proposal proposal, int most = 10_000) =>
+    private static string Told(ForecastInput present, Proposal proposal, int most = 10_000) =>
         string.Join(", ", Forecast.Of(present, proposal, Now, most).Select(impact => $"{impact.Kind} {impact.Runs}/{impact.Jobs}"));
 }

@@ -54,7 +54,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public DeletedJobs Deleted { get; } = new(settings.TrashMaxAge);
 
     /// <summary>Ends that somebody outside of the cluster has yet to hear of.</summary>
-    public OwedEnds Ends { get; } = new();
+    public PendingNotifications Ends { get; } = new();
 
     /// <summary>The number of the latest revocation of each attempt that is being revoked, so that an answer to an earlier one is known as such.</summary>
     public Dictionary<AttemptId, long> Revocations { get; } = [];

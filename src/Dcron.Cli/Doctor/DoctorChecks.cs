@@ -5,7 +5,7 @@ using Dcron.Contracts.Responses;
 namespace Dcron.Cli.Doctor;
 
 /// <summary>Looks at a cluster from outside, in the order in which things depend on each other.</summary>
-internal sealed class Examination(DcronApiClient api, TimeProvider clock)
+internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
 {
     /// <summary>By the checks of <c>/health/ready</c>.</summary>
     private static readonly (string Check, string Remedy)[] Remedies =
@@ -19,7 +19,7 @@ internal sealed class Examination(DcronApiClient api, TimeProvider clock)
         ("format", ""),
     ];
 
-    private static string Version => typeof(Examination).Assembly.GetName().Version!.ToString(fieldCount: 3);
+    private static string Version => typeof(DoctorChecks).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
     public async IAsyncEnumerable<Finding> RunAsync([System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
     {

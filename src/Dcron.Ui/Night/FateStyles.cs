@@ -4,7 +4,7 @@ using MudBlazor;
 namespace Dcron.Ui.Night;
 
 /// <summary>Colour and sign of what became of a due time. Null: nothing has yet.</summary>
-internal static class FateLooks
+internal static class FateStyles
 {
     public static string Kind(Fate? fate) => fate switch
     {

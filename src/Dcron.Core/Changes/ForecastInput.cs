@@ -7,15 +7,16 @@ namespace Dcron.Core.Changes;
 
 /// <summary>All that decides what runs when and where.</summary>
 /// <param name="Jobs">Each with its own pause; that of a rule follows from <paramref name="Pauses"/>.</param>
-public sealed record Situation(
+public sealed record ForecastInput(
     IReadOnlyDictionary<JobId, (JobDefinition Definition, Pause? Pause)> Jobs, ImmutableArray<NodeView> Nodes, CalendarCatalogue Calendars, PauseRules Pauses)
 {
-    public static Situation Of(IEnumerable<JobView> jobs, ImmutableArray<NodeView> nodes, CalendarCatalogue calendars, ImmutableArray<PauseRule> pauses) => new(
+    public static ForecastInput Of(
+        IEnumerable<JobView> jobs, ImmutableArray<NodeView> nodes, CalendarCatalogue calendars, ImmutableArray<PauseRule> pauses) => new(
         jobs.Where(job => job.Fault is null).ToDictionary(job => job.Definition.Name, job => (job.Definition, job.Pause is { Rule: null } ? job.Pause : null)),
         nodes, calendars, new PauseRules(0, pauses));
 
     /// <summary>A job that is no longer what its step starts from stays as it is, as it would.</summary>
-    public Situation After(IEnumerable<ChangeStep> steps)
+    public ForecastInput After(IEnumerable<ChangeStep> steps)
     {
         var (jobs, nodes, calendars, pauses) = (Jobs.ToDictionary(), Nodes, Calendars, Pauses);
         foreach (var step in steps)
@@ -42,6 +43,6 @@ public sealed record Situation(
             }
         }
 
-        return new Situation(jobs, nodes, calendars, pauses);
+        return new ForecastInput(jobs, nodes, calendars, pauses);
     }
 }

@@ -1,7 +1,7 @@
 namespace Akka.Persistence.Etcd.Snapshot;
 
 /// <summary>Runs what concerns the same name one after the other, in the order it came; what concerns others at the same time.</summary>
-internal sealed class InTurn
+internal sealed class KeyedTaskQueue
 {
     private readonly Lock gate = new();
     private readonly Dictionary<string, Queue> queues = [];

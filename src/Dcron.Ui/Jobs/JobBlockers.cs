@@ -8,15 +8,15 @@ namespace Dcron.Ui.Jobs;
 
 /// <summary>Why jobs that are on cannot run, by the nodes and jobs that there are at the moment.</summary>
 /// <param name="nodes">Empty: they are not known yet, and nothing is said of them.</param>
-internal sealed class JobObstacles(IReadOnlyCollection<NodeView> nodes, Func<JobId, bool> exists)
+internal sealed class JobBlockers(IReadOnlyCollection<NodeView> nodes, Func<JobId, bool> exists)
 {
     // Thousands of jobs want the same few kinds of nodes.
     private readonly Dictionary<string, string?> byTags = [];
 
-    public static readonly JobObstacles None = new([], _ => true);
+    public static readonly JobBlockers None = new([], _ => true);
 
-    public static JobObstacles Of(JobReadModel picture, ClusterWatch cluster) =>
-        picture.Complete ? new JobObstacles(cluster.Current?.Members ?? [], job => !cluster.SeesAllJobs || picture.Find(job) is not null) : None;
+    public static JobBlockers Of(JobReadModel picture, ClusterWatch cluster) =>
+        picture.Complete ? new JobBlockers(cluster.Current?.Members ?? [], job => !cluster.SeesAllJobs || picture.Find(job) is not null) : None;
 
     /// <summary>As a sentence without a full stop; null: nothing is known that keeps it from running, or it is off.</summary>
     public string? Why(JobView job)

@@ -4,7 +4,7 @@ using Dcron.Core.Nodes;
 namespace Dcron.Core.Rules;
 
 /// <summary>Jobs that no other node could take over.</summary>
-public static class TiedJobs
+public static class PinnedJobs
 {
     /// <summary>Those that of all working nodes only this one can run, by name.</summary>
     public static IReadOnlyList<JobId> To(NodeView node, IEnumerable<NodeView> members, IEnumerable<JobView> jobs)

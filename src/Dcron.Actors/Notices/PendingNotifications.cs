@@ -8,7 +8,7 @@ namespace Dcron.Actors.Notices;
 /// Ends of executions that somebody outside of the cluster is to hear of and has not yet. Follows from the journal as the jobs do: an entry says whether its
 /// ends are owed, and which earlier ones have been told. So the next scheduler goes on where the last one was.
 /// </summary>
-internal sealed class OwedEnds
+internal sealed class PendingNotifications
 {
     /// <summary>Beyond these the oldest are given up: whoever is to hear of them has been away for long.</summary>
     public const int Max = 10_000;

@@ -8,7 +8,7 @@ namespace Dcron.Core.Changes;
 
 /// <summary>When and where each job runs in a situation, if every run succeeds. Jobs that are alike in either get the same object for it.</summary>
 /// <param name="most">So many due times are looked at in all.</param>
-internal sealed class Outlook(Situation situation, DateTimeOffset after, DateTimeOffset through, int most)
+internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset after, DateTimeOffset through, int most)
 {
     private readonly Dictionary<string, HashSet<string>> nodes = [];
     private readonly Dictionary<(Schedule, DateTimeOffset First, DateTimeOffset?, OnExcluded, string Calendars), DateTimeOffset[]?> timed = [];
@@ -18,20 +18,20 @@ internal sealed class Outlook(Situation situation, DateTimeOffset after, DateTim
     /// <param name="Job">Under its calendars.</param>
     /// <param name="From">Before this it is paused.</param>
     /// <param name="Nodes">Those that can run it.</param>
-    public sealed record Prospect(JobDefinition Job, DateTimeOffset From, HashSet<string> Nodes);
+    public sealed record ForecastEntry(JobDefinition Job, DateTimeOffset From, HashSet<string> Nodes);
 
     /// <summary>Null: there is no such job.</summary>
-    public Prospect? Of(JobId name)
+    public ForecastEntry? Of(JobId name)
     {
         if (!situation.Jobs.TryGetValue(name, out var job)) return null;
         var from = job.Pause is null ? after : job.Pause.Until ?? DateTimeOffset.MaxValue;
         foreach (var rule in situation.Pauses.Rules)
             if (rule.Holds(job.Definition)) from = Instants.Later(from, rule.Until ?? DateTimeOffset.MaxValue);
-        return new Prospect(job.Definition.Bind(situation.Calendars), from, NodesFor(job.Definition.Demand));
+        return new ForecastEntry(job.Definition.Bind(situation.Calendars), from, NodesFor(job.Definition.Demand));
     }
 
     /// <summary>The due times for which it runs, in order; null: there is too much to count.</summary>
-    public DateTimeOffset[]? Runs(Prospect? job)
+    public DateTimeOffset[]? Runs(ForecastEntry? job)
     {
         if (job is null || job.Nodes.Count == 0 || job.From > through) return [];
         return job.Job.Schedule is AfterSchedule parents ? Following(job, parents) : Timed(job.Job, Instants.Later(after, job.From.AddTicks(-1)));
@@ -46,7 +46,7 @@ internal sealed class Outlook(Situation situation, DateTimeOffset after, DateTim
         return runs;
     }
 
-    private DateTimeOffset[]? Following(Prospect job, AfterSchedule schedule)
+    private DateTimeOffset[]? Following(ForecastEntry job, AfterSchedule schedule)
     {
         // A draft may close a circle, which is refused only when it is saved.
         if (!following.TryAdd(job.Job.Name, []) || schedule.On == AfterOn.Failure) return following[job.Job.Name];

@@ -8,7 +8,7 @@ using Dcron.Core.Primitives;
 namespace Dcron.Actors.Tests.Scheduler;
 
 /// <summary>Ends that somebody outside of the cluster is to hear of: told when they are durable, and by the next scheduler where nobody has confirmed them.</summary>
-public sealed class OwedEndsSpec(ITestOutputHelper output) : PartitionTest(output)
+public sealed class PendingNotificationsSpec(ITestOutputHelper output) : PartitionTest(output)
 {
     private TestProbe Notifier => field ??= NotifierOfTheNode();
 

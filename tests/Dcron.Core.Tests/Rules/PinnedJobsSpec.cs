@@ -9,7 +9,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Rules;
 
-public sealed class TiedJobsSpec
+public sealed class PinnedJobsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
 
@@ -24,14 +24,14 @@ public sealed class TiedJobsSpec
         Assert.Equal(["anywhere", "eu", "ssd"], Tied(own, other with { Roles = ["scheduler"] }));
         Assert.Empty(Tied(other, own));
 
-        IEnumerable<string> Tied(params NodeView[] nodes) => TiedJobs.To(nodes[0], nodes, jobs).Select(j => j.Value);
+        IEnumerable<string> Tied(params NodeView[] nodes) => PinnedJobs.To(nodes[0], nodes, jobs).Select(j => j.Value);
     }
 
     [Fact]
     public void Says_what_becomes_of_them()
     {
-        Assert.Null(TiedJobs.Warn("n1", []));
-        Assert.Equal("No other node can run ssd: it does not run until n1 is undrained.", TiedJobs.Warn("n1", ["ssd"]));
+        Assert.Null(PinnedJobs.Warn("n1", []));
+        Assert.Equal("No other node can run ssd: it does not run until n1 is undrained.", PinnedJobs.Warn("n1", ["ssd"]));
     }
 
     private static NodeView Node(string name, params string[] tags) =>

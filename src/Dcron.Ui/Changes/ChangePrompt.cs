@@ -7,7 +7,7 @@ using MudBlazor;
 namespace Dcron.Ui.Changes;
 
 /// <summary>How a page changes one thing: after a look at the <see cref="NextDay"/>, and with a note that offers to undo it.</summary>
-internal sealed class Changer(ChangeService service, IDialogService dialogs, ISnackbar snackbar, ClusterWatch cluster)
+internal sealed class ChangePrompt(ChangeService service, IDialogService dialogs, ISnackbar snackbar, ClusterWatch cluster)
 {
     private const int OfferedMilliseconds = 20_000;
 
