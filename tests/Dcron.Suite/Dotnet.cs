@@ -1,11 +1,15 @@
 using System.Diagnostics;
+using System.Globalization;
 
 namespace Dcron.Suite;
 
 internal static class Dotnet
 {
+    private const string LimitVariable = "DCRON_TEST_MINUTES";
+
     /// <summary>A test that waits on a fake clock can hang forever. The runner's log names it, and this ends it.</summary>
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(20);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(
+        int.TryParse(Environment.GetEnvironmentVariable(LimitVariable), CultureInfo.InvariantCulture, out var minutes) && minutes > 0 ? minutes : 20);
 
     /// <summary>Where a project lies that was built as this program was, for Debug or for Release.</summary>
     public static string ProgramOf(string project, string folder = "tests") =>
@@ -16,15 +20,17 @@ internal static class Dotnet
     public static async Task<string?> RunAsync(string name, params string[] arguments)
     {
         var path = Path.Combine(TestProject.Results, name.Split(' ')[0] + ".log");
-        using var process = Process.Start(
-            new ProcessStartInfo("dotnet", arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true })!;
+        var start = new ProcessStartInfo("dotnet", arguments) { UseShellExecute = false, RedirectStandardOutput = true, RedirectStandardError = true };
+        // Nodes and jobs would inherit it, and tests check their DCRON_ variables.
+        start.Environment.Remove(LimitVariable);
+        using var process = Process.Start(start)!;
         await using (var log = TextWriter.Synchronized(new StreamWriter(path) { AutoFlush = true }))
         {
             var copied = Task.WhenAll(CopyAsync(process.StandardOutput, log), CopyAsync(process.StandardError, log));
             await process.WaitForExitAsync().WaitAsync(Limit, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!process.HasExited)
             {
-                await log.WriteLineAsync($"Killed after {Limit.TotalMinutes} minutes.");
+                await log.WriteLineAsync($"Killed after {Limit.TotalMinutes} minutes. On a slow machine, set {LimitVariable} to a higher limit.");
                 process.Kill(entireProcessTree: true);
                 await process.WaitForExitAsync();
             }
