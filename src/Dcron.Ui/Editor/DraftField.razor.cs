@@ -22,10 +22,12 @@ public sealed partial class DraftField
     private string text = "";
     private string? written;
 
-    // Without a receiver, so that nothing is drawn for each letter: that would be slower than people type.
-    private readonly EventCallback<string> typing;
+    // Typed, and not yet in the document.
+    private string? pending;
 
-    public DraftField() => typing = new EventCallback<string>(receiver: null, (Action<string?>)Type);
+    private readonly EventCallback<ChangeEventArgs> typing;
+
+    public DraftField() => typing = Keystrokes.To(Type);
 
     [Parameter, EditorRequired]
     public JobDraft Draft { get; set; } = null!;
@@ -76,15 +78,18 @@ public sealed partial class DraftField
         var now = Read();
         if (now == written) return;
         text = written = now;
+        pending = null;
+        Draft.Typed(Path);
     }
 
     // The document follows when somebody pauses, or when it is asked to be complete before that.
-    private void Type(string? typed)
+    internal void Type(string typed)
     {
-        // The document itself may have changed the text.
-        if ((typed ?? "") == text) Draft.Typed(Path);
-        else Draft.Typing(Path, () => Write(typed));
+        pending = typed;
+        Draft.Typing(Path, () => Write(typed));
     }
+
+    private Task WritePendingAsync() => pending is null ? Task.CompletedTask : ChangeAsync(pending);
 
     private Task ChangeAsync(string? typed)
     {
@@ -95,7 +100,7 @@ public sealed partial class DraftField
     private void Write(string? typed)
     {
         Draft.Typed(Path);
-        text = typed ?? "";
+        (text, pending) = (typed ?? "", null);
         switch (Kind)
         {
             case FieldKind.Number:
