@@ -58,6 +58,19 @@ public sealed class CommandLineSpec
         Assert.Contains($"/api/jobs/{job}", Assert.Single(server.Requests).ToString());
     }
 
+    [Theory]
+    [InlineData("job list --deleted", false)]
+    [InlineData("job list --deleted --label team=a", true)]
+    [InlineData("job list --deleted --sort name", true)]
+    public async Task Warns_that_the_list_of_deleted_jobs_ignores_filters(string call, bool warns)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[],"next":null}"""));
+
+        var run = await CliRun.OfAsync(["--endpoint", server.Url, .. call.Split(' ')]);
+
+        Assert.Equal((0, warns), (run.ExitCode, run.ErrorLines.Any(line => line.Contains("Filters and --sort are ignored", StringComparison.Ordinal))));
+    }
+
     [Fact]
     public async Task Ends_with_3_when_nobody_listens()
     {
