@@ -34,7 +34,7 @@ namespace Dcron.Cli;
 internal static class CommandLine
 {
     private const string Description =
-        "Talks to a Dcron cluster. Exit codes: 0 done, 1 refused by the server, 2 a wrong call, 3 the server cannot be reached.";
+        "Command-line client for a Dcron cluster. Exit codes: 0 success, 1 request refused or operation failed, 2 usage error, 3 server unreachable.";
 
     // Without response files '@daily' would be the name of one.
     private static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null };
@@ -63,7 +63,7 @@ internal static class CommandLine
         }
         catch (Exception e)
         {
-            return Report(terminal, $"a fault in dcron itself ({e.GetType().Name}): {OneLine(e.Message)}", [], ExitCode.Fault);
+            return Report(terminal, $"internal error ({e.GetType().Name}): {OneLine(e.Message)}", [], ExitCode.Fault);
         }
     }
 
@@ -112,7 +112,7 @@ internal static class CommandLine
             option.Aliases.Add("-h");
         }
 
-        new ManPage("dcron", 1, "the command line of Dcron, the distributed cron", command => (command as Verb)?.Example).AddTo(root);
+        new ManPage("dcron", 1, "command-line client for Dcron, the distributed cron", command => (command as Verb)?.Example).AddTo(root);
         return root;
     }
 
@@ -122,10 +122,10 @@ internal static class CommandLine
         var path = PathOf(parsed);
         var errors = parsed.Errors.Select(error => OneLine(error.Message)).Distinct().ToList();
         var unknown = command.Subcommands.Count > 0 ? parsed.UnmatchedTokens.FirstOrDefault(token => !token.StartsWith('-')) : null;
-        var message = unknown is not null ? $"'{path}' has no command '{unknown}'; it has {string.Join(", ", command.Subcommands.Select(c => c.Name))}"
-            : command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0 ? $"'{path}' needs one of its commands: {string.Join(", ", command.Subcommands.Select(c => c.Name))}"
+        var message = unknown is not null ? $"Unknown command '{unknown}' for '{path}'. Available commands: {string.Join(", ", command.Subcommands.Select(c => c.Name))}"
+            : command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0 ? $"'{path}' requires a command: {string.Join(", ", command.Subcommands.Select(c => c.Name))}"
             : string.Join(" ", errors);
-        return Failure.WrongCall($"{message.TrimEnd('.')}. '{path} --help' says more.");
+        return Failure.WrongCall($"{message.TrimEnd('.')}. Run '{path} --help' for usage.");
     }
 
     // The parser takes an unknown option for an argument, so 'job delete a --dry-run' would delete a. A job may be named '-backup', though.

@@ -10,11 +10,12 @@ namespace Dcron.Cli.Commands;
 /// <summary>Names for the endpoints of clusters, so that nobody has to type them.</summary>
 internal static class ContextCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Of("context", "Keeps names for the clusters that you work with.", List(options), Add(options), Use(options), Remove(options));
+    public static Command Build(GlobalOptions options) =>
+        Noun.Of("context", "Manages contexts: named cluster endpoints and their tokens.", List(options), Add(options), Use(options), Remove(options));
 
     private static Verb List(GlobalOptions options) => new(
         "list",
-        "Lists the names, with a star before the one in use.",
+        "Lists contexts. An asterisk marks the current one.",
         "dcron context list",
         options,
         (_, session, _) =>
@@ -25,7 +26,7 @@ internal static class ContextCommands
                 var grid = new Grid("Used", "Name", "Endpoint");
                 foreach (var (name, _) in file.All) grid.Add(name == file.InUse ? "*" : "", name, Shown(file, name));
                 if (grid.Count > 0) grid.Print(session.Terminal);
-                else session.Terminal.Note("There is none yet: dcron context add NAME URL.");
+                else session.Terminal.Note("No contexts. Add one with 'dcron context add NAME URL'.");
             });
             return Task.CompletedTask;
         });
@@ -35,26 +36,28 @@ internal static class ContextCommands
         var name = NameArgument(options);
         var endpoint = new Argument<string[]>("URL")
         {
-            Description = "Addresses of its nodes with the API. The first one that accepts a connection is used.",
+            Description = "URLs of the cluster's API nodes. The first one that accepts a connection is used.",
             Arity = ArgumentArity.OneOrMore,
         };
-        var token = new Option<string?>("--token-file") { Description = "File with the token for it; - is standard input.", HelpName = "FILE" };
+        var token = new Option<string?>("--token-file") { Description = "File containing the API token, or - for standard input.", HelpName = "FILE" };
         return new Verb(
             "add",
-            "Names a cluster, or gives a name other addresses. The first one is used from then on.",
+            "Adds a context or replaces its URLs. If there is no current context, it becomes the current one.",
             "dcron context add production https://dcron.example.org",
             options,
             (parsed, session, _) =>
             {
                 var (wanted, urls) = (parsed.GetRequiredValue(name), parsed.GetRequiredValue(endpoint));
                 if (wanted.Length > 64 || !wanted.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
-                    throw Failure.WrongCall($"'{wanted}' cannot be the name of a context: up to 64 letters, digits, '-', '_' or '.'.");
+                    throw Failure.WrongCall($"'{wanted}' is not a valid context name. Use up to 64 letters, digits, '-', '_' or '.'.");
                 foreach (var url in urls) GlobalOptions.AddressOf(url, "the address");
                 var file = Open(session.Terminal);
                 file.Set(wanted, urls, parsed.GetValue(token) is { } from ? TokenIn(from, session.Terminal) : null);
                 if (file.InUse is null) file.Use(wanted);
                 file.Save();
-                Print(session, file, wanted, file.InUse == wanted ? $"added {wanted}, which is in use" : $"added {wanted}; dcron context use {wanted}");
+                Print(
+                    session, file, wanted,
+                    file.InUse == wanted ? $"added {wanted} (current context)" : $"added {wanted}; switch to it with 'dcron context use {wanted}'");
                 return Task.CompletedTask;
             })
         { name, endpoint, token };
@@ -65,7 +68,7 @@ internal static class ContextCommands
         var name = NameArgument(options);
         return new Verb(
             "use",
-            "Makes later commands talk to this cluster, unless --context, --endpoint or DCRON_ENDPOINT says otherwise.",
+            "Sets the current context. --context, --endpoint and DCRON_ENDPOINT override it.",
             "dcron context use production",
             options,
             (parsed, session, _) =>
@@ -74,7 +77,8 @@ internal static class ContextCommands
                 file.Use(wanted);
                 file.Save();
                 Print(session, file, wanted, $"using {wanted} ({Shown(file, wanted)})");
-                if (session.Terminal.Variable(GlobalOptions.EndpointVariable) is { Length: > 0 }) session.Terminal.Note($"{GlobalOptions.EndpointVariable} is set, and is stronger; unset it.");
+                if (session.Terminal.Variable(GlobalOptions.EndpointVariable) is { Length: > 0 })
+                    session.Terminal.Note($"{GlobalOptions.EndpointVariable} is set and overrides the current context. Unset it to use this context.");
                 return Task.CompletedTask;
             })
         { name };
@@ -85,7 +89,7 @@ internal static class ContextCommands
         var name = NameArgument(options);
         return new Verb(
             "remove",
-            "Forgets a name. The cluster does not notice.",
+            "Removes a context from the local configuration. The cluster is not affected.",
             "dcron context remove staging",
             options,
             (parsed, session, _) =>
@@ -113,7 +117,9 @@ internal static class ContextCommands
     {
         var token = InputFile.ReadText(file, terminal).Trim();
         if (ServerTrust.IsOfDcron(token)) ServerTrust.FingerprintIn(token);
-        return token.Length > 0 && !token.Any(c => char.IsWhiteSpace(c) || char.IsControl(c)) ? token : throw Failure.WrongCall($"{InputFile.NameOf(file)} must hold a token and nothing else.");
+        return token.Length > 0 && !token.Any(c => char.IsWhiteSpace(c) || char.IsControl(c))
+            ? token
+            : throw Failure.WrongCall($"{InputFile.NameOf(file)} must contain only a token.");
     }
 
     private static void Print(Session session, ContextFile file, string name, string said) =>
@@ -121,7 +127,7 @@ internal static class ContextCommands
 
     private static Argument<string> NameArgument(GlobalOptions options)
     {
-        var name = new Argument<string>("NAME") { Description = "The name of the context.", HelpName = "NAME" };
+        var name = new Argument<string>("NAME") { Description = "Context name.", HelpName = "NAME" };
         name.CompletionSources.Add(_ => ContextFile.Find(options.Terminal)?.All.Select(each => each.Name) ?? []);
         return name;
     }
@@ -131,11 +137,13 @@ internal static class ContextCommands
         var file = Open(terminal);
         if (file.EndpointOf(name) is not null) return (file, name);
         var others = string.Join(", ", file.All.Select(each => each.Name));
-        throw Failure.WrongCall($"There is no context '{name}'{(others.Length > 0 ? $"; there are {others}" : "")}. 'dcron context add {name} URL' makes it.");
+        throw Failure.WrongCall(
+            $"Context '{name}' not found.{(others.Length > 0 ? $" Available contexts: {others}." : "")} Add it with 'dcron context add {name} URL'.");
     }
 
     public static ContextFile Open(Terminal terminal) =>
-        ContextFile.Find(terminal) ?? throw Failure.WrongCall("No folder for contexts: neither XDG_CONFIG_HOME nor HOME is set (on Windows: APPDATA).");
+        ContextFile.Find(terminal)
+        ?? throw Failure.WrongCall("Cannot locate the context file: neither XDG_CONFIG_HOME nor HOME is set (on Windows: APPDATA).");
 
     private static void Write(Utf8JsonWriter json, ContextFile file)
     {

@@ -18,14 +18,14 @@ internal sealed class GlobalOptions(Terminal terminal)
 
     public Option<string?> Endpoint { get; } = new("--endpoint")
     {
-        Description = $"Address of any node with the API. Without it {EndpointVariable} is used, else the context in use, else {DefaultEndpoint}.",
+        Description = $"URL of any API node. Defaults to {EndpointVariable}, then the current context, then {DefaultEndpoint}.",
         HelpName = "URL",
         Recursive = true,
     };
 
     public Option<string?> Context { get; } = new("--context")
     {
-        Description = "The cluster that 'dcron context add' gave this name.",
+        Description = "Context (named cluster) to use. See 'dcron context add'.",
         HelpName = "NAME",
         Recursive = true,
     };
@@ -34,7 +34,7 @@ internal sealed class GlobalOptions(Terminal terminal)
 
     public Option<string> Timeout { get; } = new("--timeout")
     {
-        Description = "How long to wait for each answer of the server, such as 5s.",
+        Description = "Timeout for each request to the server, such as 5s.",
         HelpName = "DURATION",
         Recursive = true,
         DefaultValueFactory = _ => "30s",
@@ -46,7 +46,7 @@ internal sealed class GlobalOptions(Terminal terminal)
     public Session Open(ParseResult parsed, IReadOnlyList<string>? endpoints = null, string? itsToken = null)
     {
         if (!DurationText.TryParse(parsed.GetValue(Timeout), out var timeout) || timeout <= TimeSpan.Zero || timeout > TimeSpan.FromDays(1))
-            throw Failure.WrongCall($"--timeout '{parsed.GetValue(Timeout)}' is not a duration of at most a day, such as 30s.");
+            throw Failure.WrongCall($"--timeout '{parsed.GetValue(Timeout)}' is not valid. Use a positive duration of at most one day, such as 30s.");
         var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(Output), ignoreCase: true);
         return new Session(Terminal, form, () => new DcronApiClient(new ApiConnection(
             endpoints is null ? FindEndpoints(parsed) : [.. endpoints.Select(url => At(AddressOf(url, "the address"), itsToken ?? Token))],
@@ -59,7 +59,7 @@ internal sealed class GlobalOptions(Terminal terminal)
     {
         if (Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" && uri.Host.Length > 0 && uri.Query.Length == 0)
             return uri.AbsolutePath.EndsWith('/') ? uri : new Uri(uri.AbsoluteUri + "/");
-        throw Failure.WrongCall($"{from} '{text}' is not the address of a node, such as {DefaultEndpoint}.");
+        throw Failure.WrongCall($"{from} '{text}' is not a valid node URL. Example: {DefaultEndpoint}.");
     }
 
     private string? Token => Terminal.Variable(TokenVariable)?.Trim();
@@ -109,7 +109,7 @@ internal sealed class GlobalOptions(Terminal terminal)
         string[] forms = [.. Enum.GetNames<OutputForm>().Select(form => form.ToLowerInvariant())];
         var option = new Option<string>("--output", "-o")
         {
-            Description = "table for people, json for programs, yaml to edit, name for xargs.",
+            Description = "Output format. 'name' prints only names or IDs, one per line.",
             HelpName = string.Join('|', forms),
             Recursive = true,
             DefaultValueFactory = _ => forms[0],

@@ -19,7 +19,7 @@ internal static class JobFile
         // JSON is nearly YAML, but its own reader gives the better message.
         var roots = IsJson(text, name) ? ParseJson(text, name) : ParseYaml(text, name);
         var documents = roots.SelectMany(Flatten).Select((json, i) => (Json: json, Number: i + 1)).ToList();
-        if (documents.Count == 0) throw Failure.WrongCall($"{name} holds no {what}.");
+        if (documents.Count == 0) throw Failure.WrongCall($"{name} contains no {what}.");
         return [.. documents.Select(d => new Document(documents.Count == 1 ? name : $"{name}, document {d.Number}", d.Json))];
     }
 

@@ -7,9 +7,9 @@ namespace Dcron.Cli.Commands;
 /// <summary>Why something is asked for, and by whom. It is kept with what it changes, or in the log.</summary>
 internal sealed class ReasonOptions
 {
-    private readonly Option<string?> reason = new("--reason") { Description = "Shown to whoever wonders about it.", HelpName = "TEXT" };
+    private readonly Option<string?> reason = new("--reason") { Description = "Reason to record for this action.", HelpName = "TEXT" };
 
-    private readonly Option<string?> by = new("--by") { Description = "Who asks; without it the name of the account.", HelpName = "NAME" };
+    private readonly Option<string?> by = new("--by") { Description = "Who is making the request. Defaults to your OS user name.", HelpName = "NAME" };
 
     public void AddTo(Verb verb)
     {

@@ -14,7 +14,7 @@ internal sealed class Watching
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
 
-    public Option<bool> Option { get; } = new("--watch", "-w") { Description = $"Look again every {Interval.TotalSeconds:0} s, until it is interrupted." };
+    public Option<bool> Option { get; } = new("--watch", "-w") { Description = $"Refresh every {Interval.TotalSeconds:0} s until interrupted." };
 
     /// <param name="look">Asks the server and prints; true: nothing more will change.</param>
     public async Task RunAsync(ParseResult parsed, Session session, Func<Session, Task<bool>> look, CancellationToken cancel)

@@ -55,7 +55,7 @@ internal static class CompletionVerb
         shell.AcceptOnlyFromAmong([.. Scripts.Keys]);
         return new Verb(
             "completion",
-            "Prints a script that makes the shell complete commands, options and the names of jobs and nodes.",
+            "Prints a shell completion script for commands, options, job names and node names.",
             "dcron completion bash > /etc/bash_completion.d/dcron",
             options,
             (parsed, session, _) =>

@@ -10,7 +10,7 @@ namespace Dcron.Cli.Executions;
 internal static class ExecutionCommands
 {
     public static Command Build(GlobalOptions options) => Noun.Of(
-        "execution", "Looks at executions, or ends one.",
+        "execution", "Lists, inspects or kills executions.",
         ExecutionList.Build(options), Show(options), Output(options), ExecutionKill.Build(options));
 
     private static Verb Show(GlobalOptions options)
@@ -18,7 +18,7 @@ internal static class ExecutionCommands
         var (id, watching) = (IdArgument(), new Watching());
         return new Verb(
             "show",
-            "Shows one execution and its attempts. With --watch, until it has ended.",
+            "Shows an execution and its attempts. With --watch, refreshes until it finishes.",
             "dcron execution show nightly-backup.20261124T030000Z --watch",
             options,
             (parsed, session, cancel) =>
@@ -39,10 +39,10 @@ internal static class ExecutionCommands
     private static Verb Output(GlobalOptions options)
     {
         var id = IdArgument();
-        var follow = new Option<bool>("--follow", "-f") { Description = "Print what is written as it is written, until the execution has ended." };
+        var follow = new Option<bool>("--follow", "-f") { Description = "Stream the output until the execution finishes." };
         return new Verb(
             "output",
-            "Prints what the attempts of an execution wrote, as they wrote it.",
+            "Prints the output of each attempt of an execution.",
             "dcron execution output nightly-backup.20261124T030000Z --follow",
             options,
             async (parsed, session, cancel) =>
@@ -57,12 +57,12 @@ internal static class ExecutionCommands
         { id, follow };
     }
 
-    public static Argument<string> IdArgument() => new("ID") { Description = "The execution's id, as 'dcron job history' lists it." };
+    public static Argument<string> IdArgument() => new("ID") { Description = "Execution ID, as listed by 'dcron job history'." };
 
     public static string Checked(string id) =>
         ExecutionId.TryParse(id, out var execution)
             ? execution.ToString()
-            : throw Failure.WrongCall($"'{id}' is not an execution id, such as nightly-backup.20261124T030000Z.");
+            : throw Failure.WrongCall($"'{id}' is not a valid execution ID. Example: nightly-backup.20261124T030000Z.");
 
     private static void Print(Terminal terminal, ExecutionResponse execution, JsonElement json)
     {
@@ -73,7 +73,7 @@ internal static class ExecutionCommands
         facts.Add("trigger", execution.Trigger);
         facts.Add("revision", execution.Revision);
         facts.Add("outcome", execution.Outcome is { Length: > 0 } outcome ? outcome : "open");
-        facts.Add("reason", execution.Reason);
+        facts.Add("reason", StoredReason.Display(execution.Reason));
         string[] requested =
             [nameof(execution.InPlaceOf), nameof(execution.By), nameof(execution.Forced), nameof(execution.Environment), nameof(execution.Arguments)];
         foreach (var property in requested) facts.Add(JsonMembers.NameOf(property), json.Raw(property));
@@ -101,7 +101,7 @@ internal static class ExecutionCommands
     // One attempt alone is printed as it is, so that its output can be piped; several need a line that tells them apart.
     private static void PrintOutputs(Terminal terminal, IReadOnlyList<AttemptResponse> attempts)
     {
-        if (attempts.Count == 0) terminal.Note("No attempt was made.");
+        if (attempts.Count == 0) terminal.Note("The execution has no attempts.");
         foreach (var attempt in attempts)
         {
             var who = AttemptText.Who(attempt);
@@ -109,8 +109,8 @@ internal static class ExecutionCommands
             var output = attempt.Output ?? "";
             terminal.Out.Write(output);
             if (attempts.Count > 1 && output.Length > 0 && !output.EndsWith('\n')) terminal.Out.WriteLine();
-            if (attempt.Output is null) terminal.Note($"{who}: no output is recorded ({AttemptText.Outcome(attempt)}).");
-            if (attempt.OutputCut > 0) terminal.Note($"{who}: {attempt.OutputCut} bytes were left out, between head and tail.");
+            if (attempt.Output is null) terminal.Note($"{who}: no output recorded ({AttemptText.Outcome(attempt)}).");
+            if (attempt.OutputCut > 0) terminal.Note($"{who}: {attempt.OutputCut} bytes were truncated from the middle of the output.");
         }
     }
 

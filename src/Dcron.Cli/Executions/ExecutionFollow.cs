@@ -37,7 +37,7 @@ internal sealed class ExecutionFollow(Session session, string id)
     private static bool HasBegun(AttemptResponse attempt) => attempt.Node.Length > 0 && (attempt.Outcome is { Length: > 0 } || attempt.State == "running");
 
     private static string Where(AttemptResponse attempt) =>
-        $"{AttemptText.Who(attempt)}: {AttemptText.Outcome(attempt)}{(attempt.Reason is { Length: > 0 } reason ? $" ({reason})" : "")}";
+        $"{AttemptText.Who(attempt)}: {AttemptText.Outcome(attempt)}{(attempt.Reason is { Length: > 0 } reason ? $" ({StoredReason.Display(reason)})" : "")}";
 
     private async Task PrintAsync(AttemptResponse attempt, CancellationToken cancel)
     {
@@ -47,7 +47,7 @@ internal sealed class ExecutionFollow(Session session, string id)
             // The last event has none.
             if (json.Raw(nameof(OutputEvent.Text)) is null) return;
             var part = ResponseReader.Read<OutputEvent>(json);
-            if (part.Skipped > 0) session.Terminal.Note($"{part.Skipped} bytes were left out here");
+            if (part.Skipped > 0) session.Terminal.Note($"{part.Skipped} bytes of output omitted here");
             session.Terminal.Out.Write(part.Text);
             session.Terminal.Out.Flush();
         }

@@ -15,12 +15,12 @@ internal static class ExecutionKill
     {
         var id = ExecutionCommands.IdArgument();
         id.Arity = ArgumentArity.ZeroOrOne;
-        var job = new Option<string?>("--job") { Description = "Instead of an ID: every open execution of this job.", HelpName = "NAME" };
+        var job = new Option<string?>("--job") { Description = "Kill all unfinished executions of this job instead of one ID.", HelpName = "NAME" };
         var (reason, consent) = (new ReasonOptions(), new Confirmation());
         var verb = new Verb(
             "kill",
-            "Ends an execution on every node, with all of its processes, and starts nothing more of it.",
-            "dcron execution kill nightly-backup.20261124T030000Z --reason 'it hangs'",
+            "Kills an execution and its processes on every node, and cancels its pending attempts and retries.",
+            "dcron execution kill nightly-backup.20261124T030000Z --reason 'stuck on a lock'",
             options,
             async (parsed, session, cancel) =>
             {
@@ -40,7 +40,7 @@ internal static class ExecutionKill
                         await KillAllAsync(session, name, open, why, cancel);
                         break;
                     default:
-                        throw Failure.WrongCall("Give either the ID of an execution or --job NAME.");
+                        throw Failure.WrongCall("Specify either an execution ID or --job NAME.");
                 }
             })
         { id, job, consent.Option };
@@ -65,7 +65,7 @@ internal static class ExecutionKill
         });
         await session.PrintListAsync(
             killed.ToAsyncEnumerable(), one => one.ExecutionId,
-            () => session.Terminal.Out.WriteLineAsync(killed.IsEmpty ? $"{job} has no open execution" : $"killing {Count(killed.Count)} of {job}"));
+            () => session.Terminal.Out.WriteLineAsync(killed.IsEmpty ? $"{job} has no unfinished executions" : $"killing {Count(killed.Count)} of {job}"));
     }
 
     private static string Count(int executions) => executions == 1 ? "1 execution" : $"{executions} executions";
@@ -74,7 +74,7 @@ internal static class ExecutionKill
     {
         var nodes = string.Join(", ", answer.Nodes);
         return nodes.Length == 0
-            ? $"killed {answer.ExecutionId}, which no node had"
+            ? $"killed {answer.ExecutionId} (not assigned to any node)"
             : $"killing {answer.ExecutionId} on {nodes}";
     }
 }

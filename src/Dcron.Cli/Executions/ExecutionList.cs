@@ -12,17 +12,17 @@ internal static class ExecutionList
 {
     public static Verb Build(GlobalOptions options)
     {
-        var job = Text("--job", "NAME", "Only of this job.");
-        var node = Text("--node", "NAME", "Only with an attempt on this node.");
-        var state = Text("--state", "open|ended", "Only what is armed, runs or waits; or only what has ended.");
-        var outcome = new Option<string[]>("--outcome") { Description = "Only what ended so, such as Failed; may be given several times.", HelpName = "OUTCOME" };
-        var trigger = Text("--trigger", "TRIGGER", "Only what began by schedule, catch-up, manual, after or backfill.");
-        var from = Text("--from", "TIME", "Only what was due from this instant on.");
-        var to = Text("--to", "TIME", "Only what was due up to this instant.");
-        var limit = new Option<int>("--limit", "-n") { Description = "At most so many.", HelpName = "N", DefaultValueFactory = _ => 50 };
+        var job = Text("--job", "NAME", "Filter by job.");
+        var node = Text("--node", "NAME", "Only executions with an attempt on this node.");
+        var state = Text("--state", "open|ended", "Filter by state: open (armed, running or waiting) or ended.");
+        var outcome = new Option<string[]>("--outcome") { Description = "Filter by outcome, such as Failed. Repeatable.", HelpName = "OUTCOME" };
+        var trigger = Text("--trigger", "TRIGGER", "Filter by trigger: schedule, catch-up, manual, after or backfill.");
+        var from = Text("--from", "TIME", "Only executions due at or after this time, or in the last 2h, 1d and so on.");
+        var to = Text("--to", "TIME", "Only executions due up to this time.");
+        var limit = new Option<int>("--limit", "-n") { Description = "Maximum number of executions.", HelpName = "N", DefaultValueFactory = _ => 50 };
         return new Verb(
             "list",
-            "Lists executions of all jobs: first those that are open, then the others, each the newest due time first.",
+            "Lists executions of all jobs: unfinished ones first, then finished ones, each by newest due time.",
             "dcron execution list --outcome Failed --outcome Lost --from 2026-11-23T18:00:00Z",
             options,
             async (parsed, session, cancel) =>

@@ -24,7 +24,8 @@ internal sealed class EditedFile
         var editor = new[] { "VISUAL", "EDITOR" }.Select(terminal.Variable).FirstOrDefault(command => !string.IsNullOrWhiteSpace(command));
         using var process = Start(editor ?? (OperatingSystem.IsWindows() ? "notepad" : "vi"));
         await process.WaitForExitAsync(cancel);
-        if (process.ExitCode != 0) throw Failure.WrongCall($"The editor ended with {process.ExitCode}, so nothing was applied; your text is in {Path}.");
+        if (process.ExitCode != 0)
+            throw Failure.WrongCall($"The editor exited with code {process.ExitCode}. Nothing was applied. Your edits are in {Path}.");
     }
 
     /// <summary>An empty file means that whoever emptied it has thought better of it.</summary>
@@ -39,6 +40,6 @@ internal sealed class EditedFile
         var start = OperatingSystem.IsWindows()
             ? new ProcessStartInfo("cmd.exe", $"/d /s /c \"{editor} \"{Path}\"\"") { UseShellExecute = false }
             : new ProcessStartInfo("/bin/sh", ["-c", editor + " \"$1\"", "sh", Path]) { UseShellExecute = false };
-        return Process.Start(start) ?? throw Failure.WrongCall($"The editor '{editor}' cannot be started; EDITOR names another.");
+        return Process.Start(start) ?? throw Failure.WrongCall($"Cannot start the editor '{editor}'. Set EDITOR to another one.");
     }
 }

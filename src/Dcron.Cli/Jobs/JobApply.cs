@@ -11,10 +11,13 @@ internal static class JobApply
 {
     public static Verb Build(GlobalOptions options)
     {
-        var file = new Option<string>("--file", "-f") { Description = "JSON or YAML, one document or several; '-' reads standard input.", HelpName = "FILE", Required = true };
+        var file = new Option<string>("--file", "-f")
+        {
+            Description = "JSON or YAML file with one or more job documents, or - for standard input.", HelpName = "FILE", Required = true,
+        };
         return new Verb(
             "apply",
-            "Creates the jobs in a file, or replaces those of the same name. Applying a file twice changes nothing.",
+            "Creates or replaces the jobs defined in a file. Applying the same file again changes nothing.",
             "dcron job apply -f jobs.yaml",
             options,
             (parsed, session, cancel) => ApplyAsync(parsed.GetRequiredValue(file), session, cancel))
@@ -51,10 +54,12 @@ internal static class JobApply
         var places = new Dictionary<JobId, string>();
         foreach (var (place, json) in documents)
         {
-            if (json.ValueKind != JsonValueKind.Object) problems.Add($"{place}: is not a job document, which is an object with 'name', 'schedule' (or 'after') and 'work'");
-            else if (json.Raw(nameof(JobOutline.Name)) is not { } member) problems.Add($"{place}: has no 'name'");
-            else if (!JobId.TryOf(member.AsText(), out var name)) problems.Add($"{place}: name {member.GetRawText()} is not a job name, which is {JobId.WhyNot(member.AsText() ?? "")}");
-            else if (!places.TryAdd(name, place)) problems.Add($"{place}: job '{name}' is also in {places[name]}");
+            if (json.ValueKind != JsonValueKind.Object)
+                problems.Add($"{place}: not a job document; expected an object with 'name', 'schedule' (or 'after') and 'work'");
+            else if (json.Raw(nameof(JobOutline.Name)) is not { } member) problems.Add($"{place}: 'name' is missing");
+            else if (!JobId.TryOf(member.AsText(), out var name))
+                problems.Add($"{place}: {member.GetRawText()} is not a valid job name; a name must be {JobId.WhyNot(member.AsText() ?? "")}");
+            else if (!places.TryAdd(name, place)) problems.Add($"{place}: job '{name}' is already defined in {places[name]}");
             else puts.Add(new JobPut(name, json.GetRawText(), place));
         }
 

@@ -18,15 +18,15 @@ internal static class JobBackfill
     public static Verb Build(GlobalOptions options)
     {
         var name = JobName.Argument(options);
-        var from = Time("--from", "The first due time to run, such as 2026-11-01T00:00:00Z.");
-        var to = Time("--to", "The last one. Those that have an execution are left out.");
-        var parallel = new Option<int>("--parallel") { Description = "At most this many at once.", HelpName = "N", DefaultValueFactory = _ => 1 };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Only list the due times that would run." };
-        var cancelling = new Option<bool>("--cancel") { Description = "Begin nothing more of the backfill under way; what runs goes on." };
-        var watch = new Option<bool>("--watch") { Description = "Stay until it is over, and tell how far it has come." };
+        var from = Time("--from", "Start of the range of due times, such as 2026-11-01T00:00:00Z.");
+        var to = Time("--to", "End of the range. Due times that already have an execution are skipped.");
+        var parallel = new Option<int>("--parallel") { Description = "Maximum number of concurrent executions.", HelpName = "N", DefaultValueFactory = _ => 1 };
+        var dryRun = new Option<bool>("--dry-run") { Description = "List the due times that would run, without running them." };
+        var cancelling = new Option<bool>("--cancel") { Description = "Cancel the current backfill. Running executions continue." };
+        var watch = new Option<bool>("--watch") { Description = "Show progress until the backfill finishes." };
         return new Verb(
             "backfill",
-            "Runs the due times of the past that have no execution. Without --from and --to it shows the backfill under way, or the last one.",
+            "Runs past due times that have no execution. Without --from and --to, shows the current or most recent backfill.",
             "dcron job backfill nightly-report --from 2026-11-01T00:00:00Z --to 2026-11-08T00:00:00Z --dry-run",
             options,
             async (parsed, session, cancel) =>
@@ -55,10 +55,10 @@ internal static class JobBackfill
 
     private static void Check(string? from, string? to, bool dryRun, bool cancel, bool watch)
     {
-        if (from is null != to is null) throw Failure.WrongCall("--from and --to go together; without both, the backfill under way is shown.");
-        if (cancel && from is not null) throw Failure.WrongCall("--cancel ends the backfill under way; it takes neither --from nor --to.");
-        if (dryRun && from is null) throw Failure.WrongCall("--dry-run needs --from and --to: of which due times?");
-        if (dryRun && watch) throw Failure.WrongCall("--dry-run starts nothing that --watch could look at; leave one out.");
+        if (from is null != to is null) throw Failure.WrongCall("--from and --to must be used together. Omit both to show the current backfill.");
+        if (cancel && from is not null) throw Failure.WrongCall("--cancel stops the current backfill and cannot be combined with --from or --to.");
+        if (dryRun && from is null) throw Failure.WrongCall("--dry-run requires --from and --to.");
+        if (dryRun && watch) throw Failure.WrongCall("--dry-run cannot be combined with --watch.");
     }
 
     private static async Task WatchAsync(Session session, string job, Response<BackfillResponse> answer, CancellationToken cancel)
@@ -76,7 +76,7 @@ internal static class JobBackfill
 
         session.Print(answer, backfill => [backfill.Id], _ => { });
         if (answer.Value is { Failed: > 0 } last)
-            throw Failure.Refused($"{last.Failed} of {last.Total} due times did not succeed; dcron job history tells why", []);
+            throw Failure.Refused($"{last.Failed} of {last.Total} due times did not succeed. Run 'dcron job history {job}' for details.", []);
     }
 
     // A terminal shows one line that changes; elsewhere each change is a line.
@@ -104,11 +104,11 @@ internal static class JobBackfill
     {
         var facts = new Facts();
         facts.Add("id", backfill.Id);
-        facts.Add("of", $"{backfill.From.Text()} to {backfill.To.Text()}, {backfill.MaxParallel} at once");
+        facts.Add("range", $"{backfill.From.Text()} to {backfill.To.Text()}, up to {backfill.MaxParallel} in parallel");
         facts.Add("state", Progress(backfill));
         facts.Add("started", backfill.StartedAt);
         facts.Add("ended", backfill.EndedAt);
-        if (backfill.Executed is not null) facts.Add("left out", Others(backfill.Executed, backfill.Pending, backfill.Unknown));
+        if (backfill.Executed is not null) facts.Add("skipped", Others(backfill.Executed, backfill.Pending, backfill.Unknown));
         facts.Print(terminal);
     }
 
@@ -121,5 +121,5 @@ internal static class JobBackfill
     }
 
     private static string Others(int? executed, int? pending, int? unknown) =>
-        $"{executed} have an execution, {pending} are to come, and of {unknown} it is not known whether they ran";
+        $"{executed} already have an execution, {pending} are pending, {unknown} have an unknown status";
 }

@@ -7,7 +7,7 @@ internal static class JobCommands
 {
     public static Command Build(GlobalOptions options) => Noun.Of(
         "job",
-        "Defines jobs, looks at them, and runs, pauses or deletes them.",
+        "Creates, inspects, runs, pauses and deletes jobs.",
         JobList.Build(options),
         JobShow.Build(options),
         JobApply.Build(options),

@@ -12,7 +12,7 @@ internal static class JobDelete
         var consent = new Confirmation();
         return new Verb(
             "delete",
-            "Deletes jobs. What runs ends by itself; the history stays readable, and 'dcron job restore' brings them back from the trash.",
+            "Moves jobs to the trash. Running executions finish and history is kept. Undo with 'dcron job restore'.",
             "dcron job delete nightly-backup",
             options,
             async (parsed, session, cancel) =>

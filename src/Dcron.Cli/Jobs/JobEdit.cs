@@ -16,7 +16,7 @@ internal static class JobEdit
         var name = JobName.Argument(options);
         return new Verb(
             "edit",
-            "Opens a job in the editor that VISUAL or EDITOR names, and applies it when the editor is closed.",
+            "Opens a job in your editor (VISUAL or EDITOR) and applies the changes when the editor exits.",
             "EDITOR=nano dcron job edit nightly-backup",
             options,
             (parsed, session, cancel) => EditAsync(session, parsed.GetRequiredValue(name), cancel))
@@ -27,7 +27,7 @@ internal static class JobEdit
     {
         var job = await session.Api.GetJobAsync(JobName.Checked(name), cancel);
         using var text = new StringWriter();
-        text.WriteLine($"# Job {name}. When the editor is closed it is applied; left as it is, nothing happens.");
+        text.WriteLine($"# Job {name}. Save and exit to apply your changes. Exit without changes to cancel.");
         YamlWriter.Write(text, JobShow.DocumentOf(job.Json));
         var file = new EditedFile(name + ".yaml", text.ToString());
         while (true)
@@ -54,7 +54,8 @@ internal static class JobEdit
             }
             catch (Failure failure)
             {
-                throw new Failure(failure.ExitCode, failure.Message, [.. failure.Details, $"your text is kept: dcron job apply -f {file.Path}"]);
+                throw new Failure(
+                    failure.ExitCode, failure.Message, [.. failure.Details, $"Your edits are saved. Retry with: dcron job apply -f {file.Path}"]);
             }
         }
     }
@@ -62,11 +63,11 @@ internal static class JobEdit
     private static string Document(EditedFile file, string name, Terminal terminal)
     {
         var documents = JobFile.Parse(InputFile.ReadText(file.Path, terminal), file.Path);
-        var document = documents.Count == 1 ? documents[0].Json : throw Failure.WrongCall($"{file.Path} must hold one job, not {documents.Count}.");
-        if (document.ValueKind != JsonValueKind.Object) throw Failure.WrongCall($"{file.Path} does not hold a job document any more.");
+        var document = documents.Count == 1 ? documents[0].Json : throw Failure.WrongCall($"{file.Path} must contain 1 job, not {documents.Count}.");
+        if (document.ValueKind != JsonValueKind.Object) throw Failure.WrongCall($"{file.Path} no longer contains a job document.");
         return new JobOutline(document).Name == name
             ? document.GetRawText()
-            : throw Failure.WrongCall($"The name must stay '{name}'; 'dcron job apply' creates a job of another name.");
+            : throw Failure.WrongCall($"Job '{name}' cannot be renamed. Use 'dcron job apply' to create a job with another name.");
     }
 
     private static bool WantsAnotherTry(Terminal terminal, Failure failure)

@@ -13,10 +13,10 @@ internal static class JobHistory
     public static Verb Build(GlobalOptions options)
     {
         var name = JobName.Argument(options);
-        var limit = new Option<int>("--limit", "-n") { Description = "How many executions.", HelpName = "N", DefaultValueFactory = _ => 20 };
+        var limit = new Option<int>("--limit", "-n") { Description = "Maximum number of executions.", HelpName = "N", DefaultValueFactory = _ => 20 };
         return new Verb(
             "history",
-            "Lists the executions of a job that have begun, the newest due time first, with a line for each attempt.",
+            "Lists a job's running and past executions, newest due time first, with one line per attempt.",
             "dcron job history nightly-backup --limit 5",
             options,
             async (parsed, session, cancel) =>

@@ -10,17 +10,17 @@ internal static class JobList
 {
     public static Verb Build(GlobalOptions options)
     {
-        var search = Text("--search", "TEXT", "Only those that have this text in name, description, labels or command.");
-        var label = Text("--label", "NAME=VALUE", "Only those with this label.");
-        var state = Text("--state", "STATE", "Only those in this state, such as paused or running.");
-        var outcome = Text("--outcome", "OUTCOME", "Only those whose last execution ended so, such as Failed.");
-        var node = Text("--node", "NAME", "Only those that have something armed or running on this node.");
-        var sort = Text("--sort", "ORDER", "name, next, last or state; --sort=-next turns it round.");
+        var search = Text("--search", "TEXT", "Filter by text in the name, description, labels or command.");
+        var label = Text("--label", "NAME=VALUE", "Filter by label.");
+        var state = Text("--state", "STATE", "Filter by state, such as paused or running.");
+        var outcome = Text("--outcome", "OUTCOME", "Filter by the outcome of the last execution, such as Failed.");
+        var node = Text("--node", "NAME", "Only jobs with an attempt armed or running on this node.");
+        var sort = Text("--sort", "ORDER", "Sort by name, next, last or state. Prefix with - to reverse: --sort=-next.");
         var deleted = new Option<bool>("--deleted") { Description = "List all deleted jobs that can be restored. Filters do not apply." };
         var watching = new Watching();
         return new Verb(
             "list",
-            "Lists the jobs with their next due time and last outcome.",
+            "Lists jobs with their next due time and last outcome.",
             "dcron job list --label team=payroll --outcome Failed",
             options,
             (parsed, session, cancel) =>

@@ -14,7 +14,7 @@ internal static class JobNext
     public static Verb Build(GlobalOptions options)
     {
         var name = JobName.Argument(options);
-        var count = new Option<int>("--count", "-n") { Description = $"How many, at most {Max}.", HelpName = "N", DefaultValueFactory = _ => 10 };
+        var count = new Option<int>("--count", "-n") { Description = $"Number of due times, up to {Max}.", HelpName = "N", DefaultValueFactory = _ => 10 };
         return new Verb(
             "next",
             "Lists the next due times of a job.",
@@ -28,12 +28,12 @@ internal static class JobNext
                 var job = await session.Api.GetJobAsync(named, cancel);
                 var outline = new JobOutline(job.Json);
                 if (outline.After is not null)
-                    throw Failure.Refused($"'{outline.Name}' runs {JobList.Schedule(outline)}: it has no due times of its own.", []);
+                    throw Failure.Refused($"'{outline.Name}' runs {JobList.Schedule(outline)} and has no schedule of its own.", []);
                 var times = await session.Api.ListDueTimesAsync(named, wanted, cancel);
                 session.PrintAll(times, times.Select(time => time.Value.Due.Text()), all => all.ForEach(time => session.Terminal.Out.WriteLine(Line(time))));
-                if (times.Count == 0) session.Terminal.Note("No due time is left.");
+                if (times.Count == 0) session.Terminal.Note("The job has no future due times.");
                 else if (job.Value.Paused is not null) session.Terminal.Note("The job is paused: due times that pass before it is resumed are skipped.");
-                if (outline.Jitter.Length > 0) session.Terminal.Note($"Each starts within {outline.Jitter} after it is due.");
+                if (outline.Jitter.Length > 0) session.Terminal.Note($"Jitter delays each start by up to {outline.Jitter}.");
             })
         { name, count };
     }

@@ -17,8 +17,8 @@ internal static class JobPauses
         var (names, label, pause) = (JobName.Several(options, ArgumentArity.ZeroOrMore), Label(), new PauseOptions());
         var verb = new Verb(
             "pause",
-            "Pauses jobs: once this returns, nothing more of them starts until they are resumed.",
-            "dcron job pause nightly-backup --reason 'the disk is replaced' --until 2h",
+            "Pauses jobs. After this command returns, no new attempts start until the jobs are resumed.",
+            "dcron job pause nightly-backup --reason 'disk replacement' --until 2h",
             options,
             async (parsed, session, cancel) =>
             {
@@ -45,7 +45,7 @@ internal static class JobPauses
         var (names, label) = (JobName.Several(options, ArgumentArity.ZeroOrMore), Label());
         return new Verb(
             "resume",
-            "Ends the pause of jobs. The misfire policy of each says what becomes of the due times that passed meanwhile.",
+            "Resumes paused jobs. Each job's misfire policy determines whether due times missed during the pause are run.",
             "dcron job resume --label pool=db",
             options,
             async (parsed, session, cancel) =>
@@ -64,16 +64,18 @@ internal static class JobPauses
         { names, label };
     }
 
-    private static Option<string?> Label() => new("--label") { Description = "All jobs with this label, also those that get it later.", HelpName = "NAME=VALUE" };
+    private static Option<string?> Label() =>
+        new("--label") { Description = "Select all jobs with this label, including jobs that get the label later.", HelpName = "NAME=VALUE" };
 
     /// <summary>The label; null: jobs are named.</summary>
     /// <exception cref="Failure">Neither is given, or both.</exception>
     private static JobLabel? Labelled(ParseResult parsed, Argument<string[]> names, Option<string?> label)
     {
         var named = parsed.GetValue(names) is { Length: > 0 };
-        if (parsed.GetValue(label) is not { } text) return named ? null : throw Failure.WrongCall("Which jobs? Name one or more, or give --label NAME=VALUE.");
-        if (named) throw Failure.WrongCall("Name jobs or give --label, not both.");
-        return JobLabel.TryParse(text, out var pair) ? pair : throw Failure.WrongCall($"--label '{text}' is not NAME=VALUE, such as pool=db.");
+        if (parsed.GetValue(label) is not { } text)
+            return named ? null : throw Failure.WrongCall("Specify one or more job names, or --label NAME=VALUE.");
+        if (named) throw Failure.WrongCall("Specify either job names or --label, not both.");
+        return JobLabel.TryParse(text, out var pair) ? pair : throw Failure.WrongCall($"--label '{text}' must have the form NAME=VALUE, such as pool=db.");
     }
 
     // A mistyped label would otherwise look like a successful pause.
@@ -100,7 +102,7 @@ internal static class JobPauses
         }
         catch (Failure failure) when (failure.Message.Contains(id, StringComparison.Ordinal))
         {
-            throw Failure.Refused($"There is no pause of all jobs with label {label}; 'dcron cluster show' lists those there are.", []);
+            throw Failure.Refused($"No label pause exists for {label}. Run 'dcron cluster show' to list the active pauses.", []);
         }
     }
 

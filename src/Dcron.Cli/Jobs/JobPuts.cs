@@ -42,7 +42,7 @@ internal static class JobPuts
         var refused = results.Where(result => result.Refusal is not null).ToList();
         if (refused.Count == 0) return;
         var lines = refused.SelectMany(Lines).ToList();
-        throw Failure.Refused($"{refused.Count} of {results.Count} jobs {(refused.Count == 1 ? "was" : "were")} refused", lines);
+        throw Failure.Refused($"{refused.Count} of {results.Count} jobs {(refused.Count == 1 ? "was" : "were")} rejected", lines);
     }
 
     private static async Task<Result> SendAsync(DcronApiClient api, JobPut put, CancellationToken cancel)

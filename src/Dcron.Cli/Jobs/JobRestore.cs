@@ -10,23 +10,24 @@ internal static class JobRestore
 {
     public static Verb Build(GlobalOptions options)
     {
-        var names = new Argument<string[]>("NAME") { Description = "The names of the jobs.", Arity = ArgumentArity.ZeroOrMore };
-        var since = new Option<string?>("--since") { Description = "All that were deleted since then: a time, or how long ago, such as 2h.", HelpName = "TIME" };
+        var names = new Argument<string[]>("NAME") { Description = "Names of deleted jobs.", Arity = ArgumentArity.ZeroOrMore };
+        var since =
+            new Option<string?>("--since") { Description = "Restore all jobs deleted since this time, or in the last 2h, 1d and so on.", HelpName = "TIME" };
         return new Verb(
             "restore",
-            "Brings jobs back from the trash, with their pause, their last outcomes and their revisions.",
+            "Restores deleted jobs from the trash, with their pause state, last outcomes and revisions.",
             "dcron job restore nightly-backup",
             options,
             async (parsed, session, cancel) =>
             {
                 var all = parsed.GetValue(names)!.Distinct(StringComparer.Ordinal).ToList();
                 if ((all.Count == 0) == (parsed.GetValue(since) is null))
-                    throw Failure.WrongCall("Which jobs? Name one or more, or give --since TIME; 'dcron job list --deleted' lists them.");
+                    throw Failure.WrongCall("Specify either job names or --since TIME. Run 'dcron job list --deleted' to list deleted jobs.");
                 if (TimeText.Of(parsed, since, session.Terminal) is { } text && Instants.TryParse(text, out var from))
                 {
                     await foreach (var job in session.Api.ListDeletedJobsAsync(cancel))
                         if (job.Value.DeletedAt >= from) all.Add(job.Value.Name);
-                    if (all.Count == 0) session.Terminal.Note("Nothing was deleted since then.");
+                    if (all.Count == 0) session.Terminal.Note("No jobs were deleted since that time.");
                 }
 
                 foreach (var name in all) JobName.Checked(name);

@@ -13,10 +13,13 @@ internal static class JobRevisions
     public static Verb Build(GlobalOptions options)
     {
         var name = JobName.Argument(options);
-        var number = new Argument<long?>("revision") { Description = "Print the document of this revision alone, ready to be applied again.", Arity = ArgumentArity.ZeroOrOne };
+        var number = new Argument<long?>("revision")
+        {
+            Description = "Print this revision's job document, which 'dcron job apply' accepts.", Arity = ArgumentArity.ZeroOrOne,
+        };
         return new Verb(
             "revisions",
-            "Lists what a job was defined as before, the latest first.",
+            "Lists the earlier revisions of a job, newest first.",
             "dcron job revisions nightly-backup 3 > nightly-backup.json",
             options,
             async (parsed, session, cancel) =>
@@ -31,8 +34,8 @@ internal static class JobRevisions
 
     private static JsonElement Find(string job, List<EarlierDefinitionResponse> earlier, long wanted)
     {
-        var kept = earlier.Count == 0 ? "It has no earlier ones." : $"Kept are {string.Join(", ", earlier.Select(one => one.Revision))}.";
-        return earlier.Find(one => one.Revision == wanted)?.Definition ?? throw Failure.Refused($"Revision {wanted} of '{job}' is not kept. {kept}", []);
+        var kept = earlier.Count == 0 ? "The job has no earlier revisions." : $"Available revisions: {string.Join(", ", earlier.Select(one => one.Revision))}.";
+        return earlier.Find(one => one.Revision == wanted)?.Definition ?? throw Failure.Refused($"Revision {wanted} of '{job}' not found. {kept}", []);
     }
 
     private static void Print(Session session, JsonElement definition) =>
@@ -48,6 +51,6 @@ internal static class JobRevisions
         }
 
         grid.Print(terminal);
-        if (earlier.Count == 0) terminal.Note("It has never been changed, as far as is known.");
+        if (earlier.Count == 0) terminal.Note("No earlier revisions are recorded.");
     }
 }

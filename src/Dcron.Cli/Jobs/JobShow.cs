@@ -17,11 +17,11 @@ internal static class JobShow
     public static Verb Build(GlobalOptions options)
     {
         var name = JobName.Argument(options);
-        var document = new Option<bool>("--document") { Description = "Print the job document alone, ready to be edited and applied." };
+        var document = new Option<bool>("--document") { Description = "Print only the job document, ready to edit and apply. Add -o yaml for YAML." };
         return new Verb(
             "show",
-            "Shows one job: what was defined, its state, next due times and last outcomes.",
-            "dcron job show nightly-backup --document > nightly-backup.json",
+            "Shows a job's definition, state, next due times and last outcomes. Use --document for an editable copy.",
+            "dcron job show nightly-backup --document -o yaml > nightly-backup.yaml",
             options,
             async (parsed, session, cancel) =>
             {
@@ -54,28 +54,28 @@ internal static class JobShow
         facts.Add("fault", job.Fault);
         if (job.Paused is { } pause)
         {
-            var withOthers = pause.Rule is { Length: > 0 } rule ? $" (with others, by rule {rule}: see 'dcron cluster show')" : "";
+            var withOthers = pause.Rule is { Length: > 0 } rule ? $" (by pause rule {rule}; see 'dcron cluster show')" : "";
             facts.Add("paused", PauseOptions.Line(pause.At, pause.Until, pause.By, pause.Reason) + withOthers);
         }
 
-        var within = new JobOutline(json).Jitter is { Length: > 0 } jitter ? $" within {jitter} after" : "";
+        var within = new JobOutline(json).Jitter is { Length: > 0 } jitter ? $" (jitter up to {jitter})" : "";
         // LINQ over a value type is not precompiled.
         var next = new string[job.Next.Count];
         for (var index = 0; index < next.Length; index++) next[index] = job.Next[index].Text() + within;
         facts.Add("next due", string.Join('\n', next));
         facts.Add("excluded", string.Join('\n', job.NextExcluded.Select(excluded => $"{excluded.Due.Text()} {excluded.Reason}")));
-        facts.Add("open", string.Join('\n', job.Open.Select(execution => execution.Id)));
+        facts.Add("unfinished", string.Join('\n', job.Open.Select(execution => execution.Id)));
         facts.Add("last", string.Join('\n', job.Last.Select(last => $"{last.ExecutionId} {last.Outcome} {last.Reason}".TrimEnd())));
         AddFollows(facts, job);
-        facts.Add("revision", $"{job.Revision}, of {job.UpdatedAt.Text()}; created {job.CreatedAt.Text()}");
+        facts.Add("revision", $"{job.Revision}, updated {job.UpdatedAt.Text()}; created {job.CreatedAt.Text()}");
         facts.Print(terminal);
     }
 
     private static void AddFollows(Facts facts, JobResponse job)
     {
         facts.Add("warning", string.Join('\n', job.Warnings));
-        facts.Add("waits", string.Join('\n', job.Waiting.Select(Waiting)));
-        facts.Add("followed by", string.Join(", ", job.Followers));
+        facts.Add("waiting", string.Join('\n', job.Waiting.Select(Waiting)));
+        facts.Add("dependent jobs", string.Join(", ", job.Followers));
         if (job.Backfill is { } backfill) facts.Add("backfill", JobBackfill.Progress(backfill));
     }
 

@@ -14,14 +14,14 @@ internal static class JobWhy
         var name = JobName.Argument(options);
         var time = new Argument<string?>("TIME")
         {
-            Description = "An instant, such as 2026-11-24T03:00:00Z: the due times nearest to it in detail, and why nothing was due then.",
+            Description = "A time, such as 2026-11-24T03:00:00Z. Shows the nearest due times in detail, and why the job was not due then.",
             Arity = ArgumentArity.ZeroOrOne,
         };
-        var from = new Option<string?>("--from") { Description = "Due times from this instant.", HelpName = "TIME" };
-        var to = new Option<string?>("--to") { Description = "Due times up to this instant; now where it is left out.", HelpName = "TIME" };
+        var from = new Option<string?>("--from") { Description = "Start of the time range.", HelpName = "TIME" };
+        var to = new Option<string?>("--to") { Description = "End of the time range. Defaults to now.", HelpName = "TIME" };
         return new Verb(
             "why",
-            "Says why a job ran or did not: of its last 20 due times, or of the times given.",
+            "Explains why a job did or did not run. Covers the last 20 due times unless you specify a time or range.",
             "dcron job why nightly-backup 2026-11-24T03:00:00Z",
             options,
             async (parsed, session, cancel) =>
@@ -29,7 +29,7 @@ internal static class JobWhy
                 var job = JobName.Checked(parsed.GetRequiredValue(name));
                 var at = TimeText.Read("TIME", parsed.GetValue(time), session.Terminal);
                 var (begin, end) = (TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal));
-                if (at is not null && (begin ?? end) is not null) throw Failure.WrongCall("TIME asks about one instant; give it without --from and --to.");
+                if (at is not null && (begin ?? end) is not null) throw Failure.WrongCall("TIME cannot be combined with --from or --to.");
                 session.Print(await session.Api.ExplainJobAsync(job, at, begin, end, cancel), why => why.Items.Select(entry => entry.Due.Text()), why =>
                 {
                     if (why.At is null) PrintList(session.Terminal, why);
@@ -47,7 +47,7 @@ internal static class JobWhy
             grid.Add(Due(due), due.Outcome, due.Node, Late(due), Candidates(due, named: 3), due.Reason);
         if (grid.Count == 0)
         {
-            terminal.Note("Nothing was due in that time. 'dcron job why NAME TIME' says why nothing was due at an instant.");
+            terminal.Note("The job was not due in this range. Run 'dcron job why NAME TIME' to see why it was not due at a specific time.");
             return;
         }
 
@@ -57,20 +57,20 @@ internal static class JobWhy
 
     private static void PrintNow(Terminal terminal, WhyResponse answer)
     {
-        var next = answer.Next is { } due ? $"next due {due.Text()}" : "no due time is planned";
+        var next = answer.Next is { } due ? $"next due {due.Text()}" : "no upcoming due time";
         terminal.Out.WriteLine($"{answer.Job}: {answer.Schedule} ({answer.Timezone}), {next}");
         var reasons = answer.NotNow;
-        terminal.Out.WriteLine(reasons.Count == 0 ? "Nothing keeps it from running." : "What keeps it from running now:");
+        terminal.Out.WriteLine(reasons.Count == 0 ? "Nothing is blocking this job." : "Currently blocked by:");
         foreach (var reason in reasons) terminal.Out.WriteLine("  " + Shown(reason));
     }
 
     private static void PrintDetail(Terminal terminal, WhyResponse answer)
     {
         var reasons = answer.NothingDue;
-        if (reasons.Count > 0) terminal.Out.WriteLine($"Nothing of {answer.Job} was due at {answer.At?.Text()}:");
+        if (reasons.Count > 0) terminal.Out.WriteLine($"{answer.Job} was not due at {answer.At?.Text()}:");
         foreach (var reason in reasons) terminal.Out.WriteLine("  " + Shown(reason));
         var entries = answer.Items;
-        if (reasons.Count > 0 && entries.Count > 0) terminal.Out.WriteLine("The nearest due times:");
+        if (reasons.Count > 0 && entries.Count > 0) terminal.Out.WriteLine("Nearest due times:");
         foreach (var entry in entries)
         {
             if (reasons.Count > 0 || entry.Due != entries[0].Due) terminal.Out.WriteLine();
@@ -89,16 +89,16 @@ internal static class JobWhy
     {
         var facts = new Facts();
         facts.Add("due", Due(entry));
-        facts.Add("became", entry.Outcome);
-        facts.Add("why", entry.Reason);
+        facts.Add("outcome", entry.Outcome);
+        facts.Add("reason", StoredReason.Display(entry.Reason ?? ""));
         facts.Add("execution", entry.ExecutionId);
         facts.Add("node", entry.Node);
         facts.Add("started", entry.StartedAt is { } started ? $"{started.Text()}, {Late(entry)} late" : "");
         facts.Add("decided", entry.DecidedAt);
         facts.Add("candidates", Candidates(entry, named: 10));
-        if (entry.Candidates is { } candidates) facts.Add("no candidates", string.Join('\n', Others(candidates)));
+        if (entry.Candidates is { } candidates) facts.Add("ineligible nodes", string.Join('\n', Others(candidates)));
         facts.Print(terminal);
-        if (entry.ExecutionId is { Length: > 0 } id) terminal.Note($"'dcron execution output {id}' prints what it wrote.");
+        if (entry.ExecutionId is { Length: > 0 } id) terminal.Note($"Run 'dcron execution output {id}' to see its output.");
     }
 
     // What follows a run by hand is told apart from what is due in the same second.

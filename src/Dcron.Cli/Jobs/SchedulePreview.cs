@@ -9,14 +9,14 @@ internal static class SchedulePreview
 {
     public static Verb Build(GlobalOptions options)
     {
-        var schedule = new Argument<string>("SCHEDULE") { Description = "As in a job document, in quotes." };
-        var zone = new Option<string?>("--timezone") { Description = "IANA zone in which it is read; UTC without it.", HelpName = "ZONE" };
-        var count = new Option<int?>("--count", "-n") { Description = "How many due times; 10 without it.", HelpName = "N" };
-        var from = new Option<string?>("--from") { Description = "Due times after this instant; without it, after now.", HelpName = "TIME" };
-        var name = new Option<string?>("--name") { Description = "The job that would have it: the slot of H depends on the name.", HelpName = "NAME" };
+        var schedule = new Argument<string>("SCHEDULE") { Description = "Schedule expression, in quotes." };
+        var zone = new Option<string?>("--timezone") { Description = "IANA time zone of the schedule. Defaults to UTC.", HelpName = "ZONE" };
+        var count = new Option<int?>("--count", "-n") { Description = "Number of due times. Defaults to 10.", HelpName = "N" };
+        var from = new Option<string?>("--from") { Description = "List due times after this time. Defaults to now.", HelpName = "TIME" };
+        var name = new Option<string?>("--name") { Description = "Job name, which determines the value of H in the schedule.", HelpName = "NAME" };
         return new Verb(
             "preview",
-            "Lists the next due times of a schedule that no job need have.",
+            "Lists the next due times of a schedule without creating a job.",
             "dcron preview '0 3 * * MON-FRI' --timezone Europe/Berlin",
             options,
             async (parsed, session, cancel) =>
@@ -26,7 +26,7 @@ internal static class SchedulePreview
                     parsed.GetValue(name), cancel);
                 var times = preview.Value.Items.Select(due => due.Text()).ToList();
                 session.Print(preview.Json, times, () => times.ForEach(session.Terminal.Out.WriteLine));
-                if (times.Count == 0) session.Terminal.Note("It is never due after that.");
+                if (times.Count == 0) session.Terminal.Note("The schedule has no due times after that time.");
             })
         { schedule, zone, count, from, name };
     }
