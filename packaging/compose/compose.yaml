@@ -1,12 +1,12 @@
-# Three scheduler nodes on PostgreSQL, and any number of executors. The first steps are in docs/containers.md.
-# Checked against the schema and by dcrond's own reader of settings; not run under Docker.
+# Three scheduler nodes on PostgreSQL, and any number of executors. See docs/operate/containers.md to get started.
+# This file is validated against the Compose schema and dcrond's configuration parser. It has not been run under Docker.
 name: dcron
 
 x-node: &node
   image: &image ${DCRON_IMAGE:-localhost/dcron:0.3.0}
   command: [--config, /etc/dcron/cluster.conf]
   configs: [{ source: cluster, target: /etc/dcron/cluster.conf }]
-  # A node that was taken out ends, to join anew.
+  # A downed node exits and must be restarted to rejoin.
   restart: unless-stopped
   stop_grace_period: 120s
   read_only: true
@@ -57,7 +57,7 @@ services:
     volumes: ["scheduler-3:/var/lib/dcron"]
     ports: ["127.0.0.1:8082:8080"]
 
-  # Jobs run here, away from the store and the schedulers' keys. Build an image with their tools on top of Dcron's.
+  # Jobs run here, isolated from the store and the schedulers' keys. Build an image with their tools on top of the Dcron image.
   executor:
     <<: *node
     deploy: { replicas: 2 }
@@ -65,10 +65,10 @@ services:
       AKKA__CLUSTER__ROLES: executor
       AKKA__CLUSTER__SEED_NODES: akka.tcp://dcron@scheduler-1:4053,akka.tcp://dcron@scheduler-2:4053,akka.tcp://dcron@scheduler-3:4053
       DCRON__NODE__CONNECTION: link
-      # Nobody dials it by name, and its certificate has no other.
+      # No node connects to it by name, and its certificate has no other address.
       AKKA__REMOTE__DOT_NETTY__TCP__PUBLIC_HOSTNAME: localhost
     secrets: [ca, { source: executor, target: node }]
-    # So that they stop first, while their results are still taken.
+    # The executors stop first, while the schedulers can still accept their results.
     depends_on: [scheduler-1, scheduler-2, scheduler-3]
 
   postgres:

@@ -1,4 +1,4 @@
-# Jobs run here, away from the store and the schedulers' keys. Build an image with their tools on top of Dcron's.
+# Jobs run here, isolated from the store and the schedulers' keys. Build an image with their tools on top of the Dcron image.
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -41,7 +41,7 @@ spec:
               value: executor
             - name: DCRON__NODE__CONNECTION
               value: link
-            # Nobody dials it by name, and its certificate has no other.
+            # No node connects to it by name, and its certificate has no other address.
             - name: AKKA__REMOTE__DOT_NETTY__TCP__PUBLIC_HOSTNAME
               value: localhost
             - name: DCRON__TRUST__CERTIFICATE
@@ -61,7 +61,7 @@ spec:
             httpGet: { port: probes, path: /health/ready }
             periodSeconds: 5
             timeoutSeconds: 5
-          # No limit of CPU: a throttled node is late, and may be taken for dead.
+          # No CPU limit: a throttled node starts jobs late and may be mistaken for a dead one.
           resources:
             requests: { cpu: 100m, memory: 256Mi }
             limits: { memory: 2Gi }
@@ -78,7 +78,7 @@ spec:
         - { name: settings, configMap: { name: dcron } }
         - { name: trust, secret: { secretName: dcron-executor } }
         - { name: tmp, emptyDir: {} }
-        # Outlives a crash of the container, whose next process tells what had started.
+        # Survives a container crash, so that the restarted node can report which attempts had started.
         - { name: data, emptyDir: {} }
 ---
 apiVersion: policy/v1
@@ -96,7 +96,7 @@ kind: ServiceAccount
 metadata:
   name: dcron-executor
 ---
-# To find the scheduler nodes. Jobs can read the token, and so have this right too.
+# Needed to discover the scheduler nodes. Jobs can read the token, so they have this permission too.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -1,5 +1,5 @@
-# Three scheduler nodes on your PostgreSQL, and a deployment of executors. The first steps are in docs/containers.md.
-# Checked against the API's schema, and the containers' commands are run as processes; not run by a kubelet.
+# Three scheduler nodes on your PostgreSQL, and a deployment of executors. See docs/operate/containers.md to get started.
+# The manifests are validated against the API schema, and the containers' commands are tested as processes. They have not been run by a kubelet.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: dcron
@@ -7,7 +7,7 @@ resources: [schedulers.yaml, executors.yaml, network.yaml]
 
 images:
   - name: localhost/dcron
-    # Name the registry to which you have pushed it, unless it is loaded on all machines.
+    # Set the registry that you pushed the image to, unless it is preloaded on all machines.
     newName: localhost/dcron
     newTag: 0.3.0
 
@@ -15,7 +15,7 @@ configMapGenerator:
   - name: dcron
     files: [cluster.conf]
 
-# Their names stay, since nodes read renewed certificates without a restart.
+# The names get no hash suffix, because nodes reload renewed certificates without a restart.
 secretGenerator:
   - name: dcron-scheduler
     options: { disableNameSuffixHash: true }

@@ -5,12 +5,12 @@ metadata:
   name: dcron
 spec:
   selector: { app.kubernetes.io/name: dcron, app.kubernetes.io/component: scheduler }
-  # A page of the web UI lives on one node.
+  # A web UI session is bound to one node.
   sessionAffinity: ClientIP
   ports:
     - { name: https, port: 8080, targetPort: https }
 ---
-# The names of the scheduler nodes, which they need in order to become ready.
+# DNS names for the scheduler nodes, which they need before they can become ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -31,9 +31,9 @@ spec:
     matchLabels: { app.kubernetes.io/name: dcron }
   policyTypes: [Ingress]
   ingress:
-    # These ask for a token or a certificate. Do not reject callers of 4053: nodes take a refusal for a crash.
+    # These ports require a token or a certificate. Do not reject connections to 4053: nodes treat a refused connection as a crash.
     - ports: [{ port: 8080 }, { port: 4053 }]
-    # Metrics name jobs, and ask for nothing.
+    # Metrics include job names and require no authentication.
     - ports: [{ port: 9464 }]
       from:
         - namespaceSelector:

@@ -5,9 +5,9 @@ metadata:
 spec:
   replicas: 3
   serviceName: dcron-scheduler
-  # The store decides who begins the cluster.
+  # The store decides which node forms the cluster.
   podManagementPolicy: Parallel
-  # Until DNS has forgotten the address of the pod before, and all executors have a line to this one.
+  # Long enough for the previous pod's DNS record to expire and for all executors to connect to this pod.
   minReadySeconds: 40
   selector:
     matchLabels: { app.kubernetes.io/name: dcron, app.kubernetes.io/component: scheduler }
@@ -64,7 +64,7 @@ spec:
             httpGet: { port: https, scheme: HTTPS, path: /health/ready }
             periodSeconds: 5
             timeoutSeconds: 5
-          # No limit of CPU: a throttled node is late, and may be taken for dead.
+          # No CPU limit: a throttled node starts jobs late and may be mistaken for a dead one.
           resources:
             requests: { cpu: 250m, memory: 512Mi }
             limits: { memory: 2Gi }
@@ -81,7 +81,7 @@ spec:
         - { name: settings, configMap: { name: dcron } }
         - { name: trust, secret: { secretName: dcron-scheduler } }
         - { name: tmp, emptyDir: {} }
-  # Jobs are in the store. This keeps who was revoked, also when the store is restored from a backup.
+  # Jobs are in the store. This volume preserves revocations, even when the store is restored from a backup.
   volumeClaimTemplates:
     - metadata: { name: data }
       spec:

@@ -55,7 +55,7 @@ public sealed class DebSpec
         await machine.UntilAsync("grep Listening /tmp/listener");
 
         Assert.Matches("No Dcron node is set up", await machine.DoAsync("DCRON_SETUP=no apt install -y /media/dcron.deb"));
-        Assert.Matches("lets no service start", await machine.DoAsync("""
+        Assert.Matches("forbids starting services", await machine.DoAsync("""
             printf '#!/bin/sh\nexit 101' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
             dpkg-reconfigure dcron; rm /usr/sbin/policy-rc.d
             """));
@@ -68,7 +68,7 @@ public sealed class DebSpec
         await TicksAsync(machine);
 
         // As unattended-upgrades does from cron.daily.
-        Assert.Matches("This is a job of the Dcron node", await machine.DoAsync("""
+        Assert.Matches("This upgrade runs as a Dcron job", await machine.DoAsync("""
             printf '# dcron: name=apt\n@manually /usr/sbin/dpkg-reconfigure -f noninteractive dcron\n' | dcron crontab import -
             dcron job run apt --follow
             """));
@@ -189,7 +189,7 @@ public sealed class DebSpec
 
         await machine.DoAsync("apt install -y /media/dcron.deb /media/connectors.deb; test -e /usr/lib/dcron/current/connectors/Dcron.Connectors.dll");
         await TicksAsync(machine);
-        Assert.Matches("stays so", await machine.DoAsync("systemctl stop dcrond; apt remove -y dcron-connectors; test ! -e /usr/lib/dcron/current/connectors"));
+        Assert.Matches("remains stopped", await machine.DoAsync("systemctl stop dcrond; apt remove -y dcron-connectors; test ! -e /usr/lib/dcron/current/connectors"));
 
         await machine.DoAsync("systemd-run --unit other --socket-property ListenStream=127.0.0.1:8080 sleep infinity");
         Assert.Matches("(?s)8080 is in use.*its node is not ready", await machine.DoAsync("dpkg-reconfigure dcron; systemctl stop dcrond"));
