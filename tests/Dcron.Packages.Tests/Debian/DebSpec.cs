@@ -37,7 +37,7 @@ public sealed class DebSpec
         Assert.DoesNotContain("dcron_api", said, StringComparison.Ordinal);
         await machine.DoAsync(NextLine);
         await TicksAsync(machine);
-        Assert.Matches("dcron_api", await machine.DoAsync(said.Split("sign in there: ")[1].Split('\n')[0]));
+        Assert.Matches("dcron_api", await machine.DoAsync(said.Split("signing in, run: ")[1].Split('\n')[0]));
         Assert.Equal("enabled", await machine.DoAsync("systemctl is-enabled dcrond"));
 
         await KeepsOtherAccountsOutAsync(machine);
@@ -63,7 +63,7 @@ public sealed class DebSpec
         Assert.Matches("(?s)127.0.0.1:8080 is in use.*dpkg-reconfigure dcron$", await machine.DoAsync("dpkg-reconfigure dcron"));
         await machine.DoAsync("echo 'dcron.http.port = 8081' >>/etc/dcron/node.conf; mount -t tmpfs -o size=4k data /var/lib/dcron");
         Assert.Matches("(?s)No space left.*dpkg-reconfigure dcron$", await machine.DoAsync("dpkg-reconfigure dcron"));
-        Assert.Matches("runs at https://127.0.0.1:8081", await machine.DoAsync("mount -o remount,size=200m /var/lib/dcron; dpkg-reconfigure dcron"));
+        Assert.Matches("is running at https://127.0.0.1:8081", await machine.DoAsync("mount -o remount,size=200m /var/lib/dcron; dpkg-reconfigure dcron"));
         await machine.DoAsync(NextLine);
         await TicksAsync(machine);
 
@@ -184,7 +184,7 @@ public sealed class DebSpec
     {
         await machine.DoAsync("apt remove -y dcron; test ! -e /usr/lib/dcron; test -e /etc/dcron/node.conf");
         await machine.FailAsync("systemctl is-active dcrond");
-        Assert.Matches("stay in /var/lib/dcron", await machine.DoAsync("apt purge -y dcron"));
+        Assert.Matches("remain in /var/lib/dcron", await machine.DoAsync("apt purge -y dcron"));
         Assert.Equal("", await machine.DoAsync("find /etc /usr -name '*dcron*'"));
 
         await machine.DoAsync("apt install -y /media/dcron.deb /media/connectors.deb; test -e /usr/lib/dcron/current/connectors/Dcron.Connectors.dll");
