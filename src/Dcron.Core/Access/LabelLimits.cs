@@ -17,12 +17,12 @@ public static class LabelLimits
         if (command is not JobCommand.Put put) return present is not null && caller.Covers(present) ? null : new JobReply.NotFound(command.Job);
         if (WhyNot(caller, put.Definition) is { } outside) return new JobReply.Refused(outside);
         var isFree = present is not null ? caller.Covers(present) : deleted is null || deleted.Entries().Any(one => caller.Covers(one.Definitions[0]));
-        return isFree ? null : new JobReply.Refused($"the name '{put.Job}' is taken by a job that '{caller.Name}' may not change; take another");
+        return isFree ? null : new JobReply.Refused($"the name '{put.Job}' is used by a job that '{caller.Name}' may not change; choose another name");
     }
 
     /// <summary>Why the caller may not put a job that is defined so; null: its labels are theirs.</summary>
     public static string? WhyNot(Caller caller, JobDefinition job) =>
-        caller.Covers(job) ? null : $"'{caller.Name}' is {caller.Standing}, and job '{job.Name}' would be none of these. Add that to its labels.";
+        caller.Covers(job) ? null : $"'{caller.Name}' has the role {caller.Standing}, and job '{job.Name}' would not have those labels. Add them to the job.";
 
     public static bool Covers(this Caller caller, EarlierDefinition earlier)
     {

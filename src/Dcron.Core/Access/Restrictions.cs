@@ -40,7 +40,8 @@ public sealed record Restrictions
 
     public string? WhyNotRun(Caller caller, JobView job, ImmutableArray<PauseRule> rules) =>
         caller.IsLimited && !RunDuringPause && rules.Any(rule => rule.Label is null)
-            ? $"All jobs are paused, and '{caller.Name}' may not run one meanwhile (dcron.auth.limited.run-during-pause). Wait, or ask an administrator."
+            ? $"All jobs are paused, and '{caller.Name}' may not run jobs during the pause (dcron.auth.limited.run-during-pause). "
+                + "Wait, or ask an administrator."
             : rules.Where(rule => rule.Holds(job.Definition)).Select(rule => WhyNotChange(caller, rule)).Prepend(WhyNotChange(caller, job.Pause))
                 .FirstOrDefault(why => why is not null);
 
@@ -55,7 +56,7 @@ public sealed record Restrictions
             refused.Add($"an owner.email other than a plain address at {string.Join(", ", OwnerEmailDomains)}");
         return refused.Count == 0
             ? null
-            : $"'{caller.Name}' may not give job '{job.Name}' {string.Join(" or ", refused)} (dcron.auth.limited). Ask an editor of all jobs.";
+            : $"'{caller.Name}' may not give job '{job.Name}' {string.Join(" or ", refused)} (dcron.auth.limited). Ask an editor who is not limited to labels.";
     }
 
     private bool IsBoundByAdminPauses(Caller caller) => ProtectAdminPauses && !caller.May(Right.Administer);
@@ -69,5 +70,5 @@ public sealed record Restrictions
         job?.Owner.Email.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
 
     private static string Protected(string what, string by) =>
-        $"{what} was paused by an administrator ({by}). Ask an administrator to lift or override that pause (dcron.auth.protect-admin-pauses).";
+        $"{what} was paused by an administrator ({by}). Ask an administrator to resume it or override the pause (dcron.auth.protect-admin-pauses).";
 }

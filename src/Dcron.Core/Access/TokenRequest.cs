@@ -31,10 +31,11 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
     public IEnumerable<Problem> Problems()
     {
         if (Name.Length is 0 or > LongestName || !char.IsAsciiLetterOrDigit(Name[0]) || !Name.All(c => char.IsAsciiLetterOrDigit(c) || "._-@".Contains(c)))
-            yield return new Problem("name", $"must be 1 to {LongestName} letters, digits, '.', '_', '-' or '@', the first a letter or digit", "deploy");
+            yield return new Problem("name", $"must be 1 to {LongestName} letters, digits, '.', '_', '-' or '@', starting with a letter or digit", "deploy");
         if (!Enum.IsDefined(Role)) yield return new Problem("role", $"must be one of {string.Join(", ", RoleWords.All)}", "viewer");
         if (Labels.Length > MaxLabels || !Labels.All(Fits) || Labels.DistinctBy(label => label.Name).Count() < Labels.Length)
-            yield return new Problem("labels", $"must be at most {MaxLabels} of different names, each a line of {MaxLabelBytes} bytes at most", LabelsExample);
+            yield return new Problem("labels", $"must be at most {MaxLabels} labels with distinct names, each one line of up to {MaxLabelBytes} bytes",
+                LabelsExample);
         if (Lasts < Shortest || Lasts > Longest) yield return new Problem("for", $"must be from 1s to {Longest.Days}d", "90d");
     }
 
@@ -45,7 +46,7 @@ public sealed record TokenRequest(string Name, Role Role, ImmutableArray<JobLabe
     {
         var name = document.Text("name", new TextRule(LongestName, "deploy")) ?? "";
         var role = RoleWords.Read(document.Text("role", new TextRule(LongestName, "viewer")) ?? "");
-        var labels = document.Map("labels", MaxLabels, JobLabel.ValueRule, LabelsExample, key => key.Contains('=') ? "must not hold '='" : null);
+        var labels = document.Map("labels", MaxLabels, JobLabel.ValueRule, LabelsExample, key => key.Contains('=') ? "must not contain '='" : null);
         // Elsewhere null means absent; here that would widen the token.
         if (labels is not null && labels.Count < document.Take("labels")?.GetPropertyCount()) document.Wrong("labels", "must all have a value", LabelsExample);
         var endless = document.Take("for") is { } given && JobDocumentObject.IsWord(given, "ever");

@@ -33,7 +33,7 @@ public static class TokenRules
         TokenCommand.List c => Ended(book, c.By, now) ?? new TokenDecision(new TokenAnswer([.. Of(book, c.By)])),
         TokenCommand.Adopt c => Adopt(book, c, now),
         TokenCommand.Restore c => Restore(book, c.Tokens, now),
-        _ => throw new ArgumentOutOfRangeException(nameof(command), command, "No rule decides about it."),
+        _ => throw new ArgumentOutOfRangeException(nameof(command), command, "Unknown token command."),
     };
 
     private static TokenDecision? Ended(TokenState book, Caller by, DateTimeOffset now) =>
@@ -54,15 +54,16 @@ public static class TokenRules
         var (by, wish) = (asked.By, asked.Wish);
         var holder = new Caller(CallerKind.Token, wish.Name, wish.Role, wish.Labels) { Subject = asked.Id };
         if (!by.Covers(holder))
-            return Refuse(TokenFault.Denied, $"'{by.Name}' is {by.Standing}, and may not make a token that is {holder.Standing}. Ask for no more than that.");
+            return Refuse(TokenFault.Denied,
+                $"'{by.Name}' has the role {by.Standing} and may not create a token with the role {holder.Standing}. Request the same access or less.");
         if (IsTaken(book, wish.Name, now))
-            return Refuse(TokenFault.Conflict, $"There is a token '{wish.Name}' already. Take another name, or revoke that one first.");
+            return Refuse(TokenFault.Conflict, $"A token named '{wish.Name}' already exists. Choose another name, or revoke that token first.");
         var token = new AccessToken(asked.Id, TokenUse.Api, asked.Hash, holder, by.Name, now, now + wish.Lasts);
         if (by.May(Right.Administer)) return Add(book, token, [], now);
 
-        if (!(wish.Lasts <= Lifetime)) return Refuse(TokenFault.Denied, $"Only an administrator makes tokens that last longer than {Lifetime.Days}d.");
+        if (!(wish.Lasts <= Lifetime)) return Refuse(TokenFault.Denied, $"Only an administrator can create tokens valid for more than {Lifetime.Days}d.");
         if (Counting(book, by, now).Count(own => own.Use == TokenUse.Api) >= MaxOfOne)
-            return Refuse(TokenFault.Conflict, $"'{by.Name}' has {MaxOfOne} tokens, the most that one may have. Revoke one first.");
+            return Refuse(TokenFault.Conflict, $"'{by.Name}' has reached the limit of {MaxOfOne} tokens. Revoke one first.");
         // Else whoever finds a token would make the next one with it, for ever. Of a JWT or a certificate only the end is known.
         var parent = ParentFor(book, by);
         var end = Instants.Earliest(token.ExpiresAt, parent?.ExpiresAt, by.Kind is CallerKind.Machine or CallerKind.Certificate ? by.ExpiresAt : null);
@@ -96,7 +97,7 @@ public static class TokenRules
     {
         var fresh = saved.RemoveAll(token => book.Find(token.Id) is not null || MayGo(token, now, crowded: false));
         if (book.Count + fresh.Length > MaxTokens)
-            return Refuse(TokenFault.Conflict, $"The cluster has {book.Count} tokens and the backup {fresh.Length} more; it keeps at most {MaxTokens}.");
+            return Refuse(TokenFault.Conflict, $"The cluster has {book.Count} tokens and the backup would add {fresh.Length}; the limit is {MaxTokens}.");
         ImmutableArray<AccessToken> named = [.. fresh.Select(token => IsTaken(book, token.Holder.Name, now) ? Renamed(token) : token)];
         return new TokenDecision(new TokenAnswer(named), named.IsEmpty ? null : new TokenEntry(named, []));
 
@@ -108,7 +109,7 @@ public static class TokenRules
         var own = Of(book, asked.By).ToList();
         var named = own.Find(token => token.Id == asked.Token)
             ?? own.Where(token => token.Use == TokenUse.Api && token.Holder.Name == asked.Token).OrderBy(token => token.CountsAt(now)).LastOrDefault();
-        if (named is null) return Refuse(TokenFault.NotFound, $"There is no token '{asked.Token}' among those that 'dcron token list' shows you.");
+        if (named is null) return Refuse(TokenFault.NotFound, $"Token '{asked.Token}' not found. Run 'dcron token list' to see the tokens you can manage.");
         if (named.RevokedAt is not null) return new TokenDecision(new TokenAnswer([named]));
 
         var children = book.All.Where(token => token.RevokedAt is null).ToLookup(token => token.Parent);
@@ -120,10 +121,10 @@ public static class TokenRules
 
     private static TokenDecision Add(TokenState book, AccessToken token, ImmutableArray<AccessToken> displaced, DateTimeOffset now)
     {
-        if (book.Find(token.Id) is not null) return Refuse(TokenFault.Conflict, $"There is a token with the id {token.Id} already. Ask again.");
+        if (book.Find(token.Id) is not null) return Refuse(TokenFault.Conflict, $"A token with the id {token.Id} already exists. Try again.");
         var forgotten = book.All.Where(old => MayGo(old, now, crowded: book.Count >= MaxTokens)).Select(old => old.Id).ToImmutableArray();
         if (book.Count - forgotten.Length >= MaxTokens)
-            return Refuse(TokenFault.Conflict, $"The cluster has {MaxTokens} tokens and sessions, the most that it keeps. Revoke some that are not used.");
+            return Refuse(TokenFault.Conflict, $"The cluster has reached its limit of {MaxTokens} tokens and sessions. Revoke unused ones.");
         return new TokenDecision(new TokenAnswer([token]), new TokenEntry([token, .. displaced.Select(old => old with { RevokedAt = now })], forgotten));
     }
 

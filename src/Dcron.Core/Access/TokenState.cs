@@ -11,7 +11,7 @@ public sealed record TokenEntry(ImmutableArray<AccessToken> Kept, ImmutableArray
 /// <summary>All tokens of a cluster at one moment.</summary>
 public sealed class TokenState
 {
-    public const string Unknown = "This cluster does not know the token: it is of another cluster, or ended more than a week ago. Ask for a new one.";
+    public const string Unknown = "Unknown token: it belongs to another cluster, or it expired or was revoked more than a week ago. Request a new one.";
 
     public static readonly TokenState Empty = new(ImmutableDictionary<string, AccessToken>.Empty);
 
@@ -46,7 +46,7 @@ public sealed class TokenState
     /// <summary>Why what a caller has shown earlier does not count any more; null: it does.</summary>
     public string? WhyNot(Caller caller, DateTimeOffset now)
     {
-        if (caller.TokenId is null) return caller.ExpiresAt <= now ? $"What '{caller.Name}' has signed in with has expired. Sign in again." : null;
+        if (caller.TokenId is null) return caller.ExpiresAt <= now ? $"The credentials of '{caller.Name}' have expired. Sign in again." : null;
         return Find(caller.TokenId) is { } token ? token.WhyNot(now) : Unknown;
     }
 }

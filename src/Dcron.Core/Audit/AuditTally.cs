@@ -36,7 +36,7 @@ public sealed class AuditTally
             Who = new AuditCaller(caller.Kind, caller.Name, "", "", ""),
             Action = "audit.more",
             Thing = "",
-            Detail = $"beyond {MostOfOne} different ones in {Window.TotalMinutes:0} minutes they are only counted",
+            Detail = $"more than {MostOfOne} distinct entries in {Window.TotalMinutes:0} minutes; the rest are only counted",
         });
         return own[^1];
     }

@@ -14,7 +14,7 @@ public readonly record struct CalendarId : IComparable<CalendarId>
 
     /// <exception cref="ArgumentException">The text is no calendar name; the message says what is.</exception>
     public static CalendarId Of(string text) =>
-        TryOf(text, out var id) ? id : throw new ArgumentException($"'{text}' is not a calendar name: {Rule}.", nameof(text));
+        TryOf(text, out var id) ? id : throw new ArgumentException($"'{text}' is not a valid calendar name: expected {Rule}.", nameof(text));
 
     public static bool TryOf([NotNullWhen(true)] string? text, out CalendarId id)
     {

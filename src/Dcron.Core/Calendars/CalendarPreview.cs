@@ -17,7 +17,8 @@ public sealed record CalendarPreview(string TimeZone, ImmutableArray<(DateOnly D
     {
         var wrong = new List<Problem>();
         var clock = ZoneClock.Read(calendar.TimeZone ?? zone, wrong);
-        if (zone is not null && calendar.TimeZone is not null) wrong.Add(new Problem("timezone", $"cannot be chosen: the calendar's days are those of {calendar.TimeZone}; leave it out"));
+        if (zone is not null && calendar.TimeZone is not null)
+            wrong.Add(new Problem("timezone", $"cannot be set because the calendar has its own time zone, {calendar.TimeZone}; omit it"));
         problem = wrong.FirstOrDefault();
         if (problem is not null || clock is null) return null;
 
@@ -25,7 +26,7 @@ public sealed record CalendarPreview(string TimeZone, ImmutableArray<(DateOnly D
         for (var day = DayAt(clock, from); day <= DayAt(clock, to); day = day.AddDays(1))
             if (calendar.WhyNot(day) is { } reason) days.Add((day, reason));
         var windows = calendar.Windows.SelectMany(window => Touching(window, from, to)).Take(MaxWindows + 1).Order().ToImmutableArray();
-        if (windows.Length > MaxWindows) problem = new Problem("to", $"there are more than {MaxWindows} windows until then; ask for a shorter time");
+        if (windows.Length > MaxWindows) problem = new Problem("to", $"the range contains more than {MaxWindows} windows; request a shorter range");
         return problem is null ? new CalendarPreview(calendar.TimeZone ?? zone ?? "UTC", days.ToImmutable(), windows) : null;
     }
 

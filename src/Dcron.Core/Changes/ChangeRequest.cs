@@ -74,7 +74,7 @@ public sealed record ChangeRequest(string Action)
         foreach (var problem in new OperatorNote(request.Reason, request.By, request.Until).Problems(now))
             document.Wrong(problem.Field, problem.Message, problem.Example);
         if (request.Hour is { } hour && (hour < now.AddHours(-1) || hour > now.AddYears(1) || hour.Ticks % TimeSpan.TicksPerMinute != 0))
-            document.Wrong("hour", "must be the whole minute at which an hour of the coming year begins");
+            document.Wrong("hour", "must be the start of a one-hour period, on a whole minute and within the next year");
         if (action is not ("calendar" or "drain")) request = WithJobs(request, document);
         document.Close();
         return request;
@@ -90,19 +90,19 @@ public sealed record ChangeRequest(string Action)
     private static ChangeRequest WithJobs(ChangeRequest request, JobDocumentObject document)
     {
         if (new[] { document.Has("jobs"), document.Has("q") || document.Has("label"), document.Flag("all") == true }.Count(said => said) != 1)
-            document.Wrong("jobs", "must be said in one way: by their names, by q and label, or by all", """["backup"]""");
+            document.Wrong("jobs", "must be selected in exactly one way: by name, with q and label, or with all", """["backup"]""");
         var names = document.Texts("jobs", MaxNamed, new TextRule(4 * JobId.MaxLength, "backup"), """["backup"]""");
         var jobs = ImmutableArray.CreateBuilder<JobId>();
         foreach (var (i, name) in (names ?? []).Index())
         {
             if (JobId.TryOf(name, out var job)) jobs.Add(job);
-            else document.Wrong($"jobs[{i}]", $"is not a job name, which is {JobId.WhyNot(name)}", "backup");
+            else document.Wrong($"jobs[{i}]", $"is not a valid job name: expected {JobId.WhyNot(name)}", "backup");
         }
 
         var (search, text) = (document.Text("q", new TextRule(1000, "backup")), document.Text("label", new TextRule(1200, "team=billing")));
         JobLabel? label = JobLabel.TryParse(text ?? "", out var read) ? read : null;
         if (text is not null && label is null) document.Wrong("label", "must be name=value", "team=billing");
-        if (search?.Trim() is "") document.Wrong("q", "has no word", "backup");
+        if (search?.Trim() is "") document.Wrong("q", "must not be blank", "backup");
         return request with { Jobs = names is null ? null : [.. jobs.Distinct()], Search = search, Label = label };
     }
 

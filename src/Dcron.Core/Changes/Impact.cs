@@ -35,20 +35,20 @@ public sealed record Impact(ImpactKind Kind, int Jobs, long Runs, ImmutableArray
     /// <summary>A sentence without its full stop.</summary>
     public string Text => Kind switch
     {
-        ImpactKind.LosesNode => OfJobs("loses its", "lose their") + " only node" + (Runs > 0 ? $": {Counted(Runs, "run")} cannot start" : ""),
-        ImpactKind.Repeated => OfJobs("runs", "run") + " once more: the old time has just passed, and the new one is still to come",
-        ImpactKind.Missed => OfJobs("misses", "miss") + " a turn: the old time is still to come, and the new one has just passed",
-        ImpactKind.Dropped => OfRuns("is", "are") + " left out",
+        ImpactKind.LosesNode => OfJobs("loses its", "lose their") + " only eligible node" + (Runs > 0 ? $": {Counted(Runs, "run")} cannot start" : ""),
+        ImpactKind.Repeated => OfJobs("runs", "run") + " an extra time: the old due time has just passed and the new one is still ahead",
+        ImpactKind.Missed => OfJobs("misses", "miss") + " a run: the old due time is still ahead and the new one has just passed",
+        ImpactKind.Dropped => OfRuns("is", "are") + " skipped",
         ImpactKind.FewerNodes => OfRuns("is", "are") + " on fewer nodes",
-        ImpactKind.GainsNode => OfJobs("has", "have") + " a node again" + (Runs > 0 ? $", for {Counted(Runs, "run")}" : ""),
+        ImpactKind.GainsNode => OfJobs("has", "have") + " an eligible node again" + (Runs > 0 ? $", for {Counted(Runs, "run")}" : ""),
         ImpactKind.Added => OfRuns("is", "are") + " added",
         ImpactKind.MoreNodes => OfRuns("is", "are") + " on more nodes",
         ImpactKind.Moved => OfRuns("moves", "move") + " to another time",
         ImpactKind.OtherNode => $"About {OfRuns("moves", "move")} to another node",
-        ImpactKind.Altered => OfRuns("goes", "go") + " by the new definition",
-        ImpactKind.Later => OfJobs("is", "are") + " not due by then, but the next run changes",
-        ImpactKind.Uncounted => OfJobs("is", "are") + " not counted here: there are too many due times",
-        _ => throw new InvalidOperationException($"{Kind} has no words."),
+        ImpactKind.Altered => OfRuns("uses", "use") + " the new definition",
+        ImpactKind.Later => OfJobs("is", "are") + " not due in this period, but the next run changes",
+        ImpactKind.Uncounted => OfJobs("is", "are") + " not included: too many scheduled runs to count",
+        _ => throw new InvalidOperationException($"Unknown impact kind {Kind}."),
     };
 
     private string OfJobs(string one, string many) => $"{Counted(Jobs, "job")} {(Jobs == 1 ? one : many)}";

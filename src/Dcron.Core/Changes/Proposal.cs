@@ -62,7 +62,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
     public static Proposal PauseAll(JobLabel? label, string reason, string by, DateTimeOffset? until) =>
         OfOne("Pause", new ChangeStep.LabelPause(label, Held(reason, by, until)));
 
-    public static Proposal Lift(PauseRule rule) => OfOne("Lift the pause of", new ChangeStep.LabelPause(rule.Label, null));
+    public static Proposal Lift(PauseRule rule) => OfOne("Resume", new ChangeStep.LabelPause(rule.Label, null));
 
     public static Proposal PutCalendar(CalendarDefinition calendar) => OfOne("Save", new ChangeStep.Calendar(calendar.Name, null, calendar));
 
@@ -73,9 +73,9 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
     public static Proposal DeleteCalendar(CalendarId calendar) => OfOne("Delete", new ChangeStep.Calendar(calendar, null, null));
 
     public static Proposal Drain(string node, string reason, string by) =>
-        new($"Take {node} out of work", [new ChangeStep.NodeDrain(node, Held(reason, by, null))]);
+        new($"Drain {node}", [new ChangeStep.NodeDrain(node, Held(reason, by, null))]);
 
-    public static Proposal Undrain(string node) => new($"Let {node} work again", [new ChangeStep.NodeDrain(node, null)]);
+    public static Proposal Undrain(string node) => new($"Undrain {node}", [new ChangeStep.NodeDrain(node, null)]);
 
     internal static Proposal OfJobs(string order, IEnumerable<ChangeStep> steps)
     {

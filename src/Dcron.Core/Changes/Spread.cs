@@ -69,7 +69,7 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
     /// <summary>Why it is too late to make it; null: it is not.</summary>
     public string? WhyNotAt(DateTimeOffset now) =>
         Proposal.Steps.FirstOrDefault(step => step is ChangeStep.Job { Before: { } job } && HasJustBeenDue(job, now)) is { } late
-            ? $"Nothing is changed: '{late.Thing}' has been due meanwhile, and would run twice in this hour. Cancel to get a new proposal."
+            ? $"No changes were made: '{late.Thing}' was due since the preview and would run twice this hour. Cancel to get a new proposal."
             : null;
 
     // By how much it may be delayed. It is to end within the hour, or a long one to start in its first half: else the crowd would only be pushed on.
@@ -91,10 +91,10 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
 
     private static string? WhyItStays(JobDefinition job, HashSet<JobId> joined, DateTimeOffset now)
     {
-        if (job.Jitter > TimeSpan.Zero) return "its jitter spreads it already";
-        if (job.Expect.DoneBy is not null) return "it is expected to be done by a certain time";
-        if (joined.Contains(job.Name)) return "a job runs after it and others, for which all must be due at the same time";
-        return HasJustBeenDue(job, now) ? "it has just been due, and would run twice in this hour" : null;
+        if (job.Jitter > TimeSpan.Zero) return "it is already spread by its jitter";
+        if (job.Expect.DoneBy is not null) return "it has an SLA deadline";
+        if (joined.Contains(job.Name)) return "it is one of several upstream jobs of a dependent job, which must all be due at the same time";
+        return HasJustBeenDue(job, now) ? "it was just due and would run twice this hour" : null;
     }
 
     // A job of every hour of the day always has, and could never move.

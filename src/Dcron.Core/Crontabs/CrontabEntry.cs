@@ -18,32 +18,33 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         var rest = line;
         if (IsUnlogged(line))
         {
-            note(CrontabSeverity.Warning, "the '-' before the schedule, which keeps a line out of the system log, has no meaning here");
+            note(CrontabSeverity.Warning, "the '-' before the schedule, which turns off syslog logging in cron, is ignored");
             rest = rest[1..];
         }
 
         if (IsAnacron(rest))
         {
-            note(CrontabSeverity.Error, "this is a line of anacron (period, delay, name, command); write it as a cron line, such as '@daily command'");
+            note(CrontabSeverity.Error, "this is an anacron line (period, delay, name, command); rewrite it as a cron line, such as '@daily command'");
             return null;
         }
 
         var schedule = TakeSchedule(ref rest);
         if (schedule is null)
         {
-            note(CrontabSeverity.Error, "too short for a cron line: five time fields (or one word such as @daily), then the command");
+            note(CrontabSeverity.Error, "too few fields: expected five time fields (or a macro such as @daily) followed by a command");
             return null;
         }
 
         if (!BeginsSchedule().IsMatch(schedule[0]))
         {
-            note(CrontabSeverity.Error, "this is no line of a crontab: it begins neither with a time, as in 0 3 * * *, nor with NAME=; put a # before a comment");
+            note(CrontabSeverity.Error, "not a valid crontab line: expected a schedule such as 0 3 * * *, or NAME=value; comments start with #");
             return null;
         }
 
         if (BsdInterval().IsMatch(schedule[0]))
         {
-            note(CrontabSeverity.Error, $"{schedule[0]}, so many seconds after the last run has ended, is not supported; near to it is {EverySchedule.Word} {schedule[0][1..]}s");
+            note(CrontabSeverity.Error, $"{schedule[0]} (seconds after the previous run finishes) is not supported; "
+                + $"the closest equivalent is {EverySchedule.Word} {schedule[0][1..]}s");
             return null;
         }
 
@@ -97,7 +98,8 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         var user = system && rest.Length > 0 ? UserOf(Take(ref rest), note) : null;
         if (rest.Length == 0)
         {
-            note(CrontabSeverity.Error, system ? "no command: a line of a system crontab has a user and then a command after the schedule" : "no command after the schedule");
+            note(CrontabSeverity.Error, system ? "missing command: a system crontab line needs a user and a command after the schedule"
+                : "missing command after the schedule");
             return null;
         }
 
@@ -111,12 +113,13 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     {
         var sixth = Take(ref rest);
         if (!IsTimeField(sixth) || rest.Length == 0) return null;
-        var meant = $"If six were meant, write '{string.Join(' ', schedule.Skip(1).Append(sixth).Append(rest))}'";
+        var meant = $"If you meant six fields, write '{string.Join(' ', schedule.Skip(1).Append(sixth).Append(rest))}'";
         return system
             ? (CrontabSeverity.Error,
-                $"'{sixth}' stands where a system crontab names the account, and looks like a sixth time field; there are five, none for seconds. {meant}")
+                $"'{sixth}' is in the user column but looks like a sixth time field; a crontab has five, with no seconds field. {meant}")
             : (CrontabSeverity.Warning,
-                $"a crontab line has five time fields, none for seconds: this one is due at '{string.Join(' ', schedule)}' and runs '{sixth} {rest}'. {meant}");
+                $"a crontab line has five time fields, with no seconds field: "
+                + $"this line has the schedule '{string.Join(' ', schedule)}' and runs '{sixth} {rest}'. {meant}");
     }
 
     // BSD: user, user:group, user/class.
@@ -124,7 +127,7 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     {
         var end = word.IndexOfAny([':', '/']);
         if (end <= 0) return word;
-        note(CrontabSeverity.Warning, $"only the user of '{word}' is carried over, not its group or class");
+        note(CrontabSeverity.Warning, $"only the user in '{word}' is imported, not the group or login class");
         return word[..end];
     }
 

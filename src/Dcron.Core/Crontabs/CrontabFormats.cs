@@ -59,13 +59,13 @@ internal static partial class CrontabFormats
         return (format, Of($"{word} {rest}")) switch
         {
             (CrontabFormat.System, Says.Command) when !CanBeAccount(word, rest) =>
-                (CrontabSeverity.Error, $"'{word}' is no account, which each line of a system crontab names before its command; is this a user crontab?"),
+                (CrontabSeverity.Error, $"'{word}' is not a valid user name, which a system crontab requires before the command; is this a user crontab?"),
             (CrontabFormat.System, Says.Command) =>
-                (severity, $"'{word}' stands where a system crontab names the account that runs the command; is this a line of a user crontab?"),
+                (severity, $"'{word}' is in the user column of a system crontab but looks like a command; is this line from a user crontab?"),
             (CrontabFormat.User, Says.Account) =>
-                (severity, $"the command begins with '{word}', the name of an account; is this a system crontab, with a user on each line?"),
+                (severity, $"the command starts with the user name '{word}'; is this a system crontab, with a user on each line?"),
             (CrontabFormat.Unclear, Says.Either) =>
-                (CrontabSeverity.Error, $"'{word}' can be the account that runs the rest, as in a system crontab, or the command itself; say which of the two formats this is"),
+                (CrontabSeverity.Error, $"'{word}' could be a user name (system crontab) or the command (user crontab); specify the format"),
             _ => null,
         };
     }

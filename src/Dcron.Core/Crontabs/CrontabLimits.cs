@@ -6,7 +6,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Core.Crontabs;
 
-/// <summary>What of a job a crontab cannot say.</summary>
+/// <summary>What of a job a crontab cannot express.</summary>
 internal static class CrontabLimits
 {
     /// <summary>Members of a job's document that its lines say, or of which only a part is left out.</summary>
@@ -23,21 +23,21 @@ internal static class CrontabLimits
     /// <summary>Why the job cannot be a line at all; null: it can.</summary>
     public static string? Prevents(JobDefinition job, bool system)
     {
-        if (job.Work is not ShellWork work) return $"a crontab runs commands only, and this is {job.Work.Kind} work";
-        if (work.Command is null) return "its work is a list of arguments; a crontab line is given to a shell";
-        if (ScheduleOf(job.Schedule) is null) return $"a crontab cannot say the schedule '{job.Schedule.Text}'";
-        if (CrontabCommand.Encode(work.Command, work.Stdin) is null) return "its command or its standard input cannot stand on one line";
-        if (work.Command.Length == 0 || work.Command[0] is ' ' or '\t') return "its command is empty or begins with a blank";
-        if (!system && work.User is not null) return $"it runs as {work.User}; only a system crontab names users";
-        if (work.User is { } user && (user.Length == 0 || user.AsSpan().IndexOfAny(" \t\r\n:/") >= 0)) return $"'{user}' cannot stand in the user column";
+        if (job.Work is not ShellWork work) return $"a crontab can only run commands, and the job type is {job.Work.Kind}";
+        if (work.Command is null) return "it uses an argument list, and a crontab line needs a shell command";
+        if (ScheduleOf(job.Schedule) is null) return $"a crontab cannot express the schedule '{job.Schedule.Text}'";
+        if (CrontabCommand.Encode(work.Command, work.Stdin) is null) return "its command or standard input cannot be written on one line";
+        if (work.Command.Length == 0 || work.Command[0] is ' ' or '\t') return "its command is empty or starts with whitespace";
+        if (!system && work.User is not null) return $"it runs as {work.User}; only a system crontab can specify a user";
+        if (work.User is { } user && (user.Length == 0 || user.AsSpan().IndexOfAny(" \t\r\n:/") >= 0)) return $"'{user}' is not valid in the user column";
         foreach (var (name, value) in CrontabWriting.VariablesOf(job))
         {
-            if (CrontabVariables.Write(name, value) is null) return $"the value of {name} cannot stand on a line";
+            if (CrontabVariables.Write(name, value) is null) return $"the value of {name} cannot be written on one line";
         }
 
         var steering = CrontabSurroundings.SteeringOf(job);
         var other = work.Environment.FirstOrDefault(each => CrontabSurroundings.Steers(each.Key) && steering.GetValueOrDefault(each.Key) != each.Value).Key;
-        return other is null ? null : $"{other} means something else in a crontab";
+        return other is null ? null : $"{other} has a special meaning in a crontab";
     }
 
     /// <summary>Whether the job was read by a viewer or an operator, who get masks for its environment and its input.</summary>
@@ -53,13 +53,14 @@ internal static class CrontabLimits
         var left = document.EnumerateObject().Select(member => member.Name).Except(Said).ToList();
         if (job.Owner.Name.Length > 0) left.Add("owner.name");
         left.AddRange(document.GetProperty("work").EnumerateObject().Select(member => member.Name).Except(SaidOfWork).Select(name => $"work.{name}"));
-        if (left.Count > 0) yield return $"a crontab cannot say {string.Join(", ", left)}";
+        if (left.Count > 0) yield return $"a crontab cannot express {string.Join(", ", left)}";
 
         if (!CrontabSurroundings.HasAll(job, work) && !CrontabSurroundings.HasNone(work))
-            yield return "a crontab starts it in HOME, and gives it MAILTO, CRON_TZ and SHELL as they are for its line";
+            yield return "cron starts it in HOME and passes it the MAILTO, CRON_TZ and SHELL values in effect for its line";
         foreach (var name in work.Environment.Keys.Where(CrontabVariables.IsForCronAlone)) yield return $"cron itself reads {name}";
         if (!SecretReferences.Resolve(work, _ => "").Equals(work)) yield return "cron passes ${secret:NAME} as text: only Dcron resolves secrets";
-        if (system && work.User is null) yield return "it runs as the node's own account; the line says root";
-        if (job.Schedule.TimeZone is null && work.Environment.ContainsKey("TZ")) yield return "its zone is written as UTC, since TZ would be taken for it";
+        if (system && work.User is null) yield return "it runs as the node's own user, but the exported line uses root";
+        if (job.Schedule.TimeZone is null && work.Environment.ContainsKey("TZ"))
+            yield return "its time zone is written as UTC, because TZ would otherwise be used for the schedule";
     }
 }

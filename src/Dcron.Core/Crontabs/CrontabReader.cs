@@ -29,7 +29,8 @@ public static class CrontabReader
     private static void CheckOptions(CrontabOptions options)
     {
         if (options.Prefix.Length > CrontabNames.MaxPrefix || (options.Prefix.Length > 0 && !JobId.TryOf(options.Prefix, out _)))
-            throw new ArgumentException($"The prefix '{options.Prefix}' cannot begin a job's name: at most {CrontabNames.MaxPrefix} lower-case letters, digits, '_' or '-'.", nameof(options));
+            throw new ArgumentException($"'{options.Prefix}' is not a valid job name prefix: "
+                + $"expected at most {CrontabNames.MaxPrefix} lower-case letters, digits, '_' or '-'.", nameof(options));
 
         var problems = new List<Problem>();
         ZoneClock.Read(options.TimeZone ?? options.MachineZone, problems);
@@ -82,9 +83,9 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
         if (setting == CrontabSurroundings.Bare)
             bare = true;
         else if (!setting.StartsWith("name=", StringComparison.Ordinal))
-            note(CrontabSeverity.Error, $"'{setting}' is not known after '# dcron:'; known is name=NAME");
+            note(CrontabSeverity.Error, $"unknown directive '{setting}' after '# dcron:'; expected name=NAME");
         else if (!JobId.TryOf(setting[5..], out _))
-            note(CrontabSeverity.Error, $"'{setting[5..]}' is not a job name: {JobId.WhyNot(setting[5..])}");
+            note(CrontabSeverity.Error, $"'{setting[5..]}' is not a valid job name: expected {JobId.WhyNot(setting[5..])}");
         else
             pinnedName = setting[5..];
     }
@@ -96,7 +97,7 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
         if (CrontabEntry.Read(line, format, told: options.System is not null || options.User is not null, note) is not { } entry) return;
         if (variables.WrongZoneLine is { } zoneLine)
         {
-            note(CrontabSeverity.Error, $"not imported, since the time zone of line {zoneLine} is not known");
+            note(CrontabSeverity.Error, $"not imported because the time zone on line {zoneLine} is unknown");
             return;
         }
 
@@ -105,13 +106,13 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
         if (pinned is null) name = Unused(name);
         else if (names.Contains(pinned))
         {
-            note(CrontabSeverity.Error, $"the name {pinned} is taken by an earlier line");
+            note(CrontabSeverity.Error, $"the name {pinned} is already used by an earlier line");
             return;
         }
 
         if (Define(JobId.Of(name), entry, user, isBare, note) is not { } definition) return;
         if (documents.FirstProblem(definition) is { } problem)
-            note(CrontabSeverity.Warning, $"the API refuses this job, so it cannot be edited or restored; later lines may have the same problem: {problem}");
+            note(CrontabSeverity.Warning, $"the API rejects this job, so it cannot be edited or restored; later lines may have the same problem: {problem}");
         names.Add(name);
         jobs.Add(new CrontabJob(number, definition));
     }
@@ -127,11 +128,12 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
         }
 
         if (schedule is ClusterStartSchedule)
-            note(CrontabSeverity.Warning, "@reboot runs once when the cluster starts, on one node; not each time a machine does");
+            note(CrontabSeverity.Warning, "@reboot runs once, on one node, when the cluster starts, not each time a machine boots");
 
         var (command, stdin) = CrontabCommand.Decode(entry.Command);
         if (stdin is not null && CrontabCommand.IsCut(command, entry.Command))
-            note(CrontabSeverity.Warning, $"the first % ends the command, as in cron: it runs '{command}', and the rest is its input. A % that belongs to the command is written \\%");
+            note(CrontabSeverity.Warning,
+                $"the first % ends the command, as in cron: the job runs '{command}' with the rest as standard input. Write \\% for a literal %");
         return new JobDefinition
         {
             Name = name,

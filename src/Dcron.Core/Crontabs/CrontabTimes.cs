@@ -43,7 +43,7 @@ internal static partial class CrontabTimes
         var eitherDay = fields[2][0] is not ('*' or '?') && fields[4][0] is not ('*' or '?');
         if (!eitherDay) return string.Join(' ', translated);
         if (Exists(translated[2], translated[3])) return JoinEitherDay(translated);
-        notes(CrontabSeverity.Warning, $"no month of '{fields[3]}' has a day '{fields[2]}', so it is due on the days of the week alone");
+        notes(CrontabSeverity.Warning, $"day '{fields[2]}' never occurs in month '{fields[3]}', so only the day-of-week field applies");
         return $"{translated[0]} {translated[1]} * {translated[3]} {translated[4]}";
     }
 
@@ -82,19 +82,20 @@ internal static partial class CrontabTimes
         var to = shape.Groups["to"].Success ? Value(shape.Groups["to"].Value, index) : high;
         if (from is null || to is null) return item;
         if (shape.Groups["from"].Success && shape.Groups["to"].Success && from > to)
-            notes(CrontabSeverity.Warning, $"the range {item} runs backwards; here it wraps around, while some crons never run such a line");
+            notes(CrontabSeverity.Warning, $"the range {item} is reversed; Dcron wraps it around, but some cron implementations never run such a line");
 
         if (!shape.Groups["step"].Success) return item;
         if (shape.Groups["from"].Success && !shape.Groups["to"].Success)
         {
-            notes(CrontabSeverity.Error, $"'{item}' is no {name}: cron takes a step only after * or a range; write {from}-{high}/{shape.Groups["step"].Value}");
+            notes(CrontabSeverity.Error,
+                $"'{item}' is not a valid {name}: cron allows a step only after * or a range; write {from}-{high}/{shape.Groups["step"].Value}");
             return null;
         }
 
         // Cron allows a step beyond the range, and then only its start is left.
         var beyond = !int.TryParse(shape.Groups["step"].Value, NumberStyles.None, CultureInfo.InvariantCulture, out var step) || step > high;
         if (!beyond || from > to) return item;
-        notes(CrontabSeverity.Warning, $"the step of '{item}' is larger than any {name}; what is left is {from}");
+        notes(CrontabSeverity.Warning, $"the step of '{item}' exceeds the {name} range, so it matches only {from}");
         return from.Value.ToString(CultureInfo.InvariantCulture);
     }
 
@@ -106,12 +107,12 @@ internal static partial class CrontabTimes
         var to = random.Groups["to"].Length > 0 ? Value(random.Groups["to"].Value, index) : high;
         if (from is null || to is null || from < low || to > high || from > to)
         {
-            notes(CrontabSeverity.Error, $"'{item}' is no {name}: a random range runs from {low} to {high} at most, as in {low}~{high}");
+            notes(CrontabSeverity.Error, $"'{item}' is not a valid {name}: a random range must be within {low} to {high}, such as {low}~{high}");
             return null;
         }
 
         var slot = from.Value + (int)(StableHash.Of($"{job}/{index}") % (ulong)(to.Value - from.Value + 1));
-        notes(CrontabSeverity.Warning, $"the random {name} {item} is fixed at {slot}; cron chooses anew whenever it starts");
+        notes(CrontabSeverity.Warning, $"the random {name} {item} is fixed at {slot}; cron picks a new value each time it starts");
         return slot.ToString(CultureInfo.InvariantCulture);
     }
 

@@ -15,11 +15,11 @@ internal sealed partial class CrontabVariables
     /// <summary>They steer cron itself in ways that Dcron does not follow; value: what to do instead.</summary>
     private static readonly Dictionary<string, string> NotCarriedOver = new()
     {
-        ["RANDOM_DELAY"] = "to spread load, write H for the minute of a schedule",
-        ["START_HOURS_RANGE"] = "it is for anacron; write the hours into the schedule",
-        ["MAILFROM"] = "Dcron does not send the output of jobs by mail",
-        ["CONTENT_TYPE"] = "Dcron does not send the output of jobs by mail",
-        ["CONTENT_TRANSFER_ENCODING"] = "Dcron does not send the output of jobs by mail",
+        ["RANDOM_DELAY"] = "to spread load, use H in the schedule's minute field",
+        ["START_HOURS_RANGE"] = "it is an anacron setting; put the hours in the schedule",
+        ["MAILFROM"] = "Dcron does not email job output",
+        ["CONTENT_TYPE"] = "Dcron does not email job output",
+        ["CONTENT_TRANSFER_ENCODING"] = "Dcron does not email job output",
     };
 
     private readonly Dictionary<string, string> values = [];
@@ -61,8 +61,8 @@ internal sealed partial class CrontabVariables
         }
 
         var close = text.IndexOf(text[0], 1);
-        if (close < 0) wrong = $"the quote {text[0]} is not closed";
-        else if (close < text.Length - 1) wrong = "something follows the closing quote; quote the whole value or none of it";
+        if (close < 0) wrong = $"missing closing quote {text[0]}";
+        else if (close < text.Length - 1) wrong = "unexpected text after the closing quote; quote the whole value or none of it";
         else value = text[1..^1];
         return true;
     }
@@ -83,10 +83,11 @@ internal sealed partial class CrontabVariables
     public void Set(string name, string value, int line, Action<CrontabSeverity, string> notes)
     {
         if (NotCarriedOver.TryGetValue(name, out var instead))
-            notes(CrontabSeverity.Warning, $"{name} is not carried over, but for the commands, which see it: {instead}");
-        else if (value.Contains('$')) notes(CrontabSeverity.Warning, $"neither cron nor Dcron expands '$' in a value: {name} is {value} as it stands");
+            notes(CrontabSeverity.Warning, $"{name} is passed to commands but has no other effect: {instead}");
+        else if (value.Contains('$'))
+            notes(CrontabSeverity.Warning, $"neither cron nor Dcron expands '$' in a value: {name} is set to the literal text {value}");
         if (name is CrontabSurroundings.Shell or "HOME" or "PATH" or Mail && value.Contains(" #", StringComparison.Ordinal))
-            notes(CrontabSeverity.Warning, $"no comment can follow a value: {name} is '{value}'. Put the comment on a line of its own");
+            notes(CrontabSeverity.Warning, $"inline comments are not supported: {name} is set to '{value}'. Move the comment to its own line");
         values[name] = value;
         if (name is Zone or "TZ") CheckZone(name, line, notes);
         Environment = value.Length == 0 && CrontabSurroundings.Steers(name) ? Environment.Remove(name) : Environment.SetItem(name, value);
@@ -98,10 +99,11 @@ internal sealed partial class CrontabVariables
     {
         var problems = new List<Problem>();
         ZoneClock.Read(TimeZone, problems);
-        foreach (var problem in problems) notes(CrontabSeverity.Error, problem.Message + "; the lines after it are not imported");
+        foreach (var problem in problems) notes(CrontabSeverity.Error, problem.Message + "; the following lines are not imported");
         wrongZoneLine = problems.Count > 0 ? line : null;
         if (name == "TZ" && problems.Count == 0 && NotEmpty(Zone) is null && TimeZone is not null)
-            notes(CrontabSeverity.Warning, $"the lines after it are due in {TimeZone}; cron itself keeps the zone of its machine, and only the commands see TZ");
+            notes(CrontabSeverity.Warning,
+                $"the following lines are scheduled in {TimeZone}; cron itself uses the machine's time zone and only passes TZ to commands");
     }
 
     private string? NotEmpty(string name) => values.TryGetValue(name, out var value) && value.Length > 0 ? value : null;

@@ -71,15 +71,15 @@ internal sealed class CrontabWriting(bool system, IReadOnlySet<JobId>? paused)
         lines.Add("");
         if (CrontabLimits.Prevents(job, system) is { } reason)
         {
-            lines.Add(OneLine($"# {job.Name} is not here: {reason}"));
-            Note(CrontabSeverity.Error, $"{job.Name} stands there as a comment only: {reason}", job);
+            lines.Add(OneLine($"# {job.Name} was not exported: {reason}"));
+            Note(CrontabSeverity.Error, $"{job.Name} appears only as a comment: {reason}", job);
             return;
         }
 
         foreach (var left in CrontabLimits.LeavesOut(job, system)) Comment(left, job);
         var off = IsCommentedOut(job) ? "#" : "";
-        if (paused?.Contains(job.Name) == true) Comment("it is paused, so its line is commented out: cron would run it", job);
-        if (CrontabLimits.HasMaskedValues(job)) Comment("its values are masked, so its line is commented out: export it as an editor", job);
+        if (paused?.Contains(job.Name) == true) Comment("it is paused, so its line is commented out to keep cron from running it", job);
+        if (CrontabLimits.HasMaskedValues(job)) Comment("its values are masked, so its line is commented out; export it with the editor role", job);
         Set(job, variables, off);
         var work = (ShellWork)job.Work;
         if (!CrontabSurroundings.HasAll(job, work) && CrontabSurroundings.HasNone(work)) lines.Add($"{off}# dcron: {CrontabSurroundings.Bare}");
@@ -101,7 +101,7 @@ internal sealed class CrontabWriting(bool system, IReadOnlySet<JobId>? paused)
         {
             if (name is "MAILTO") SetTo(name, "", off);
             else if (name is "CRON_TZ") SetTo(name, "UTC", off);
-            if (name is not "MAILTO") Comment($"a crontab cannot unset {name}, which lines above have set", job);
+            if (name is not "MAILTO") Comment($"a crontab cannot unset {name}, which an earlier line sets", job);
         }
 
         foreach (var (name, value) in wanted)

@@ -184,5 +184,6 @@ public sealed class Exclusions
 
     private bool IsOwn(CalendarDefinition calendar) => calendar.TimeZone is null || calendar.TimeZone == (jobZone ?? "UTC");
 
-    private static ZoneClock ZoneOf(string? id) => ZoneClock.Read(id, []) ?? throw new InvalidOperationException($"Time zone '{id}' cannot be looked up on this node.");
+    private static ZoneClock ZoneOf(string? id) => ZoneClock.Read(id, [])
+        ?? throw new InvalidOperationException($"Time zone '{id}' was not found on this node.");
 }

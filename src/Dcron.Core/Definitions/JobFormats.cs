@@ -13,7 +13,7 @@ public static class JobFormats
     {
         ConnectorWork { NewerFields: [var field, ..] } => $"work.{field.Name}",
         ConnectorWork { Connector: ConnectorKind.RabbitMq } work when work.Text("routingKey") is "" => "an empty work.routingKey",
-        _ when job.Inputs.Any(input => input.Kind == InputKind.Secret) => "an input of the kind secret",
+        _ when job.Inputs.Any(input => input.Kind == InputKind.Secret) => "a secret input",
         _ => JobFields.Format3.FirstSet(job),
     };
 }

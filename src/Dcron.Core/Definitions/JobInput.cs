@@ -36,7 +36,7 @@ public sealed record JobInput(
     internal static string? WrongName(string name) =>
         name is { Length: <= 64 } and [>= 'a' and <= 'z', ..] && name.All(c => c is (>= 'a' and <= 'z') or (>= '0' and <= '9') or '_')
             ? null
-            : "is not the name of an input, which is a letter from a to z and up to 63 more, or digits or '_'";
+            : "is not a valid input name: expected 1 to 64 lower-case letters, digits or '_', starting with a letter";
 
     /// <summary>What is wrong with a value, or null. It is not repeated there, since it may be a password.</summary>
     public string? Wrong(string value) => Value.Wrong(value) ?? Kind switch

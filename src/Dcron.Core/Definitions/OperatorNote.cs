@@ -9,9 +9,9 @@ public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Unti
     /// <summary>Who and why, for a log.</summary>
     public string Sentence => (By, Reason) switch
     {
-        ("", "") => "somebody asked for it",
+        ("", "") => "requested by an operator",
         ("", _) => Reason,
-        (_, "") => $"{By} asked for it",
+        (_, "") => $"requested by {By}",
         _ => $"{Reason} ({By})",
     };
 
@@ -22,9 +22,9 @@ public sealed record OperatorNote(string Reason, string By, DateTimeOffset? Unti
     public static IEnumerable<Problem> LineProblems(string field, string text, int longest, string example) =>
         text.Length > longest || text.Any(IsForbidden) ? [new Problem(field, $"must be one line of at most {longest} characters", example)] : [];
 
-    public IEnumerable<Problem> Problems(DateTimeOffset now) => LineProblems("reason", Reason, LongestReason, "while the disk is replaced")
+    public IEnumerable<Problem> Problems(DateTimeOffset now) => LineProblems("reason", Reason, LongestReason, "disk replacement")
         .Concat(LineProblems("by", By, LongestBy, "ada@example.org"))
-        .Concat(Until <= now ? [new Problem("until", $"must lie ahead; it is {Instants.Text(now)}")] : []);
+        .Concat(Until <= now ? [new Problem("until", $"must be in the future; the current time is {Instants.Text(now)}")] : []);
 
     // As in job documents: a tab neither breaks the line nor commands a terminal.
     private static bool IsForbidden(char c) => char.IsControl(c) && c != '\t';

@@ -36,19 +36,20 @@ public static partial class SecretReferences
     public static ImmutableArray<string> Warnings(WorkSpec work) => work switch
     {
         ShellWork { Command: { } command } when First([command]) is { } named =>
-            [$"work.command: {named} is not put into a command, whose shell reads that form itself; name it in work.environment and use the variable"],
+            [$"work.command: {named} is not substituted in a command, because the shell interprets that syntax; "
+                + "set it in work.environment and use the variable"],
         ShellWork shell when First(shell.Arguments.Take(FirstArgument(shell))) is { } named =>
-            [$"work.arguments: {named} is not put into the name of the program"],
+            [$"work.arguments: {named} is not substituted in the program name"],
         ShellWork shell when First(shell.Arguments) is { } named =>
-            [$"work.arguments: every user of the node can read {named} with ps while the job runs; work.environment and work.stdin are safer"],
+            [$"work.arguments: any user on the node can read {named} with ps while the job runs; work.environment and work.stdin are safer"],
         HttpWork http when First([http.Url]) is { } named =>
-            [$"work.url: {named} is not put into an address, which servers and proxies log; name it in work.headers or work.body"],
+            [$"work.url: {named} is not substituted in a URL, because servers and proxies log URLs; use it in work.headers or work.body"],
         ConnectorWork connector =>
         [
             .. from one in connector.Fields.Except(connector.Confidential())
                let named = First([one.Value])
                where named is not null
-               select $"work.{one.Key}: {named} is not put in here, only into user, password, token, credentials, nkeySeed, key, body and headers",
+               select $"work.{one.Key}: {named} is not substituted in this field, only in user, password, token, credentials, nkeySeed, key, body and headers",
         ],
         _ => [],
     };

@@ -57,8 +57,9 @@ internal static class CalendarDocumentReader
         }
 
         if (document.Text("name", new TextRule(4 * CalendarId.MaxLength, "holidays")) is not { } text) return null;
-        if (!CalendarId.TryOf(text, out var name)) document.Wrong("name", $"is not a calendar name, which is {CalendarId.WhyNot(text)}", "holidays");
-        else if (nameFromUrl is { } url && url != name) document.Wrong("name", $"differs from the name in the address, '{url}'; leave it out or make them the same", url.Value);
+        if (!CalendarId.TryOf(text, out var name)) document.Wrong("name", $"is not a valid calendar name: expected {CalendarId.WhyNot(text)}", "holidays");
+        else if (nameFromUrl is { } url && url != name)
+            document.Wrong("name", $"does not match the name in the URL, '{url}'; omit it or use the same name", url.Value);
         else return name;
         return null;
     }
@@ -82,7 +83,7 @@ internal static class CalendarDocumentReader
             if (DateOnly.TryParseExact(text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var date)) dates.Add(date);
             // A leap year, so that 29 February is a day of some years.
             else if (DateOnly.TryParseExact("2000-" + text, DateFormat, CultureInfo.InvariantCulture, DateTimeStyles.None, out var day)) yearly.Add(new YearlyDate(day.Month, day.Day));
-            else document.Wrong("dates", $"has '{TextRule.Shown(text)}', which is neither a date (year-month-day) nor a day of every year (month-day)",
+            else document.Wrong("dates", $"contains '{TextRule.Shown(text)}', which is not a valid date (YYYY-MM-DD) or annual date (MM-DD)",
                 "2026-12-25");
         }
 
@@ -94,9 +95,10 @@ internal static class CalendarDocumentReader
         var days = ImmutableSortedSet.CreateBuilder<DayOfWeek>();
         foreach (var text in document.Texts("weekly", 7, DayText, """["sat", "sun"]""") ?? [])
         {
-            if (Weekdays.Value(text) is not { } day) document.Wrong("weekly", $"must hold {string.Join(", ", Weekdays.All)}, not '{TextRule.Shown(text)}'",
-                "sat");
-            else if (!days.Add(day)) document.Wrong("weekly", $"names {text} twice; keep one");
+            if (Weekdays.Value(text) is not { } day)
+                document.Wrong("weekly", $"must contain only {string.Join(", ", Weekdays.All)}, not '{TextRule.Shown(text)}'",
+                    "sat");
+            else if (!days.Add(day)) document.Wrong("weekly", $"lists {text} twice; remove one");
         }
 
         return days.ToImmutable();
@@ -119,7 +121,7 @@ internal static class CalendarDocumentReader
 
         var own = ReadZone(item);
         var duration = item.Duration("duration", TimeSpan.FromSeconds(1), CalendarDefinition.LongestWindow, "8h");
-        if (duration?.Ticks % TimeSpan.TicksPerSecond > 0) item.Wrong("duration", "must be whole seconds", "8h");
+        if (duration?.Ticks % TimeSpan.TicksPerSecond > 0) item.Wrong("duration", "must be a whole number of seconds", "8h");
         var start = item.Text("start", StartText) is { } text ? ReadStart(item, text, own ?? zone, spread) : null;
         item.Close();
         return start is null || duration is null ? null : new CalendarWindow(start, duration.Value);
@@ -130,7 +132,7 @@ internal static class CalendarDocumentReader
         if (ScheduleParser.TryParse(text, zone, spread, out var start, out var wrong))
         {
             if (start is not (ManualSchedule or ClusterStartSchedule)) return start;
-            item.Wrong("start", $"{start.Text} is never due by the clock, so no window would begin", StartText.Example);
+            item.Wrong("start", $"{start.Text} is not a time-based schedule, so no window would ever start", StartText.Example);
         }
 
         foreach (var problem in wrong) item.Wrong("start", problem.Message, problem.Example);
@@ -144,13 +146,13 @@ internal static class CalendarDocumentReader
         var labels = to.Map("labels", 20, LabelValue, """{"team": "billing"}""", name => new TextRule(128).Wrong(name));
         if (labels is null or { Count: 0 }) to.Wrong("labels", "is missing; a blackout without appliesTo applies to every job", """{"team": "billing"}""");
         to.Close();
-        if (!blackout) document.Wrong("appliesTo", "is only used with blackout: true; without it a calendar applies to the jobs that name it");
+        if (!blackout) document.Wrong("appliesTo", "requires blackout: true; other calendars apply to the jobs that reference them");
         return new Blackout(labels ?? ImmutableSortedDictionary<string, string>.Empty);
     }
 
     private static string? ServerOwned(string name) => name switch
     {
-        "version" or "jobs" or "change" or "unreached" => "the server keeps it and shows it; leave it out",
+        "version" or "jobs" or "change" or "unreached" => "it is read-only and set by the server, so omit it",
         _ => null,
     };
 }

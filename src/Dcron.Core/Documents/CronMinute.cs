@@ -6,7 +6,7 @@ namespace Dcron.Core.Documents;
 /// <summary>The minute of schedules that name just one, such as <c>30 2 * * *</c> or <c>@daily</c>: with another they are due as often as before.</summary>
 internal static class CronMinute
 {
-    public const string None = "its schedule does not name one minute of the hour";
+    public const string None = "its schedule does not specify a single minute of the hour";
 
     // Counted from the end: seconds may stand before it.
     private static readonly Index Place = ^5;

@@ -12,8 +12,8 @@ internal static class JobDocumentAfter
     /// <summary>Null, and a problem, where it is no such object.</summary>
     public static AfterSchedule? Read(JobDocumentObject document, JobId? own)
     {
-        if (document.Has("schedule")) document.Wrong("after", "is given beside a schedule; keep one of both: a job is due by time or after other jobs");
-        if (document.Has("timezone")) document.Wrong("timezone", "says nothing with after, which takes its due times from other jobs; leave it out");
+        if (document.Has("schedule")) document.Wrong("after", "cannot be combined with schedule; a job runs either on a schedule or after upstream jobs");
+        if (document.Has("timezone")) document.Wrong("timezone", "has no effect with after, because due times come from the upstream jobs; omit it");
         if (document.Child("after", Example) is not { } after) return null;
 
         if (!after.Has("jobs")) after.Wrong("jobs", "is missing", """["extract"]""");
@@ -41,9 +41,9 @@ internal static class JobDocumentAfter
         var jobs = ImmutableArray.CreateBuilder<JobId>(names.Length);
         foreach (var (i, name) in names.Index())
         {
-            if (!JobId.TryOf(name, out var job)) after.Wrong($"jobs[{i}]", $"is not a job name, which is {JobId.WhyNot(name)}", "extract");
-            else if (job == own) after.Wrong($"jobs[{i}]", "is the job itself; a job cannot run after itself");
-            else if (jobs.Contains(job)) after.Wrong($"jobs[{i}]", $"names '{job}' a second time; keep one");
+            if (!JobId.TryOf(name, out var job)) after.Wrong($"jobs[{i}]", $"is not a valid job name: expected {JobId.WhyNot(name)}", "extract");
+            else if (job == own) after.Wrong($"jobs[{i}]", "is the job itself; a job cannot depend on itself");
+            else if (jobs.Contains(job)) after.Wrong($"jobs[{i}]", $"lists '{job}' twice; remove one");
             else jobs.Add(job);
         }
 

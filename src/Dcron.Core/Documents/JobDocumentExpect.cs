@@ -42,7 +42,7 @@ internal static class JobDocumentExpect
     {
         if (expect.Text("doneBy", new TextRule(128, "06:00")) is not { } text) return null;
         if (DayTime.TryParse(text, out var time)) return time;
-        expect.Wrong("doneBy", "is not a time of day from 00:00 to 23:59", "06:00");
+        expect.Wrong("doneBy", "must be a time of day from 00:00 to 23:59", "06:00");
         return null;
     }
 
@@ -51,7 +51,7 @@ internal static class JobDocumentExpect
         if (expect.Text("timezone", new TextRule(128, "Europe/Berlin")) is not { } zone) return null;
         List<Problem> unknown = [];
         if (ZoneClock.Read(zone, unknown) is null) expect.Wrong("timezone", unknown[0].Message, unknown[0].Example);
-        else if (!expect.Has("doneBy")) expect.Wrong("timezone", "is the zone of doneBy, which is missing; give both or neither");
+        else if (!expect.Has("doneBy")) expect.Wrong("timezone", "applies only to doneBy, which is missing; set doneBy or omit timezone");
         return zone.Trim();
     }
 

@@ -108,9 +108,9 @@ internal static class JobDocumentFields
         }
 
         if (document.Text("name", new TextRule(4 * JobId.MaxLength, "nightly-backup")) is not { } text) return null;
-        if (!JobId.TryOf(text, out var name)) document.Wrong("name", $"is not a job name, which is {JobId.WhyNot(text)}", "nightly-backup");
+        if (!JobId.TryOf(text, out var name)) document.Wrong("name", $"is not a valid job name: expected {JobId.WhyNot(text)}", "nightly-backup");
         else if (nameFromUrl is { } url
-            && url != name) document.Wrong("name", $"differs from the name in the address, '{url}'; leave it out or make them the same", url.Value);
+            && url != name) document.Wrong("name", $"does not match the name in the URL, '{url}'; omit it or use the same name", url.Value);
         else return name;
         return null;
     }
@@ -131,7 +131,7 @@ internal static class JobDocumentFields
     private static (DateTimeOffset? Starts, DateTimeOffset? Expires) ReadSpan(JobDocumentObject document)
     {
         var (starts, expires) = (document.Instant("startsAt"), document.Instant("expiresAt"));
-        if (starts >= expires) document.Wrong("expiresAt", "must be later than startsAt; as it stands the job would never be due");
+        if (starts >= expires) document.Wrong("expiresAt", "must be later than startsAt; otherwise the job would never run");
         return (starts, expires);
     }
 
@@ -141,8 +141,9 @@ internal static class JobDocumentFields
         foreach (var text in document.Texts("calendars", MaxCalendars, CalendarName, """["holidays"]""") ?? [])
         {
             if (!CalendarId.TryOf(text, out var name))
-                document.Wrong("calendars", $"has '{TextRule.Shown(text)}', which is not a calendar name: {CalendarId.WhyNot(text)}", """["holidays"]""");
-            else if (names.Contains(name)) document.Wrong("calendars", $"names '{name}' twice; keep one");
+                document.Wrong("calendars", $"contains '{TextRule.Shown(text)}', which is not a valid calendar name: expected {CalendarId.WhyNot(text)}",
+                    """["holidays"]""");
+            else if (names.Contains(name)) document.Wrong("calendars", $"lists '{name}' twice; remove one");
             else names.Add(name);
         }
 
@@ -152,7 +153,7 @@ internal static class JobDocumentFields
     public static TimeSpan ReadJitter(JobDocumentObject document)
     {
         var jitter = document.Duration("jitter", 2 * Second, Day, "5m") ?? TimeSpan.Zero;
-        if (jitter.Ticks % TimeSpan.TicksPerSecond != 0) document.Wrong("jitter", "must be whole seconds", "5m");
+        if (jitter.Ticks % TimeSpan.TicksPerSecond != 0) document.Wrong("jitter", "must be a whole number of seconds", "5m");
         return jitter;
     }
 

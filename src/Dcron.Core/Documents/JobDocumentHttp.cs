@@ -21,7 +21,7 @@ internal static class JobDocumentHttp
         if (url is not null && WrongUrl(url) is { } wrong) work.Wrong("url", wrong, Url.Example);
         var method = work.Text("method", Name with { Example = "POST" }) ?? "GET";
         if (!method.All(char.IsAsciiLetterUpper) || method is "CONNECT")
-            work.Wrong("method", "is not a method of HTTP, which is upper-case letters (and not CONNECT)", "POST");
+            work.Wrong("method", "is not a valid HTTP method: use upper-case letters (CONNECT is not allowed)", "POST");
 
         return new HttpWork
         {
@@ -86,11 +86,11 @@ internal static class JobDocumentHttp
         }
         catch (ArgumentException e)
         {
-            work.Wrong("expectedBody", $"is not a regular expression: {TextRule.Shown(e.Message)}", Pattern.Example);
+            work.Wrong("expectedBody", $"is not a valid regular expression: {TextRule.Shown(e.Message)}", Pattern.Example);
         }
         catch (NotSupportedException)
         {
-            work.Wrong("expectedBody", "must do without look-around, back-references and very large repeats, so that it can be matched in linear time",
+            work.Wrong("expectedBody", "must not use lookarounds, backreferences or very large repeat counts, because matching must take linear time",
                 Pattern.Example);
         }
 
@@ -102,11 +102,11 @@ internal static class JobDocumentHttp
         if (work.Child("tls", """{"caFile": "/etc/ssl/ours.pem"}""") is not { } tls) return HttpTls.Default;
         var pem = FilePath with { Example = "/etc/ssl/ours.pem" };
         var read = new HttpTls(tls.Flag("skipVerify") ?? false, tls.Text("caFile", pem), tls.Text("certificateFile", pem), tls.Text("keyFile", pem));
-        if (read is { SkipVerify: true, CaFile: not null }) tls.Wrong("caFile", "is not used when skipVerify is true; keep one of them");
+        if (read is { SkipVerify: true, CaFile: not null }) tls.Wrong("caFile", "cannot be combined with skipVerify: true; remove one");
         if (read is { KeyFile: not null, CertificateFile: null }
-            && !tls.Has("certificateFile")) tls.Wrong("certificateFile", "is missing; keyFile is its key", pem.Example);
+            && !tls.Has("certificateFile")) tls.Wrong("certificateFile", "is required when keyFile is set", pem.Example);
         if (url is not null && read != HttpTls.Default && url.StartsWith("http:", StringComparison.OrdinalIgnoreCase))
-            tls.Wrong("", "is only used with an https url; leave it out");
+            tls.Wrong("", "applies only to an https URL; omit it");
         tls.Close();
         return read;
     }
@@ -114,7 +114,7 @@ internal static class JobDocumentHttp
     private static ImmutableSortedDictionary<string, string> CheckHeaders(JobDocumentObject work, ImmutableSortedDictionary<string, string> headers)
     {
         foreach (var twice in headers.Keys.GroupBy(name => name, StringComparer.OrdinalIgnoreCase).Where(group => group.Count() > 1))
-            work.Wrong($"headers.{twice.Last()}", "is given twice, in different case; keep one");
+            work.Wrong($"headers.{twice.Last()}", "is specified twice (header names are case-insensitive); remove one");
         foreach (var (name, value) in headers)
             if (!value.All(char.IsAscii)) work.Wrong($"headers.{name}", "must be ASCII", HeaderValue.Example);
 
@@ -124,15 +124,15 @@ internal static class JobDocumentHttp
     private static string? WrongUrl(string url)
     {
         if (!Uri.TryCreate(url, UriKind.Absolute, out var uri) || uri.Scheme is not ("http" or "https") || uri.Host.Length == 0)
-            return "must be an absolute http or https address";
-        if (url.Any(char.IsWhiteSpace)) return "must not contain white space; write %20 for a space";
-        return uri.UserInfo.Length > 0 ? "must not hold a user or password, which would not be sent; use an Authorization header" : null;
+            return "must be an absolute http or https URL";
+        if (url.Any(char.IsWhiteSpace)) return "must not contain whitespace; write %20 for a space";
+        return uri.UserInfo.Length > 0 ? "must not contain a user name or password, which would not be sent; use an Authorization header" : null;
     }
 
     private static string? WrongHeader(string name)
     {
-        if (name.Length is 0 or > 128 || !name.All(c => char.IsAsciiLetterOrDigit(c) || "!#$%&'*+-.^_`|~".Contains(c))) return "is not the name of a header";
-        return name.ToLowerInvariant() is "content-length" or "transfer-encoding" or "connection" ? "is a header that the node sets itself; leave it out"
+        if (name.Length is 0 or > 128 || !name.All(c => char.IsAsciiLetterOrDigit(c) || "!#$%&'*+-.^_`|~".Contains(c))) return "is not a valid header name";
+        return name.ToLowerInvariant() is "content-length" or "transfer-encoding" or "connection" ? "is set automatically by the node; omit it"
             : null;
     }
 }

@@ -23,13 +23,15 @@ internal static class JobDocumentInputs
         foreach (var item in document.Children("inputs", Max, """[{"name": "region", "default": "eu"}]"""))
         {
             var input = ReadOne(item);
-            if (input.Name.Length > 0 && inputs.Exists(other => other.Name == input.Name)) item.Wrong("name", "is that of another input; keep one");
+            if (input.Name.Length > 0 && inputs.Exists(other => other.Name == input.Name))
+                item.Wrong("name", "is already used by another input; names must be unique");
             if (!item.Has("default") && schedule is not (null or ManualSchedule))
-                item.Wrong("default", "is missing, and nobody can be asked when the job runs by itself; give one, or the schedule @manually");
+                item.Wrong("default", "is required because automatic runs cannot prompt for a value; set a default, or use the schedule @manually");
             inputs.Add(input);
         }
 
-        if (inputs.Count > 0 && work is not (null or ShellWork)) document.Wrong("inputs", $"are variables of a process, and {work.Kind} work has none");
+        if (inputs.Count > 0 && work is not (null or ShellWork))
+            document.Wrong("inputs", $"are passed as environment variables, which {work.Kind} jobs do not have");
         return [.. inputs];
     }
 
@@ -71,11 +73,11 @@ internal static class JobDocumentInputs
                 : item.Text("default", JobInput.Value),
             Description = item.Text("description", new TextRule(512, Empty: true)) ?? "",
         };
-        if (input.Kind == InputKind.Choice && !item.Has("choices")) item.Wrong("choices", "is missing; a choice needs some", ChoicesExample);
-        else if (input.Kind != InputKind.Choice && item.Has("choices")) item.Wrong("choices", "is for the kind choice only; leave out one of them");
+        if (input.Kind == InputKind.Choice && !item.Has("choices")) item.Wrong("choices", "is required when kind is choice", ChoicesExample);
+        else if (input.Kind != InputKind.Choice && item.Has("choices")) item.Wrong("choices", "applies only when kind is choice; omit it or change the kind");
         else if (input.Choices.Select(input.Wrong).FirstOrDefault(why => why is not null) is { } wrongChoice) item.Wrong("choices", wrongChoice);
         else if (input is { Kind: InputKind.Secret, Default.Length: > 0 })
-            item.Wrong("default", "must be empty for the kind secret; for a fixed password, refer to a secret in work.environment");
+            item.Wrong("default", "must be empty when kind is secret; for a fixed password, reference a secret in work.environment");
         else if (input.Default is { } value && input.Wrong(value) is { } wrong) item.Wrong("default", wrong);
         item.Close();
         return input;

@@ -19,8 +19,8 @@ internal sealed class JobDocumentObject
         (this.path, this.problems) = (path, problems);
         foreach (var member in element.EnumerateObject())
         {
-            if (NameOf(member) is not { } name) Wrong("", "has a member whose name is not valid Unicode");
-            else if (!members.TryAdd(name, member.Value)) Wrong(name, "is given twice; keep one");
+            if (NameOf(member) is not { } name) Wrong("", "has a field whose name is not valid Unicode");
+            else if (!members.TryAdd(name, member.Value)) Wrong(name, "is specified twice; remove one");
         }
     }
 
@@ -72,9 +72,9 @@ internal sealed class JobDocumentObject
         if (DurationText.AskForUnit(text) is { } question)
             Wrong(name, question);
         else if (element.ValueKind != JsonValueKind.String)
-            Wrong(name, $"must be a duration as text, not {Kind(element)}", example);
+            Wrong(name, $"must be a duration string, not {Kind(element)}", example);
         else if (!DurationText.TryParse(text, out var duration))
-            Wrong(name, $"is not a duration, which is {DurationText.Rule}", example);
+            Wrong(name, $"is not a valid duration: expected {DurationText.Rule}", example);
         else if (duration < least)
             Wrong(name, $"must be at least {DurationText.Format(least)}", example);
         else if (duration > most)
@@ -88,7 +88,7 @@ internal sealed class JobDocumentObject
     {
         if (Take(name) is not { } element) return null;
         if (element.ValueKind == JsonValueKind.String && StringOf(element) is { } text && Instants.TryParse(text, out var instant)) return instant;
-        Wrong(name, "must be a time with date and offset, as RFC 3339 has it", "2027-01-31T07:00:00Z");
+        Wrong(name, "must be an RFC 3339 timestamp with a date, time and offset", "2027-01-31T07:00:00Z");
         return null;
     }
 
@@ -107,7 +107,7 @@ internal sealed class JobDocumentObject
     public ImmutableSortedDictionary<string, string>? Map(string name, int most, TextRule rule, string example, Func<string, string?> wrongName)
     {
         if (Child(name, example) is not { } map) return null;
-        if (map.members.Count > most) Wrong(name, $"must not have more than {most} members");
+        if (map.members.Count > most) Wrong(name, $"must not have more than {most} entries");
         var read = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var (key, element) in map.members)
         {
@@ -159,7 +159,7 @@ internal sealed class JobDocumentObject
         {
             if (known.Contains(name)) continue;
             var remedy = hint?.Invoke(name)
-                ?? (NearestWord.Of(name, known) is { } near ? $"did you mean '{near}'?" : $"known here: {string.Join(", ", known)}");
+                ?? (NearestWord.Of(name, known) is { } near ? $"did you mean '{near}'?" : $"valid fields: {string.Join(", ", known)}");
             Wrong(name, "is not a known field; " + remedy);
         }
     }
@@ -174,7 +174,7 @@ internal sealed class JobDocumentObject
         if (element.ValueKind != JsonValueKind.Array)
             Wrong(name, $"must be an array, not {Kind(element)}", example);
         else if (element.GetArrayLength() == 0)
-            Wrong(name, "must not be empty; leave the field out instead", example);
+            Wrong(name, "must not be empty; omit the field instead", example);
         else if (element.GetArrayLength() > most)
             Wrong(name, $"must not have more than {most} items", example);
         else
@@ -186,7 +186,7 @@ internal sealed class JobDocumentObject
     {
         if (element.ValueKind != JsonValueKind.String)
         {
-            Wrong(name, $"must be text, not {Kind(element)}", rule.Example);
+            Wrong(name, $"must be a string, not {Kind(element)}", rule.Example);
             return null;
         }
 
@@ -235,9 +235,9 @@ internal sealed class JobDocumentObject
     {
         JsonValueKind.Object => "an object",
         JsonValueKind.Array => "an array",
-        JsonValueKind.String => "text",
+        JsonValueKind.String => "a string",
         JsonValueKind.Number => "a number",
-        JsonValueKind.True or JsonValueKind.False => "true or false",
+        JsonValueKind.True or JsonValueKind.False => "a boolean",
         _ => "null",
     };
 }

@@ -34,11 +34,11 @@ internal static class JobDocumentOutput
 
     private static OutputCopy? ReadOne(JobDocumentObject copy)
     {
-        if (!copy.Has("to")) copy.Wrong("to", $"is missing; it is one of {string.Join(", ", JobDocumentWords.OutputPlace.All)}", "file");
+        if (!copy.Has("to")) copy.Wrong("to", $"is missing; expected one of {string.Join(", ", JobDocumentWords.OutputPlace.All)}", "file");
         var to = copy.Word("to", JobDocumentWords.OutputPlace);
         var folder = copy.Text("folder", Folder);
-        if (to == OutputPlace.File && !copy.Has("folder")) copy.Wrong("folder", "is missing; files need one", Folder.Example);
-        else if (to is not null and not OutputPlace.File && copy.Has("folder")) copy.Wrong("folder", "is for files only; leave it out");
+        if (to == OutputPlace.File && !copy.Has("folder")) copy.Wrong("folder", "is required when copying output to files", Folder.Example);
+        else if (to is not null and not OutputPlace.File && copy.Has("folder")) copy.Wrong("folder", "applies only when copying output to files; omit it");
         else if (folder is not null && !OutputCopy.IsAbsolute(folder)) copy.Wrong("folder", "must be an absolute path", Folder.Example);
         var inHistory = copy.Flag("inHistory") ?? true;
         var bodyOnly = copy.Flag("bodyOnly") ?? false;

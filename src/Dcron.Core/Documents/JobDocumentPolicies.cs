@@ -38,7 +38,7 @@ internal static class JobDocumentPolicies
         if (target.Take("nodes") is { ValueKind: JsonValueKind.String } word)
         {
             if (JobDocumentObject.IsWord(word, JobDocumentWords.AllNodes)) nodes = null;
-            else target.Wrong("nodes", "must be a whole number of at least 1, or the word all", "1");
+            else target.Wrong("nodes", "must be a whole number of at least 1, or 'all'", "1");
         }
         else
         {
@@ -139,5 +139,5 @@ internal static class JobDocumentPolicies
     // Tags travel as text in the form name=value.
     public static string? WrongTag(string name) =>
         name.Length > 0 && name.All(c => char.IsLetterOrDigit(c) || c is '_' or '-' or '.' or '/') ? new TextRule(128).Wrong(name)
-        : "is not a tag name, which is letters, digits, '_', '-', '.' or '/'";
+        : "is not a valid tag name: expected letters, digits, '_', '-', '.' or '/'";
 }

@@ -17,5 +17,5 @@ internal sealed class JobDocumentProblems
     }
 
     public IReadOnlyList<Problem> ToList() =>
-        left == 0 ? listed : [.. listed, new Problem("", $"there are {left} more problems, not listed")];
+        left == 0 ? listed : [.. listed, new Problem("", $"{left} more problems are not shown")];
 }

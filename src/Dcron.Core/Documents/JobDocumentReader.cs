@@ -44,7 +44,8 @@ internal static class JobDocumentReader
             Retries = document.Whole("retries", 0, 99, 2),
             Owner = document.Has("owner") ? ReadOwner(document) : null,
         };
-        if (edit.Minute is { } minute && !CronMinute.IsOne(minute)) document.Wrong("minute", "must be from 0 to 59, or H for one by each job's name", "15");
+        if (edit.Minute is { } minute && !CronMinute.IsOne(minute))
+            document.Wrong("minute", "must be from 0 to 59, or H to derive the minute from each job's name", "15");
         var ofZone = new List<Problem>();
         ZoneClock.Read(edit.Zone, ofZone);
         foreach (var problem in ofZone) document.Wrong("timezone", problem.Message, problem.Example);
@@ -68,7 +69,7 @@ internal static class JobDocumentReader
 
     private static Pause? ReadPaused(JobDocumentObject document)
     {
-        if (document.Child("paused", """{"reason": "the disk is replaced"}""") is not { } pause) return null;
+        if (document.Child("paused", """{"reason": "disk replacement"}""") is not { } pause) return null;
         var read = new Pause(default, pause.Text("reason", PauseText) ?? "") { By = pause.Text("by", PauseText) ?? "", Until = pause.Instant("until") };
         pause.Close();
         return read;
@@ -76,9 +77,9 @@ internal static class JobDocumentReader
 
     private static string? ServerOwned(string name) => name switch
     {
-        "enabled" or "disabled" or "paused" => "a job is paused and resumed by requests of their own, not by its document",
+        "enabled" or "disabled" or "paused" => "use the pause and resume operations instead of the job document",
         "revision" or "createdAt" or "updatedAt" or "state" or "next" or "open" or "last" or "recent" or "change" or "unreached"
-            or "followers" or "waiting" or "backfill" or "warnings" or "fault" => "the server keeps it and shows it; leave it out",
+            or "followers" or "waiting" or "backfill" or "warnings" or "fault" => "it is read-only and set by the server, so omit it",
         _ => null,
     };
 }

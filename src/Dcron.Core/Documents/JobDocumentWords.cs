@@ -16,7 +16,7 @@ internal sealed class JobDocumentWords<T>(params (string Word, T Value)[] words)
         foreach (var w in words)
             if (EqualityComparer<T>.Default.Equals(w.Value, value)) return w.Word;
 
-        throw new ArgumentOutOfRangeException(nameof(value), value, $"{typeof(T).Name} {value} has no word in job documents.");
+        throw new ArgumentOutOfRangeException(nameof(value), value, $"{typeof(T).Name} {value} cannot be represented in a job document.");
     }
 
     public T? Value(string word)

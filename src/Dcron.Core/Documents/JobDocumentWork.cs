@@ -34,7 +34,7 @@ internal static class JobDocumentWork
         if (document.Child("work", Example) is not { } work) return null;
 
         string[] kinds = [ShellWork.KindName, HttpWork.KindName, NoopWork.KindName, ForeignWork.KindName, .. ConnectorKind.Names];
-        if (!work.Has("kind")) work.Wrong("kind", $"is missing; it is one of {string.Join(", ", kinds)}", ShellWork.KindName);
+        if (!work.Has("kind")) work.Wrong("kind", $"is missing; expected one of {string.Join(", ", kinds)}", ShellWork.KindName);
         switch (work.Text("kind", Name with { Example = ShellWork.KindName }))
         {
             case ShellWork.KindName: return Close(work, ReadShell(work));
@@ -60,7 +60,7 @@ internal static class JobDocumentWork
             case ConnectorWork connector: JobDocumentConnectors.Write(writer, connector); break;
             case NoopWork: break;
             case ForeignWork foreign: WriteForeign(writer, foreign); break;
-            default: throw new ArgumentOutOfRangeException(nameof(work), work.Kind, $"Work of kind {work.Kind} has no form in job documents.");
+            default: throw new ArgumentOutOfRangeException(nameof(work), work.Kind, $"Job type {work.Kind} cannot be represented in a job document.");
         }
 
         writer.WriteEndObject();
@@ -75,9 +75,10 @@ internal static class JobDocumentWork
     private static ShellWork ReadShell(JobDocumentObject work)
     {
         var (command, arguments) = (work.Has("command"), work.Has("arguments"));
-        if (command && arguments) work.Wrong("arguments", "is given beside command; keep one of them");
-        if (!command && !arguments) work.Wrong("command", "is missing; a shell job has a command or arguments", Command.Example);
-        if (work.Has("shell") && arguments && !command) work.Wrong("shell", "is not used with arguments, which are started as they stand; leave it out, or give a command");
+        if (command && arguments) work.Wrong("arguments", "cannot be combined with command; remove one");
+        if (!command && !arguments) work.Wrong("command", "is missing; a shell job needs either command or arguments", Command.Example);
+        if (work.Has("shell") && arguments && !command)
+            work.Wrong("shell", "cannot be combined with arguments, which run without a shell; omit it, or use command");
 
         var list = work.Texts("arguments", 1000, Argument, """["/usr/bin/backup", "--verbose"]""") ?? [];
         if (list is ["", ..]) work.Wrong("arguments[0]", "must name a program", "/usr/bin/backup");
@@ -122,14 +123,14 @@ internal static class JobDocumentWork
     private static string? ReadEncoding(JobDocumentObject work)
     {
         var name = work.Text("outputEncoding", Name with { Example = "windows-1252" });
-        if (name is not null && TextEncodings.Find(name) is null) work.Wrong("outputEncoding", "is not the name of a character encoding", "windows-1252");
+        if (name is not null && TextEncodings.Find(name) is null) work.Wrong("outputEncoding", "is not a known character encoding", "windows-1252");
         return name;
     }
 
     private static long? ReadMemoryLimit(JobDocumentObject work)
     {
         if (work.Text("memoryLimit", Name with { Example = "512MiB" }) is not { } text) return null;
-        if (!ByteSizeText.TryParse(text, out var bytes)) work.Wrong("memoryLimit", $"is not a size, which is {ByteSizeText.Rule}", "512MiB");
+        if (!ByteSizeText.TryParse(text, out var bytes)) work.Wrong("memoryLimit", $"is not a valid size: expected {ByteSizeText.Rule}", "512MiB");
         else if (bytes is < LeastMemory or > MaxMemory) work.Wrong("memoryLimit", $"must be from {ByteSizeText.Format(LeastMemory)} to {ByteSizeText.Format(MaxMemory)}", "512MiB");
         else return bytes;
         return null;
@@ -153,7 +154,7 @@ internal static class JobDocumentWork
     {
         var name = work.Text("executor", Name with { Example = "gcppubsub", Empty = true }) ?? "";
         if (name.StartsWith(ConnectorWork.ExecutorPrefix, StringComparison.Ordinal))
-            work.Wrong("executor", "is how a node shows a kind of work that is newer than it; export the job from a node that knows the kind");
+            work.Wrong("executor", "is a placeholder from a node that is too old for this job type; export the job from a node that supports the type");
         return name;
     }
 
@@ -161,7 +162,7 @@ internal static class JobDocumentWork
     {
         var user = work.Text("user", Name with { Example = "www-data" });
         if (user is not null && (user.StartsWith('-') || user.Any(c => char.IsWhiteSpace(c) || c is ':' or '/')))
-            work.Wrong("user", "is not the name of an account", "www-data");
+            work.Wrong("user", "is not a valid user name", "www-data");
         return user;
     }
 
@@ -169,7 +170,8 @@ internal static class JobDocumentWork
 
     internal static string? WrongVariable(string name)
     {
-        if (name.Length is 0 or > 256 || name.Any(c => c is '=' || char.IsControl(c))) return "is not the name of a variable, which is not empty and has no '=' or control character";
-        return ReservedVariables.Contains(name) ? "is set by Dcron itself for every job; choose another name" : null;
+        if (name.Length is 0 or > 256 || name.Any(c => c is '=' || char.IsControl(c)))
+            return "is not a valid variable name: it must not be empty or contain '=' or control characters";
+        return ReservedVariables.Contains(name) ? "is reserved: Dcron sets it for every job; choose another name" : null;
     }
 }

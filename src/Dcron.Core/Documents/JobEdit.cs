@@ -72,7 +72,7 @@ public sealed record JobEdit
     {
         schedule = null;
         if (Zone is null && Minute is null) return null;
-        if (job.Schedule is AfterSchedule) return "it runs after other jobs, and has neither zone nor minute";
+        if (job.Schedule is AfterSchedule) return "it is a dependent job, so it has no time zone or minute to change";
         if (Minute is not null && CronMinute.Of(job.Schedule) is null) return CronMinute.None;
         var text = Minute is null ? job.Schedule.Text : CronMinute.With(job.Schedule, Minute);
         return ScheduleParser.TryParse(text, Zone ?? job.Schedule.TimeZone, job.Name, out schedule, out var problems) ? null : string.Join("; ", problems);

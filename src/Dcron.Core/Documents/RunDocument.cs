@@ -57,7 +57,7 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
     {
         if (document.Text(name, Execution) is not { } text) return null;
         if (ExecutionId.TryParse(text, out var id)) return id;
-        document.Wrong(name, "is not the id of an execution", Execution.Example);
+        document.Wrong(name, "is not a valid execution id", Execution.Example);
         return null;
     }
 }

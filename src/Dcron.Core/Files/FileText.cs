@@ -36,7 +36,8 @@ public static class FileText
         }
         catch (DecoderFallbackException wrong)
         {
-            throw new UnreadableTextException(encoding is UTF8Encoding ? WhyNotUtf8(bytes, wrong.Index) : $"is marked as {encoding.WebName}, but is no text in it");
+            throw new UnreadableTextException(encoding is UTF8Encoding ? WhyNotUtf8(bytes, wrong.Index)
+                : $"has a {encoding.WebName} byte order mark but is not valid in that encoding");
         }
     }
 
@@ -52,9 +53,9 @@ public static class FileText
             if (bytes[i] == 0 && i % 2 == 0) even++;
             else if (bytes[i] == 0) odd++;
         var half = bytes.Length / 4;
-        return odd > half && even < odd / 4 ? "seems to be UTF-16 without its mark; convert it to UTF-8: iconv -f UTF-16LE -t UTF-8"
-            : even > half && odd < even / 4 ? "seems to be UTF-16 without its mark; convert it to UTF-8: iconv -f UTF-16BE -t UTF-8"
-            : "is not text: it has NUL characters in it";
+        return odd > half && even < odd / 4 ? "appears to be UTF-16 without a byte order mark; convert it to UTF-8: iconv -f UTF-16LE -t UTF-8"
+            : even > half && odd < even / 4 ? "appears to be UTF-16 without a byte order mark; convert it to UTF-8: iconv -f UTF-16BE -t UTF-8"
+            : "is not a text file: it contains NUL characters";
     }
 
     private static string WhyNotUtf8(ReadOnlySpan<byte> bytes, int wrong)
@@ -65,12 +66,13 @@ public static class FileText
         var length = bytes[start..].IndexOfAny((byte)'\n', (byte)'\r');
         var shown = bytes.Slice(start, length < 0 ? bytes.Length - start : length);
         var mostly = Encoding.UTF8.GetString(shown);
-        if (mostly.Any(c => c is > '\u007F' and not '\uFFFD')) return $"is not text in UTF-8 throughout: line {line} has a broken character in it, '{Cut(mostly)}'; type it again";
+        if (mostly.Any(c => c is > '\u007F' and not '\uFFFD'))
+            return $"is not valid UTF-8: line {line} contains an invalid character, '{Cut(mostly)}'; retype it";
 
         // What most files that are not UTF-8 are; whoever sees the line knows whether this one is.
         var text = Cut(CodePagesEncodingProvider.Instance.GetEncoding(1252)!.GetString(shown));
-        if (text.Any(char.IsControl)) return $"is not text in UTF-8 (line {line})";
-        return $"is not text in UTF-8; line {line} would be '{text}' in windows-1252. If that is right, convert the file: iconv -f WINDOWS-1252 -t UTF-8";
+        if (text.Any(char.IsControl)) return $"is not valid UTF-8 (line {line})";
+        return $"is not valid UTF-8; in windows-1252, line {line} reads '{text}'. If that is correct, convert the file: iconv -f WINDOWS-1252 -t UTF-8";
     }
 
     private static string Cut(string line)

@@ -54,5 +54,5 @@ public sealed record Caller(CallerKind Kind, string Name, Role Role, ImmutableAr
 
     /// <summary>Why the caller does not have the right.</summary>
     public string WhyNot(Right right) =>
-        $"'{Name}' is {Standing}, and may not {Rights.Table[right].What}. That takes the role {Rights.Table[right].Least}: ask an administrator.";
+        $"'{Name}' has the role {Standing} and may not {Rights.Table[right].What}. Required role: {Rights.Table[right].Least}. Ask an administrator.";
 }

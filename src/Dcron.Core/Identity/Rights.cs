@@ -28,13 +28,13 @@ public static class Rights
 {
     public static readonly FrozenDictionary<Right, RightRule> Table = new Dictionary<Right, RightRule>
     {
-        [Right.See] = new(Role.Viewer, WholeCluster: false, "see jobs, runs, output, events, calendars and nodes"),
-        [Right.OwnTokens] = new(Role.Viewer, WholeCluster: false, "make, list and revoke tokens of their own"),
-        [Right.SeeAll] = new(Role.Viewer, WholeCluster: true, "see what is measured of all jobs"),
+        [Right.See] = new(Role.Viewer, WholeCluster: false, "view jobs, runs, output, events, calendars and nodes"),
+        [Right.OwnTokens] = new(Role.Viewer, WholeCluster: false, "create, list and revoke their own tokens"),
+        [Right.SeeAll] = new(Role.Viewer, WholeCluster: true, "view metrics for all jobs"),
         [Right.Operate] = new(Role.Operator, WholeCluster: false, "run, pause, resume, kill or backfill jobs"),
-        [Right.SeeValues] = new(Role.Editor, WholeCluster: false, "see the values of environment, stdin, headers and bodies"),
-        [Right.Edit] = new(Role.Editor, WholeCluster: false, "put or delete jobs, delete their history, or run them with other arguments or environment"),
+        [Right.SeeValues] = new(Role.Editor, WholeCluster: false, "view the values of environment, stdin, headers and bodies"),
+        [Right.Edit] = new(Role.Editor, WholeCluster: false, "create, edit or delete jobs, delete their history, or override a run's arguments or environment"),
         [Right.EditAll] = new(Role.Editor, WholeCluster: true, "change calendars or pause all jobs"),
-        [Right.Administer] = new(Role.Administrator, WholeCluster: true, "manage nodes and the tokens of others, or read log and audit"),
+        [Right.Administer] = new(Role.Administrator, WholeCluster: true, "manage nodes and other users' tokens, or read the node and audit logs"),
     }.ToFrozenDictionary();
 }

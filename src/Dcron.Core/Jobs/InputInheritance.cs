@@ -21,7 +21,7 @@ public static class InputInheritance
         if (replaced is null || replaced == RunOverrides.Omitted)
         {
             var unknown = declared.Where(variable => !requested.Environment.ContainsKey(variable)).ToList();
-            return (requested, unknown.Count == 0 ? null : $"the values of the replaced run are not recorded; give {Names(unknown)} explicitly");
+            return (requested, unknown.Count == 0 ? null : $"the original run's values were not recorded; specify {Names(unknown)} explicitly");
         }
 
         if (replaced.WhyNot(job.Work) is not null) return (requested, null);
@@ -29,7 +29,7 @@ public static class InputInheritance
             .Where(one => !requested.Environment.ContainsKey(one.Key) && (!JobInput.IsVariable(one.Key) || declared.Contains(one.Key))).ToList();
         var masked = inherited.Where(one => one.Value == SecretNames.Mask).Select(one => one.Key).ToList();
         return masked.Count > 0
-            ? (requested, $"the replaced run had masked values, which a rerun cannot inherit; give {Names(masked)} again")
+            ? (requested, $"the original run had masked values, which a rerun cannot inherit; specify {Names(masked)} again")
             : (new RunOverrides(requested.Environment.SetItems(inherited), requested.Arguments.IsEmpty ? replaced.Arguments : requested.Arguments), null);
     }
 

@@ -156,14 +156,14 @@ public sealed partial record JobState
     {
         for (var i = 0; i < Open.Length; i++)
             if (Open[i].Id == id) return this with { Open = Open.SetItem(i, change(Open[i])) };
-        throw new InvalidOperationException($"Execution {id} is not open.");
+        throw new InvalidOperationException($"Execution {id} is not running or queued.");
     }
 
     private JobState Change(AttemptId id, Func<OpenAttempt, OpenAttempt> change) => Change(id.Execution, open =>
     {
         for (var i = 0; i < open.Attempts.Length; i++)
             if (open.Attempts[i].Id == id) return open with { Attempts = open.Attempts.SetItem(i, change(open.Attempts[i])) };
-        throw new InvalidOperationException($"Attempt {id} is not open.");
+        throw new InvalidOperationException($"Attempt {id} is not running or queued.");
     });
 
     private JobState AdvanceTo(DateTimeOffset due, DateTimeOffset at)

@@ -12,12 +12,13 @@ public static class CallRules
     /// <summary>By what it says of itself.</summary>
     /// <param name="certified">What its certificate says; null: the cluster is open.</param>
     public static string? RefuseCaller(LinkedNode node, NodeIdentity? certified) =>
-        node.Name.Length is 0 or > MaxName || !node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-') ? "its name is none of a node"
-        : certified is not null && !certified.Covers(node.Name) ? $"it calls itself '{node.Name}'; set dcron.node.name = {certified.Name} there"
-        : certified is not null && !certified.Has(NodeRoles.Executor) ? "its certificate lacks the role executor"
-        : node.Process.Value < LinkedNode.FirstProcess ? "it speaks for another node"
-        : node.Bytes() > MaxBytes ? $"its tags take more than {MaxBytes} bytes; shorten dcron.node.tags"
-        : node.Tags.Keys.Concat(node.Tags.Values).Append(node.Version).Any(text => text.Any(char.IsControl)) ? "its tags have control characters"
+        node.Name.Length is 0 or > MaxName || !node.Name.All(c => char.IsAsciiLetterOrDigit(c) || c is '.' or '_' or '-') ? "its node name is not valid"
+        : certified is not null && !certified.Covers(node.Name)
+            ? $"its name '{node.Name}' does not match its certificate; set dcron.node.name = {certified.Name} on that node"
+        : certified is not null && !certified.Has(NodeRoles.Executor) ? "its certificate lacks the executor role"
+        : node.Process.Value < LinkedNode.FirstProcess ? "it claims the identity of another node"
+        : node.Bytes() > MaxBytes ? $"its tags exceed {MaxBytes} bytes; shorten dcron.node.tags"
+        : node.Tags.Keys.Concat(node.Tags.Values).Append(node.Version).Any(text => text.Any(char.IsControl)) ? "its tags contain control characters"
         : null;
 
     /// <summary>By the roll, when it calls and whenever that changes.</summary>
@@ -25,14 +26,15 @@ public static class CallRules
     /// <param name="isThere">Whether a member, or a linked executor that is heard, has a name.</param>
     public static LinkRefused? Refuse(LinkedNode node, ExecutorRegistry roll, bool wasAdmitted, Func<string, bool> isThere)
     {
-        if (roll.Barred.TryGetValue(node.Process, out var why)) return new LinkRefused($"it was taken out of the cluster: {why}", IsFinal: true);
+        if (roll.Barred.TryGetValue(node.Process, out var why)) return new LinkRefused($"it was removed from the cluster: {why}", IsFinal: true);
         if (roll.Nodes.TryGetValue(node.Process, out var listed))
-            return listed.Name == node.Name ? null : new LinkRefused("it speaks for another node", IsFinal: true);
-        if (wasAdmitted) return new LinkRefused("it was taken out of the cluster", IsFinal: true);
+            return listed.Name == node.Name ? null : new LinkRefused("it claims the identity of another node", IsFinal: true);
+        if (wasAdmitted) return new LinkRefused("it was removed from the cluster", IsFinal: true);
         // This copy of the roll may be behind: the scheduler judges.
         if (node.Ticket != 0) return null;
-        if (isThere(node.Name)) return new LinkRefused($"another node is called {node.Name}; if that lasts, set dcron.node.name", IsFinal: false);
+        if (isThere(node.Name)) return new LinkRefused($"another node is already named {node.Name}; if this persists, set dcron.node.name", IsFinal: false);
         return roll.Bytes + node.Bytes() <= ExecutorRegistry.MaxBytes ? null : new LinkRefused(
-            $"the cluster is full: names and tags of its {roll.Nodes.Count} linked executors take {ExecutorRegistry.MaxBytes} bytes", IsFinal: false);
+            $"the cluster is full: the names and tags of its {roll.Nodes.Count} linked executors have reached the limit of {ExecutorRegistry.MaxBytes} bytes",
+            IsFinal: false);
     }
 }

@@ -86,7 +86,7 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
                 if (HasNoWarrant(node, now)) gone.Add(new Absence(node.Process));
             }
             else if (!isHeard && EndOf(node) is { } end) gone.Add(end);
-            else if (!isHeard && IsOverdue(node)) bars[node.Process] = "no scheduler node heard it";
+            else if (!isHeard && IsOverdue(node)) bars[node.Process] = "no scheduler node received its heartbeats";
         }
 
         foreach (var bar in hubs.Values.SelectMany(hub => hub.Told.Downed).Where(bar => IsAdmitted(bar.Process))) bars[bar.Process] = bar.Why;
@@ -104,13 +104,14 @@ public sealed class ExecutorRegistration(Incarnation own, long term, TimeSpan le
         var calls = hubs.Values.Where(hub => hub.Told.Version == Roll.Version).SelectMany(hub => hub.Told.Calls);
         foreach (var (node, obeyed, _) in calls.DistinctBy(call => call.Node.Process).DistinctBy(call => call.Node.Name))
         {
-            if (obeyed > term && IsAdmitted(node.Process)) bars[node.Process] = "the store holds an older state than it has seen, as after a restore";
+            if (obeyed > term && IsAdmitted(node.Process))
+                bars[node.Process] = "the store is older than the state this executor last saw, possibly after a restore";
             if (Roll.Nodes.ContainsKey(node.Process) || (bytes += node.Bytes()) > ExecutorRegistry.MaxBytes) continue;
-            if (node.Ticket != 0) bars[node.Process] = "the cluster went on without it";
+            if (node.Ticket != 0) bars[node.Process] = "the cluster continued without it";
             else if (Roll.Admitted.TryGetValue(node.Name, out var earlier))
             {
                 if (!hubs.Values.All(hub => Misses(hub, earlier) || seconds - (hub.HeardAt ?? 0) > patience.Silent)) continue;
-                bars[earlier.Process] = "a new process has its name";
+                bars[earlier.Process] = "it was replaced by a new process with the same name";
             }
 
             added.Add(node);

@@ -40,8 +40,8 @@ internal sealed class ClusterDiscovery(ListedNode self, string clusterName, Immu
         living.RemoveAll(b => list?.TakingOut(b.Node.Process) is not null);
         if (living.Find(b => b.Node.Address == self.Address) is { } twin)
             return new SearchStep.GiveUp(
-                $"node {twin.Node.Name} is a member of this cluster already and has the same address, {self.Address}. Set "
-                + "akka.remote.dot-netty.tcp.hostname to an address by which the others reach this machine");
+                $"node {twin.Node.Name} is already a member of this cluster with the same address, {self.Address}. Set "
+                + "akka.remote.dot-netty.tcp.hostname to an address at which the other nodes can reach this machine");
         // One that lives but does not reach the store could let nobody in who may go on, nor go on itself.
         if (living.Count > 0) return Join([.. living.Select(b => b.Node.Address)], now);
 
@@ -51,12 +51,13 @@ internal sealed class ClusterDiscovery(ListedNode self, string clusterName, Immu
             var others = seeds.Remove(self.Address);
             var patience = mayPause > AskSeedsFor ? mayPause : AskSeedsFor;
             if (quiet < (others.All(a => IsTaken(a, default, beats)) ? QuietInPlace : patience)) return others.IsEmpty ? null : Join(others, now);
-            if (list is null) return new SearchStep.Found("no other scheduler node answered", AllAreDead: false);
+            if (list is null) return new SearchStep.Found("no other scheduler node responded", AllAreDead: false);
         }
 
-        if (list is null || list.Members.IsEmpty) return new SearchStep.Found(list is null ? "the store is new" : "all had left", AllAreDead: true);
+        if (list is null || list.Members.IsEmpty)
+            return new SearchStep.Found(list is null ? "the store is new" : "all previous members had left", AllAreDead: true);
         var areDead = list.Members.All(m => IsTaken(m.Address, m.Process, beats));
-        return quiet >= (areDead ? QuietInPlace : Quiet) ? new SearchStep.Found("none of its scheduler nodes was left", areDead) : null;
+        return quiet >= (areDead ? QuietInPlace : Quiet) ? new SearchStep.Found("none of the previous scheduler nodes was still running", areDead) : null;
     }
 
     // The last sign of life of anybody who belongs.

@@ -24,8 +24,9 @@ public sealed record MemberList(string Cluster, string Name, long Number, Immuta
 
     /// <summary>Why a node must not go on with this store.</summary>
     public static string OfAnother(string name, string own) =>
-        $"the store belongs to cluster '{name}', and this node to '{own}' (dcron.cluster.name). Two clusters must not share a store: give this one another "
-        + "akka.persistence.etcd.key-prefix or PostgreSQL database; or, if it is the same cluster, the same name";
+        $"the store belongs to cluster '{name}', but this node belongs to '{own}' (dcron.cluster.name). "
+        + "Two clusters must not share a store: use a different "
+        + "akka.persistence.etcd.key-prefix or PostgreSQL database, or use the same name if this is the same cluster";
 
     /// <summary>The last time that the cluster began; null: that is long ago.</summary>
     public ListChange? Founding => Changes.LastOrDefault(c => c.Kind == ListChangeKind.Founded);

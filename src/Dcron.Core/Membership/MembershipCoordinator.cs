@@ -78,13 +78,13 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
         if (seen.Took > StoreTimeout) return;
         // The list may have been the same for months; only the beats of those who are not on it are ever removed.
         var missing = List?.Has(self.Process) == true && seen.List?.Number == List.Number ? look!.OwnBeats - seen.OwnBeats : 0;
-        if (missing > UnflushedBeats) wentBack ??= $"the store holds an older state than before, as after a restore: about {missing} s of it are missing";
+        if (missing > UnflushedBeats) wentBack ??= $"the store has reverted to an older state, possibly after a restore: about {missing} s of data is missing";
         look = seen;
         beats.Note(seen);
         if (List is { } known && (seen.List is null || seen.List.Cluster != known.Cluster || seen.List.Number < known.Number))
         {
-            var found = seen.List is null ? "no list of scheduler nodes" : $"list {seen.List.Number} of cluster '{seen.List.Name}'";
-            wentBack ??= $"the store holds an older state than before, or that of another cluster: {found} where list {known.Number} was";
+            var found = seen.List is null ? "no membership table" : $"membership table version {seen.List.Number} of cluster '{seen.List.Name}'";
+            wentBack ??= $"the store has reverted to an older state or belongs to another cluster: found {found}, expected version {known.Number}";
             return;
         }
 
@@ -149,11 +149,11 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
         if (wentBack is not null) return wentBack;
         if (revocations.Known.IncludesSelf) return "its certificate is revoked";
         if (List is null || leaves) return null;
-        if (List.Has(self.Process)) return IsApart(List, now) ? "another part of the cluster lives, to which the first of the list belongs" : null;
+        if (List.Has(self.Process)) return IsApart(List, now) ? "the cluster has split, and the first node in the membership table is on the other side" : null;
         // Also before it was welcomed: no other node listens to this process any more.
-        if (List.TakingOut(self.Process) is { } change) return $"node {change.By} has taken it out of the cluster: {change.Why}";
-        if (wasOn) return "it is not on the list of scheduler nodes any more";
-        return memberSince is { } since && now - since > UnlistedFor ? "it has joined a part of the cluster that does not go on" : null;
+        if (List.TakingOut(self.Process) is { } change) return $"node {change.By} removed it from the cluster: {change.Why}";
+        if (wasOn) return "it is no longer in the membership table";
+        return memberSince is { } since && now - since > UnlistedFor ? "it joined the losing side of a cluster split" : null;
     }
 
     // Two clusters of members of one list: no way leads there that is known, and none may stay.

@@ -23,13 +23,13 @@ public static class AgreedSettings
 public sealed record Disagreement(string Setting, ImmutableSortedDictionary<string, ImmutableArray<string>> Values)
 {
     /// <summary>A sentence without its full stop.</summary>
-    public string Text => $"{Setting} is {Said(Values)}; set it alike on all of them and restart those that change";
+    public string Text => $"{Setting} is {Said(Values)}; set the same value on all of these nodes and restart the ones you change";
 
     /// <summary>The same, of one node. Completes "node n1: ...".</summary>
     public string OfNode(string node)
     {
         var own = Values.First(v => v.Value.Contains(node));
-        return $"its {Setting} is {own.Key}, but {Said(Values.Remove(own.Key))}; set it alike on all of them";
+        return $"its {Setting} is {own.Key}, but {Said(Values.Remove(own.Key))}; set the same value on all of these nodes";
     }
 
     public bool Concerns(string node) => Values.Values.Any(nodes => nodes.Contains(node));

@@ -26,7 +26,7 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
             else names.Add(name);
         }
 
-        others.AddRange(without.Where(name => !standing.ContainsKey(name)).Select(name => new NoCandidate(name, "it has no role executor")));
+        others.AddRange(without.Where(name => !standing.ContainsKey(name)).Select(name => new NoCandidate(name, "it does not have the executor role")));
         others.Sort((a, b) => string.CompareOrdinal(a.Node, b.Node));
         return new Candidates([.. names.Take(MaxTold)], names.Count, [.. others.Take(MaxTold)], others.Count);
     }
@@ -46,9 +46,9 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
         {
             NodeStanding.Able => null,
             NodeStanding.Draining => "it was being drained",
-            NodeStanding.Unreachable => "it did not answer",
-            NodeStanding.Unheard => "a new scheduler had not heard from it yet",
-            _ => throw new ArgumentOutOfRangeException(nameof(node), node.Standing, "This standing of a node has no words."),
+            NodeStanding.Unreachable => "it was unreachable",
+            NodeStanding.Unheard => "it had not yet reported to the new active scheduler",
+            _ => throw new ArgumentOutOfRangeException(nameof(node), node.Standing, "Unknown node state."),
         };
     }
 

@@ -7,29 +7,30 @@ public static class Departures
 {
     public static string? WhyNotLeave(NodeView node, ImmutableArray<NodeView> nodes) =>
         IsScheduler(node) && !nodes.Any(n => n.Name != node.Name && IsScheduler(n) && IsUp(n))
-            ? $"'{node.Name}' is the only node with role scheduler that is up: without it nothing is planned any more."
+            ? $"'{node.Name}' is the only scheduler node that is up. Without it, no jobs are scheduled."
             : null;
 
     /// <param name="down">Those that are to count as dead.</param>
     public static string? WhyNotDown(IReadOnlyCollection<NodeView> down, ImmutableArray<NodeView> nodes)
     {
         if (down.FirstOrDefault(n => n.Status != Unreachable) is { } living)
-            return $"'{living.Name}' answers. One that is downed ends at once, with all that it runs; let it leave instead.";
+            return $"'{living.Name}' is still reachable. Downing a node stops it immediately, along with everything it is running. "
+                + "Have it leave gracefully instead.";
         var schedulers = nodes.Where(IsScheduler).ToList();
         var silent = schedulers.Count(n => n.Status == Unreachable);
         if (2 * silent < schedulers.Count || !down.Any(IsScheduler)) return null;
-        return $"{silent} of {schedulers.Count} nodes with role scheduler do not answer. "
-            + "Should they live, they are the part of the cluster that goes on, and jobs would run twice. Make sure that they are dead first.";
+        return $"{silent} of {schedulers.Count} scheduler nodes are unreachable. "
+            + "If they are still running, they are the surviving side of the partition, and jobs would run twice. Confirm that they are stopped first.";
     }
 
     /// <param name="scheduler">The node that schedules now.</param>
     public static string? WhyNotHandOver(NodeView scheduler, ImmutableArray<NodeView> nodes)
     {
         if (!nodes.Any(n => n.Name != scheduler.Name && IsScheduler(n) && IsUp(n)))
-            return $"There is no other node with role scheduler that is up to take over from '{scheduler.Name}'.";
+            return $"No standby scheduler node is up to take over from '{scheduler.Name}'.";
         if (scheduler.Running is null or 0) return null;
-        return $"'{scheduler.Name}' leaves the cluster and joins it again, and it runs {scheduler.Running} attempts, "
-            + "which are ended if they take longer than its dcron.node.drain-timeout. Drain it first.";
+        return $"'{scheduler.Name}' will leave and rejoin the cluster, and it has running attempts ({scheduler.Running}). "
+            + "They are killed if they outlast its dcron.node.drain-timeout. Drain it first.";
     }
 
     private const string Unreachable = "unreachable";

@@ -35,7 +35,7 @@ public sealed record NodeView(
     {
         var milliseconds = offset.Duration().TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture);
         var (where, when) = offset > TimeSpan.Zero ? ("ahead of", "early") : ("behind", "late");
-        return $"its clock is {milliseconds} ms {where} the scheduler node's, so its work starts {when}; have both set by NTP";
+        return $"its clock is {milliseconds} ms {where} the scheduler node's, so its jobs start {when}; synchronize both clocks with NTP";
     }
 
     /// <summary>It admits nothing new; null: it does.</summary>

@@ -56,7 +56,7 @@ public sealed class AfterSchedule : Schedule
         AfterOn.Success => outcome == Outcome.Succeeded,
         AfterOn.Failure => outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost,
         AfterOn.Done => outcome is not Outcome.Skipped,
-        _ => throw new InvalidOperationException($"Unknown word {On}."),
+        _ => throw new InvalidOperationException($"Unknown dependency condition {On}."),
     };
 
     private static string Describe(ImmutableArray<JobId> jobs, AfterOn on, AfterJoin join)

@@ -45,7 +45,7 @@ internal sealed class CronFields
         {
             if (Wrong(given.Length, i, spelled.fields[i]) is not { } wrong) continue;
             wrong = CronHints.OfStep(given[i], first + i) ?? wrong;
-            problems.Add(new Problem(ScheduleParser.Field, $"'{given[i]}' is no {Known[first + i].Name}: {wrong}", CronSchedule.Example));
+            problems.Add(new Problem(ScheduleParser.Field, $"'{given[i]}' is not a valid {Known[first + i].Name}: {wrong}", CronSchedule.Example));
         }
 
         return null;
@@ -62,8 +62,8 @@ internal sealed class CronFields
 
     private static string? Wrong(int count, int index, string field)
     {
-        if (field.Length > 1 && field.AsSpan(1).Contains('~')) return "a random range is not known; H or ~ alone picks one of all values, by the job's name";
-        if (field.StartsWith("H(", StringComparison.OrdinalIgnoreCase)) return "H takes no range in parentheses; alone it picks one of all values, by the job's name";
+        if (field.Length > 1 && field.AsSpan(1).Contains('~')) return "random ranges are not supported; use H or ~ alone to derive a value from the job name";
+        if (field.StartsWith("H(", StringComparison.OrdinalIgnoreCase)) return "H does not accept a range; use H alone to derive a value from the job name";
 
         var alone = Enumerable.Repeat("*", count).ToArray();
         alone[index] = field;
@@ -87,7 +87,7 @@ internal sealed class CronFields
     }
 
     private static string WrongCount(string text, int count) =>
-        count is 5 or 6 ? $"'{text}' is no cron expression{CronHints.Of(text)}"
+        count is 5 or 6 ? $"'{text}' is not a valid cron expression{CronHints.Of(text)}"
         : $"'{text}' has {count} {(count == 1 ? "field" : "fields")}; a cron expression has 5 (minute, hour, day of month, month, day of week) or 6 (seconds first)"
-        + (count == 7 ? "; a year is not supported, use startsAt and expiresAt" : CronHints.Of(text));
+        + (count == 7 ? "; a year field is not supported, so use startsAt and expiresAt" : CronHints.Of(text));
 }

@@ -5,7 +5,7 @@ namespace Dcron.Core.Schedules;
 /// <summary>What somebody probably meant by a text that is no cron expression.</summary>
 internal static class CronHints
 {
-    private const string Words = "; words are not read: every day at 03:00 is 0 3 * * *";
+    private const string Words = "; plain English is not supported, so use cron syntax";
 
     /// <summary>Begins with a semicolon; empty where nothing comes to mind.</summary>
     public static string Of(string text)
@@ -25,6 +25,6 @@ internal static class CronHints
     {
         if (field > 2 || !text.StartsWith("*/", StringComparison.Ordinal) || !int.TryParse(text.AsSpan(2), NumberStyles.None, CultureInfo.InvariantCulture, out var step)) return null;
         var (unit, count) = field switch { 0 => ('s', 60), 1 => ('m', 60), _ => ('h', 24) };
-        return step < count ? null : $"the step leads out of the field; for every {step}{unit} write {EverySchedule.Word} {step}{unit}";
+        return step < count ? null : $"the step exceeds the field's range; for every {step}{unit} write {EverySchedule.Word} {step}{unit}";
     }
 }

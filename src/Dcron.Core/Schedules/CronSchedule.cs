@@ -49,7 +49,7 @@ public sealed class CronSchedule : Schedule
             : CronExpression.Parse(spelled, fields.Format);
         if (cron.GetNextOccurrence(DateTime.UnixEpoch) is null)
         {
-            problems.Add(new Problem(ScheduleParser.Field, $"'{text}' is never due: no day is in all of its fields", Example));
+            problems.Add(new Problem(ScheduleParser.Field, $"'{text}' would never run: no date matches all of its fields", Example));
             return null;
         }
 

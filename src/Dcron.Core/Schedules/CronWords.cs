@@ -55,10 +55,10 @@ internal static class CronWords
 
     private static (string Words, bool Repeat) Spread(string second, string minute, string hour) => (second, minute, hour) switch
     {
-        ("0", "H", "*") => ("every hour, at a minute of its own", true),
-        ("0", "H", "H") => ("at a time of its own", false),
+        ("0", "H", "*") => ("every hour, at a job-specific minute", true),
+        ("0", "H", "H") => ("at a job-specific time", false),
         ("0", "H", _) when CronValues.TryRead(hour, 0, 23, out var hours) && hours is [var only] =>
-            ($"between {Clock(only, 0, 0)} and {Clock(only, 59, 0)}, at a minute of its own", false),
+            ($"between {Clock(only, 0, 0)} and {Clock(only, 59, 0)}, at a job-specific minute", false),
         _ => Exactly(second, minute, hour),
     };
 
@@ -91,9 +91,9 @@ internal static class CronWords
     {
         if (day == "L") return "the last day of the month";
         if (day == "LW") return "the last weekday of the month";
-        if (day.StartsWith("L-", StringComparison.Ordinal)) return $"the {Nth(day[2..])} day before the last of the month";
+        if (day.StartsWith("L-", StringComparison.Ordinal)) return $"the {Nth(day[2..])} day before the last day of the month";
         if (day.EndsWith('W')) return $"the weekday nearest to the {Nth(day[..^1])}";
-        if (!CronValues.TryRead(day, 1, 31, out var days)) return day == "H" ? "a day of its own" : $"days {day}";
+        if (!CronValues.TryRead(day, 1, 31, out var days)) return day == "H" ? "a job-specific day" : $"days {day}";
         if (days.Length == 31) return "";
         if (days.Length > 2 && IsRun(days)) return $"the {Nth(days[0])} to the {Nth(days[^1])}";
         return days.Length <= MaxDays ? "the " + ScheduleWords.List([.. days.Select(d => Nth(d))]) : $"days {day}";
@@ -105,7 +105,7 @@ internal static class CronWords
         {
             if (field.Length > 1 && field[^1] is 'L' or 'l' && Day(field[..^1]) is { } last) return $"on the last {last} of the month";
             if (field.Split('#') is [var name, [>= '1' and <= '5' and var nth]] && Day(name) is { } each) return $"on the {Ordinals[nth - '1']} {each} of the month";
-            return field == "H" ? "on a weekday of its own" : $"on days {field} of the week";
+            return field == "H" ? "on a job-specific day of the week" : $"on days {field} of the week";
         }
 
         if (days is [1, 2, 3, 4, 5]) return "on weekdays";

@@ -27,13 +27,13 @@ public sealed class EverySchedule : Schedule
     internal static Schedule? Read(string text, string? timeZone, string argument, List<Problem> problems)
     {
         if (argument.Length == 0)
-            problems.Add(new Problem(ScheduleParser.Field, $"{Word} needs a period after it", Example));
+            problems.Add(new Problem(ScheduleParser.Field, $"{Word} must be followed by an interval", Example));
         else if (DurationText.AskForUnit(argument) is { } question)
             problems.Add(new Problem(ScheduleParser.Field, $"{Word} {question}"));
         else if (!DurationText.TryParse(argument, out var period))
-            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Word} is no duration: {DurationText.Rule}", Example));
+            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Word} is not a valid duration: expected {DurationText.Rule}", Example));
         else if (period < TimeSpan.FromSeconds(1) || period.Ticks % TimeSpan.TicksPerSecond != 0)
-            problems.Add(new Problem(ScheduleParser.Field, $"the period {argument} must be whole seconds, at least 1s", Example));
+            problems.Add(new Problem(ScheduleParser.Field, $"the interval {argument} must be a whole number of seconds, at least 1s", Example));
         else
             return new EverySchedule(text, timeZone, period);
         return null;

@@ -16,13 +16,13 @@ public sealed class OnceSchedule : Schedule
     internal static Schedule? Read(string text, string? timeZone, string argument, List<Problem> problems)
     {
         if (argument.Length == 0)
-            problems.Add(new Problem(ScheduleParser.Field, $"{Word} needs a time after it", Example));
+            problems.Add(new Problem(ScheduleParser.Field, $"{Word} must be followed by a timestamp", Example));
         else if (!Instants.HasShape(argument))
-            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Word} is no RFC 3339 time with an offset or Z", Example));
+            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Word} is not an RFC 3339 timestamp with an offset or Z", Example));
         else if (!Instants.TryParse(argument, out var at))
-            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' names a date or a time of day that does not exist", Example));
+            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' specifies a date or time that does not exist", Example));
         else if (at.Ticks % TimeSpan.TicksPerSecond != 0)
-            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' has a fraction of a second; due times are whole seconds", Example));
+            problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' has fractional seconds; due times must be whole seconds", Example));
         else
             return new OnceSchedule(text, timeZone, at);
         return null;

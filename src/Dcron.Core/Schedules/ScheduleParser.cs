@@ -46,9 +46,10 @@ public static class ScheduleParser
         else if (text.Length > MaxLength)
             problems.Add(new Problem(Field, $"is longer than {MaxLength} characters", CronSchedule.Example));
         else if (text.Any(c => char.IsControl(c) && c != '\t'))
-            problems.Add(new Problem(Field, "has a control character or a line break in it", CronSchedule.Example));
+            problems.Add(new Problem(Field, "contains a control character or a line break", CronSchedule.Example));
         else if (UnseenIn(text) is { } at)
-            problems.Add(new Problem(Field, $"has a character behind '{text[..at]}' that only looks like a blank or like nothing (U+{(int)text[at]:X4}); type it again", CronSchedule.Example));
+            problems.Add(new Problem(Field, $"contains an invisible or non-standard space character (U+{(int)text[at]:X4}) after '{text[..at]}'; retype it",
+                CronSchedule.Example));
         else if (text.Contains(UnionSchedule.Separator))
             return ReadUnion(text, context, problems);
         else
@@ -62,13 +63,13 @@ public static class ScheduleParser
         foreach (var part in text.Split(UnionSchedule.Separator, StringSplitOptions.TrimEntries))
         {
             if (part.Length == 0)
-                problems.Add(new Problem(Field, $"has nothing on one side of a '{UnionSchedule.Separator}'", "0 4 13 * * | 0 4 * * 5"));
+                problems.Add(new Problem(Field, $"is missing a schedule on one side of '{UnionSchedule.Separator}'", "0 4 13 * * | 0 4 * * 5"));
             else if (ReadOne(part, context, problems) is { } schedule)
                 parts.Add(schedule);
         }
 
         foreach (var part in parts.Where(part => part is ManualSchedule or ClusterStartSchedule))
-            problems.Add(new Problem(Field, $"{part.Text} cannot be joined with other schedules", "0 4 13 * * | 0 4 * * 5"));
+            problems.Add(new Problem(Field, $"{part.Text} cannot be combined with other schedules", "0 4 13 * * | 0 4 * * 5"));
         return new UnionSchedule(text, context.TimeZone, parts.ToImmutable());
     }
 
@@ -83,9 +84,9 @@ public static class ScheduleParser
         if (word is OnceSchedule.Word) return OnceSchedule.Read(text, context.TimeZone, argument, problems);
 
         if (!Words.Contains(word))
-            problems.Add(new Problem(Field, $"{word} is not known; {Meant(word)}", CronSchedule.Example));
+            problems.Add(new Problem(Field, $"{word} is not a known macro; {Meant(word)}", CronSchedule.Example));
         else if (argument.Length > 0)
-            problems.Add(new Problem(Field, $"{word} stands alone, but '{argument}' follows it", word));
+            problems.Add(new Problem(Field, $"{word} takes no argument, but is followed by '{argument}'", word));
         else if (word is ManualSchedule.Word)
             return new ManualSchedule(text, context.TimeZone);
         else if (word is ClusterStartSchedule.Word)
@@ -104,7 +105,7 @@ public static class ScheduleParser
     }
 
     private static string Meant(string word) =>
-        NearestWord.Of(word, Words) is { } nearest ? $"did you mean {nearest}?" : $"known are {string.Join(", ", Words)}";
+        NearestWord.Of(word, Words) is { } nearest ? $"did you mean {nearest}?" : $"valid macros: {string.Join(", ", Words)}";
 
     /// <summary>What every part of a schedule is read with.</summary>
     internal readonly record struct Context(string? TimeZone, ZoneClock Zone, JobId Job);

@@ -11,7 +11,7 @@ public static class ScheduleWords
         UnionSchedule union => string.Join("; and ", union.Parts.Select(Of)),
         EverySchedule every => "every " + Length(every.Period),
         OnceSchedule once => once.At.ToString("'once, on' d MMMM yyyy 'at' HH:mm:ss 'UTC'", CultureInfo.InvariantCulture),
-        ManualSchedule => "only when asked to",
+        ManualSchedule => "manual runs only",
         ClusterStartSchedule => "when the cluster starts",
         AfterSchedule after => Of(after),
         CronSchedule cron => CronWords.Of(cron.Expression),
@@ -25,7 +25,7 @@ public static class ScheduleWords
         {
             AfterOn.Success => $"after {jobs}",
             AfterOn.Failure => $"after a failure of {jobs}",
-            AfterOn.Done => $"after {jobs}, however that ends",
+            AfterOn.Done => $"after {jobs}, regardless of outcome",
             _ => after.Text,
         };
     }

@@ -19,14 +19,15 @@ internal static partial class ZoneNames
 
     public static Problem Unknown(string id)
     {
-        if (id.Length == 0) return new Problem(ScheduleParser.ZoneField, "is empty; leave it out for UTC", Example);
+        if (id.Length == 0) return new Problem(ScheduleParser.ZoneField, "is empty; omit it to use UTC", Example);
         if (id.Length > 100) return new Problem(ScheduleParser.ZoneField, "is too long for a time zone", Example);
         if (TimeZones.OfWindows(id) is { } iana)
-            return new Problem(ScheduleParser.ZoneField, $"'{id}' is a Windows name; IANA calls that zone {iana}", iana);
+            return new Problem(ScheduleParser.ZoneField, $"'{id}' is a Windows time zone name; use the IANA name {iana}", iana);
 
         var known = TimeZones.Ids;
         if (known.Count <= 1)
-            return new Problem(ScheduleParser.ZoneField, $"'{id}' cannot be looked up: this machine has no time zone database (install the package tzdata)", "UTC");
+            return new Problem(ScheduleParser.ZoneField, $"'{id}' cannot be looked up: this machine has no time zone database (install the tzdata package)",
+                "UTC");
 
         var nearest = NearestWord.Of(id, known) ?? known.FirstOrDefault(zone => City(zone).Equals(City(id), StringComparison.OrdinalIgnoreCase));
         return nearest is null

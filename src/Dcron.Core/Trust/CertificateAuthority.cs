@@ -52,7 +52,7 @@ public sealed class CertificateAuthority
         using var key = Pem.Key(text);
         return Pem.Certificates(text) is [var own, ..] lineage && Fingerprints.Of(own) == Fingerprints.Of(key.ExportSubjectPublicKeyInfo())
             ? new CertificateAuthority(lineage, key)
-            : throw new CryptographicException("The key is not that of the certificate.");
+            : throw new CryptographicException("The private key does not match the certificate.");
     }
 
     /// <summary>With the key.</summary>

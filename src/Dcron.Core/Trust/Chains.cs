@@ -24,7 +24,7 @@ public static class Chains
         policy.ExtraStore.AddRange(between.Where(c => !IsRoot(c)).ToArray());
         try
         {
-            if (!chain.Build(certificate)) return $"its certificate is of another authority ({IssuerOf(certificate)})";
+            if (!chain.Build(certificate)) return $"its certificate was issued by an untrusted CA ({IssuerOf(certificate)})";
             return now is { } at ? chain.ChainElements.Select(link => OutOfDate(link.Certificate, at)).FirstOrDefault(said => said is not null) : null;
         }
         catch (CryptographicException)
@@ -38,9 +38,10 @@ public static class Chains
     {
         var carried = CarriedBy(certificate);
         var roots = carried.Where(c => IsRoot(c) && Fingerprints.Of(c) == fingerprint).ToList();
-        if (roots.Count == 0) return $"its certificate is of {IssuerOf(certificate)}, and the token is of another cluster, with the authority {fingerprint}";
+        if (roots.Count == 0)
+            return $"its certificate was issued by {IssuerOf(certificate)}, but the token belongs to another cluster, whose CA is {fingerprint}";
         if (Problem(certificate, roots, carried, now) is { } problem) return problem;
-        return roles.Except(NodeIdentity.Of(certificate)?.Roles ?? []).FirstOrDefault() is { } lacking ? $"it is a node without the role {lacking}" : null;
+        return roles.Except(NodeIdentity.Of(certificate)?.Roles ?? []).FirstOrDefault() is { } lacking ? $"the node does not have the {lacking} role" : null;
     }
 
     public static bool IsRoot(X509Certificate2 certificate) => certificate.SubjectName.RawData.AsSpan().SequenceEqual(certificate.IssuerName.RawData);
@@ -60,7 +61,7 @@ public static class Chains
     {
         var start = StartOf(certificate);
         var wrong = now > EndOf(certificate) ? $"expired at {EndOf(certificate):u}" : now < start ? $"is not valid before {start:u}" : null;
-        return wrong is null ? null : $"the certificate of {NameOf(certificate)} {wrong}, and this machine's clock says {now:u}";
+        return wrong is null ? null : $"the certificate of {NameOf(certificate)} {wrong} (this machine's time is {now:u})";
     }
 
     // TLS leaves the root out of what a server shows, and a fingerprint is no key: so a certificate has its issuers where others have a link to them.

@@ -34,14 +34,14 @@ public sealed record NodeCredentials(X509Certificate2 Certificate, ImmutableArra
     /// <param name="now">Null: whatever the dates.</param>
     public PeerCheck Check(X509Certificate2? peer, IEnumerable<X509Certificate2> sent, string? host, DateTimeOffset? now)
     {
-        if (peer is null) return Refused("it shows no certificate");
+        if (peer is null) return Refused("it presented no certificate");
         if (Chains.Problem(peer, Roots, Intermediates.Concat(sent), now) is { } problem) return Refused(problem);
-        if (IdentityOf(peer) is not { } identity) return Refused(RolesByName is null ? "its certificate is none of a node" : WhyNoRole(peer));
-        if (identity.Cluster != Cluster.Id) return Refused($"its certificate is of another cluster ({identity.Cluster})");
+        if (IdentityOf(peer) is not { } identity) return Refused(RolesByName is null ? "its certificate is not a node certificate" : WhyNoRole(peer));
+        if (identity.Cluster != Cluster.Id) return Refused($"its certificate belongs to another cluster ({identity.Cluster})");
         if (RevokedAt(peer) is { } at) return Refused($"the certificate of {identity.Name} was revoked at {at:u}");
         // An authority is replaced because its key may be in other hands.
-        if (Cluster.IsRolling() && !IsListed(peer)) return Refused($"{identity.Name} is not among the cluster's nodes, and the authority is being replaced");
-        return host is null || Names(peer, host) ? new PeerCheck(identity, null) : Refused($"the certificate of {identity.Name} does not name {host}");
+        if (Cluster.IsRolling() && !IsListed(peer)) return Refused($"{identity.Name} is not a known node of the cluster, and a CA rotation is in progress");
+        return host is null || Names(peer, host) ? new PeerCheck(identity, null) : Refused($"the certificate of {identity.Name} is not valid for {host}");
     }
 
     /// <summary>Whether a connection that was made with it may stay. It keeps its certificate when that is renewed, or its authority goes.</summary>
@@ -61,7 +61,7 @@ public sealed record NodeCredentials(X509Certificate2 Certificate, ImmutableArra
     // Without a common name, NameOf falls back to other parts of the certificate, depending on the platform.
     private static string WhyNoRole(X509Certificate2 peer) =>
         peer.SubjectName.EnumerateRelativeDistinguishedNames().Any(part => part.HasMultipleElements || part.GetSingleElementType().Value == CommonNameOid)
-            ? $"dcron.trust.nodes gives the name {Chains.NameOf(peer)} no role"
+            ? $"dcron.trust.nodes assigns no role to {Chains.NameOf(peer)}"
             : "its certificate has no common name, which dcron.trust.nodes needs to assign roles; "
                 + "issue it with the node's name, such as CN=cron-1 (in cert-manager, commonName: cron-1)";
 
@@ -78,5 +78,5 @@ public sealed record NodeCredentials(X509Certificate2 Certificate, ImmutableArra
 }
 
 /// <summary>One of the two.</summary>
-/// <param name="Refusal">A clause, such as "it shows no certificate".</param>
+/// <param name="Refusal">A clause, such as "it presented no certificate".</param>
 public sealed record PeerCheck(NodeIdentity? Identity, string? Refusal);

@@ -46,7 +46,7 @@ public static class NodeKeys
     /// <exception cref="CryptographicException">It was sealed for another key, or changed since.</exception>
     public static string Open(string sealedText, ECDsa key)
     {
-        if (sealedText.Split('.') is not [var once, var text, var tag]) throw new CryptographicException("What was sealed is damaged.");
+        if (sealedText.Split('.') is not [var once, var text, var tag]) throw new CryptographicException("The encrypted data is corrupt.");
         using var own = ECDiffieHellman.Create(key.ExportParameters(includePrivateParameters: true));
         using var cipher = Cipher(own, once);
         var bytes = Convert.FromBase64String(text);
@@ -56,7 +56,7 @@ public static class NodeKeys
 
     private static AesGcm Cipher(ECDiffieHellman own, string other)
     {
-        using var theirs = Read(other).GetECDiffieHellmanPublicKey() ?? throw new CryptographicException("The key is of no elliptic curve.");
+        using var theirs = Read(other).GetECDiffieHellmanPublicKey() ?? throw new CryptographicException("The key is not an elliptic curve key.");
         return new AesGcm(own.DeriveKeyFromHmac(theirs.PublicKey, HashAlgorithmName.SHA256, "dcron sealed authority"u8.ToArray()), TagSize);
     }
 

@@ -28,7 +28,7 @@ public static class Pem
         }
         catch (ArgumentException e)
         {
-            throw new CryptographicException("The key is not that of the certificate.", e);
+            throw new CryptographicException("The private key does not match the certificate.", e);
         }
     }
 
@@ -44,7 +44,7 @@ public static class Pem
         catch (ArgumentException e)
         {
             key.Dispose();
-            throw new CryptographicException("There is no key in it.", e);
+            throw new CryptographicException("No private key was found.", e);
         }
     }
 

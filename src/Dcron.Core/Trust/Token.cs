@@ -38,11 +38,11 @@ public sealed record Token(string Kind, string Id, string Secret, string? Finger
     {
         (token, problem, text) = (null, null, text?.Trim() ?? "");
         if (!text.StartsWith(Prefix, StringComparison.Ordinal))
-            problem = $"This is no token of Dcron: those begin with {Prefix}. Copy the whole of it again.";
+            problem = $"This is not a Dcron token: tokens start with {Prefix}. Copy the whole token again.";
         else if (text.Split('_', 3) is not [_, var kind, { Length: >= BodyLength } body])
-            problem = "The token is cut short. Copy the whole of it again: it is one word.";
+            problem = "The token is truncated. Copy the whole token again; it contains no spaces or line breaks.";
         else if (body.Length > BodyLength || !(kind + body).All(char.IsAsciiLetterOrDigit) || WithChecksum(text[..^ChecksumLength]) != text)
-            problem = "The token is damaged: its checksum does not fit. Copy it again, and nothing around it.";
+            problem = "The token is corrupt: its checksum does not match. Copy it again without any surrounding text.";
         else
         {
             var fingerprint = body.Substring(IdLength + SecretLength, Fingerprints.Length);

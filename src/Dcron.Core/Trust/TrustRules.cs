@@ -11,7 +11,7 @@ public static class TrustRules
     private const int MostInvitations = 1000;
 
     private const string NoAuthority =
-        "This cluster has no authority of its own: its nodes have certificates by dcron.trust.certificate. Get those from whoever issued them.";
+        "This cluster has no built-in CA: its nodes use external certificates (dcron.trust.certificate). Request certificates from their issuer.";
 
     // So long an invitation is refused as expired, and not as unknown.
     private static readonly TimeSpan Remembered = TimeSpan.FromDays(7);
@@ -47,17 +47,17 @@ public static class TrustRules
 
     private static (TrustState, string?) Invite(TrustState book, TrustCommand.Invite invite, TrustContext context)
     {
-        if (invite.Lasts > LongestInvitation) return (book, $"An invitation lasts {LongestInvitation.Days} days at most.");
+        if (invite.Lasts > LongestInvitation) return (book, $"An invitation can be valid for at most {LongestInvitation.Days} days.");
         var roles = !invite.Roles.IsEmpty ? invite.Roles : context.SharesStore ? NodeRoles.All : NodeRoles.All.Remove(NodeRoles.Scheduler);
         if (roles.Contains(NodeRoles.Scheduler) && !context.SharesStore)
         {
-            return (book, "The cluster's store is SQLite, which no second scheduler node can read. "
+            return (book, "The cluster's store is SQLite, which cannot be shared with a second scheduler node. "
                 + "Invite with the roles executor and api, or move to etcd or PostgreSQL first: dcron store copy.");
         }
 
         var kept = book.Invitations.RemoveAll(old => old.ExpiresAt + Remembered < context.Now);
         if (kept.Length >= MostInvitations) kept = kept.RemoveAll(old => old.ExpiresAt <= context.Now);
-        if (kept.Length >= MostInvitations) return (book, $"{MostInvitations} invitations have not expired yet. Wait until some have.");
+        if (kept.Length >= MostInvitations) return (book, $"The limit of {MostInvitations} unexpired invitations has been reached. Wait for some to expire.");
         return (book with { Invitations = kept.Add(new Invitation(invite.Id, invite.Hash, roles, context.Now + invite.Lasts)) }, null);
     }
 
@@ -67,13 +67,13 @@ public static class TrustRules
         if (book.WhyNotInvited(admit.Id, admit.Hash, node.Key, context.Now) is { } uninvited) return (book, uninvited);
         var invitation = book.Invitations.First(i => i.Id == admit.Id);
         if (node.Roles.Except(invitation.Roles).FirstOrDefault() is { } beyond)
-            return (book, $"The invitation is for the roles {string.Join(", ", invitation.Roles)}, not for {beyond}. Get one by 'dcron node invite --roles'.");
+            return (book, $"The invitation is for the roles {string.Join(", ", invitation.Roles)}, not {beyond}. Create one with 'dcron node invite --roles'.");
         var spent = book with { Invitations = book.Invitations.Replace(invitation, invitation with { SpentBy = node.Key }) };
         if (book.Cluster.WithKey(node.Key) is { } before)
         {
-            if (before.RevokedAt is not null) return (book, $"This is the key of {before.Name}, which was revoked. Join with an empty data folder.");
+            if (before.RevokedAt is not null) return (book, $"This key belongs to the revoked node {before.Name}. Join with an empty data directory.");
             if (before.Name != node.Name || !before.Roles.ToHashSet().SetEquals(node.Roles))
-                return (book, $"This machine was let in as {before.Name}, with the roles {string.Join(", ", before.Roles)}. Join with the same again.");
+                return (book, $"This machine already joined as {before.Name} with the roles {string.Join(", ", before.Roles)}. Use the same name and roles.");
         }
         else if (book.Cluster.Named(node.Name) is { } old)
         {
@@ -86,19 +86,20 @@ public static class TrustRules
 
     private static string? WhyNotReplace(TrustedNode old, TrustCommand.Admit admit, Invitation invitation, TrustContext context)
     {
-        var taken = $"The name {old.Name} is taken, by the node at {old.Remoting}";
-        if (context.Members.Contains(old.Name)) return $"{taken}, which is a member now. Choose another by --name.";
-        if (!admit.Replace) return $"{taken}. Choose another by --name; or add --replace if that node is gone for good, and it is revoked.";
-        return old.Roles.Except(invitation.Roles).FirstOrDefault() is { } role ? $"{taken}. To replace it, get an invitation with its role {role}." : null;
+        var taken = $"The name {old.Name} is already used by the node at {old.Remoting}";
+        if (context.Members.Contains(old.Name)) return $"{taken}, which is a current member. Choose another with --name.";
+        if (!admit.Replace) return $"{taken}. Choose another with --name. If that node is permanently gone, add --replace to revoke and replace it.";
+        return old.Roles.Except(invitation.Roles).FirstOrDefault() is { } role
+            ? $"{taken}. To replace it, use an invitation that includes its {role} role." : null;
     }
 
     private static (TrustState, string?) Revoke(TrustState book, string name, DateTimeOffset now)
     {
         var cluster = book.Cluster;
         if (cluster.Named(name) is not { } node) return (book, null);
-        if (cluster.Schedulers().SequenceEqual([node])) return (book, $"{name} is the only node with the role scheduler. Let another one join first.");
+        if (cluster.Schedulers().SequenceEqual([node])) return (book, $"{name} is the only node with the scheduler role. Add another one first.");
         if (cluster.HasAuthority() && cluster.Signers().SequenceEqual([node]))
-            return (book, $"{name} is the only node with the roles scheduler and api, and so renews the others' certificates. Let another one join first.");
+            return (book, $"{name} is the only node with both the scheduler and api roles, so it renews the other nodes' certificates. Add another one first.");
         return (Advance(Revoked(book, node, now), now), null);
     }
 

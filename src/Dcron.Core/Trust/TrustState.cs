@@ -20,11 +20,11 @@ public sealed record TrustState(ClusterTrust Cluster, ImmutableArray<Invitation>
     /// <summary>Why that token does not let that key in, as sentences; null: it does.</summary>
     public string? WhyNotInvited(string id, string hash, string key, DateTimeOffset now)
     {
-        const string remedy = "Get a new one by 'dcron node invite'.";
+        const string remedy = "Create a new one with 'dcron node invite'.";
         if (Invitations.FirstOrDefault(i => i.Id == id && i.Hash == hash) is not { } invitation)
-            return $"The cluster knows no such invitation; a revocation or a new authority may have withdrawn it. {remedy}";
+            return $"Unknown invitation. A node revocation or a CA rotation may have invalidated it. {remedy}";
         if (invitation.SpentBy is { } spender && spender != key)
-            return $"The invitation has been used, by the node {Cluster.WithKey(spender)?.Name}: each lets one node in. {remedy}";
+            return $"The invitation was already used by node {Cluster.WithKey(spender)?.Name}; an invitation admits only one node. {remedy}";
         return now >= invitation.ExpiresAt ? $"The invitation expired at {invitation.ExpiresAt:u}. {remedy}" : null;
     }
 }

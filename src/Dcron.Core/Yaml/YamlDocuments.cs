@@ -18,7 +18,7 @@ public static class YamlDocuments
     {
         // YAML forbids it, and the library can take it for the end of the text.
         if (text.IndexOf('\0', StringComparison.Ordinal) is >= 0 and var at)
-            throw new UnreadableYamlException(text.AsSpan(0, at).Count('\n') + 1, at - text.AsSpan(0, at).LastIndexOf('\n'), "there is a NUL character");
+            throw new UnreadableYamlException(text.AsSpan(0, at).Count('\n') + 1, at - text.AsSpan(0, at).LastIndexOf('\n'), "unexpected NUL character");
         try
         {
             return new YamlToJson(new Parser(new StringReader(text)), maxCopiedBytes).ReadAll();

@@ -21,7 +21,7 @@ internal static partial class YamlScalar
         var text = scalar.Value;
         var tag = scalar.Tag.IsEmpty ? "" : scalar.Tag.Value;
         if (tag is TextTag or "!" || (tag.Length == 0 && scalar.Style is not (ScalarStyle.Plain or ScalarStyle.Any))) json.WriteStringValue(text);
-        else if (tag.Length > 0) throw Wrong(scalar, $"the tag {tag} is not read; leave it out");
+        else if (tag.Length > 0) throw Wrong(scalar, $"the tag {tag} is not supported; remove it");
         else if (StaysAsWritten(text, place)) json.WriteStringValue(text);
         else WritePlain(json, scalar, text);
     }
@@ -50,14 +50,14 @@ internal static partial class YamlScalar
         else if (Octal().IsMatch(text)) json.WriteRawValue(text[2..].Aggregate(BigInteger.Zero, (sum, c) => (sum * 8) + (c - '0')).ToString(CultureInfo.InvariantCulture));
         else if (Hexadecimal().IsMatch(text)) json.WriteRawValue(BigInteger.Parse("0" + text[2..], NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture).ToString(CultureInfo.InvariantCulture));
         else if (Fraction().IsMatch(text)) WriteFraction(json, scalar, text);
-        else if (NotFinite().IsMatch(text)) throw Wrong(scalar, $"{text} is no number that JSON has; quote it if it is text");
+        else if (NotFinite().IsMatch(text)) throw Wrong(scalar, $"{text} is not a valid JSON number; quote it if it is a string");
         else json.WriteStringValue(text);
     }
 
     private static void WriteFraction(Utf8JsonWriter json, ScalarEvent scalar, string text)
     {
         var number = double.Parse(text, NumberStyles.Float, CultureInfo.InvariantCulture);
-        if (!double.IsFinite(number)) throw Wrong(scalar, $"{text} is too large a number");
+        if (!double.IsFinite(number)) throw Wrong(scalar, $"the number {text} is too large");
         json.WriteNumberValue(number);
     }
 

@@ -42,12 +42,12 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         var after = parser.Current?.End ?? Mark.Empty;
         try
         {
-            return parser.MoveNext() ? parser.Current! : throw new YamlException("the text ends too early");
+            return parser.MoveNext() ? parser.Current! : throw new YamlException("unexpected end of input");
         }
         // For some mistakes the library throws what its parts do, without a position.
         catch (Exception e) when (e is InvalidOperationException or ArgumentException or FormatException or OverflowException)
         {
-            throw new YamlException(after, after, "what follows cannot be read; look for an unclosed bracket, or a wrong tag or escape", e);
+            throw new YamlException(after, after, "invalid YAML after this point; check for an unclosed bracket or an invalid tag or escape sequence", e);
         }
     }
 
@@ -55,7 +55,8 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
     {
         if (begin is AnchorAlias alias)
         {
-            if (!anchors.TryGetValue(alias.Value, out var events)) throw Wrong(alias, $"the alias *{alias.Value} refers to nothing that stands before it as a whole");
+            if (!anchors.TryGetValue(alias.Value, out var events))
+                throw Wrong(alias, $"the alias *{alias.Value} does not refer to a complete, previously defined anchor");
             var copy = new Source(Replay(events), IsCopy: true);
             Write(json, copy.Next(), copy, depth, place);
         }
@@ -75,7 +76,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
     {
         if (depth > MaxDepth) throw Wrong(begin, "the nesting is too deep");
         CountCopy(begin, source);
-        if (begin is NodeEvent { Tag.IsEmpty: false } tagged and not ScalarEvent) throw Wrong(begin, $"the tag {tagged.Tag.Value} is not read; leave it out");
+        if (begin is NodeEvent { Tag.IsEmpty: false } tagged and not ScalarEvent) throw Wrong(begin, $"the tag {tagged.Tag.Value} is not supported; remove it");
         switch (begin)
         {
             case ScalarEvent scalar:
@@ -95,7 +96,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
                 WriteMembers(json, source, depth, YamlPlace.Other);
                 break;
             default:
-                throw Wrong(begin, "this has no JSON form");
+                throw Wrong(begin, "this value cannot be represented in JSON");
         }
     }
 
@@ -105,8 +106,8 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
         json.WriteStartObject();
         for (var key = source.Next(); key is not MappingEnd; key = source.Next())
         {
-            if (key is not ScalarEvent name) throw Wrong(key, "a key must be text");
-            if (!names.Add(name.Value)) throw Wrong(key, $"the key {name.Value} is there a second time");
+            if (key is not ScalarEvent name) throw Wrong(key, "a key must be a string");
+            if (!names.Add(name.Value)) throw Wrong(key, $"duplicate key {name.Value}");
             CountCopy(name, source);
             json.WritePropertyName(name.Value);
             Write(json, source.Next(), source, depth + 1, name.Value switch { "inputs" => YamlPlace.Inputs, "default" => ofDefault, _ => YamlPlace.Other });
@@ -134,7 +135,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
     {
         if (!source.IsCopy) return;
         copied += Math.Max(TokenBytes, token is ScalarEvent scalar ? Encoding.UTF8.GetByteCount(scalar.Value) : 0);
-        if (copied > maxCopiedBytes) throw Wrong(token, "the aliases expand to too much");
+        if (copied > maxCopiedBytes) throw Wrong(token, "alias expansion exceeds the size limit");
     }
 
     private static List<ParsingEvent> TakeNode(ParsingEvent begin, Source source)
@@ -152,7 +153,7 @@ internal sealed class YamlToJson(IParser parser, int maxCopiedBytes)
     private static Func<ParsingEvent> Replay(List<ParsingEvent> events, int from = 0)
     {
         var at = from;
-        return () => at < events.Count ? events[at++] : throw Wrong(events[^1], "this ends too early");
+        return () => at < events.Count ? events[at++] : throw Wrong(events[^1], "unexpected end of input");
     }
 
     private static YamlException Wrong(ParsingEvent at, string message) => new(at.Start, at.End, message);
