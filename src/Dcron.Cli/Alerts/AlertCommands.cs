@@ -10,11 +10,11 @@ namespace Dcron.Cli.Alerts;
 internal static class AlertCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Of("alert", "Shows what was told to whom, and tests the channels.", Status(options), List(options), Deliveries(options), Test(options));
+        Noun.Of("alert", "Lists alerts and tests notification channels.", Status(options), List(options), Deliveries(options), Test(options));
 
     private static Verb Status(GlobalOptions options) => new(
         "status",
-        "Shows the channels, and the troubles of jobs and nodes that are not over.",
+        "Shows the notification channels and the firing job and node alerts.",
         "dcron alert status",
         options,
         async (_, session, cancel) => session.Print(
@@ -24,11 +24,11 @@ internal static class AlertCommands
 
     private static Verb List(GlobalOptions options)
     {
-        var job = new Option<string?>("--job") { Description = "Only those of this job.", HelpName = "NAME" };
-        var limit = new Option<int>("--limit", "-n") { Description = "How many, up to 100.", HelpName = "N", DefaultValueFactory = _ => 20 };
+        var job = new Option<string?>("--job") { Description = "Filter by job.", HelpName = "NAME" };
+        var limit = new Option<int>("--limit", "-n") { Description = "Number of alerts, up to 100.", HelpName = "N", DefaultValueFactory = _ => 20 };
         return new Verb(
             "list",
-            "Lists the latest alerts, and whether each has arrived.",
+            "Lists recent alerts and their delivery status.",
             "dcron alert list --job backup",
             options,
             async (parsed, session, cancel) =>
@@ -43,25 +43,25 @@ internal static class AlertCommands
                     grid.Add(Instants.Text(alert.At), alert.Title, string.Join(", ", told), alert.Cause);
                 }
 
-                Print(session, answer, alert => alert.Id, grid, "There are no alerts; 'dcron alert status' shows whether a channel is set up.");
+                Print(session, answer, alert => alert.Id, grid, "No alerts found. Run 'dcron alert status' to check that a channel is configured.");
             })
         { job, limit };
     }
 
     private static Verb Deliveries(GlobalOptions options) => new(
         "deliveries",
-        "Lists the latest messages and letters, and how far each has come.",
+        "Lists recent notifications and email digests with their delivery status.",
         "dcron alert deliveries",
         options,
         async (_, session, cancel) => PrintDeliveries(session, await session.Api.ListDeliveriesAsync(cancel)));
 
     private static Verb Test(GlobalOptions options)
     {
-        var channel = new Argument<string?>("channel") { Description = "A channel or a letter; all channels when left out.", Arity = ArgumentArity.ZeroOrOne };
-        var job = new Option<string?>("--job") { Description = "Only to those who would hear of this job, its owner included.", HelpName = "NAME" };
+        var channel = new Argument<string?>("channel") { Description = "Channel or digest name. Default: all channels.", Arity = ArgumentArity.ZeroOrOne };
+        var job = new Option<string?>("--job") { Description = "Send only to the recipients of this job's alerts, including its owner.", HelpName = "NAME" };
         return new Verb(
             "test",
-            "Sends a test alert, or a letter, now. Ends with 1 where one has not arrived.",
+            "Sends a test alert or an email digest now. Exits with 1 if any delivery fails.",
             "dcron alert test --job backup",
             options,
             async (parsed, session, cancel) =>
@@ -69,7 +69,7 @@ internal static class AlertCommands
                 var answer = await session.Api.TestAlertsAsync(parsed.GetValue(channel), parsed.GetValue(job), cancel);
                 PrintDeliveries(session, answer);
                 var failed = answer.Select(item => item.Value).Where(one => one.State != "delivered").Select(one => $"{Receiver(one)}: {one.Detail}");
-                if (failed.ToList() is [_, ..] all) throw Failure.Refused("The test has not arrived everywhere.", all);
+                if (failed.ToList() is [_, ..] all) throw Failure.Refused("The test was not delivered to all recipients.", all);
             })
         { channel, job };
     }
@@ -81,7 +81,7 @@ internal static class AlertCommands
         var grid = new Grid("At", "Channel", "State", "Tries", "Message", "Detail");
         foreach (var one in answer.Select(item => item.Value))
             grid.Add(Instants.Text(one.ChangedAt), Receiver(one), one.State, one.Tries, one.Title, one.Detail);
-        Print(session, answer, one => one.Id, grid, "Nothing has been sent; 'dcron alert test' sends a test.");
+        Print(session, answer, one => one.Id, grid, "No notifications have been sent. Run 'dcron alert test' to send a test.");
     }
 
     private static void Print<T>(Session session, IReadOnlyList<Response<T>> answer, Func<T, string> id, Grid grid, string none) where T : class =>
@@ -98,14 +98,14 @@ internal static class AlertCommands
         foreach (var one in status.Open) open.Add(Instants.Text(one.At), one.Title, one.Cause);
         if (channels.Count == 0)
         {
-            terminal.Out.WriteLine("Nobody is told. Start the scheduler nodes with a channel, such as dcron.alerts.webhook.url.");
+            terminal.Out.WriteLine("No notification channels are configured. Set one on the scheduler nodes, for example dcron.alerts.webhook.url.");
             return;
         }
 
         channels.Print(terminal);
         terminal.Out.WriteLine();
-        if (open.Count == 0) terminal.Out.WriteLine("No job and no node is in trouble.");
+        if (open.Count == 0) terminal.Out.WriteLine("No alerts are firing.");
         else open.Print(terminal);
-        if (status.OpenCount != open.Count) terminal.Note($"These are the latest {open.Count} of {status.OpenCount}.");
+        if (status.OpenCount != open.Count) terminal.Note($"Showing the latest {open.Count} of {status.OpenCount}.");
     }
 }

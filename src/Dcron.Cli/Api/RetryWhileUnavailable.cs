@@ -19,7 +19,7 @@ internal static class RetryWhileUnavailable
             }
             catch (Failure failure) when (failure.ExitCode == ExitCode.Unreachable)
             {
-                if (!said) terminal.Note(failure.Message + " Asked again until it does.");
+                if (!said) terminal.Note(failure.Message + " Retrying until the server responds.");
             }
 
             await Task.Delay(TryAgainAfter, terminal.Clock, cancel);

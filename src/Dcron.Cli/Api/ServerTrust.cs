@@ -25,7 +25,7 @@ internal sealed class ServerTrust : IServerTrust
         (fingerprint, clock) = (FingerprintIn(token), terminal.Clock);
         var isPlain = endpoint.Scheme == Uri.UriSchemeHttp;
         if (isPlain && fingerprint is not null && !endpoint.IsLoopback)
-            throw Failure.WrongCall($"The token is of a cluster that speaks HTTPS, and is not sent in plain text. Use https://{endpoint.Authority}.");
+            throw Failure.WrongCall($"The token belongs to an HTTPS cluster and will not be sent over plain HTTP. Use https://{endpoint.Authority}.");
         authorities = !isPlain && terminal.Variable(FileVariable) is { Length: > 0 } file ? AuthoritiesIn(file, terminal) : [];
     }
 
@@ -41,19 +41,19 @@ internal sealed class ServerTrust : IServerTrust
     /// <exception cref="Failure">It is damaged, or not for the API.</exception>
     public static string? FingerprintIn(string? text)
     {
-        if (text?.Any(c => c is < ' ' or > '~') == true) throw Failure.WrongCall("The token has a line break or a foreign letter in it. Copy it again.");
+        if (text?.Any(c => c is < ' ' or > '~') == true) throw Failure.WrongCall("The token contains a control or non-ASCII character. Copy it again.");
         if (!IsOfDcron(text)) return null;
         if (!Token.TryParse(text, out var token, out var problem)) throw Failure.WrongCall(problem);
         return token.Kind != Token.Join
             ? token.Fingerprint
-            : throw Failure.WrongCall("This token is an invitation, for 'dcrond join'. dcron needs one of 'dcrond init' or 'dcron token create'.");
+            : throw Failure.WrongCall("This is an invitation token for 'dcrond join'. Use an API token from 'dcrond init' or 'dcron token create'.");
     }
 
     public bool Accepts(X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors)
     {
         var refusal = shown is X509Certificate2 certificate
             ? WhyNot(certificate, chain?.ChainPolicy.ExtraStore ?? [], errors)
-            : "it shows no certificate";
+            : "it presented no certificate";
         Refusal = refusal;
         return refusal is null;
     }
@@ -64,13 +64,15 @@ internal sealed class ServerTrust : IServerTrust
         // By whatever name it is reached: any api node of that cluster may have the token.
         if (isNode && fingerprint is not null) return Chains.Problem(certificate, fingerprint, [NodeRoles.Api], now);
         if (NodesOnly) return "it is not a node of the token's cluster";
-        if (NodeIdentity.Of(certificate)?.Has(NodeRoles.Api) == false) return "it is a node without the role api";
+        if (NodeIdentity.Of(certificate)?.Has(NodeRoles.Api) == false) return "the node does not have the api role";
         if (errors == SslPolicyErrors.None) return null;
-        if (isNode && authorities.IsEmpty) return "a node is known by a token of its cluster. Set DCRON_TOKEN to one of 'dcrond init' or 'dcron token create'";
-        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)) return $"its certificate is for another name ({Chains.NameOf(certificate)})";
+        if (isNode && authorities.IsEmpty)
+            return "verifying a node requires a token from its cluster. Set DCRON_TOKEN to a token from 'dcrond init' or 'dcron token create'";
+        if (errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch))
+            return $"its certificate was issued for a different host name ({Chains.NameOf(certificate)})";
         if (!authorities.IsEmpty) return Chains.Problem(certificate, authorities.Where(Chains.IsRoot), authorities.Concat(sent), now);
         return Chains.OutOfDate(certificate, now)
-            ?? $"this machine does not know its authority ({Chains.IssuerOf(certificate)}). {FileVariable} names a file with its certificate";
+            ?? $"this machine does not trust its certificate authority ({Chains.IssuerOf(certificate)}). Set {FileVariable} to the CA certificate file";
     }
 
     private static ImmutableArray<X509Certificate2> AuthoritiesIn(string file, Terminal terminal)
@@ -81,7 +83,7 @@ internal sealed class ServerTrust : IServerTrust
         }
         catch (CryptographicException)
         {
-            throw Failure.WrongCall($"{file} ({FileVariable}) has no certificates in PEM form.");
+            throw Failure.WrongCall($"{file} ({FileVariable}) contains no PEM certificates.");
         }
     }
 }

@@ -14,16 +14,16 @@ internal static class AuditVerb
 
     public static Verb Build(GlobalOptions options)
     {
-        var job = Text("--job", "NAME", "Only of this job. By itself it is for all who see the job; all else takes an administrator.");
-        var thing = Text("--thing", "THING", "Only of this thing, such as node/host2, or job/backup for a job that is deleted.");
-        var who = Text("--who", "NAME", "Only by the caller of this name, or with the token of this id.");
-        var action = Text("--action", "ACTION", "Only this, such as job.put; job is all that is done to jobs.");
-        var outcome = Text("--outcome", "OUTCOME", "Only what ended as Done, Unchanged, Failed, Denied or Unknown.");
-        var from = Text("--from", "TIME", "Only from this instant on.");
-        var to = Text("--to", "TIME", "Only before this instant.");
-        var export = Text("--export", "jsonl|csv", "Write all that match, one a line, with their documents.").AcceptOnlyFromAmong("jsonl", "csv");
-        var limit = new Option<int?>("--limit", "-n") { Description = $"At most so many; {DefaultLimit} when left out.", HelpName = "N" };
-        return new Verb("audit", "Lists who did or tried what, the newest first.", "dcron audit --who deploy --from 24h", options, RunAsync)
+        var job = Text("--job", "NAME", "Filter by job. Used alone, it needs only read access to the job; other queries need an administrator.");
+        var thing = Text("--thing", "THING", "Filter by resource, such as node/host2, or job/backup for a deleted job.");
+        var who = Text("--who", "NAME", "Filter by caller name or token ID.");
+        var action = Text("--action", "ACTION", "Filter by action, such as job.put. 'job' matches all job actions.");
+        var outcome = Text("--outcome", "OUTCOME", "Filter by outcome: Done, Unchanged, Failed, Denied or Unknown.");
+        var from = Text("--from", "TIME", "Only entries at or after this time.");
+        var to = Text("--to", "TIME", "Only entries before this time.");
+        var export = Text("--export", "jsonl|csv", "Export all matching entries with their documents, one per line.").AcceptOnlyFromAmong("jsonl", "csv");
+        var limit = new Option<int?>("--limit", "-n") { Description = $"Maximum number of entries. Default: {DefaultLimit}.", HelpName = "N" };
+        return new Verb("audit", "Lists audit log entries, newest first.", "dcron audit --who deploy --from 24h", options, RunAsync)
         {
             job, thing, who, action, outcome, from, to, export, limit,
         };
@@ -32,8 +32,8 @@ internal static class AuditVerb
         {
             var (most, format, name) = (parsed.GetValue(limit), parsed.GetValue(export), parsed.GetValue(job));
             if (most < 1) throw Failure.WrongCall($"--limit must be at least 1, not {most}.");
-            if (format is not null && (most is not null || !session.ForPeople)) throw Failure.WrongCall("--export takes neither --limit nor --output.");
-            if (name is not null && parsed.GetValue(thing) is not null) throw Failure.WrongCall("Give --job or --thing, not both.");
+            if (format is not null && (most is not null || !session.ForPeople)) throw Failure.WrongCall("--export cannot be used with --limit or --output.");
+            if (name is not null && parsed.GetValue(thing) is not null) throw Failure.WrongCall("Specify --job or --thing, not both.");
             var filter = new AuditFilter(
                 parsed.GetValue(who), parsed.GetValue(action), parsed.GetValue(outcome), TimeText.Of(parsed, from, session.Terminal),
                 TimeText.Of(parsed, to, session.Terminal), name is null ? parsed.GetValue(thing) : $"job/{name}");

@@ -11,15 +11,15 @@ namespace Dcron.Cli.Backups;
 internal static class BackupCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Of("backup", "Saves what a cluster knows in one file, and brings it back on any store.", Create(options), Restore(options));
+        Noun.Of("backup", "Backs up the cluster state to a file, and restores it on any storage backend.", Create(options), Restore(options));
 
     private static Verb Create(GlobalOptions options)
     {
-        var file = new Argument<string>("file") { Description = "Where to write it, readable by you alone; '-' is standard output." };
-        var force = new Option<bool>("--force") { Description = "Replace a backup that is there, once the new one is complete." };
+        var file = new Argument<string>("file") { Description = "File to create, readable only by you, or '-' for standard output." };
+        var force = new Option<bool>("--force") { Description = "Overwrite an existing file once the new backup is complete." };
         return new Verb(
             "create",
-            "Saves jobs with their state, the trash, calendars, pauses, drained nodes, tokens and open alerts, while the cluster works.",
+            "Backs up a running cluster: jobs and their state, the trash, calendars, pauses, drained nodes, tokens and firing alerts.",
             "dcron backup create dcron-backup.json",
             options,
             async (parsed, session, cancel) =>
@@ -42,13 +42,16 @@ internal static class BackupCommands
 
     private static Verb Restore(GlobalOptions options)
     {
-        var file = new Argument<string>("file") { Description = "What 'dcron backup create' wrote; '-' is standard input." };
-        var catchUp = new Option<bool>("--catch-up") { Description = "Run what was due since, by each job's misfire policy. It may have run already." };
-        var paused = new Option<bool>("--paused") { Description = "Leave all jobs paused, until 'dcron cluster resume'." };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Check file and cluster, and change nothing." };
+        var file = new Argument<string>("file") { Description = "File from 'dcron backup create', or '-' for standard input." };
+        var catchUp = new Option<bool>("--catch-up")
+        {
+            Description = "Apply each job's misfire policy to the runs due since the backup. This can repeat runs that already happened.",
+        };
+        var paused = new Option<bool>("--paused") { Description = "Keep all jobs paused until you run 'dcron cluster resume'." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Validate the file and the cluster without restoring." };
         return new Verb(
             "restore",
-            "Brings a backup into an empty cluster; what was due since is skipped. Stop the cluster that it came from first, or both run its jobs.",
+            "Restores a backup into an empty cluster, skipping runs due since the backup. Stop the source cluster first, or both will run the jobs.",
             "dcron backup restore dcron-backup.json",
             options,
             async (parsed, session, cancel) =>
@@ -76,8 +79,8 @@ internal static class BackupCommands
         }
         catch (Failure failure) when (failure is { ExitCode: ExitCode.Unreachable, Status: null })
         {
-            throw Failure.Unreachable($"The connection to {api.Connection.Endpoint} broke. "
-                + "Repeat the restore if 'dcron cluster show' names its pause or there are no jobs; else it has finished, and jobs may run.");
+            throw Failure.Unreachable($"The connection to {api.Connection.Endpoint} was lost. "
+                + "Repeat the restore if 'dcron cluster show' lists its pause or there are no jobs. Otherwise it completed, and jobs may be running.");
         }
     }
 
@@ -86,7 +89,7 @@ internal static class BackupCommands
         (int Count, string Word)[] kinds =
         [
             (contents.Jobs, "job"), (contents.DeletedJobs, "deleted job"), (contents.Calendars, "calendar"), (contents.Pauses, "pause"),
-            (contents.DrainedNodes, "drained node"), (contents.Tokens, "token"), (contents.OpenAlerts, "open alert"),
+            (contents.DrainedNodes, "drained node"), (contents.Tokens, "token"), (contents.OpenAlerts, "firing alert"),
         ];
         return string.Join(", ", kinds.Where((kind, i) => i == 0 || kind.Count > 0).Select(kind => $"{kind.Count} {kind.Word}{(kind.Count == 1 ? "" : "s")}"));
     }

@@ -17,11 +17,11 @@ internal sealed class BackupTarget : IDisposable
     public BackupTarget(string path, bool replaces)
     {
         (this.path, this.replaces, beside) = (path, replaces, $"{path}.{Guid.NewGuid():n}.part");
-        if (path.Length == 0 || Directory.Exists(path)) throw Failure.WrongCall($"'{path}' is no file. Name one, such as dcron-backup.json.");
+        if (path.Length == 0 || Directory.Exists(path)) throw Failure.WrongCall($"'{path}' is not a file. Specify one, such as dcron-backup.json.");
         // Devices and pipes have no length, and must not lose their place to a file; nor must a link.
         if (new FileInfo(path) is { Exists: true } and ({ Length: 0 } or { LinkTarget: not null }))
-            throw Failure.WrongCall($"{path} is empty, a link or a device, and is not replaced. Name another file, or '-' for standard output.");
-        if (File.Exists(path) && !replaces) throw Failure.WrongCall($"{path} is there already. Name another file, or add --force to replace it.");
+            throw Failure.WrongCall($"{path} is empty, a link or a device, and will not be replaced. Specify another file, or '-' for standard output.");
+        if (File.Exists(path) && !replaces) throw Failure.WrongCall($"{path} already exists. Specify another file, or use --force to overwrite it.");
         try
         {
             file = OperatingSystem.IsWindows() ? CreateOnWindows(beside) : new FileStream(beside, new FileStreamOptions

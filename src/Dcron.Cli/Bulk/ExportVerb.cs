@@ -13,10 +13,10 @@ internal static class ExportVerb
     public static Verb Build(GlobalOptions options)
     {
         var owner = new Option<string?>("--owner") { Description = "Only jobs with the label owner=NAME.", HelpName = "NAME" };
-        var full = new Option<bool>("--full") { Description = "Also the calendars, and which jobs are paused. An earlier release cannot import that." };
+        var full = new Option<bool>("--full") { Description = "Include calendars and job pauses. Earlier releases cannot import this format." };
         return new Verb(
             "export",
-            "Writes the documents of all jobs, one a line, in order of name; with --output yaml for people to edit.",
+            "Exports all job definitions as JSON, one per line, sorted by name. Use --output yaml for a format that is easier to edit.",
             "dcron export > jobs.ndjson",
             options,
             async (parsed, session, cancel) =>

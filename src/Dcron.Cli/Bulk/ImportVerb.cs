@@ -14,11 +14,11 @@ internal static class ImportVerb
 
     public static Verb Build(GlobalOptions options)
     {
-        var file = new Argument<string>("FILE") { Description = "What 'dcron export' wrote, or other job documents in JSON or YAML; '-' reads standard input." };
-        var owner = new Option<string?>("--owner") { Description = "Gives each job the label owner=NAME, and refuses those of others.", HelpName = "NAME" };
+        var file = new Argument<string>("FILE") { Description = "Job definitions in JSON or YAML, as from 'dcron export', or '-' for standard input." };
+        var owner = new Option<string?>("--owner") { Description = "Label each job owner=NAME, and reject jobs that have another owner.", HelpName = "NAME" };
         var prune = new Option<bool>("--prune") { Description = "Delete the owner's jobs that are not in the file." };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would become of each job, and change nothing." };
-        var paused = new Option<bool>("--paused") { Description = "Pause every job of the file, new ones before they can run." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would happen to each job without making changes." };
+        var paused = new Option<bool>("--paused") { Description = "Pause every job in the file. New jobs are paused before they can run." };
         var consent = new Confirmation();
         return new Verb(
             "import",
@@ -28,10 +28,10 @@ internal static class ImportVerb
             async (parsed, session, cancel) =>
             {
                 var (from, whose, dry) = (parsed.GetRequiredValue(file), parsed.GetValue(owner), parsed.GetValue(dryRun));
-                if (parsed.GetValue(prune) && whose is null) throw Failure.WrongCall("--prune needs --owner, which says whose jobs may be deleted.");
+                if (parsed.GetValue(prune) && whose is null) throw Failure.WrongCall("--prune requires --owner, to limit which jobs can be deleted.");
                 if (parsed.GetValue(prune) && !dry)
                 {
-                    var question = $"Delete all jobs of owner {whose} that {InputFile.NameOf(from)} does not have? (--dry-run lists them.)";
+                    var question = $"Delete all jobs of owner {whose} that are not in {InputFile.NameOf(from)}? (--dry-run lists them.)";
                     consent.Get(parsed, session.Terminal, question, named: false);
                 }
 

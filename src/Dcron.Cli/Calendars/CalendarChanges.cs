@@ -14,7 +14,10 @@ internal static class CalendarChanges
 {
     public static Verb Apply(GlobalOptions options)
     {
-        var file = new Option<string>("--file", "-f") { Description = "JSON or YAML, one document or several; '-' reads standard input.", HelpName = "FILE", Required = true };
+        var file = new Option<string>("--file", "-f")
+        {
+            Description = "JSON or YAML file with one or more calendars, or '-' for standard input.", HelpName = "FILE", Required = true,
+        };
         return new Verb(
             "apply",
             "Creates the calendars in a file, or replaces those of the same name. Applying a file twice changes nothing.",
@@ -27,11 +30,11 @@ internal static class CalendarChanges
     public static Verb Import(GlobalOptions options)
     {
         var name = CalendarName.Argument(options);
-        var file = new Argument<string>("FILE") { Description = "An iCalendar file (.ics); '-' reads standard input." };
-        var years = new Option<int>("--years") { Description = "How many years ahead recurring events are expanded.", HelpName = "N", DefaultValueFactory = _ => 5 };
+        var file = new Argument<string>("FILE") { Description = "iCalendar (.ics) file, or '-' for standard input." };
+        var years = new Option<int>("--years") { Description = "Years of recurring events to import.", HelpName = "N", DefaultValueFactory = _ => 5 };
         return new Verb(
             "import",
-            "Replaces the dates of a calendar by the whole-day events of an iCalendar file; creates the calendar where there is none.",
+            "Replaces a calendar's dates with the all-day events in an iCalendar file. Creates the calendar if it does not exist.",
             "dcron calendar import holidays bank-holidays.ics",
             options,
             async (parsed, session, cancel) =>
@@ -50,7 +53,7 @@ internal static class CalendarChanges
         var (name, consent) = (CalendarName.Argument(options), new Confirmation());
         return new Verb(
             "delete",
-            "Deletes a calendar that no job names.",
+            "Deletes a calendar that no job uses.",
             "dcron calendar delete holidays",
             options,
             async (parsed, session, cancel) =>
@@ -87,11 +90,11 @@ internal static class CalendarChanges
         var places = new Dictionary<CalendarId, string>();
         foreach (var (place, json) in documents)
         {
-            if (json.ValueKind != JsonValueKind.Object) problems.Add($"{place}: is not a calendar document, which is an object with 'name'");
-            else if (json.Raw(nameof(CalendarResponse.Name)) is not { } member) problems.Add($"{place}: has no 'name'");
+            if (json.ValueKind != JsonValueKind.Object) problems.Add($"{place}: a calendar document must be an object with a 'name' field");
+            else if (json.Raw(nameof(CalendarResponse.Name)) is not { } member) problems.Add($"{place}: 'name' is required");
             else if (!CalendarId.TryOf(member.AsText(), out var name))
-                problems.Add($"{place}: name {member.GetRawText()} is not a calendar name, which is {CalendarId.WhyNot(member.AsText() ?? "")}");
-            else if (!places.TryAdd(name, place)) problems.Add($"{place}: calendar '{name}' is also in {places[name]}");
+                problems.Add($"{place}: name {member.GetRawText()} is not a valid calendar name: it must be {CalendarId.WhyNot(member.AsText() ?? "")}");
+            else if (!places.TryAdd(name, place)) problems.Add($"{place}: calendar '{name}' is already defined in {places[name]}");
             else puts.Add((name.Value, json.GetRawText()));
         }
 
@@ -104,7 +107,7 @@ internal static class CalendarChanges
         terminal.Out.WriteLine(
             $"{ValueText.Change(answer.Change)} {name}: {imported?.Dates} dates from {imported?.From.Text()} and before {imported?.Before.Text()}");
         if (imported is { TimedLeftOut: > 0 and var timed })
-            terminal.Note($"{timed} events have a time of day and were left out; 'windows' in the calendar's document can say such times.");
-        if (imported is { CancelledLeftOut: > 0 and var cancelled }) terminal.Note($"{cancelled} events are cancelled and were left out.");
+            terminal.Note($"Skipped {timed} events that are not all-day events. Use 'windows' in the calendar document to exclude parts of a day.");
+        if (imported is { CancelledLeftOut: > 0 and var cancelled }) terminal.Note($"Skipped {cancelled} cancelled events.");
     }
 }

@@ -7,7 +7,7 @@ internal static class CalendarCommands
 {
     public static Command Build(GlobalOptions options) => Noun.Of(
         "calendar",
-        "Defines the days and times at which jobs do not run, and looks at them.",
+        "Manages calendars, which define the days and times when jobs do not run.",
         CalendarViews.List(options),
         CalendarViews.Show(options),
         CalendarChanges.Apply(options),

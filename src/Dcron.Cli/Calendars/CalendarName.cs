@@ -15,5 +15,5 @@ internal static class CalendarName
     public static string Checked(string name) =>
         CalendarId.TryOf(name, out var calendar)
             ? calendar.Value
-            : throw Failure.WrongCall($"'{name}' is not a calendar name, which is {CalendarId.WhyNot(name)}.");
+            : throw Failure.WrongCall($"'{name}' is not a valid calendar name: it must be {CalendarId.WhyNot(name)}.");
 }

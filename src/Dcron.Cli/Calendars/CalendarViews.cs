@@ -45,9 +45,9 @@ internal static class CalendarViews
     public static Verb Preview(GlobalOptions options)
     {
         var name = CalendarName.Argument(options);
-        var from = new Option<string?>("--from") { Description = "The first day; today when left out.", HelpName = "TIME" };
-        var to = new Option<string?>("--to") { Description = "The last one; a year later when left out.", HelpName = "TIME" };
-        var zone = new Option<string?>("--timezone") { Description = "Whose days, for a calendar without a zone of its own; UTC when left out.", HelpName = "ZONE" };
+        var from = new Option<string?>("--from") { Description = "Start of the period. Default: today.", HelpName = "TIME" };
+        var to = new Option<string?>("--to") { Description = "End of the period. Default: one year after the start.", HelpName = "TIME" };
+        var zone = new Option<string?>("--timezone") { Description = "Time zone to use if the calendar has none. Default: UTC.", HelpName = "ZONE" };
         return new Verb(
             "preview",
             "Lists the days and windows that a calendar excludes.",
@@ -67,7 +67,7 @@ internal static class CalendarViews
     {
         foreach (var day in preview.Days) terminal.Out.WriteLine($"{day.Day.Text()}  {day.Reason}");
         foreach (var window in preview.Windows) terminal.Out.WriteLine($"{window.Start.Text()} to {window.End.Text()}");
-        if (preview is { Days: [], Windows: [] }) terminal.Note("Nothing is excluded in that time.");
-        else if (preview.Days.Count > 0) terminal.Note($"Days are those of {preview.Timezone}.");
+        if (preview is { Days: [], Windows: [] }) terminal.Note("Nothing is excluded in that period.");
+        else if (preview.Days.Count > 0) terminal.Note($"Dates are in time zone {preview.Timezone}.");
     }
 }

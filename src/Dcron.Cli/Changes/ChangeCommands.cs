@@ -14,11 +14,11 @@ internal static class ChangeCommands
 
     public static Command Build(GlobalOptions options) => Noun.Of(
         "change",
-        "Changes that show what they do in the next day before they are made, and can be undone.",
+        "Makes bulk changes, with a preview of their impact over the next 24 hours, and undoes them.",
         Edit(options),
         Pause(options),
-        OfJobs("resume", "Resumes many jobs.", "--label team=billing", options, (_, _) => new JsonObject()),
-        OfJobs("delete", "Puts many jobs into the trash.", "--search old-import", options, (_, _) => new JsonObject()),
+        OfJobs("resume", "Resumes the selected jobs.", "--label team=billing", options, (_, _) => new JsonObject()),
+        OfJobs("delete", "Moves the selected jobs to the trash.", "--search old-import", options, (_, _) => new JsonObject()),
         Spread(options),
         Calendar(options),
         Drain(options),
@@ -29,7 +29,8 @@ internal static class ChangeCommands
     {
         var edit = new EditOptions();
         var verb = OfJobs(
-            "edit", "Sets tags, zone, timeout, retries, jitter, minute, labels or owner of many jobs.", "--label team=billing --set-timeout 10m", options,
+            "edit", "Sets the tags, time zone, timeout, retries, jitter, minute, labels or owner of the selected jobs.",
+            "--label team=billing --set-timeout 10m", options,
             (parsed, _) => new JsonObject { ["set"] = edit.Read(parsed) });
         edit.AddTo(verb);
         return verb;
@@ -39,7 +40,7 @@ internal static class ChangeCommands
     {
         var pause = new PauseOptions();
         var verb = OfJobs(
-            "pause", "Pauses many jobs, each by itself.", "--search backup --until 2h", options,
+            "pause", "Pauses each of the selected jobs individually.", "--search backup --until 2h", options,
             (parsed, terminal) => BodyOf(pause.Read(parsed, terminal)));
         pause.AddTo(verb);
         return verb;
@@ -47,9 +48,9 @@ internal static class ChangeCommands
 
     private static Verb Spread(GlobalOptions options)
     {
-        var hour = new Option<string?>("--hour") { Description = "When the overfull hour begins the next time.", HelpName = "TIME", Required = true };
+        var hour = new Option<string?>("--hour") { Description = "Start of the next occurrence of the busy hour.", HelpName = "TIME", Required = true };
         var verb = OfJobs(
-            "spread", "Gives the jobs of an overfull hour later minutes of it.", "--all --hour 2027-01-31T02:00:00Z", options,
+            "spread", "Spreads the jobs of a busy hour over later minutes of that hour.", "--all --hour 2027-01-31T02:00:00Z", options,
             (parsed, terminal) => new JsonObject { ["hour"] = TimeText.Read(hour.Name, parsed.GetValue(hour), terminal, ahead: true) });
         verb.Add(hour);
         return verb;
@@ -57,13 +58,13 @@ internal static class ChangeCommands
 
     private static Verb Calendar(GlobalOptions options)
     {
-        var file = new Argument<string>("FILE") { Description = "One calendar document, JSON or YAML; '-' reads standard input." };
+        var file = new Argument<string>("FILE") { Description = "JSON or YAML file with one calendar, or '-' for standard input." };
         var verb = Of("calendar", "Creates or replaces a calendar.", "holidays.yaml", options, (parsed, terminal) =>
         {
             var path = parsed.GetRequiredValue(file);
             return JobFile.Parse(InputFile.ReadText(path, terminal), InputFile.NameOf(path), "calendar document") is [var one]
                 ? new JsonObject { ["calendar"] = JsonNode.Parse(one.Json.GetRawText()) }
-                : throw Failure.WrongCall($"{InputFile.NameOf(path)} has several calendars; give one, or use 'dcron calendar apply'.");
+                : throw Failure.WrongCall($"{InputFile.NameOf(path)} contains more than one calendar. Provide only one, or use 'dcron calendar apply'.");
         });
         verb.Add(file);
         return verb;
@@ -73,7 +74,7 @@ internal static class ChangeCommands
     {
         var (node, reason) = (new Argument<string>("NODE") { Description = "The node's name." }, new ReasonOptions());
         var verb = Of(
-            "drain", "Takes a node out of work.", "worker-3 --dry-run", options,
+            "drain", "Drains a node.", "worker-3 --dry-run", options,
             (parsed, terminal) => BodyOf(parsed.GetRequiredValue(node), reason.Read(parsed, terminal)));
         verb.Add(node);
         reason.AddTo(verb);
@@ -81,7 +82,7 @@ internal static class ChangeCommands
     }
 
     private static Verb List(GlobalOptions options) => new(
-        "list", "Lists the changes that the node can undo, the latest first.", "dcron change list", options,
+        "list", "Lists the changes that this node can undo, newest first.", "dcron change list", options,
         async (_, session, cancel) =>
         {
             var changes = await session.Api.ListChangesAsync(cancel);
@@ -96,10 +97,10 @@ internal static class ChangeCommands
 
     private static Verb Undo(GlobalOptions options)
     {
-        var id = new Argument<string>("ID") { Description = "As 'dcron change list' has it, or your own latest.", DefaultValueFactory = _ => "latest" };
+        var id = new Argument<string>("ID") { Description = "ID from 'dcron change list'; 'latest' is your last change.", DefaultValueFactory = _ => "latest" };
         var flow = new ChangeFlow();
         return flow.AddTo(new Verb(
-            "undo", "Takes a change back, but for what somebody has changed since.", "dcron change undo 4f1d09ab37", options,
+            "undo", "Reverts a change, except for anything that has been modified since.", "dcron change undo 4f1d09ab37", options,
             (parsed, session, cancel) => flow.UndoAsync(parsed.GetRequiredValue(id), parsed, session, cancel))
         { id });
     }
@@ -111,14 +112,14 @@ internal static class ChangeCommands
     private static Verb OfJobs(string action, string description, string example, GlobalOptions options, Body read)
     {
         var names = JobName.Several(options, ArgumentArity.ZeroOrMore);
-        var search = new Option<string?>("--search") { Description = "Jobs with these words in name, description, labels or command.", HelpName = "WORDS" };
-        var label = new Option<string?>("--label") { Description = "Jobs with this label.", HelpName = "NAME=VALUE" };
-        var all = new Option<bool>("--all") { Description = "All jobs." };
+        var search = new Option<string?>("--search") { Description = "Select jobs by words in the name, description, labels or command.", HelpName = "WORDS" };
+        var label = new Option<string?>("--label") { Description = "Select jobs with this label.", HelpName = "NAME=VALUE" };
+        var all = new Option<bool>("--all") { Description = "Select all jobs." };
         var verb = Of(action, description, example, options, (parsed, terminal) =>
         {
             var (body, named) = (read(parsed, terminal), parsed.GetValue(names) ?? []);
             if (new[] { named.Length > 0, (parsed.GetValue(search) ?? parsed.GetValue(label)) is not null, parsed.GetValue(all) }.Count(said => said) != 1)
-                throw Failure.WrongCall("Which jobs? Say it in one way: by their names, by --search and --label, or by --all.");
+                throw Failure.WrongCall("Select jobs in exactly one way: by name, with --search and/or --label, or with --all.");
             (body["q"], body["label"], body["all"]) = (parsed.GetValue(search), parsed.GetValue(label), parsed.GetValue(all));
             if (named.Length > 0) body["jobs"] = new JsonArray([.. named.Select(name => (JsonNode)name)]);
             return body;

@@ -10,16 +10,16 @@ namespace Dcron.Cli.Changes;
 /// <summary>What an edit of many jobs sets.</summary>
 internal sealed class EditOptions
 {
-    private readonly Option<string[]> tags = new("--set-tag") { Description = "A tag that their node must have; may be repeated.", HelpName = "NAME=VALUE" };
-    private readonly Option<string[]> noTags = new("--remove-tag") { Description = "A tag that it need not have; may be repeated.", HelpName = "NAME" };
-    private readonly Option<string[]> labels = new("--set-label") { Description = "A label; may be repeated.", HelpName = "NAME=VALUE" };
-    private readonly Option<string[]> noLabels = new("--remove-label") { Description = "A label to take off; may be repeated.", HelpName = "NAME" };
-    private readonly Option<string?> zone = new("--set-timezone") { Description = "Such as Europe/Berlin.", HelpName = "ZONE" };
-    private readonly Option<string?> minute = new("--set-minute") { Description = "0 to 59, or H for one by each job's name.", HelpName = "MINUTE" };
-    private readonly Option<string?> timeout = new("--set-timeout") { Description = "Such as 10m, or none.", HelpName = "DURATION" };
-    private readonly Option<string?> jitter = new("--set-jitter") { Description = "Such as 5m, or none.", HelpName = "DURATION" };
-    private readonly Option<int?> retries = new("--set-retries") { Description = "Attempts after the first.", HelpName = "N" };
-    private readonly Option<string?> owner = new("--set-owner") { Description = "Such as 'Ops <ops@example.org>', or none.", HelpName = "OWNER" };
+    private readonly Option<string[]> tags = new("--set-tag") { Description = "Require a node tag. Can be repeated.", HelpName = "NAME=VALUE" };
+    private readonly Option<string[]> noTags = new("--remove-tag") { Description = "Remove a required node tag. Can be repeated.", HelpName = "NAME" };
+    private readonly Option<string[]> labels = new("--set-label") { Description = "Set a label. Can be repeated.", HelpName = "NAME=VALUE" };
+    private readonly Option<string[]> noLabels = new("--remove-label") { Description = "Remove a label. Can be repeated.", HelpName = "NAME" };
+    private readonly Option<string?> zone = new("--set-timezone") { Description = "Time zone, such as Europe/Berlin.", HelpName = "ZONE" };
+    private readonly Option<string?> minute = new("--set-minute") { Description = "Minute: 0 to 59, or H for a hash of the job name.", HelpName = "MINUTE" };
+    private readonly Option<string?> timeout = new("--set-timeout") { Description = "Timeout, such as 10m, or none.", HelpName = "DURATION" };
+    private readonly Option<string?> jitter = new("--set-jitter") { Description = "Jitter, such as 5m, or none.", HelpName = "DURATION" };
+    private readonly Option<int?> retries = new("--set-retries") { Description = "Number of retries after the first attempt.", HelpName = "N" };
+    private readonly Option<string?> owner = new("--set-owner") { Description = "Owner, such as 'Ops <ops@example.org>', or none.", HelpName = "OWNER" };
 
     private Option[] All => [tags, noTags, labels, noLabels, zone, minute, timeout, jitter, retries, owner];
 
@@ -30,7 +30,7 @@ internal sealed class EditOptions
 
     /// <exception cref="Failure">Nothing is set, or a tag or a label has no value.</exception>
     public JsonObject Read(ParseResult parsed) => All.All(option => parsed.GetResult(option) is null)
-        ? throw Failure.WrongCall($"What is to change? Give one or more of {string.Join(", ", All.Select(option => option.Name))}.")
+        ? throw Failure.WrongCall($"Nothing to change. Specify at least one of {string.Join(", ", All.Select(option => option.Name))}.")
         : new JsonObject
         {
             ["tags"] = Pairs(parsed, tags),

@@ -11,7 +11,7 @@ internal static class ClusterCommands
 {
     public static Command Build(GlobalOptions options) => Noun.Of(
         "cluster",
-        "Looks at the cluster as a whole, pauses it, and says who is in it.",
+        "Inspects, pauses and resumes the cluster, and manages its membership.",
         Show(options),
         ClusterStatus.Build(options),
         ClusterStatus.Tail(options),
@@ -24,7 +24,7 @@ internal static class ClusterCommands
 
     private static Verb Show(GlobalOptions options) => new(
         "show",
-        "Shows which node schedules, in which term and since when, and the members.",
+        "Shows the active scheduler, its term and start time, and the cluster members.",
         "dcron cluster show --output json | jq -r .scheduler.node",
         options,
         async (_, session, cancel) =>
@@ -50,8 +50,8 @@ internal static class ClusterCommands
         var pause = new PauseOptions();
         var verb = new Verb(
             "pause",
-            "Pauses all jobs: once this returns, nothing starts until the cluster is resumed.",
-            "dcron cluster pause --reason 'the racks move' --until 4h",
+            "Pauses all jobs. After this command returns, no job starts until the cluster is resumed.",
+            "dcron cluster pause --reason 'rack maintenance' --until 4h",
             options,
             async (parsed, session, cancel) =>
                 Say(session, await session.Api.PauseClusterAsync(pause.Read(parsed, session.Terminal), cancel), "paused all jobs"));
@@ -61,7 +61,7 @@ internal static class ClusterCommands
 
     private static Verb Resume(GlobalOptions options) => new(
         "resume",
-        "Ends the pause of all jobs. Those with a pause of their own, or of a label, stay paused.",
+        "Resumes the cluster. Jobs that were paused individually or by label stay paused.",
         "dcron cluster resume",
         options,
         async (_, session, cancel) =>

@@ -16,40 +16,40 @@ internal static class ClusterOrders
     public static Verb Leave(GlobalOptions options) => OfNode(
         options,
         "leave",
-        "Makes a node stop in order and leave the cluster, as SIGTERM does. Whether its process starts again is for its service manager.",
-        "dcron cluster leave worker-3 --reason 'too old'",
-        "Make {0} leave the cluster?",
+        "Shuts down a node gracefully so that it leaves the cluster, as SIGTERM does. Its service manager may restart it.",
+        "dcron cluster leave worker-3 --reason 'decommissioned'",
+        "Shut down {0} and remove it from the cluster?",
         "is leaving",
         (api, node, why, force, cancel) => api.LeaveAsync(node, why, force, cancel));
 
     public static Verb Down(GlobalOptions options) => OfNode(
         options,
         "down",
-        "Lets a node that does not answer count as dead at once: what it had started is Lost, what was planned there moves.",
+        "Marks an unreachable node as down immediately. Its running attempts become Lost, and its pending attempts move to other nodes.",
         "dcron cluster down worker-3",
-        "Let {0} count as dead?",
-        "counts as dead",
+        "Mark {0} as down?",
+        "is marked as down",
         (api, node, why, force, cancel) => api.DownAsync(node, why, force, cancel));
 
     public static Verb DownUnreachable(GlobalOptions options) => Order(
         options,
         "down-unreachable",
-        "Lets every node that does not answer count as dead at once.",
+        "Marks all unreachable nodes as down immediately.",
         "dcron cluster down-unreachable --yes",
         named: false,
-        "Let every node that does not answer count as dead?",
+        "Mark all unreachable nodes as down?",
         (api, _, why, force, cancel) => api.DownUnreachableAsync(why, force, cancel),
-        (answer, _) => (answer.Nodes, answer.Nodes.Count > 0 ? $"dead now: {string.Join(", ", answer.Nodes)}" : "every node answers"));
+        (answer, _) => (answer.Nodes, answer.Nodes.Count > 0 ? $"marked as down: {string.Join(", ", answer.Nodes)}" : "all nodes are reachable"));
 
     public static Verb Handover(GlobalOptions options) => Order(
         options,
         "handover",
-        "Moves the scheduler to another node. Its own node leaves the cluster for that, and joins it again at once.",
-        "dcron cluster handover --reason 'an update'",
+        "Fails over to a standby scheduler. The active scheduler's node leaves the cluster and rejoins immediately.",
+        "dcron cluster handover --reason 'OS update'",
         named: true,
-        "Move the scheduler to another node?",
+        "Fail over to a standby scheduler?",
         (api, _, why, force, cancel) => api.HandOverAsync(why, force, cancel),
-        (answer, _) => ([answer.From], $"{answer.From} hands over, and term {answer.Term} ends; dcron cluster status tells the next"));
+        (answer, _) => ([answer.From], $"{answer.From} is handing over, ending term {answer.Term}. Run 'dcron cluster status' to see the new scheduler."));
 
     private static Verb OfNode(GlobalOptions options, string verb, string description, string example, string question, string done,
         Send<NodesNamedResponse> send) =>
@@ -63,7 +63,7 @@ internal static class ClusterOrders
         where T : class
     {
         var (reason, consent) = (new ReasonOptions(), new Confirmation());
-        var force = new Option<bool>("--force") { Description = "Do it although the server sees that it does harm." };
+        var force = new Option<bool>("--force") { Description = "Proceed even if the server considers the operation unsafe." };
         var built = new Verb(verb, description, example, options, async (parsed, session, cancel) =>
         {
             var node = name is null ? "" : parsed.GetRequiredValue(name);

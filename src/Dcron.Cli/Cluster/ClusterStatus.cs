@@ -14,7 +14,7 @@ internal static class ClusterStatus
         var watching = new Watching();
         return new Verb(
             "status",
-            "Says who schedules and since when, whether all nodes answer and agree on that, and how fast the journal is.",
+            "Shows the active scheduler, whether all nodes are reachable and agree on membership, and the journal's write latency.",
             "dcron cluster status --watch",
             options,
             (parsed, session, cancel) => watching.RunAsync(parsed, session, on => PrintAsync(on, cancel), cancel))
@@ -23,7 +23,7 @@ internal static class ClusterStatus
 
     public static Verb Tail(GlobalOptions options) => new(
         "tail",
-        "Prints which nodes come and go, and who takes over as scheduler, until it is interrupted.",
+        "Streams membership changes and scheduler failovers until interrupted.",
         "dcron cluster tail",
         options,
         (_, session, cancel) => EventsCommands.FollowAsync(session, "node-up,node-gone,term-began,scheduler-silent", job: null, int.MaxValue, cancel));
@@ -40,14 +40,14 @@ internal static class ClusterStatus
         var members = cluster.Members;
         var facts = new Facts();
         facts.Add("scheduler", $"{scheduler.Node}, term {scheduler.Term} since {scheduler.Since.Text()}");
-        facts.Add("before", string.Join(", ", cluster.Terms.SkipLast(1).TakeLast(3).Reverse().Select(term => $"{term.Node} (term {term.Term})")));
+        facts.Add("previous", string.Join(", ", cluster.Terms.SkipLast(1).TakeLast(3).Reverse().Select(term => $"{term.Node} (term {term.Term})")));
         facts.Add("nodes", $"{members.Count(node => node.Status == "up")} of {members.Count} up");
         facts.Add("stalled", string.Join('\n', (cluster.Stalls ?? []).Select(ClusterFindings.SummaryOf)));
-        facts.Add("away", string.Join('\n', members.Where(node => node.Status != "up").Select(node => $"{node.Name} is {node.Status}")));
-        facts.Add("taken out", string.Join('\n', TakenOut(cluster)));
+        facts.Add("not up", string.Join('\n', members.Where(node => node.Status != "up").Select(node => $"{node.Name} is {node.Status}")));
+        facts.Add("downed", string.Join('\n', TakenOut(cluster)));
         facts.Add("drained", string.Join(", ", members.Where(node => node.Drained is not null).Select(node => node.Name)));
         facts.Add("journal", Journal(cluster));
-        facts.Add("disagree", string.Join('\n', Disagreements(cluster)));
+        facts.Add("mismatch", string.Join('\n', Disagreements(cluster)));
         facts.Add("paused", string.Join('\n',
             cluster.Pauses.Select(pause => $"{(pause.Label is { Length: > 0 } label ? $"jobs with label {label}" : "all jobs")}, {PauseOptions.Line(pause)}")));
         facts.Add("warning", string.Join('\n', members.Where(node => node.Warning is { Length: > 0 }).Select(node => $"{node.Name}: {node.Warning}")));
@@ -70,7 +70,7 @@ internal static class ClusterStatus
     {
         foreach (var seen in cluster.Seen)
         {
-            if (seen.Members is null) yield return $"{seen.By} does not answer";
+            if (seen.Members is null) yield return $"{seen.By} is not responding";
             foreach (var member in seen.Members?.Where(member => member.Value != "up") ?? []) yield return $"{seen.By} sees {member.Key} as {member.Value}";
         }
     }

@@ -48,7 +48,7 @@ internal sealed class ContextFile
         }
         catch (JsonException)
         {
-            throw Failure.WrongCall($"{path} is damaged; mend or delete it, or give --endpoint.");
+            throw Failure.WrongCall($"{path} is corrupt. Fix or delete it, or use --endpoint.");
         }
     }
 

@@ -7,7 +7,7 @@ internal static class CrontabCommands
 {
     public static Command Build(GlobalOptions options) => Noun.Of(
         "crontab",
-        "Turns crontabs into jobs, and jobs into crontabs.",
+        "Imports and exports crontab files.",
         CrontabImportVerb.Build(options),
         CrontabExportVerb.Build(options));
 }

@@ -12,10 +12,10 @@ internal static class CrontabExportVerb
 {
     public static Verb Build(GlobalOptions options)
     {
-        var system = new Option<bool>("--system") { Description = "With a user before each command, as in /etc/crontab." };
+        var system = new Option<bool>("--system") { Description = "Write a user name before each command, as in /etc/crontab." };
         return new Verb(
             "export",
-            "Writes the jobs as a crontab. What a crontab cannot say stands in it as a comment, and on standard error.",
+            "Exports jobs as a crontab. Anything that a crontab cannot express is written as a comment and reported on standard error.",
             "dcron crontab export --system > dcron.crontab",
             options,
             async (parsed, session, cancel) =>
@@ -36,7 +36,7 @@ internal static class CrontabExportVerb
             if (!JobDocument.TryRead(JobShow.DocumentOf(view.Json), null, out var job, out var problems))
             {
                 session.Terminal.Note(
-                    $"error: {view.Value.Name} is left out, since this dcron is older than the server and cannot read it: {string.Join("; ", problems)}");
+                    $"error: {view.Value.Name} was skipped because this dcron is older than the server and cannot read it: {string.Join("; ", problems)}");
                 continue;
             }
 

@@ -56,13 +56,14 @@ internal sealed class CrontabFile
         var count = errors.Select(error => error.Line).Distinct().Count();
         if (count == 0) return;
         var lines = count == 1 ? "1 line cannot be imported" : $"{count} lines cannot be imported";
-        throw Failure.WrongCall($"{this.name}: {lines}, so nothing was.{(Jobs.Count > 0 ? " --keep-going imports the others." : "")}", [.. ShownErrors()]);
+        var hint = Jobs.Count > 0 ? " Use --keep-going to import the valid lines." : "";
+        throw Failure.WrongCall($"{this.name}: {lines}. No jobs were imported.{hint}", [.. ShownErrors()]);
     }
 
     /// <exception cref="Failure">No line runs anything.</exception>
     public void ThrowIfEmpty()
     {
-        if (Jobs.Count == 0) throw Failure.WrongCall($"{this.name} has no line to import, so nothing was.");
+        if (Jobs.Count == 0) throw Failure.WrongCall($"{this.name} contains no jobs to import.");
     }
 
     public void NoteErrors(Terminal terminal)
@@ -79,7 +80,7 @@ internal sealed class CrontabFile
     {
         foreach (var error in errors.Take(MaxErrors)) yield return Shown(error);
         if (errors.Count > MaxErrors) yield return $"and {errors.Count - MaxErrors} more; is this a crontab?";
-        if (Format == CrontabFormat.Unclear) yield return "--system says that each line names an account before its command, --system=false that none does.";
+        if (Format == CrontabFormat.Unclear) yield return "Use --system if each line has a user name before its command, or --system=false if none does.";
     }
 
     private static string Shown(CrontabNote note) => $"line {note.Line}: {note.Message}{(note.Text.Length > 0 ? ": " : "")}{Cut(note.Text)}";

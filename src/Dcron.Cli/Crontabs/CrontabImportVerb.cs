@@ -12,25 +12,25 @@ internal static class CrontabImportVerb
 {
     public static Verb Build(GlobalOptions options)
     {
-        var file = new Argument<string>("FILE") { Description = "The crontab; '-' reads standard input." };
+        var file = new Argument<string>("FILE") { Description = "Crontab file, or '-' for standard input." };
         var system = new Option<bool?>("--system")
         {
-            Description = "Each line names an account before the command, as in /etc/crontab and /etc/cron.d; with =false none does. Without it the lines tell.",
+            Description = "Each line has a user field, as in /etc/crontab and /etc/cron.d. Use --system=false for a user crontab. Default: auto-detect.",
         };
-        var prefix = new Option<string>("--prefix") { Description = "Put before the names of the jobs.", HelpName = "TEXT", DefaultValueFactory = _ => "" };
-        var zone = new Option<string?>("--timezone") { Description = "IANA zone of lines without CRON_TZ. Without it, the zone of this machine.", HelpName = "ZONE" };
-        var user = new Option<string?>("--user") { Description = "The account to run as; without it, that of the node. Not with --system.", HelpName = "NAME" };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would be imported, and send nothing." };
-        var keepGoing = new Option<bool>("--keep-going") { Description = "Import the good lines although others are bad." };
+        var prefix = new Option<string>("--prefix") { Description = "Prefix for the job names.", HelpName = "TEXT", DefaultValueFactory = _ => "" };
+        var zone = new Option<string?>("--timezone") { Description = "IANA time zone for lines without CRON_TZ. Default: the local zone.", HelpName = "ZONE" };
+        var user = new Option<string?>("--user") { Description = "User to run as. Default: the node's user. Not valid with --system.", HelpName = "NAME" };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would be imported without contacting the server." };
+        var keepGoing = new Option<bool>("--keep-going") { Description = "Import the valid lines even if others have errors." };
         return new Verb(
             "import",
-            "Makes a job of every line of a crontab. Importing the same file again changes nothing.",
+            "Creates a job for each line of a crontab. Importing the same file again changes nothing.",
             "dcron crontab import --system /etc/crontab --dry-run",
             options,
             async (parsed, session, cancel) =>
             {
                 if (parsed.GetValue(system) == true && parsed.GetValue(user) is not null)
-                    throw Failure.WrongCall("--user cannot be used with --system, where each line names its user.");
+                    throw Failure.WrongCall("--user cannot be used with --system, because each line specifies its own user.");
                 var how = new CrontabOptions(
                     parsed.GetValue(system), parsed.GetValue(prefix)!, parsed.GetValue(zone), parsed.GetValue(user),
                     MachineZone: parsed.GetValue(zone) is null ? LocalZone.Find(session.Terminal) : null);
@@ -50,9 +50,9 @@ internal static class CrontabImportVerb
     private static void NoteAccount(Terminal terminal, CrontabFormat format, CrontabOptions how)
     {
         if (format == CrontabFormat.System && how.System is null)
-            terminal.Note("Read as a system crontab: each command runs as the account that its line names.");
+            terminal.Note("Read as a system crontab: each command runs as the user specified on its line.");
         else if (format != CrontabFormat.System && how.User is null)
-            terminal.Note("The commands run as the account of the node that runs them, from its home folder; --user NAME makes it another.");
+            terminal.Note("The commands run as the executor node's user, in that user's home directory. Use --user NAME to run them as another user.");
     }
 
     /// <returns>Whether there is a job that was not there before.</returns>
@@ -64,7 +64,7 @@ internal static class CrontabImportVerb
             : await JobPuts.SendAsync(session, puts, cancel);
         ImportReport.PrintResults(session, crontab, results);
         var created = results.Any(result => result.Change == "created");
-        if (created) session.Terminal.Note("If cron has this crontab, it goes on to run the lines as well: remove them there.");
+        if (created) session.Terminal.Note("If this crontab is still installed, remove the imported lines from it, or cron will run them too.");
         Unreached.Note(session.Terminal, results.SelectMany(result => result.Unreached));
         JobPuts.ThrowIfRefused(results);
         return created;

@@ -14,6 +14,7 @@ internal static class LocalZone
         var zone = terminal.Clock.LocalTimeZone;
         if (zone.HasSameRules(TimeZoneInfo.Utc)) return null;
         if (zone.HasIanaId && TimeZones.Find(zone.Id) is not null) return zone.Id;
-        return TimeZones.OfWindows(zone.Id) ?? throw Failure.WrongCall($"The zone of this machine, '{zone.Id}', has no IANA name. Give the zone of the crontab: --timezone Europe/Berlin");
+        return TimeZones.OfWindows(zone.Id)
+            ?? throw Failure.WrongCall($"The local time zone '{zone.Id}' has no IANA name. Specify one, for example --timezone Europe/Berlin");
     }
 }

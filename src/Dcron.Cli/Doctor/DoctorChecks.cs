@@ -10,12 +10,12 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
     /// <summary>By the checks of <c>/health/ready</c>.</summary>
     private static readonly (string Check, string Remedy)[] Remedies =
     [
-        ("cluster", "Look at the log of that node: it says which seed nodes it cannot join."),
-        ("scheduler", "Start a node with role scheduler; after a crash the next one takes over within seconds."),
-        ("journal", "Look at the store (disk, database or etcd) and at the log of the scheduler's node."),
-        ("store", "See the page on operations, section On etcd, for what to do."),
-        ("history", "Look at the store of the history (disk, database or etcd): runs go on, but are not recorded, or not whole."),
-        ("settings", "Give these settings the same values on all nodes, and restart those that differ."),
+        ("cluster", "Check that node's log for the seed nodes that it cannot join."),
+        ("scheduler", "Start a node with the scheduler role. After a crash, a standby takes over within seconds."),
+        ("journal", "Check the store (disk, database or etcd) and the log of the active scheduler."),
+        ("store", "See docs/operate/etcd.md for recovery steps."),
+        ("history", "Check the history store (disk, database or etcd). Jobs still run, but their history is missing or incomplete."),
+        ("settings", "Use the same values for these settings on all nodes, and restart the nodes that you change."),
         ("format", ""),
     ];
 
@@ -65,7 +65,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         try
         {
             var health = await api.GetHealthAsync(cancel);
-            return (Finding.Fine("endpoint", $"{api.Connection.Endpoint} answers in {clock.GetElapsedTime(began).TotalMilliseconds:0} ms"),
+            return (Finding.Fine("endpoint", $"{api.Connection.Endpoint} responded in {clock.GetElapsedTime(began).TotalMilliseconds:0} ms"),
                 health.Value.Checks);
         }
         catch (Failure failure)
@@ -101,13 +101,13 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         var away = nodes.FindAll(IsAway);
         if (away.Count > 0)
         {
-            const string remedy = "Start them again, or repair the network between the nodes.";
+            const string remedy = "Restart them, or check the network between the nodes.";
             return Finding.Doubtful("nodes", $"{Names(away)} cannot be reached", remedy);
         }
 
         return nodes.Exists(IsExecutor)
-            ? Finding.Fine("nodes", $"{nodes.Count} of {nodes.Count} can be reached")
-            : Finding.Bad("nodes", "none has the role executor, so nothing can run", "Start a node with role executor (akka.cluster.roles).");
+            ? Finding.Fine("nodes", $"{nodes.Count} of {nodes.Count} reachable")
+            : Finding.Bad("nodes", "no node has the executor role, so jobs cannot run", "Start a node with the executor role (akka.cluster.roles).");
     }
 
     private static Finding Clocks(List<NodeResponse> nodes)
@@ -116,14 +116,15 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         if (wrong.Count > 0)
         {
             var each = wrong.Select(node => $"{node.Name} is off by {node.ClockOffset}");
-            return Finding.Doubtful("clocks", string.Join("; ", each), "Have the clocks set by NTP: work starts by the node's own clock.");
+            return Finding.Doubtful("clocks", string.Join("; ", each), "Synchronize the clocks with NTP. Each node starts jobs by its own clock.");
         }
 
         // Only executors tell their time, and only once they have found the scheduler's node.
         var unknown = nodes.Where(node => IsExecutor(node) && string.IsNullOrEmpty(node.ClockOffset)).ToList();
         return unknown.Count == 0
-            ? Finding.Fine("clocks", "those of all executor nodes agree within half a second")
-            : Finding.Doubtful("clocks", $"not measured on {Names(unknown)}", "A node that has just started is measured within seconds; otherwise see whether it can be reached.");
+            ? Finding.Fine("clocks", "all executor clocks agree within half a second")
+            : Finding.Doubtful("clocks", $"not measured on {Names(unknown)}",
+                "A new node is measured within seconds. If this persists, check that the node is reachable.");
     }
 
     private static Finding Versions(List<NodeResponse> nodes)
@@ -132,12 +133,12 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         if (versions.Count > 1)
         {
             var each = versions.Select(version => $"{version} on {Names([.. nodes.Where(node => node.Version == version)])}");
-            return Finding.Doubtful("versions", string.Join("; ", each), "Fine while an upgrade is under way; otherwise upgrade the rest.");
+            return Finding.Doubtful("versions", string.Join("; ", each), "This is expected during an upgrade. Otherwise, upgrade the remaining nodes.");
         }
 
         return versions.Count == 0 || versions[0] == Version
-            ? Finding.Fine("versions", $"{Version} everywhere")
-            : Finding.Doubtful("versions", $"the nodes are {versions[0]}, this dcron is {Version}", "Take the dcron of the nodes' release.");
+            ? Finding.Fine("versions", $"{Version} on all nodes")
+            : Finding.Doubtful("versions", $"the nodes run {versions[0]}, but this dcron is {Version}", "Install the dcron version that matches the nodes.");
     }
 
     private static Finding? InheritedEnvironment(List<NodeResponse> nodes) =>

@@ -12,7 +12,7 @@ internal static class DoctorVerb
 
     public static Verb Build(GlobalOptions options) => new(
         "doctor",
-        "Checks that due work is starting, and the scheduler, store, settings, nodes, clocks, versions and targets. "
+        "Diagnoses the cluster: checks that due jobs are starting, and checks the scheduler, store, settings, nodes, clocks, versions and targets. "
             + "If a check fails, it prints the cause and the next step first, and exits with 1.",
         "dcron doctor --endpoint http://10.0.0.5:8080",
         options,
@@ -21,7 +21,8 @@ internal static class DoctorVerb
             var findings = new List<Finding>();
             await foreach (var finding in new DoctorChecks(session.Api, session.Terminal.Clock).RunAsync(cancel)) findings.Add(finding);
             session.Print(json => Write(json, findings), findings.Where(finding => finding.Status != Finding.Good).Select(finding => finding.Check), () => Print(session.Terminal, findings));
-            if (findings.Count(finding => finding.Status == Finding.Fail) is > 0 and var failed) throw Failure.Refused(failed == 1 ? "1 check fails" : $"{failed} checks fail", []);
+            if (findings.Count(finding => finding.Status == Finding.Fail) is > 0 and var failed)
+                throw Failure.Refused(failed == 1 ? "1 check failed" : $"{failed} checks failed", []);
         });
 
     private static void Print(Terminal terminal, List<Finding> findings)
@@ -29,7 +30,7 @@ internal static class DoctorVerb
         if (findings.Where(finding => finding.Status == Finding.Fail).MinBy(Rank) is { } root)
         {
             var facts = new Facts();
-            facts.Add("Cause", root.What.Length > 0 ? root.What : $"The check '{root.Check}' fails");
+            facts.Add("Cause", root.What.Length > 0 ? root.What : $"The check '{root.Check}' failed");
             facts.Add("Next step", root.Remedy);
             facts.Print(terminal);
             terminal.Out.WriteLine();

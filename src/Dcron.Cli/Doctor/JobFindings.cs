@@ -30,10 +30,10 @@ internal sealed class JobFindings(IEnumerable<NodeResponse> nodes)
     private Finding Targets()
     {
         const string setTags = "Correct target.tags of the jobs, or start nodes with these tags (dcron.node.tags).";
-        if (homeless.Count > 0) return Finding.Doubtful("targets", $"no node has the tags of {NameList.Some(homeless)}", setTags);
+        if (homeless.Count > 0) return Finding.Doubtful("targets", $"no node has the tags required by {NameList.Some(homeless)}", setTags);
         return idle.Count > 0
-            ? Finding.Doubtful("targets", NameList.Some(idle), "Let these nodes work again, or start others with their tags.")
-            : Finding.Fine("targets", "every job has a node with its tags");
+            ? Finding.Doubtful("targets", NameList.Some(idle), "Undrain or restart these nodes, or start others with the same tags.")
+            : Finding.Fine("targets", "every job has a matching node");
     }
 
     private Finding Parents()
@@ -43,9 +43,9 @@ internal sealed class JobFindings(IEnumerable<NodeResponse> nodes)
             let missing = LostParents.Of(follower.Parents, names.Contains)
             where !missing.IsEmpty
             select $"{follower.Job} (after {string.Join(", ", missing)})").ToList();
-        if (lost.Count == 0) return Finding.Fine("parents", "every job that runs after others has them all");
-        const string remedy = "Create the missing jobs ('dcron job restore' brings back a deleted one), or take them out of the `after` of these.";
-        return Finding.Doubtful("parents", $"these run after jobs that do not exist: {NameList.Some(lost)}", remedy);
+        if (lost.Count == 0) return Finding.Fine("parents", "all upstream jobs exist");
+        const string remedy = "Create the missing jobs ('dcron job restore' restores a deleted one), or remove them from `after` in the dependent jobs.";
+        return Finding.Doubtful("parents", $"these jobs depend on jobs that do not exist: {NameList.Some(lost)}", remedy);
     }
 
     private void AddTarget(string job, IReadOnlyDictionary<string, string> asked, string kind)

@@ -27,7 +27,7 @@ internal sealed class EventFeed(Func<string?, Task<HttpResponseMessage>> open, T
             {
                 using var lines = new StreamReader(await response.Content.ReadAsStreamAsync(cancel));
                 while (await NextAsync(lines, cancel) is { } told) yield return told;
-                terminal.Note("the connection broke; it is made again");
+                terminal.Note("Connection lost. Reconnecting.");
             }
 
             await Task.Delay(TryAgainAfter, terminal.Clock, cancel);

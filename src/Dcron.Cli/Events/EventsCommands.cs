@@ -9,16 +9,16 @@ namespace Dcron.Cli.Events;
 
 internal static class EventsCommands
 {
-    public static Command Build(GlobalOptions options) => Noun.Of("events", "Follows what happens in the cluster.", Tail(options));
+    public static Command Build(GlobalOptions options) => Noun.Of("events", "Streams cluster events.", Tail(options));
 
     private static Verb Tail(GlobalOptions options)
     {
-        var type = new Option<string?>("--type", "-t") { Description = "Only these types, such as attempt-finished,node-gone.", HelpName = "TYPES" };
-        var job = new Option<string?>("--job", "-j") { Description = "Only what is about this job.", HelpName = "NAME" };
-        var count = new Option<int?>("--count", "-n") { Description = "Stop after so many.", HelpName = "N" };
+        var type = new Option<string?>("--type", "-t") { Description = "Filter by event type, such as attempt-finished,node-gone.", HelpName = "TYPES" };
+        var job = new Option<string?>("--job", "-j") { Description = "Filter by job.", HelpName = "NAME" };
+        var count = new Option<int?>("--count", "-n") { Description = "Exit after this many events.", HelpName = "N" };
         return new Verb(
             "tail",
-            "Prints what happens, as it happens, until it is interrupted. With --output json each event is one line.",
+            "Streams events until interrupted. With --output json, prints one event per line.",
             "dcron events tail --type attempt-finished --output json | jq 'select(.outcome == \"Failed\")'",
             options,
             async (parsed, session, cancel) =>
@@ -54,13 +54,13 @@ internal static class EventsCommands
             "job-changed" => $"job {told.Job} was {told.Change}, revision {told.Revision}",
             "attempt-started" => $"{attempt} started",
             "attempt-finished" => $"{attempt}: {told.Outcome}",
-            "due-times-skipped" => $"job {told.Job}: due times up to {told.Through?.Text()} are skipped: {told.Reason}",
+            "due-times-skipped" => $"job {told.Job}: due times up to {told.Through?.Text()} were skipped: {StoredReason.Display(told.Reason)}",
             "node-up" => $"{node} is up",
-            "node-gone" => $"{node} is gone",
+            "node-gone" => $"{node} left the cluster",
             "term-began" => $"term {told.Term} began on node {told.Node}",
             "scheduler-silent" =>
-                $"ALARM: {told.What} on node {told.Node} (term {told.Term}) is silent; at least {told.DueMeanwhile} due times have passed since",
-            "missed" => "(some events were missed here)",
+                $"ALARM: {told.What} on node {told.Node} (term {told.Term}) is not responding; at least {told.DueMeanwhile} due times have passed",
+            "missed" => "(some events were missed)",
             _ => json.GetRawText(),
         };
         return told.At is { } at ? $"{at.Text()}  {what}" : what;

@@ -15,10 +15,10 @@ internal static class LoginCommands
 {
     public static Verb Login(GlobalOptions options)
     {
-        var url = new Argument<string?>("URL") { Description = "Address of the web UI; without it, the one in use.", Arity = ArgumentArity.ZeroOrOne };
+        var url = new Argument<string?>("URL") { Description = "URL of the web UI. Default: the current endpoint.", Arity = ArgumentArity.ZeroOrOne };
         return new Verb(
             "login",
-            "Signs you in for up to 12 hours, by a token that the web UI shows you. It is kept in a context, which is used from then on.",
+            "Signs you in for up to 12 hours with a token from the web UI. The token is saved in a context, which becomes the current one.",
             "dcron login https://dcron.example.org",
             options,
             (parsed, session, cancel) => LoginAsync(options, parsed, parsed.GetValue(url) ?? parsed.GetValue(options.Endpoint), session, cancel))
@@ -27,15 +27,15 @@ internal static class LoginCommands
 
     public static Verb Logout(GlobalOptions options) => new(
         "logout",
-        "Ends the session that 'dcron login' has begun.",
+        "Ends the session started by 'dcron login'.",
         "dcron logout",
         options,
         async (parsed, session, cancel) =>
         {
-            if (parsed.GetValue(options.Endpoint) is not null) throw Failure.WrongCall("A login is kept in a context: name that by --context.");
+            if (parsed.GetValue(options.Endpoint) is not null) throw Failure.WrongCall("Logins are stored in contexts. Use --context instead of --endpoint.");
             var file = ContextCommands.Open(session.Terminal);
             if ((parsed.GetValue(options.Context) ?? file.InUse) is not { } name || LoginIn(file.TokenOf(name)) is not { } token)
-                throw Failure.WrongCall("This context has no login. 'dcron context list' shows the others; an API token ends by 'dcron token revoke'.");
+                throw Failure.WrongCall("Not signed in with this context. See 'dcron context list'. To revoke an API token, use 'dcron token revoke'.");
             using var mine = options.Open(parsed, file.EndpointsOf(name), token.Text);
             try
             {
@@ -55,9 +55,10 @@ internal static class LoginCommands
         var address = GlobalOptions.AddressOf(url ?? session.Api.Connection.Endpoint, "the address");
         var endpoint = address.AbsoluteUri.TrimEnd('/');
         var name = parsed.GetValue(options.Context) ?? NameFor(file, address);
-        if (!IsFree(file, name)) throw Failure.WrongCall($"The context '{name}' has a token that a login would replace. Leave --context out, or name another.");
+        if (!IsFree(file, name))
+            throw Failure.WrongCall($"Signing in would replace the API token in context '{name}'. Omit --context, or specify another context.");
 
-        terminal.Note($"Open {endpoint}/me in a browser, on any machine, and choose 'Show a login token'.");
+        terminal.Note($"Open {endpoint}/me in a browser on any machine and choose 'Show a login token'.");
         var token = Ask(terminal);
         using var mine = options.Open(parsed, [endpoint], token.Text);
         var answer = await mine.Api.WhoAmIAsync(cancel);
@@ -73,14 +74,14 @@ internal static class LoginCommands
         var said = $"signed in as {me.Name}, {role}, until {me.ExpiresAt:u}; context {name} is in use";
         session.Say(answer, name, said);
         foreach (var variable in new[] { GlobalOptions.EndpointVariable, GlobalOptions.TokenVariable }.Where(v => terminal.Variable(v) is { Length: > 0 }))
-            terminal.Note($"{variable} is set: unset it, or give --context {name}.");
+            terminal.Note($"{variable} is set and overrides the context. Unset it, or use --context {name}.");
     }
 
     private static Token Ask(Terminal terminal)
     {
-        var text = terminal.CanAsk ? HiddenLine.Ask(terminal, "Paste it here (it is not shown):") : InputFile.ReadText("-", terminal);
+        var text = terminal.CanAsk ? HiddenLine.Ask(terminal, "Paste the token (input is hidden):") : InputFile.ReadText("-", terminal);
         if (!Token.TryParse(text, out _, out var problem)) throw Failure.WrongCall(problem);
-        return LoginIn(text) ?? throw Failure.WrongCall("This is no login token. An API token is kept by 'dcron context add NAME URL --token-file FILE'.");
+        return LoginIn(text) ?? throw Failure.WrongCall("Not a login token. To save an API token, run 'dcron context add NAME URL --token-file FILE'.");
     }
 
     private static string NameFor(ContextFile file, Uri address)

@@ -42,7 +42,7 @@ internal sealed class DkronMigration(Session session, IReadOnlyList<DkronRecord>
         var refused = jobs.Where(job => !IsAcceptable(job)).ToList();
         if (refused.Count == 0) return;
         throw Failure.Refused(
-            $"{refused.Count} of {jobs.Count} jobs cannot be copied, {consequence}",
+            $"{refused.Count} of {jobs.Count} jobs cannot be copied. {consequence}",
             [.. refused.Select(job => $"{job.Name}: {Reason(Answer(job))}")]);
     }
 

@@ -14,7 +14,7 @@ internal sealed record DkronRecord(string Name, string Parent, string Schedule, 
     {
         // What stands before an @ may be a password.
         var server = DkronServer.At(address)
-            ?? throw Failure.WrongCall($"--from '{address.Split('@')[^1]}' is not the address of a Dkron server, such as http://old:8080.");
+            ?? throw Failure.WrongCall($"--from '{address.Split('@')[^1]}' is not a valid Dkron server URL. Example: http://old:8080.");
         try
         {
             return [.. (await server.ReadJobsAsync(timeout, cancel)).Select(job => Of(job, disabled))];

@@ -10,12 +10,12 @@ internal static class MigrateCommands
     private static Verb BuildDkron(GlobalOptions options)
     {
         var from = new Option<string>("--from") { Description = "Address of a Dkron server, version 2 or later.", HelpName = "URL", Required = true };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Report what would be copied and what differs, and change nothing." };
-        var disabled = new Option<bool>("--disabled") { Description = "Copy every job disabled, so that not both run it." };
-        var keepGoing = new Option<bool>("--keep-going") { Description = "Copy the jobs that can be although others cannot." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Report what would be copied and any differences, without making changes." };
+        var disabled = new Option<bool>("--disabled") { Description = "Copy all jobs as disabled, so that they do not run in both systems." };
+        var keepGoing = new Option<bool>("--keep-going") { Description = "Copy the valid jobs even if others cannot be copied." };
         return new Verb(
             "dkron",
-            "Copies all jobs of a running Dkron. Each is checked first, and what differs in meaning is reported.",
+            "Copies all jobs from a running Dkron server. Validates each job first and reports differences in behaviour.",
             "dcron migrate dkron --from http://old:8080 --dry-run",
             options,
             async (parsed, session, cancel) =>
@@ -25,14 +25,14 @@ internal static class MigrateCommands
                 var migration = new DkronMigration(session, jobs);
                 await migration.CheckAsync(cancel);
                 MigrationReport.PrintPlan(session, migration, parsed.GetValue(dryRun));
-                if (!parsed.GetValue(keepGoing)) migration.ThrowIfRefused("so nothing was copied; --keep-going copies the others");
+                if (!parsed.GetValue(keepGoing)) migration.ThrowIfRefused("Nothing was copied. Use --keep-going to copy the other jobs.");
                 if (!parsed.GetValue(dryRun))
                 {
                     await migration.CopyAsync(cancel);
                     MigrationReport.PrintResult(session, migration);
                 }
 
-                migration.ThrowIfRefused("the others are as reported");
+                migration.ThrowIfRefused("The other jobs are not affected.");
             })
         { from, dryRun, disabled, keepGoing };
     }

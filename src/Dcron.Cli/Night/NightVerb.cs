@@ -11,22 +11,22 @@ internal static class NightVerb
 {
     public static Verb Build(GlobalOptions options)
     {
-        var when = new Argument<string[]>("when") { Description = "Such as: since friday, yesterday, 12h, 22:00 to 06:00. Left out: last night." };
+        var when = new Argument<string[]>("when") { Description = "Period, such as: since friday, yesterday, 12h, 22:00 to 06:00. Default: last night." };
         var label = new Option<string?>("--label") { Description = "Only jobs that have this label.", HelpName = "NAME=VALUE" };
         var owner = new Option<string?>("--owner") { Description = "Only jobs whose owner has this name or e-mail address.", HelpName = "OWNER" };
-        var zone = new Option<string?>("--timezone") { Description = "In which times are meant and told; this machine's if left out.", HelpName = "ZONE" };
-        var from = new Option<string?>("--run-from") { Description = "Run what this job missed in that time, and the rest of its chain.", HelpName = "JOB" };
+        var zone = new Option<string?>("--timezone") { Description = "Time zone for the period and the report. Default: the local zone.", HelpName = "ZONE" };
+        var from = new Option<string?>("--run-from") { Description = "Rerun this job's failed or missed runs, then its dependent jobs.", HelpName = "JOB" };
         var consent = new Confirmation();
         return new Verb(
             "night",
-            "Shows what was due, what failed and what never ran, by root cause; and runs the rest of a broken chain.",
+            "Shows the run report: scheduled, failed and missed runs, grouped by root cause. Can also rerun a failed dependency chain.",
             "dcron night since friday --label team=billing",
             options,
             async (parsed, session, cancel) =>
             {
                 var words = parsed.GetValue(when) ?? [];
                 if (words.FirstOrDefault(word => word.StartsWith("--", StringComparison.Ordinal)) is { } unknown)
-                    throw Failure.WrongCall($"{unknown} is not an option of dcron night; see dcron night --help.");
+                    throw Failure.WrongCall($"Unknown option '{unknown}'. Run 'dcron night --help' for usage.");
                 var filter = new NightFilter(
                     string.Join(' ', words), parsed.GetValue(zone) ?? LocalZone.Find(session.Terminal), parsed.GetValue(label), parsed.GetValue(owner));
                 if (parsed.GetValue(from) is not { } job) await ShowAsync(session, filter, cancel);
@@ -55,10 +55,10 @@ internal static class NightVerb
         if (dueTimes.Count == 0)
         {
             var causes = groups.Where(group => group.Downstream.Contains(job)).Select(group => group.Summary);
-            throw Failure.Refused($"nothing that failed or never ran in that time began with '{job}'", [.. causes]);
+            throw Failure.Refused($"'{job}' is not the root cause of any failed or missed run in that period", [.. causes]);
         }
 
-        ask($"Run {job} for {(dueTimes.Count == 1 ? "one due time" : $"{dueTimes.Count} due times")}, and then what was skipped after it?");
+        ask($"Rerun {job} for {(dueTimes.Count == 1 ? "one due time" : $"{dueTimes.Count} due times")}, followed by its skipped dependent jobs?");
         var answer = await session.Api.RerunAsync(dueTimes, session.Terminal.Account, cancel);
         var begun = answer.Value.Items.Select(one => one.ExecutionId ?? "").Where(id => id.Length > 0).ToList();
         session.Print(answer.Json, begun, () => begun.ForEach(id => session.Terminal.Out.WriteLine($"{id} accepted")));

@@ -10,11 +10,11 @@ internal static class NodeCertificates
 {
     public static Verb Invite(GlobalOptions options)
     {
-        var roles = new Option<string?>("--roles") { Description = "Some of scheduler,executor,api; else all that the store allows.", HelpName = "ROLES" };
-        var lasts = new Option<string>("--for") { Description = "How long the line is good.", HelpName = "DURATION", DefaultValueFactory = _ => "1h" };
+        var roles = new Option<string?>("--roles") { Description = "Any of scheduler,executor,api. Default: all that the store supports.", HelpName = "ROLES" };
+        var lasts = new Option<string>("--for") { Description = "How long the invitation is valid.", HelpName = "DURATION", DefaultValueFactory = _ => "1h" };
         return new Verb(
             "invite",
-            "Prints the line by which one more machine joins the cluster.",
+            "Creates a single-use invitation and prints the command that joins a new node to the cluster.",
             "dcron node invite --roles executor --for 15m",
             options,
             async (parsed, session, cancel) =>
@@ -22,7 +22,7 @@ internal static class NodeCertificates
                 session.Print(await session.Api.InviteNodeAsync(parsed.GetValue(roles), parsed.GetValue(lasts), cancel), made => [made.Token], made =>
                 {
                     session.Terminal.Note(
-                        $"Run this on the next machine within {parsed.GetValue(lasts)}. It lets one node in, as {string.Join(',', made.Roles)}.");
+                        $"Run this on the new machine within {parsed.GetValue(lasts)}. It joins one node with the roles {string.Join(',', made.Roles)}.");
                     foreach (var note in made.Notes) session.Terminal.Note(note);
                     session.Terminal.Out.WriteLine(made.Command);
                 });
@@ -32,25 +32,25 @@ internal static class NodeCertificates
 
     public static Verb List(GlobalOptions options) => new(
         "certificates",
-        "Lists the nodes that have a certificate, also those that are off or revoked.",
+        "Lists node certificates, including those of offline and revoked nodes.",
         "dcron node certificates",
         options,
         async (_, session, cancel) => session.Print(await session.Api.GetCertificatesAsync(cancel), Names, list => Print(session.Terminal, list)));
 
     public static Verb Revoke(GlobalOptions options)
     {
-        var name = new Argument<string>("NAME") { Description = "The node's name, as 'dcron node certificates' has it." }
+        var name = new Argument<string>("NAME") { Description = "Node name, as shown by 'dcron node certificates'." }
             .Suggest(options, async (api, _, cancel) => Names((await api.GetCertificatesAsync(cancel)).Value));
         var consent = new Confirmation();
         return new Verb(
             "revoke",
-            "Puts a node out of the cluster for good: nobody takes its certificate any more.",
+            "Revokes a node's certificate, which permanently removes the node from the cluster.",
             "dcron node revoke worker-3",
             options,
             async (parsed, session, cancel) =>
             {
                 var node = NodeName.Checked(parsed.GetRequiredValue(name));
-                consent.Get(parsed, session.Terminal, $"Revoke node {node}? What it runs is lost, and it comes back only by a new invitation.");
+                consent.Get(parsed, session.Terminal, $"Revoke node {node}? Its running attempts will be lost, and it will need a new invitation to rejoin.");
                 var done = await session.Api.RevokeNodeAsync(node, cancel);
                 session.Say(done, node, $"revoked {node}");
                 foreach (var note in done.Value.Notes) session.Terminal.Note(note);
@@ -63,14 +63,14 @@ internal static class NodeCertificates
         var consent = new Confirmation();
         return new Verb(
             "rotate-authority",
-            "Rolls in a new authority, without a stop. Tokens go on working.",
+            "Rotates the certificate authority (CA) without downtime. Existing tokens stay valid.",
             "dcron node rotate-authority",
             options,
             async (parsed, session, cancel) =>
             {
-                consent.Get(parsed, session.Terminal, "Replace the authority? Browsers and programs that were given its certificate need the new one.");
+                consent.Get(parsed, session.Terminal, "Rotate the CA? Browsers and clients that trust the current CA certificate will need the new one.");
                 var answer = await session.Api.RotateAuthorityAsync(cancel);
-                session.Print(answer, Names, list => session.Terminal.Out.WriteLine($"{list.Rotation} 'dcron node certificates' shows how far."));
+                session.Print(answer, Names, list => session.Terminal.Out.WriteLine($"{list.Rotation} Run 'dcron node certificates' to see the progress."));
             })
         { consent.Option };
     }
@@ -81,7 +81,7 @@ internal static class NodeCertificates
         foreach (var node in list.Items)
             grid.Add(node.Name, node.Address, string.Join(',', node.Roles), node.State, node.ExpiresAt, node.Issuer);
         if (grid.Count > 0) grid.Print(terminal);
-        else terminal.Note("No node has a certificate: this cluster is open. 'dcrond init' makes one that is not.");
+        else terminal.Note("No node has a certificate, so authentication is disabled. Use 'dcrond init' to create a secured cluster.");
         if (list.Rotation is { Length: > 0 } rotation) terminal.Note(rotation);
     }
 

@@ -8,7 +8,7 @@ namespace Dcron.Cli.Nodes;
 internal static class NodeCommands
 {
     public static Command Build(GlobalOptions options) => Noun.Of(
-        "node", "Looks at the nodes of the cluster, lets new ones in, and takes them out.",
+        "node", "Lists, inspects, drains, invites and revokes nodes.",
         NodeListVerb.Build(options), NodeShow.Build(options), NodeDrains.Drain(options), NodeDrains.Undrain(options),
         NodeCertificates.Invite(options), NodeCertificates.List(options), NodeCertificates.Revoke(options), NodeCertificates.Rotate(options));
 

@@ -12,20 +12,24 @@ internal static class NodeDrains
     public static Verb Drain(GlobalOptions options)
     {
         var (name, reason) = (NodeName.Argument(options), new ReasonOptions());
-        var wait = new Option<string?>("--wait") { Description = "Stay until nothing is left there, at most so long, such as 10m; the exit code is 1 when something is.", HelpName = "DURATION" };
+        var wait = new Option<string?>("--wait")
+        {
+            Description = "Wait up to this long, such as 10m, for the node to become idle. Exits with 1 if attempts remain.", HelpName = "DURATION",
+        };
         var verb = new Verb(
             "drain",
-            "Takes a node out of work: it gets nothing new, what is armed there moves, and what runs may end. It stays so until it is undrained.",
-            "dcron node drain worker-1 --wait 10m --reason 'a new disk'",
+            "Drains a node: it accepts no new attempts until it is undrained. Armed attempts move to other nodes, and running attempts finish.",
+            "dcron node drain worker-1 --wait 10m --reason 'disk replacement'",
             options,
             async (parsed, session, cancel) =>
             {
                 var (node, patience) = (NodeName.Checked(parsed.GetRequiredValue(name)), parsed.GetValue(wait));
-                if (patience is not null && !DurationText.TryParse(patience, out _)) throw Failure.WrongCall($"--wait '{patience}' is not a duration, such as 10m.");
+                if (patience is not null && !DurationText.TryParse(patience, out _))
+                    throw Failure.WrongCall($"--wait '{patience}' is not a valid duration. Example: 10m.");
                 var answer = await session.Api.DrainNodeAsync(node, reason.Read(parsed, session.Terminal), patience, cancel);
                 session.Say(answer, node, $"drained {node}{Left(answer.Value)}");
                 if (PinnedJobs.Warn(node, [.. answer.Value.TiedJobs ?? []]) is { } warning) session.Terminal.Note(warning);
-                if (patience is not null && !answer.Value.Empty) throw Failure.Refused($"{node} is drained, but not empty after {patience}", []);
+                if (patience is not null && !answer.Value.Empty) throw Failure.Refused($"{node} is drained, but still has attempts after {patience}", []);
             })
         { name, wait };
         reason.AddTo(verb);
@@ -37,7 +41,7 @@ internal static class NodeDrains
         var name = NodeName.Argument(options);
         return new Verb(
             "undrain",
-            "Lets a drained node work again.",
+            "Returns a drained node to service.",
             "dcron node undrain worker-1",
             options,
             async (parsed, session, cancel) =>
@@ -50,7 +54,7 @@ internal static class NodeDrains
     }
 
     private static string Left(NodeDrainedResponse answer) =>
-        answer.Empty ? ", nothing is left there"
-        : answer.Running is null ? ", which does not answer"
-        : $"; {answer.Running} running, {answer.Queued} queued and {answer.Armed} armed are left";
+        answer.Empty ? "; no attempts remain"
+        : answer.Running is null ? "; the node is not responding"
+        : $"; {answer.Running} running, {answer.Queued} queued and {answer.Armed} armed attempts remain";
 }

@@ -16,15 +16,15 @@ internal static class NodeListVerb
 
     public static Verb Build(GlobalOptions options)
     {
-        var search = Text("--search", "TEXT", "Only those that have these words in name, address, version or tags.");
-        var tags = new Option<string[]>("--tag") { Description = "Only those with this tag; may be given more than once.", HelpName = "NAME=VALUE" };
-        var role = Text("--role", "ROLE", "Only those with this role: scheduler, executor or api.");
-        var status = Text("--status", "STATUS", $"Only those that are so: {string.Join(", ", NodeQuery.Statuses)}.");
-        var groupBy = Text("--group-by", "TAG", "One line for each value of this tag, with its nodes counted together.");
+        var search = Text("--search", "TEXT", "Filter by words in the name, address, version or tags.");
+        var tags = new Option<string[]>("--tag") { Description = "Filter by tag. Can be repeated.", HelpName = "NAME=VALUE" };
+        var role = Text("--role", "ROLE", "Filter by role: scheduler, executor or api.");
+        var status = Text("--status", "STATUS", $"Filter by status: {string.Join(", ", NodeQuery.Statuses)}.");
+        var groupBy = Text("--group-by", "TAG", "Show totals for each value of this tag.");
         var watching = new Watching();
         return new Verb(
             "list",
-            "Lists the nodes: address, status, roles, tags, and what they hold and run.",
+            "Lists nodes with their address, status, roles, tags and attempt counts.",
             "dcron node list --tag dc=eu --group-by rack",
             options,
             (parsed, session, cancel) =>
@@ -56,9 +56,9 @@ internal static class NodeListVerb
         NodeCommands.GridOf(nodes).Print(terminal);
         var warned = nodes.FindAll(node => node.Warning is { Length: > 0 });
         foreach (var node in warned.Take(MaxWarnings)) terminal.Note($"Warning: node {node.Name}: {node.Warning}.");
-        if (warned.Count > MaxWarnings) terminal.Note($"{warned.Count} nodes have warnings: --status warned --output json has them all.");
+        if (warned.Count > MaxWarnings) terminal.Note($"{warned.Count} nodes have warnings. Use --status warned --output json to see them all.");
         if (nodes.Count <= Screenful) return;
-        terminal.Note($"{nodes.Count} nodes, {nodes.Count(node => node.Status == "up")} up. --search, --tag, --status and --group-by show fewer.");
+        terminal.Note($"{nodes.Count} nodes, {nodes.Count(node => node.Status == "up")} up. Narrow the list with --search, --tag, --status or --group-by.");
     }
 
     private static void PrintGroups(Terminal terminal, string by, List<NodeGroupResponse> groups)

@@ -11,7 +11,7 @@ internal static class NodeShow
         var (name, watching) = (NodeName.Argument(options), new Watching());
         return new Verb(
             "show",
-            "Shows one node, and what runs, is queued and is armed there.",
+            "Shows a node and its running, queued and armed attempts.",
             "dcron node show worker-1 --watch",
             options,
             (parsed, session, cancel) =>
@@ -38,8 +38,8 @@ internal static class NodeShow
         facts.Add("roles", string.Join(", ", node.Roles));
         facts.Add("tags", node.Tags.Text());
         if (node.Drained is { } drained) facts.Add("drained", PauseOptions.Line(drained.At, until: null, drained.By, drained.Reason));
-        facts.Add("holds", node.Running is null ? "" : $"{node.Running} running of {node.MaxRunning} at most, {node.Queued} queued, {node.Armed} armed");
-        facts.Add("clock", node.ClockOffset is { Length: > 0 } offset ? $"{offset} off that of the scheduler's node" : "");
+        facts.Add("load", node.Running is null ? "" : $"{node.Running} running (limit {node.MaxRunning}), {node.Queued} queued, {node.Armed} armed");
+        facts.Add("clock", node.ClockOffset is { Length: > 0 } offset ? $"{offset} offset from the active scheduler" : "");
         facts.Add("warning", node.Warning);
         facts.Print(terminal);
 

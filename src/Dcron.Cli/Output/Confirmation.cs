@@ -9,7 +9,7 @@ namespace Dcron.Cli.Output;
 /// </summary>
 internal sealed class Confirmation
 {
-    public Option<bool> Option { get; } = new("--yes", "-y") { Description = "Do not ask." };
+    public Option<bool> Option { get; } = new("--yes", "-y") { Description = "Skip the confirmation prompt." };
 
     /// <param name="question">Such as <c>Delete job a?</c></param>
     /// <param name="named">The call names all that is destroyed.</param>
@@ -20,9 +20,9 @@ internal sealed class Confirmation
         if (!terminal.CanAsk)
         {
             if (named) return;
-            throw Failure.WrongCall($"{question} There is no terminal to ask on; add --yes.");
+            throw Failure.WrongCall($"{question} Cannot prompt without a terminal. Use --yes to confirm.");
         }
 
-        if (terminal.Ask($"{question} [y/N]")?.Trim().ToLowerInvariant() is not ("y" or "yes")) throw Failure.Refused("nothing was done", []);
+        if (terminal.Ask($"{question} [y/N]")?.Trim().ToLowerInvariant() is not ("y" or "yes")) throw Failure.Refused("cancelled; no changes were made", []);
     }
 }

@@ -35,12 +35,12 @@ internal static class TimeText
         if (!DateTime.TryParseExact(text, Local, CultureInfo.InvariantCulture, DateTimeStyles.None, out var local))
         {
             var meaning = ahead ? "from now" : "ago";
-            throw Failure.WrongCall($"{option} '{text}' is no time, such as 2026-12-15, 2026-12-15T08:00:00+01:00, or 2h for two hours {meaning}.");
+            throw Failure.WrongCall($"{option} '{text}' is not a valid time. Examples: 2026-12-15, 2026-12-15T08:00:00+01:00, or 2h for two hours {meaning}.");
         }
 
         var zone = terminal.Clock.LocalTimeZone;
         at = new DateTimeOffset(local, zone.GetUtcOffset(local));
-        terminal.Note($"{option} {text} is {Instants.Text(at)}, by the zone of this machine ({zone.Id}).");
+        terminal.Note($"{option} {text} is {Instants.Text(at)}, interpreted in the local time zone ({zone.Id}).");
         return Instants.ExactText(at);
     }
 }

@@ -13,7 +13,7 @@ internal sealed class PbmPrompt(Terminal terminal, DcronApiClient api, IKeyboard
 
     public async Task RunAsync(CancellationToken cancel)
     {
-        terminal.Out.WriteLine($"{api.Connection.Endpoint}: 'help' lists the commands, the tab key completes them, Ctrl+C ends what runs, 'exit' leaves.");
+        terminal.Out.WriteLine($"{api.Connection.Endpoint}: type 'help' for commands or 'exit' to quit. Tab completes, Ctrl+C cancels a command.");
         var editor = new LineEditor(terminal, keys, "pbm> ", Suggest);
         while (editor.Read() is { } line && line is not ("exit" or "quit"))
         {

@@ -12,12 +12,12 @@ internal static class PbmVerb
     {
         var words = new Argument<string[]>("COMMAND")
         {
-            Description = "HOST:PORT or URL of a node, a command such as 'cluster show', or both; without a command there is a prompt.",
+            Description = "A node's HOST:PORT or URL, a command such as 'cluster show', or both. Omit the command to open the interactive shell.",
             Arity = ArgumentArity.ZeroOrMore,
         };
         var verb = new Verb(
             "pbm",
-            "Opens a prompt for operators of the cluster, with commands like those of Petabridge.Cmd, or runs one of them.",
+            "Opens an interactive operations shell with Petabridge.Cmd-style commands, or runs a single command.",
             "dcron pbm 127.0.0.1:8080 cluster show",
             options,
             async (parsed, session, cancel) =>

@@ -41,11 +41,11 @@ internal sealed class Failure(int exitCode, string message, IReadOnlyList<string
     public static Failure Of(DcronApiException e) => e.Error switch
     {
         ApiError.ConnectionFailed => Unreachable(e.Message.Replace("https:// and a token", "https:// and DCRON_TOKEN", StringComparison.Ordinal)
-            + " Is dcrond running there? --endpoint or DCRON_ENDPOINT names another address."),
-        ApiError.Timeout => Unreachable(e.Message + " --timeout waits longer."),
+            + " Is dcrond running there? Use --endpoint or DCRON_ENDPOINT to set another address."),
+        ApiError.Timeout => Unreachable(e.Message + " Use --timeout to wait longer."),
         ApiError.Unavailable => new(Primitives.ExitCode.Unreachable, e.Message, e.Details) { Status = e.Status },
         ApiError.NoCredentials =>
-            new(Primitives.ExitCode.Refused, e.Message, [.. e.Details, "dcron sends the token in DCRON_TOKEN, or that of its context."]) { Status = e.Status },
+            new(Primitives.ExitCode.Refused, e.Message, [.. e.Details, "Set DCRON_TOKEN, or use a context that has a token."]) { Status = e.Status },
         _ => new(Primitives.ExitCode.Refused, e.Message, e.Details) { Status = e.Status },
     };
 }

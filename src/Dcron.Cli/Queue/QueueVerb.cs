@@ -10,10 +10,10 @@ internal static class QueueVerb
 {
     public static Verb Build(GlobalOptions options)
     {
-        var limit = new Option<int>("--limit", "-n") { Description = "How many of those who wait.", HelpName = "N", DefaultValueFactory = _ => 100 };
+        var limit = new Option<int>("--limit", "-n") { Description = "Maximum executions to list.", HelpName = "N", DefaultValueFactory = _ => 100 };
         return new Verb(
             "queue",
-            "Shows the limits on what runs at once, and who waits for a slot, the next one first.",
+            "Shows the concurrency limits and the executions waiting for a slot, in queue order.",
             "dcron queue --output json | jq '.limits[] | select(.waiting > 0)'",
             options,
             async (parsed, session, cancel) =>
@@ -30,7 +30,7 @@ internal static class QueueVerb
     {
         var limits = new Grid("Limit", "Most", "Taken", "Waiting");
         foreach (var one in queue.Limits) limits.Add(one.Limit, one.Most, one.Taken, one.Waiting);
-        if (limits.Count == 0) terminal.Out.WriteLine("There are no limits; dcron.limits of the scheduler nodes sets them.");
+        if (limits.Count == 0) terminal.Out.WriteLine("No concurrency limits are configured. Set dcron.limits on the scheduler nodes.");
         else limits.Print(terminal);
         var waiting = new Grid("Position", "Execution", "Priority", "Since", "Reason");
         foreach (var one in queue.Items) waiting.Add(one.Position, one.ExecutionId, one.Priority, one.Since, one.Reason);

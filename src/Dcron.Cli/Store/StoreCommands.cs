@@ -13,17 +13,17 @@ internal static class StoreCommands
     // Of dcrond.
     private const int WrongCall = 64, WrongSettings = 78;
 
-    public static Command Build(GlobalOptions options) => Noun.Of("store", "The store of a stopped node on this machine.", Copy(options));
+    public static Command Build(GlobalOptions options) => Noun.Of("store", "Manages the store of a stopped local node.", Copy(options));
 
     private static Verb Copy(GlobalOptions options)
     {
-        var folder = new Option<string>("--data-dir") { Description = "The node's data folder; its node.conf is read.", HelpName = "FOLDER" };
-        var files = new Option<string[]>("--config") { Description = "A configuration file, as for dcrond; may be repeated.", HelpName = "FILE" };
-        var settings = new Option<string[]>("--set") { Description = "One setting, as for dcrond; may be repeated.", HelpName = "path=value" };
-        var program = new Option<string>("--dcrond") { Description = "The program dcrond, where it is neither beside dcron nor in PATH.", HelpName = "FILE" };
+        var folder = new Option<string>("--data-dir") { Description = "The node's data directory, which contains its node.conf.", HelpName = "DIR" };
+        var files = new Option<string[]>("--config") { Description = "Configuration file, as for dcrond. Can be repeated.", HelpName = "FILE" };
+        var settings = new Option<string[]>("--set") { Description = "Override a setting, as for dcrond. Can be repeated.", HelpName = "path=value" };
+        var program = new Option<string>("--dcrond") { Description = "Path to dcrond, if it is not next to dcron or in PATH.", HelpName = "FILE" };
         return new Verb(
             "copy",
-            "Moves a stopped node from SQLite to the etcd or PostgreSQL that its settings name, with all that it has, and checks the copy.",
+            "Copies all data of a stopped node from SQLite to the etcd or PostgreSQL store in its configuration, and verifies the copy.",
             "dcron store copy --data-dir /var/lib/dcron",
             options,
             (parsed, session, cancel) =>
@@ -66,7 +66,7 @@ internal static class StoreCommands
         await dcrond.WaitForExitAsync(CancellationToken.None);
         if (dcrond.ExitCode == 0) return;
         var lines = (await complaint).Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
-        var first = lines.FirstOrDefault()?.Replace("dcrond: ", "", StringComparison.Ordinal) ?? "The copy was interrupted. Nothing is lost: copy again.";
+        var first = lines.FirstOrDefault()?.Replace("dcrond: ", "", StringComparison.Ordinal) ?? "The copy was interrupted. No data was lost; run it again.";
         var code = cancel.IsCancellationRequested ? ExitCode.Interrupted
             : dcrond.ExitCode is WrongCall or WrongSettings ? ExitCode.WrongCall : ExitCode.Refused;
         throw new Failure(code, first, [.. lines.Skip(1)]);
@@ -80,7 +80,7 @@ internal static class StoreCommands
         }
         catch (Exception e) when (e is Win32Exception or InvalidOperationException)
         {
-            throw Failure.WrongCall($"'{call.FileName}' is not found, or cannot be run. Copy on the node's machine, and name its program with --dcrond.");
+            throw Failure.WrongCall($"Cannot find or run '{call.FileName}'. Run this command on the node's machine, and set the path with --dcrond.");
         }
     }
 }

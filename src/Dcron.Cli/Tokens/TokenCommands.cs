@@ -10,11 +10,11 @@ namespace Dcron.Cli.Tokens;
 internal static class TokenCommands
 {
     public static Command Build(GlobalOptions options) =>
-        Noun.Of("token", "Makes, lists and revokes API tokens.", TokenCreate.Build(options), List(options), Revoke(options));
+        Noun.Of("token", "Creates, lists and revokes API tokens.", TokenCreate.Build(options), List(options), Revoke(options));
 
     public static Verb WhoAmI(GlobalOptions options) => new(
         "whoami",
-        "Shows who the server takes you for, and what you may do.",
+        "Shows your authenticated identity and permissions.",
         "dcron whoami",
         options,
         async (_, session, cancel) =>
@@ -34,10 +34,10 @@ internal static class TokenCommands
 
     private static Verb List(GlobalOptions options)
     {
-        var all = new Option<bool>("--all") { Description = "Also those that were revoked or have expired lately." };
+        var all = new Option<bool>("--all") { Description = "Include recently revoked and expired tokens." };
         return new Verb(
             "list",
-            "Lists your tokens and sessions, for an administrator everybody's, with when each was last used.",
+            "Lists your tokens and sessions, and when each was last used. Administrators see those of all users.",
             "dcron token list --all",
             options,
             async (parsed, session, cancel) =>
@@ -50,10 +50,10 @@ internal static class TokenCommands
 
     private static Verb Revoke(GlobalOptions options)
     {
-        var (name, consent) = (new Argument<string>("token") { Description = "Its name or id, or the token itself." }, new Confirmation());
+        var (name, consent) = (new Argument<string>("token") { Description = "Token name, token ID, or the token itself." }, new Confirmation());
         return new Verb(
             "revoke",
-            "Ends a token at once, with its sessions and what they have open.",
+            "Revokes a token immediately, and closes its sessions and open connections.",
             "dcron token revoke deploy",
             options,
             async (parsed, session, cancel) =>
@@ -67,7 +67,7 @@ internal static class TokenCommands
                     foreach (var token in revoked) session.Terminal.Out.WriteLine($"revoked {token.Name} ({token.Kind} {token.Id})");
                 });
                 if (string.Join(", ", answer.Value.Unreached) is { Length: > 0 } nodes)
-                    session.Terminal.Note($"Warning: not confirmed by {nodes}: there it may be good for reading for up to 10 minutes more.");
+                    session.Terminal.Note($"Warning: not confirmed by {nodes}. The token may allow read access there for up to 10 more minutes.");
             })
         { name, consent.Option };
     }
@@ -78,7 +78,7 @@ internal static class TokenCommands
         if (Token.TryParse(given, out var whole, out _)) return whole.Id;
         return given.Length is > 0 and <= 64 && char.IsAsciiLetterOrDigit(given[0])
             ? given
-            : throw Failure.WrongCall("That is neither the name nor the id of a token, nor a whole one; 'dcron token list' shows them.");
+            : throw Failure.WrongCall("Expected a token name, a token ID or a complete token. Run 'dcron token list' to see the tokens.");
     }
 
     private static void Print(Terminal terminal, List<TokenResponse> tokens)
@@ -91,7 +91,7 @@ internal static class TokenCommands
                 When(token.ExpiresAt), When(token.LastUsedAt), token.CreatedBy);
         }
 
-        if (grid.Count == 0) terminal.Note("There are no tokens; 'dcron token create NAME --role viewer' makes one.");
+        if (grid.Count == 0) terminal.Note("No tokens found. Create one with 'dcron token create NAME --role viewer'.");
         else grid.Print(terminal);
     }
 }

@@ -10,13 +10,13 @@ internal static class TokenCreate
 {
     public static Verb Build(GlobalOptions options)
     {
-        var name = new Argument<string>("name") { Description = "What it is called in lists and in the audit." };
-        var role = new Option<string>("--role") { Description = "What it may do.", Required = true }.AcceptOnlyFromAmong([.. RoleWords.All]);
-        var labels = new Option<string[]>("--label") { Description = "Only for jobs with this label; repeated, with all of them.", HelpName = "NAME=VALUE" };
-        var lasts = new Option<string?>("--for") { Description = "How long it lasts, 90d if not said; or 'ever'.", HelpName = "DURATION" };
+        var name = new Argument<string>("name") { Description = "Token name, shown in lists and in the audit log." };
+        var role = new Option<string>("--role") { Description = "Role to grant.", Required = true }.AcceptOnlyFromAmong([.. RoleWords.All]);
+        var labels = new Option<string[]>("--label") { Description = "Limit to jobs with this label. If repeated, all must match.", HelpName = "NAME=VALUE" };
+        var lasts = new Option<string?>("--for") { Description = "Token lifetime, or 'ever' for no expiry. Default: 90d.", HelpName = "DURATION" };
         return new Verb(
             "create",
-            "Makes an API token and prints it, this once.",
+            "Creates an API token and prints it. The token is shown only once.",
             "dcron token create deploy --role editor --label team=web --for 30d",
             options,
             async (parsed, session, cancel) =>
@@ -28,7 +28,7 @@ internal static class TokenCreate
                 // The token alone is the output, for TOKEN=$(dcron token create ...).
                 session.Say(answer, made.Token ?? "", made.Token ?? "");
                 var end = made.ExpiresAt is { } at ? $"expires at {Instants.Text(at)}" : "never expires";
-                if (session.ForPeople) session.Terminal.Note($"Token '{made.Name}' {end}. Keep it now: it cannot be shown again.");
+                if (session.ForPeople) session.Terminal.Note($"Token '{made.Name}' {end}. Save it now: it cannot be shown again.");
             })
         { name, role, labels, lasts };
     }
@@ -36,16 +36,16 @@ internal static class TokenCreate
     private static string? LifetimeOf(string? text) =>
         text is null or "ever" || DurationText.TryParse(text, out _)
             ? text
-            : throw Failure.WrongCall($"--for '{text}' is no duration, such as 30d, nor 'ever'.");
+            : throw Failure.WrongCall($"--for '{text}' is not a valid lifetime. Use a duration such as 30d, or 'ever'.");
 
     private static Dictionary<string, string> LabelsOf(string[] texts)
     {
         var labels = new Dictionary<string, string>();
         foreach (var text in texts)
         {
-            if (!JobLabel.TryParse(text, out var label)) throw Failure.WrongCall($"--label '{text}' is not name=value, such as team=web.");
+            if (!JobLabel.TryParse(text, out var label)) throw Failure.WrongCall($"--label '{text}' must be NAME=VALUE, such as team=web.");
             if (!labels.TryAdd(label.Name, label.Value))
-                throw Failure.WrongCall($"--label names '{label.Name}' twice, and a job would need both values. Make a token for each.");
+                throw Failure.WrongCall($"--label specifies '{label.Name}' twice, but a job has only one value per label. Create a token for each value.");
         }
 
         return labels;
