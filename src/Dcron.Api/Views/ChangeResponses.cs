@@ -9,8 +9,8 @@ namespace Dcron.Api.Views;
 internal static class ChangeResponses
 {
     public static ForecastResponse Forecast(Proposal proposal, IEnumerable<Impact> impacts, Spread? spread, MadeChange? undoes) => new(
-        proposal.Title, proposal.Steps.Length, undoes is null ? proposal.Fingerprint() : null, undoes?.Id, [.. impacts.Select(ToResponse)],
-        Remarks(proposal.LeftOut), spread?.Before, spread?.After);
+        proposal.Title, proposal.Steps.Length, NamesOf(proposal), undoes is null ? proposal.Fingerprint() : null, undoes?.Id,
+        [.. impacts.Select(ToResponse)], Remarks(proposal.LeftOut), spread?.Before, spread?.After);
 
     public static MadeChangeResponse ToResponse(this MadeChange change)
     {
@@ -23,6 +23,17 @@ internal static class ChangeResponses
     private static ForecastImpact ToResponse(Impact impact) => new(
         JsonNamingPolicy.KebabCaseLower.ConvertName(impact.Kind.ToString()), impact.Text, impact.IsHarm, impact.Jobs, impact.Runs,
         [.. impact.Named.Select(job => new ForecastJob(job.Name.Value, job.Before, job.After))]);
+
+    // A step that would be refused is among both the steps and the remarks.
+    private static string[] NamesOf(Proposal proposal) =>
+        [.. proposal.Steps.ExceptBy(proposal.LeftOut.Select(remark => remark.Thing), step => step.Thing).Select(NameOf).Order(StringComparer.Ordinal)];
+
+    private static string NameOf(ChangeStep step) => step switch
+    {
+        ChangeStep.Calendar calendar => calendar.Name.Value,
+        ChangeStep.NodeDrain drain => drain.Node,
+        _ => step.Thing,
+    };
 
     private static ChangeRemark[] Remarks(IEnumerable<Remark> remarks) => [.. remarks.Select(remark => new ChangeRemark(remark.Thing, remark.Text))];
 }

@@ -15,7 +15,7 @@ internal sealed class ChangeFlow
     private const int MaxNamed = 5;
     private const string Bars = " ▁▂▃▄▅▆▇█";
 
-    private readonly Option<bool> dryRun = new("--dry-run") { Description = "Only show what it would do." };
+    private readonly Option<bool> dryRun = new("--dry-run") { Description = "Preview the change without applying it." };
     private readonly Confirmation consent = new();
 
     public Verb AddTo(Verb verb)
@@ -35,7 +35,7 @@ internal sealed class ChangeFlow
 
     public async Task UndoAsync(string id, ParseResult parsed, Session session, CancellationToken cancel)
     {
-        if (id.Length == 0 || !id.All(char.IsAsciiLetterOrDigit)) throw Failure.WrongCall($"'{id}' is no id of a change; 'dcron change list' has them.");
+        if (id.Length == 0 || !id.All(char.IsAsciiLetterOrDigit)) throw Failure.WrongCall($"'{id}' is not a valid change ID. See 'dcron change list'.");
         var forecast = await session.Api.ForecastUndoAsync(id, cancel);
         if (!IsWanted(forecast, parsed, session)) return;
         // The latest may be another by now.
@@ -53,23 +53,32 @@ internal sealed class ChangeFlow
         }
         else
         {
-            session.Print(answer.Json, [], () => Show(forecast, session.Terminal.Out));
+            session.Print(answer.Json, NamesOf(forecast), () => Show(forecast, session.Terminal.Out));
         }
 
         return goesOn;
     }
 
+    // Lazy, so that only --output name fails on an older server. No output there would read as "nothing would change".
+    private static IEnumerable<string> NamesOf(ForecastResponse forecast)
+    {
+        if (forecast is { Steps: > 0, Names: null })
+            throw Failure.Refused("This server does not list the names in a preview. Upgrade it, or omit --output name.", []);
+        foreach (var name in forecast.Names ?? []) yield return name;
+    }
+
     private static void Show(ForecastResponse forecast, TextWriter to)
     {
         if (forecast.Steps == 0) to.WriteLine("There is nothing to change.");
-        else to.WriteLine($"{forecast.Title}. In the next 24 hours{(forecast.Impacts.Count > 0 ? ":" : " no run that can be foreseen changes.")}");
+        else if (forecast.Impacts.Count == 0) to.WriteLine($"{forecast.Title}. No scheduled runs in the next 24 hours are affected.");
+        else to.WriteLine($"{forecast.Title}. In the next 24 hours:");
         foreach (var impact in forecast.Impacts)
             to.WriteLine($"  {impact.Text} ({Some(impact.Named.Select(job => job.Name), impact.Jobs)})");
-        foreach (var line in Reasons(forecast.LeftOut)) to.WriteLine($"Left as is: {line}");
+        foreach (var line in Reasons(forecast.LeftOut)) to.WriteLine($"Not changed: {line}");
         if (Curve(forecast.CurveBefore) is not [_, ..] before) return;
         var top = Math.Max(1, before.Max());
         foreach (var (name, curve) in new[] { ("before", before), ("after ", Curve(forecast.CurveAfter)) })
-            to.WriteLine($"{name} |{string.Concat(curve.Select(jobs => Bars[(8 * Math.Min(jobs, top) + top - 1) / top]))}| at most {curve.Max()} at work");
+            to.WriteLine($"{name} |{string.Concat(curve.Select(jobs => Bars[(8 * Math.Min(jobs, top) + top - 1) / top]))}| peak: {curve.Max()} running");
 
         static int[] Curve(IReadOnlyList<int>? minutes) => [.. (minutes ?? []).Take(Spread.Hour)];
     }
@@ -81,9 +90,9 @@ internal sealed class ChangeFlow
         session.Say(answer, id, $"{state}: {change.Title}");
         Unreached.Note(session.Terminal, change.Unreached);
         if (change.CanUndo && !state.EndsWith("undone", StringComparison.Ordinal))
-            session.Terminal.Note($"To take it back: dcron change undo {id}");
+            session.Terminal.Note($"To undo: dcron change undo {id}");
         if (state is not ("done" or "undone"))
-            throw Failure.Refused($"only {change.Done} of {change.Steps} went through", [.. Reasons(change.Refused)]);
+            throw Failure.Refused($"only {change.Done} of {change.Steps} changes were applied", [.. Reasons(change.Refused)]);
     }
 
     private static IEnumerable<string> Reasons(IEnumerable<ChangeRemark> remarks) =>

@@ -7,6 +7,7 @@ namespace Dcron.Contracts.Responses;
 public sealed record ForecastResponse(
     string Title,
     [Description("How many things it would change.")] int Steps,
+    [OmitEmpty, Description("The jobs, calendar or node that would change, sorted by name.")] IReadOnlyList<string>? Names,
     [OmitEmpty] string? Fingerprint,
     [OmitEmpty, Description("For an undo: the `id` of its change.")] string? Undoes,
     [Description("The most severe first.")] IReadOnlyList<ForecastImpact> Impacts,
