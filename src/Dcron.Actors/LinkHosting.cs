@@ -61,14 +61,14 @@ public static class LinkHosting
             {
                 answers.Add(await asked);
                 if (answers[^1] is not Dial.Answered { View.Offer: not LinkOffer.Later and var offer }) continue;
-                return offer == LinkOffer.Open ? null : "some scheduler or api node knows no links, such as one of an earlier release";
+                return offer == LinkOffer.Open ? null : "a scheduler or api node does not support links (it may run an earlier release)";
             }
 
             hangUps = answers.Exists(a => a is Dial.Failed { HungUp: true }) ? hangUps + 1 : 0;
-            if (hangUps == HangUpsThatTell) return "none of its seeds takes a link";
+            if (hangUps == HangUpsThatTell) return "none of its seed nodes accepts links";
             if (clock.GetElapsedTime(said) < SayAgainAfter) continue;
             said = clock.GetTimestamp();
-            waits(string.Join("; ", answers.Select(a => $"{a.Address}: {(a as Dial.Failed)?.Why ?? "it is in no cluster yet"}")));
+            waits(string.Join("; ", answers.Select(a => $"{a.Address}: {(a as Dial.Failed)?.Why ?? "it has not joined a cluster yet"}")));
         }
 
         async Task<Dial> AskAsync(string seed)

@@ -15,24 +15,24 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
     private const string Description = """
         dcrond - a node of Dcron, the distributed cron.
 
-        Settings are layered, later over earlier: built-in defaults, each --config FILE, the environment
-        (DCRON__HTTP__PORT=8081 sets dcron.http.port: two underscores are a dot, one is a dash), each --set.
-        A node.conf that init or join has left in the data folder goes over the files. Without any file: single.conf.
+        Later settings override earlier ones: built-in defaults, each --config FILE, the environment
+        (DCRON__HTTP__PORT=8081 sets dcron.http.port: two underscores become a dot, one becomes a dash), each --set.
+        A node.conf written by init or join in the data directory overrides the --config files. Default file: single.conf.
 
         Examples:
           dcrond                                             one node, SQLite under ./data, HTTP on 127.0.0.1:8080
-          dcrond init --address host1 --store etcd           sets up the first node of a cluster; dcrond then starts it
+          dcrond init --address host1 --store etcd           set up the first node of a cluster; then run dcrond
           dcrond --set dcron.http.port=8081 --set dcron.data-dir=/var/lib/dcron
           dcrond --config executor.conf --config /etc/dcron/node.conf
-          dcrond --config node.conf --print-config           shows what would hold, secrets masked
+          dcrond --config node.conf --print-config           print the effective configuration, secrets masked
         """;
 
     /// <param name="console">Where help, complaints and the verbs write.</param>
     public static async Task<NodeCommandLine> RunAsync(string[] args, IDictionary environment, InvocationConfiguration console, TimeProvider clock)
     {
         var options = new NodeOptions();
-        var print = new Option<bool>("--print-config") { Description = "Print the effective configuration and end" };
-        var optional = new Option<string?>("--config-if-exists") { Description = "As --config; may be missing after init or join", HelpName = "FILE" };
+        var print = new Option<bool>("--print-config") { Description = "Print the effective configuration and exit" };
+        var optional = new Option<string?>("--config-if-exists") { Description = "Like --config, but optional after init or join", HelpName = "FILE" };
         var setup = new SetupCommands(options, environment, clock);
         var root = new RootCommand(Description)
         {
@@ -40,7 +40,7 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
             CertifyVerb.Create(clock),
             new StoreCommands(options, environment, clock).Create(), new ServiceCommands(options, clock).Create(),
         };
-        DkronFlags[] webhooks = [new("webhook", "after each run"), new("pre-webhook", "when a run begins")];
+        DkronFlags[] webhooks = [new("webhook", "after each run"), new("pre-webhook", "when a run starts")];
         foreach (var flag in webhooks.SelectMany(hook => hook.Options)) root.Add(flag);
         // Without an action of its own it would ask for a verb.
         root.SetAction(_ => { });
@@ -49,11 +49,11 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         var result = root.Parse(args);
         List<string> errors = [.. result.Errors.Select(error => error.Message)];
         var verb = root.Subcommands.FirstOrDefault(command => result.GetResult(command) is not null) ?? root;
-        if (verb != root && args[0] != verb.Name) errors.Add($"'{verb.Name}' comes first, then its options.");
+        if (verb != root && args[0] != verb.Name) errors.Add($"'{verb.Name}' must come before its options.");
         if (errors.Count > 0)
         {
             foreach (var error in errors) await console.Error.WriteLineAsync($"dcrond: {error}");
-            await console.Error.WriteLineAsync(verb == root ? "Try dcrond --help." : $"Try dcrond {verb.Name} --help.");
+            await console.Error.WriteLineAsync(verb == root ? "Run 'dcrond --help' for usage." : $"Run 'dcrond {verb.Name} --help' for usage.");
             return new NodeCommandLine([], [], false, NodeExitCode.Usage);
         }
 
@@ -75,8 +75,8 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         try
         {
             var dataDir = ConfigLayers.DataDirOf(NodeConfig.OverlaysOf(settings, environment));
-            return NodeFile.IsIn(dataDir) ? null : $"{file} is not there, and no node is set up in {dataDir}. Run 'dcrond init' or 'dcrond join' "
-                + $"with --data-dir {NodeDraft.Quoted(dataDir)}; if that was done without, move all that is in its folder ./data there.";
+            return NodeFile.IsIn(dataDir) ? null : $"{file} does not exist, and no node is set up in {dataDir}. Run 'dcrond init' or 'dcrond join' "
+                + $"with --data-dir {NodeDraft.Quoted(dataDir)}. If you ran it without that option, move the contents of its ./data directory there.";
         }
         catch (ConfigException e)
         {

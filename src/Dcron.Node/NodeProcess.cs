@@ -37,7 +37,7 @@ internal static class NodeProcess
         await using var log = NodeLog.Create(config, ring, ofService: service is not null, export?.Lines);
         export?.Start(log);
         log.Information(
-            "dcrond {Version:l} starts: node {Name:l}, roles {Roles:l}, data in {DataDir:l}",
+            "Starting dcrond {Version:l}: node {Name:l}, roles {Roles:l}, data in {DataDir:l}",
             Release.Version, config.Name, string.Join(", ", config.Roles), Path.GetFullPath(config.DataDir));
         foreach (var warning in config.Warnings) log.Warning("{Warning}", warning);
         using var signals = new StopSignals(log, service?.Stop ?? default);
@@ -67,12 +67,12 @@ internal static class NodeProcess
                 if (revoked is not null)
                 {
                     config.TrustFiles?.SaveRevocation();
-                    log.Error("dcrond ends: {Reason:l}", revoked);
+                    log.Error("dcrond is exiting: {Reason:l}", revoked);
                     return NodeExitCode.Configuration;
                 }
 
                 if (reason is not Rejoining || signals.Told.IsCancellationRequested) return ExitCodeOf(reason, cause, config, log);
-                log.Information("dcrond joins its cluster again");
+                log.Information("Rejoining the cluster");
             }
         }
         catch (OperationCanceledException) when (signals.Told.IsCancellationRequested)
@@ -82,7 +82,7 @@ internal static class NodeProcess
         catch (Exception e)
         {
             var start = e as StartException ?? PortCheck.Explain(e) ?? StoreCheck.Explain(e);
-            if (start is null) log.Fatal(e, "dcrond ends: {Reason}", e.Message);
+            if (start is null) log.Fatal(e, "dcrond is exiting: {Reason}", e.Message);
             else log.Fatal("dcrond cannot start: {Reason}", start.Message);
             return start?.Code ?? NodeExitCode.Internal;
         }
@@ -115,11 +115,11 @@ internal static class NodeProcess
         switch (reason)
         {
             case CoordinatedShutdown.ClusterDowningReason:
-                cause ??= "the cluster went on without this node (it was unreachable, or in the smaller part)";
-                log.Error("dcrond ends: {Cause:l}. {Advice:l}", cause, RevocationNotice.AdviceTo(config));
+                cause ??= "this node was removed from the cluster (it was unreachable, or on the minority side of a network partition)";
+                log.Error("dcrond is exiting: {Cause:l}. {Advice:l}", cause, RevocationNotice.AdviceTo(config));
                 return NodeExitCode.Downed;
             case CoordinatedShutdown.ClusterJoinUnsuccessfulReason:
-                log.Error("dcrond ends: no seed node answered in time (akka.cluster.shutdown-after-unsuccessful-join-seed-nodes).");
+                log.Error("dcrond is exiting: no seed node responded in time (akka.cluster.shutdown-after-unsuccessful-join-seed-nodes).");
                 return NodeExitCode.Downed;
             default:
                 log.Information("dcrond has stopped");

@@ -28,7 +28,7 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
     catch (ConfigException e)
     {
         var priority = JournalLines.IsConnected(JournalLines.StandardError) ? JournalLines.Prefix(LogEventLevel.Fatal) : "";
-        Console.Error.WriteLine($"{priority}dcrond: the configuration cannot be used:");
+        Console.Error.WriteLine($"{priority}dcrond: invalid configuration:");
         foreach (var problem in e.Problems) Console.Error.WriteLine($"{priority}  {problem}");
         return (int)NodeExitCode.Configuration;
     }

@@ -40,7 +40,7 @@ internal sealed class StopSignals : IDisposable
     {
         Stop(signal);
         if (Interlocked.Increment(ref interrupts) < 2) return;
-        log.Warning("dcrond ends at once: interrupted a second time");
+        log.Warning("dcrond is exiting immediately: received a second interrupt");
         Environment.Exit((int)NodeExitCode.Interrupted);
     }
 }

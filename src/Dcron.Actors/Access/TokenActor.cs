@@ -89,7 +89,8 @@ internal sealed class TokenActor(long term, IActorRef scheduler, Func<IReadOnlyL
                 Apply(entry);
                 version = LastSequenceNr;
                 foreach (var token in entry.Kept.Where(token => token.Use == TokenUse.Api))
-                    Log.Info("Token {0} ({1}, {2}) is {3}.", token.Holder.Name, token.Id, token.Holder.Standing, token.RevokedAt is null ? "made" : "revoked");
+                    Log.Info(
+                        "Token {0} ({1}, {2}) was {3}.", token.Holder.Name, token.Id, token.Holder.Standing, token.RevokedAt is null ? "created" : "revoked");
                 TellAll(asker, answer);
             });
         }

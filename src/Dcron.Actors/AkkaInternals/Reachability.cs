@@ -35,7 +35,8 @@ internal static class Reachability
     private static PropertyInfo PropertyOf(Type type, string name) => type.GetProperty(name) ?? throw Unknown($"{type.Name}.{name}");
 
     private static NotSupportedException Unknown(string what) =>
-        new($"This version of Akka.Cluster has no {what}, which dcrond needs to tell a deaf node from a split. Use the version that dcrond is built with.");
+        new($"This version of Akka.Cluster has no {what}, which dcrond needs to detect asymmetric network partitions. "
+            + "Use the version that dcrond was built with.");
 }
 
 /// <summary><paramref name="By"/> gets no answer from <paramref name="Of"/>.</summary>

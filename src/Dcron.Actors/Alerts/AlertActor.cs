@@ -120,7 +120,7 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
     private void Raise(Looked look)
     {
         if (look.Failure is not (null or AskTimeoutException or SchedulerUnavailableException or OperationCanceledException))
-            Log.Error(look.Failure, "Jobs could not be looked at for alerts; it is tried again.");
+            Log.Error(look.Failure, "Could not evaluate alerts for jobs; will retry.");
         Write(Routing.Route(book, look.Found, Policy, Clock.Now()), () =>
         {
             AlertMeters.Raised(look.Found.Alerts);
@@ -150,7 +150,7 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
         if (!underWay.Remove(tried.Delivery.Id)) return;
         var settled = Dispatch.Settle(tried.Delivery, tried.Receipt, Policy, Clock.Now());
         AlertMeters.Tried(settled);
-        if (settled.State == DeliveryState.Failed) Log.Error("Channel {0} is not told \"{1}\": {2}", settled.Channel, settled.Title, settled.Detail);
+        if (settled.State == DeliveryState.Failed) Log.Error("Could not notify channel {0} of \"{1}\": {2}", settled.Channel, settled.Title, settled.Detail);
         Write(new AlertEntry { Deliveries = [settled] }, Send);
     }
 

@@ -23,7 +23,7 @@ public sealed class AlertClient(IActorRef scheduler, TimeSpan timeout) : IAlertC
         catch (AskTimeoutException e)
         {
             throw new SchedulerUnavailableException(
-                $"No scheduler told of its alerts within {timeout.TotalSeconds:0} s. A takeover may be under way, or its journal may not answer.", e);
+                $"No scheduler returned its alerts within {timeout.TotalSeconds:0} s. A failover may be in progress, or the journal may be unavailable.", e);
         }
     }
 }

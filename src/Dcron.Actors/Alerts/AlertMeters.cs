@@ -7,9 +7,10 @@ namespace Dcron.Actors.Alerts;
 public sealed class AlertMeters : IDisposable
 {
     private static readonly Meter Counters = new("Dcron.Alerts");
-    private static readonly Counter<long> Alerts = Counters.CreateCounter<long>("dcron.alerts.raised", unit: null, "Alerts, by kind.");
-    private static readonly Counter<long> Tries = Counters.CreateCounter<long>("dcron.alerts.tries", unit: null, "Tries to deliver, by channel and result.");
-    private static readonly Counter<long> Beats = Counters.CreateCounter<long>("dcron.alerts.heartbeats", unit: null, "Calls of the heartbeat, by result.");
+    private static readonly Counter<long> Alerts = Counters.CreateCounter<long>("dcron.alerts.raised", unit: null, "Alerts raised, by kind.");
+    private static readonly Counter<long> Tries = Counters.CreateCounter<long>("dcron.alerts.tries", unit: null,
+        "Notification delivery attempts, by channel and result.");
+    private static readonly Counter<long> Beats = Counters.CreateCounter<long>("dcron.alerts.heartbeats", unit: null, "Heartbeat requests, by result.");
 
     private readonly Meter gauges = new("Dcron.Alerts.Book");
     private volatile int open;
@@ -17,8 +18,8 @@ public sealed class AlertMeters : IDisposable
 
     internal AlertMeters()
     {
-        gauges.CreateObservableGauge("dcron.alerts.open", () => open, unit: null, "Troubles of jobs and nodes that are not over.");
-        gauges.CreateObservableGauge("dcron.alerts.undelivered", () => owed, unit: null, "Messages that wait, or are tried again.");
+        gauges.CreateObservableGauge("dcron.alerts.open", () => open, unit: null, "Job and node alerts that are firing.");
+        gauges.CreateObservableGauge("dcron.alerts.undelivered", () => owed, unit: null, "Notifications that are queued or being retried.");
     }
 
     public static void Raised(IEnumerable<Alert> alerts)

@@ -70,7 +70,7 @@ public sealed class AuditActor(IAuditStore store, TimeSpan maxAge, TimeProvider 
         }
         catch (Exception fault)
         {
-            log.Warning("Old entries of the audit could not be removed; it is tried again in an hour. {0}", fault.Message);
+            log.Warning("Could not remove old audit log entries; retrying in an hour. {0}", fault.Message);
         }
     }
 }

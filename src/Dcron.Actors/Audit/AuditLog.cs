@@ -130,5 +130,5 @@ public sealed class AuditLog : IAudit, IDisposable
     }
 
     private void GiveUp(AuditEntry entry) =>
-        log.Warning("The audit may lack this entry, or its outcome: {0}", AuditJson.ToText(entry with { Before = null, After = null }));
+        log.Warning("This entry or its outcome may be missing from the audit log: {0}", AuditJson.ToText(entry with { Before = null, After = null }));
 }

@@ -60,13 +60,14 @@ public sealed record BackupFile(
         {
             // Also in the same format: fields of a job that this release does not know would be dropped without a word.
             if (JsonSerializer.Deserialize<Head>(bytes, Json) is { } head && (head.DcronBackup > Format || head.Release > ThisRelease))
-                throw new InvalidDataException($"The backup was made by a newer Dcron, {head.Release}; this node is {ThisRelease}. Upgrade the cluster first.");
+                throw new InvalidDataException(
+                    $"The backup was created by a newer Dcron ({head.Release}); this node runs {ThisRelease}. Upgrade the cluster first.");
             var file = JsonSerializer.Deserialize<BackupFile>(bytes, Json)! with { Pages = pages };
-            return file.Sha256 == file.Checksum() ? file : throw Damaged("its checksum does not fit");
+            return file.Sha256 == file.Checksum() ? file : throw Damaged("its checksum does not match");
         }
         catch (JsonException e)
         {
-            throw Damaged($"a member is missing or invalid at {e.Path}");
+            throw Damaged($"a field is missing or invalid at {e.Path}");
         }
     }
 
@@ -97,9 +98,9 @@ public sealed record BackupFile(
     }
 
     internal static InvalidDataException NoBackup() =>
-        new("This is no backup of Dcron. 'dcron backup create' makes one; what 'dcron export' wrote is for 'dcron import'.");
+        new("This is not a Dcron backup. Create one with 'dcron backup create'. To load a file from 'dcron export', use 'dcron import'.");
 
-    internal static InvalidDataException Damaged(string how) => new($"The backup is damaged: {how}. Take another copy of it.");
+    internal static InvalidDataException Damaged(string how) => new($"The backup is damaged: {how}. Use another copy.");
 
     private string Checksum()
     {

@@ -46,8 +46,8 @@ internal sealed class BackupFileReader(long maxPagesBytes)
     public BackupFile Finish()
     {
         Parse();
-        if (received == 0) throw new InvalidDataException("The backup is empty. Take another copy of it.");
-        if (!isComplete) throw OrNoBackup(new InvalidDataException($"The backup is cut off after {received} bytes. Take another copy of it."));
+        if (received == 0) throw new InvalidDataException("The backup is empty. Use another copy.");
+        if (!isComplete) throw OrNoBackup(new InvalidDataException($"The backup is truncated after {received} bytes. Use another copy."));
         return HasMarker ? BackupFile.Parse(head.WrittenSpan, pages) : throw BackupFile.NoBackup();
     }
 
@@ -80,7 +80,7 @@ internal sealed class BackupFileReader(long maxPagesBytes)
         var rest = bytes[(int)reader.BytesConsumed..];
         rest.CopyTo(pending);
         (state, pendingLength) = (reader.CurrentState, rest.Length);
-        if (received - pagesText > MaxOtherBytes) throw OrNoBackup(BackupFile.Damaged($"more than {MaxOtherBytes >> 20} MiB of it are not pages"));
+        if (received - pagesText > MaxOtherBytes) throw OrNoBackup(BackupFile.Damaged($"more than {MaxOtherBytes >> 20} MiB of it is not page data"));
     }
 
     /// <param name="text">The token, with the separator before it.</param>

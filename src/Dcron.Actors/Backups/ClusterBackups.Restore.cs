@@ -13,8 +13,9 @@ namespace Dcron.Actors.Backups;
 public sealed partial class ClusterBackups
 {
     private const string Restorer = "backup restore";
-    private const string Unfinished = "The restore is not finished, and all jobs stay paused. Repeat it with the same backup, and resume nothing before.";
-    private const string Unknown = "Repeat the restore if 'dcron cluster show' names its pause or there are no jobs; else it has finished, and jobs may run.";
+    private const string Unfinished = "The restore is incomplete, and all jobs remain paused. Repeat it with the same backup before you resume anything.";
+    private const string Unknown =
+        "Repeat the restore if 'dcron cluster show' lists its pause or there are no jobs; otherwise it has finished, and jobs may run.";
 
     public async Task<Restored> RestoreAsync(BackupFile backup, RestoreRequest wish, CancellationToken cancel)
     {
@@ -37,11 +38,11 @@ public sealed partial class ClusterBackups
         var then = pauseOfAll is not null && (pauseOfAll.Until is null || !wish.Paused) ? Asked(pauseOfAll)
             : wish.Paused ? new SetPause(null, $"restored from the backup of {made}", By: "", Until: null)
             : null;
-        List<string> notes = [$"What was due since {made} " + (wish.CatchUp ? "runs as each job's misfire policy says." : "is recorded as skipped.")];
-        if (goesOn) notes.Add("This goes on from a restore that was not finished.");
-        if (underWay.Count > 0) notes.Add($"Under way at the backup, and neither started again nor retried: {NameList.Some(underWay)}.");
-        if (tokens.Count > 0) notes.Add("Tokens that were revoked since the backup count again: look at 'dcron token list'.");
-        if (then is not null) notes.Add("All jobs are paused; 'dcron cluster resume' lets them run.");
+        List<string> notes = [$"Runs due since {made} " + (wish.CatchUp ? "follow each job's misfire policy." : "are recorded as skipped.")];
+        if (goesOn) notes.Add("This continues an incomplete restore.");
+        if (underWay.Count > 0) notes.Add($"In progress at the time of the backup, and not restarted or retried: {NameList.Some(underWay)}.");
+        if (tokens.Count > 0) notes.Add("Tokens revoked since the backup are valid again: check 'dcron token list'.");
+        if (then is not null) notes.Add("All jobs are paused; run 'dcron cluster resume' to resume them.");
         if (!wish.DryRun) notes.AddRange(await WriteAsync(backup, wish, mark, then, cancel));
         return new Restored(contents, notes);
     }
@@ -58,13 +59,14 @@ public sealed partial class ClusterBackups
     {
         var pauses = await PausesAsync(cancel);
         if (pauses.FirstOrDefault(IsOfRestore) is { } begun)
-            return begun.Reason == mark ? true : throw new BackupRefusedException($"Here {begun.Reason}. Repeat that one, or begin with a new store.");
+            return begun.Reason == mark ? true : throw new BackupRefusedException(
+                $"In this cluster, {begun.Reason}. Repeat that restore, or start with a new store.");
 
         var found = (await client.ListJobsAsync(null, 1, cancel)).Items.Select(job => $"the job '{job.Definition.Name}'")
             .Concat((await client.ListCalendarsAsync(cancel)).Select(calendar => $"the calendar '{calendar.Name}'"))
             .Concat(pauses.Select(pause => $"a pause of {pause.Covers}"));
         return found.FirstOrDefault() is not { } thing ? false : throw new BackupRefusedException(
-            $"The cluster is not empty: it has {thing}. A backup is never merged: restore it where there are no jobs, calendars or pauses.");
+            $"The cluster is not empty: it has {thing}. Backups are never merged: restore into a cluster with no jobs, calendars or pauses.");
     }
 
     private async Task CheckRoomAsync(List<AccessToken> tokens, CancellationToken cancel)
@@ -85,20 +87,20 @@ public sealed partial class ClusterBackups
                 await WriteSharedAsync(page, cancel);
                 kept.AddRange((await Task.WhenAll(page.Jobs.Select(job => WriteAsync(job, wish, cancel)))).OfType<string>());
                 if (!page.Troubles.IsEmpty && (await AskAsync<AlertsShown>(new RestoreIncidents(page.Troubles), cancel)).Channels.IsEmpty)
-                    notes.Add("The open alerts are left out: this cluster has no channel for alerts.");
+                    notes.Add("Firing alerts were not restored: this cluster has no notification channels.");
             }
 
             // Somebody may have paused all jobs for a reason of their own meanwhile.
             if ((await PausesAsync(cancel)).Any(pause => pause.Reason == mark))
                 await PatientlyAsync(() => then is null ? client.LiftPauseAsync(PauseRule.AllJobs, cancel) : client.PauseJobsAsync(then, cancel));
-            else notes.Add("The pause of all jobs was changed during the restore, and stays as it is now.");
+            else notes.Add("The cluster-wide pause was changed during the restore and was left as it is.");
         }
         catch (SchedulerUnavailableException e)
         {
             throw new SchedulerUnavailableException($"{e.Message} {Unknown}", e);
         }
 
-        return kept.Count == 0 ? notes : notes.Append($"There already, and left as they are: {NameList.Some(kept)}.");
+        return kept.Count == 0 ? notes : notes.Append($"Already present and left unchanged: {NameList.Some(kept)}.");
     }
 
     private async Task WriteSharedAsync(BackupPage page, CancellationToken cancel)

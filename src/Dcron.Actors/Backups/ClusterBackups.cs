@@ -24,7 +24,7 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
         var partitions = (await CheckReleasesAsync(cancel)).Partitions;
         var (at, contents, pages) = (clock.Now(), new BackupContents(), new List<ReadOnlyMemory<byte>>());
         var pauses = await PausesAsync(cancel);
-        if (pauses.Any(IsOfRestore)) throw new BackupRefusedException("A restore is not finished, so a backup would lack jobs. Finish that first.");
+        if (pauses.Any(IsOfRestore)) throw new BackupRefusedException("A restore is incomplete, so a backup would be missing jobs. Finish the restore first.");
 
         var calendars = await CalendarsAsync(cancel);
         foreach (var part in (BackupPart[])[BackupPart.Trash, BackupPart.Jobs])
@@ -66,7 +66,7 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
     {
         var (cluster, own) = (await client.ShowClusterAsync(cancel), BackupFile.ThisRelease.ToString());
         return cluster.Members.FirstOrDefault(node => node.Roles.Contains(NodeRoles.Scheduler) && node.Version != own) is { } other
-            ? throw new BackupRefusedException($"Scheduler node {other.Name} is of release {other.Version}, and this node of {own}. Finish the upgrade first.")
+            ? throw new BackupRefusedException($"Scheduler node {other.Name} runs release {other.Version}, but this node runs {own}. Finish the upgrade first.")
             : cluster;
     }
 
@@ -102,7 +102,7 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
             }
             catch (Exception e) when (e is AskTimeoutException or SchedulerUnavailableException)
             {
-                if (tried == Tries) throw new SchedulerUnavailableException($"No scheduler answered within {Tries * timeout.TotalSeconds:0} s.", e);
+                if (tried == Tries) throw new SchedulerUnavailableException($"No scheduler responded within {Tries * timeout.TotalSeconds:0} s.", e);
             }
         }
     }

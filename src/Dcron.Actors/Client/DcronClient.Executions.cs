@@ -71,7 +71,8 @@ public sealed partial class DcronClient
         }
         catch (Exception e) when (e is TimeoutException or SchedulerUnavailableException)
         {
-            return ExecutionViews.Of(recorded, withOutput: false) with { Outcome = null, Reason = "no scheduler answers that could tell whether it is over" };
+            return ExecutionViews.Of(recorded, withOutput: false)
+                with { Outcome = null, Reason = "no scheduler is available to confirm whether it has finished" };
         }
     }
 

@@ -44,7 +44,7 @@ internal abstract class ClusterStateActor(string what, long term, TimeProvider c
 
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
-        Log.Error(cause, "The keeper of {0}: the journal refused entry {1}; it starts again without it.", what, sequenceNr);
+        Log.Error(cause, "Cluster state ({0}): the journal rejected entry {1}; restarting without it.", what, sequenceNr);
         Context.Stop(Self);
     }
 
@@ -58,7 +58,9 @@ internal abstract class ClusterStateActor(string what, long term, TimeProvider c
             case SnapshotOffer { Snapshot: ClusterStateSnapshot { Term: var taken } } when taken > term: throw IsOver(taken);
             case SnapshotOffer { Snapshot: ClusterStateSnapshot { State: var state } } when Recover(state): break;
             default:
-                if (!Recover(message)) throw new InvalidOperationException($"The keeper of {what}: unknown journal entry {message.GetType().FullName}. Was it written by a newer version?");
+                if (!Recover(message))
+                    throw new InvalidOperationException(
+                        $"Cluster state ({what}): unknown journal entry {message.GetType().FullName}. Was it written by a newer version?");
                 break;
         }
     }
@@ -73,7 +75,7 @@ internal abstract class ClusterStateActor(string what, long term, TimeProvider c
     protected void SaveState(object state) => SaveSnapshot(new ClusterStateSnapshot(term, state));
 
     private InvalidOperationException IsOver(long present) =>
-        new($"The keeper of {what} belongs to term {present}; this is term {term}, which is over.");
+        new($"Cluster state ({what}) belongs to term {present}; this scheduler's term {term} has ended.");
 
     // One snapshot is all there is to keep: it holds everything, and is small.
     protected sealed override void OnCommand(object message)
@@ -84,7 +86,7 @@ internal abstract class ClusterStateActor(string what, long term, TimeProvider c
             case SchedulerFacts m: facts = m; break;
             case var _ when factsFrom is not null && facts is null: Stash.Stash(); break;
             case SaveSnapshotSuccess m: DeleteMessages(m.Metadata.SequenceNr - 1); DeleteSnapshots(new SnapshotSelectionCriteria(m.Metadata.SequenceNr - 1)); break;
-            case SaveSnapshotFailure m: Log.Warning(m.Cause, "The keeper of {0}: a snapshot could not be saved; it recovers from its entries.", what); break;
+            case SaveSnapshotFailure m: Log.Warning(m.Cause, "Cluster state ({0}): could not save a snapshot; recovery will replay the journal.", what); break;
             case DeleteMessagesSuccess or DeleteMessagesFailure or DeleteSnapshotsSuccess or DeleteSnapshotsFailure: break;
             default:
                 if (!Take(message)) Unhandled(message);

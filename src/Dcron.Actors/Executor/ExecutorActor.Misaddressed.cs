@@ -13,7 +13,7 @@ internal sealed partial class ExecutorActor
     {
         var named = string.Join(", ", batch.Orders.Take(MaxNamed).Select(Name));
         var more = batch.Orders.Length > MaxNamed ? $" and {batch.Orders.Length - MaxNamed} more" : "";
-        log.Info("Orders for another process of this node (incarnation {0}; this is {1}) are ignored: {2}{3}.", batch.To, self, named, more);
+        log.Info("Ignoring orders addressed to another process of this node (incarnation {0}; this is {1}): {2}{3}.", batch.To, self, named, more);
     }
 
     // Never the order itself: the work in it may hold secrets.

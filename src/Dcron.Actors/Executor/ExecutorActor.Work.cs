@@ -145,7 +145,9 @@ internal sealed partial class ExecutorActor
             else if (orphans.Take(before) is { } gone) BookOrphan(gone);
         }
 
-        if (!starts.Unsettled.IsEmpty) log.Warning("An earlier process of this node left {0} attempts that nobody has acknowledged; {1} of them still run.", starts.Unsettled.Length, ledger.Running);
+        if (!starts.Unsettled.IsEmpty)
+            log.Warning(
+                "A previous process of this node left {0} unacknowledged attempts; {1} of them are still running.", starts.Unsettled.Length, ledger.Running);
     }
 
     private void OnOrphanEnded(OrphanEnded ended)

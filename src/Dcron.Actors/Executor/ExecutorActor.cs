@@ -121,11 +121,11 @@ internal sealed partial class ExecutorActor : UntypedActor
         var before = ledger.Term;
         if (!ledger.Accept(hello.Term))
         {
-            log.Warning("Hello of term {0} refused: this node has heard of term {1}.", hello.Term, ledger.Term);
+            log.Warning("Rejected a scheduler with stale term {0}: this node has seen term {1}.", hello.Term, ledger.Term);
             return;
         }
 
-        if (hello.Term > before) log.Info("This node obeys the scheduler of term {0}.", hello.Term);
+        if (hello.Term > before) log.Info("Connected to the active scheduler (term {0}).", hello.Term);
         scheduler = Sender;
         lastOrders = 0;
         TellLedger(hello, before);
@@ -150,7 +150,7 @@ internal sealed partial class ExecutorActor : UntypedActor
 
         if (batch.Term < ledger.Term)
         {
-            log.Warning("Orders of term {0} refused: this node obeys term {1}.", batch.Term, ledger.Term);
+            log.Warning("Rejected orders from term {0}: this node is in term {1}.", batch.Term, ledger.Term);
             return;
         }
 
@@ -208,7 +208,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         var hadWarrant = lease.IsValid;
         lease.Confirm(Sender.Path.Address, pulse.Stamp, pulse.Word);
         if (hadWarrant || !lease.IsValid) return;
-        log.Info("This node may start armed work.");
+        log.Info("Execution lease acquired: this node can start armed attempts.");
         StartDue();
     }
 
@@ -261,7 +261,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         if (!lease.IsMissing || ledger.Armed == 0) warnAgainAt = DateTimeOffset.MinValue;
         else if (now >= warnAgainAt)
         {
-            log.Warning("Too few scheduler nodes confirm this node: the {0} attempts armed here wait.", ledger.Armed);
+            log.Warning("No valid execution lease: too few scheduler nodes confirm this node. {0} armed attempts are on hold.", ledger.Armed);
             warnAgainAt = now + WarnAgainAfter;
         }
     }
@@ -270,8 +270,8 @@ internal sealed partial class ExecutorActor : UntypedActor
     {
         (drainedTo, isUnheard) = (Sender, stop == StopWork.Unheard);
         giveUpArmedAt = clock.Now() + GiveBackWithin;
-        if (isUnheard) log.Info("This node is out of the cluster: its {0} running attempts are terminated now.", ledger.Running);
-        else log.Info("Draining: {0} attempts run here and may end; {1} are armed and given back.", ledger.Running, ledger.Armed);
+        if (isUnheard) log.Info("This node is no longer in the cluster: terminating its {0} running attempts.", ledger.Running);
+        else log.Info("Draining: waiting for {0} running attempts to finish; returning {1} armed attempts to the scheduler.", ledger.Running, ledger.Armed);
         scheduler.Tell(new DrainNotice(ledger.Term, self));
         ReportDrained();
     }

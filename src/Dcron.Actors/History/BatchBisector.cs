@@ -23,7 +23,8 @@ internal static class BatchBisector
         catch (RecordRefusedException e)
         {
             if (attempts.Count + skips.Count > 1) return await HalvesAsync(store, attempts, skips, cancel);
-            return [attempts.Count == 1 ? await WithoutOutputAsync(store, attempts[0], e.Message, cancel) : $"The skip of {skips[0].Job} through {skips[0].Through:u} is not in the history. {e.Message}"];
+            return [attempts.Count == 1 ? await WithoutOutputAsync(store, attempts[0], e.Message, cancel)
+                : $"The skip of {skips[0].Job} through {skips[0].Through:u} was not recorded in the history. {e.Message}"];
         }
     }
 
@@ -48,11 +49,11 @@ internal static class BatchBisector
         try
         {
             await store.WriteAsync([bare], [], cancel);
-            return $"{refused.Id} is in the history without its output. {why}";
+            return $"{refused.Id} was recorded in the history without its output. {why}";
         }
         catch (RecordRefusedException e)
         {
-            return $"{refused.Id} is not in the history. {e.Message}";
+            return $"{refused.Id} was not recorded in the history. {e.Message}";
         }
     }
 }

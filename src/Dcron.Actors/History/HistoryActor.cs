@@ -183,7 +183,7 @@ public sealed class HistoryActor : UntypedActor
         delay = FirstDelay;
         if (failure is not { } past) return;
         failure = null;
-        log.Info("The history is written again, after {0:0} s", (clock.GetUtcNow() - past.Since).TotalSeconds);
+        log.Info("History writes resumed after {0:0} s", (clock.GetUtcNow() - past.Since).TotalSeconds);
     }
 
     private void Failed(string reason)
@@ -192,7 +192,7 @@ public sealed class HistoryActor : UntypedActor
         isBackingOff = true;
         retry.Change(delay, Timeout.InfiniteTimeSpan);
         delay = delay * 2 > LongestDelay ? LongestDelay : delay * 2;
-        if (failure is null) log.Warning("The history cannot be written; it is tried again until it can, and no launch waits for it. {0}", reason);
+        if (failure is null) log.Warning("Cannot write the history; retrying until it succeeds. Job starts are not delayed. {0}", reason);
         failure = (reason, failure?.Since ?? clock.GetUtcNow(), (failure?.Times ?? 0) + 1);
     }
 
@@ -210,7 +210,7 @@ public sealed class HistoryActor : UntypedActor
         else if (isUntidy)
         {
             isUntidy = false;
-            StartTrimming(Run(store.TidyAsync), _ => { }, reason => log.Warning("The history could not be tidied; it is tried again in a minute. {0}", reason));
+            StartTrimming(Run(store.TidyAsync), _ => { }, reason => log.Warning("History cleanup failed; retrying in a minute. {0}", reason));
         }
         else if (trims.HasTurns)
         {
@@ -231,13 +231,13 @@ public sealed class HistoryActor : UntypedActor
     {
         hasOlder = false;
         trims.Postpone(jobs);
-        log.Warning("The history could not be trimmed; it is tried again in a minute. {0}", reason);
+        log.Warning("Could not trim the history; retrying in a minute. {0}", reason);
     }
 
     private void EachMinute()
     {
-        if (failure is { } f) log.Warning("The history has not been written for {0:0} s. {1}", (clock.GetUtcNow() - f.Since).TotalSeconds, f.Reason);
-        if (refused > 0) log.Warning("The history refused {0} batches within a minute, since it holds all it can; their senders repeat them", refused);
+        if (failure is { } f) log.Warning("History writes have been failing for {0:0} s. {1}", (clock.GetUtcNow() - f.Since).TotalSeconds, f.Reason);
+        if (refused > 0) log.Warning("The history write queue is full and rejected {0} batches in the last minute; their senders will retry", refused);
         refused = 0;
         if (store.LastEviction is { } eviction && eviction != loggedEviction) log.Warning("{0}", (loggedEviction = eviction).Warning);
         hasOlder |= maxAge > TimeSpan.Zero;

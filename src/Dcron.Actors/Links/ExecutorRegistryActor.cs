@@ -109,14 +109,14 @@ internal sealed class ExecutorRegistryActor : ClusterStateActor
         foreach (var process in bars.Keys.Union(ends.Keys))
         {
             if (before.Barred.ContainsKey(process) || !before.Nodes.TryGetValue(process, out var node)) continue;
-            if (ends.GetValueOrDefault(process) is { HasLeft: true }) Log.Info("Node {0} ({1}) is gone.", node.Name, node.Address);
-            else Log.Warning("Node {0} is taken out of the cluster: {1}.", node.Name, bars.GetValueOrDefault(process, "it has crashed"));
+            if (ends.GetValueOrDefault(process) is { HasLeft: true }) Log.Info("Node {0} ({1}) left the cluster.", node.Name, node.Address);
+            else Log.Warning("Node {0} was downed: {1}.", node.Name, bars.GetValueOrDefault(process, "it has crashed"));
             updates.Add(new Update.NodeGone(Clock.Now(), node.Name, node.Address));
         }
 
         foreach (var node in step.Change.Added.Where(n => !bars.ContainsKey(n.Process)))
         {
-            Log.Info("Node {0} ({1}) is up, by a link.", node.Name, node.Address);
+            Log.Info("Node {0} ({1}) is up as a linked executor.", node.Name, node.Address);
             updates.Add(new Update.NodeUp(Clock.Now(), node.Name, node.Address));
         }
 

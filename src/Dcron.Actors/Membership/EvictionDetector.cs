@@ -69,7 +69,7 @@ internal sealed class EvictionDetector : UntypedActor
         isRefused |= cluster.State.Members.Any(m => m.Address == by && m.HasRole(NodeRoles.Scheduler));
         if (IsMember) return;
         // It was taken out before its welcome arrived: as this process it will never be a member.
-        log.Error("This node ends: {0} counts it as dead since it was cut off while it joined. Started again it joins anew.", by);
+        log.Error("This node is shutting down: {0} considers it down because it was cut off while joining. Restart it to rejoin.", by);
         _ = NodeRemoval.ShutDownAsync(Context.System);
     }
 
@@ -83,7 +83,7 @@ internal sealed class EvictionDetector : UntypedActor
         (isKnown, isUnknown) = (false, false);
         if (roundsOutside == Patience)
         {
-            log.Error("This node ends: the cluster went on without it, and no scheduler node knows it any more. Started again it joins anew.");
+            log.Error("This node is shutting down: it was removed from the cluster, and no scheduler node recognizes it. Restart it to rejoin.");
             NodeRemoval.RemoveSelf(cluster);
             return;
         }

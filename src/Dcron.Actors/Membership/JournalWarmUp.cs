@@ -58,7 +58,7 @@ internal sealed class JournalWarmUp : UntypedActor
         }
 
         protected override void OnRecoveryFailure(Exception reason, object? message = null) =>
-            Log.Info("The journal could not be read ahead, so a takeover by this node takes a little longer: {0}", reason.Message);
+            Log.Info("Could not preload the journal, so failover to this node will be slightly slower: {0}", reason.Message);
 
         protected override void OnCommand(object message) => Unhandled(message);
     }

@@ -142,7 +142,7 @@ internal sealed class MembershipActor : UntypedActor
         }
         else if (looked.Look is { } look)
         {
-            if (isAway) log.Info("The list of scheduler nodes in {0} can be read again.", store.Where);
+            if (isAway) log.Info("The membership table in {0} is readable again.", store.Where);
             isAway = false;
             keeper.Note(look);
             Step();
@@ -152,7 +152,7 @@ internal sealed class MembershipActor : UntypedActor
         else if (!isAway)
         {
             isAway = true;
-            log.Warning("The list of scheduler nodes in {0} cannot be read, so nobody is taken out of the cluster: {1}", store.Where, looked.Cause!.Message);
+            log.Warning("Cannot read the membership table in {0}, so no nodes will be downed: {1}", store.Where, looked.Cause!.Message);
         }
 
         if (lookAgain) Look();
@@ -212,14 +212,14 @@ internal sealed class MembershipActor : UntypedActor
     {
         foreach (var member in cluster.State.Members.Where(m => m.Status != MemberStatus.Down && step.Nodes.Any(n => n.Process == ProcessOf(m))))
         {
-            if (takenOut.Add(ProcessOf(member))) log.Warning("Node {0} is taken out of the cluster: {1}.", NameOf(member), step.Why);
+            if (takenOut.Add(ProcessOf(member))) log.Warning("Node {0} was downed: {1}.", NameOf(member), step.Why);
             NodeRemoval.Remove(cluster, member, hasCrashed: refusing.ContainsKey(ProcessOf(member)));
         }
     }
 
     private void Join(MembershipStep.Join step)
     {
-        log.Info("This node joins the cluster of {0}.", string.Join(", ", step.Addresses));
+        log.Info("Joining the existing cluster at {0}.", string.Join(", ", step.Addresses));
         cluster.JoinSeedNodes([.. step.Addresses.Select(AddressAt)]);
     }
 
@@ -228,14 +228,14 @@ internal sealed class MembershipActor : UntypedActor
     {
         if (hasBegun) return;
         hasBegun = true;
-        log.Info("This node begins a cluster, since {0}.", why);
+        log.Info("Forming a new cluster because {0}.", why);
         cluster.Join(cluster.SelfAddress);
     }
 
     private void End(MembershipStep.End step)
     {
         hasEnded = true;
-        log.Error("This node ends: {0}.", step.Why);
+        log.Error("This node is shutting down: {0}.", step.Why);
         if (step.StoreRolledBack) effects.RecordRollback();
         ShutdownCause.Of(Context.System).Reason = step.Why;
         // One that is a member tells the others, if there are any who hear it.
@@ -296,7 +296,7 @@ internal sealed class MembershipActor : UntypedActor
         if (keeper.IsMember || leaver is not null || Now - saidAt < SayAgainAfter) return;
         saidAt = Now;
         var listed = string.Join(", ", (keeper.List?.Members ?? []).Select(m => m.Name));
-        log.Info("This node looks for its cluster by the list in {0}, which names {1}.", store.Where, listed.Length == 0 ? "nobody" : listed);
+        log.Info("Looking for the cluster in the membership table in {0}, which lists {1}.", store.Where, listed.Length == 0 ? "no nodes" : listed);
     }
 
     private static ActorSelection CrashDetector => Context.ActorSelection($"/user/{ClusterPeers.CrashDetectorName}");

@@ -117,13 +117,13 @@ internal sealed class CrashDetector : UntypedActor
         Certify(died);
         if (cluster.State.Members.FirstOrDefault(m => m.UniqueAddress.Uid == vote.Of.Value) is not { } member || member.Status == MemberStatus.Down) return;
         log.Warning(
-            "Node {0} has crashed: its connections broke, and most scheduler nodes find its port closed. It is taken out of the cluster.", NameOf(member));
+            "Node {0} has crashed: its connections were lost, and a majority of scheduler nodes find its port closed. Downing it.", NameOf(member));
         NodeRemoval.Remove(cluster, member, hasCrashed: true);
     }
 
     private void NoteStop(Incarnation node, DateTimeOffset stoppedBy)
     {
-        log.Debug("Executor process {0} leaves, and has started nothing after {1:O}.", node, stoppedBy);
+        log.Debug("Executor process {0} is leaving and started nothing after {1:O}.", node, stoppedBy);
         Certify(new NodeDied(node, stoppedBy));
     }
 

@@ -101,7 +101,7 @@ public sealed class NodeDirectoryActor : UntypedActor
 
             loads.Remove(ProcessOf(e.Member));
             clocks.Forget(ProcessOf(e.Member));
-            if (!IsSelf(e.Member)) log.Info("Node {0} ({1}) is gone.", NameOf(e.Member), AddressOf(e.Member.Address));
+            if (!IsSelf(e.Member)) log.Info("Node {0} ({1}) left the cluster.", NameOf(e.Member), AddressOf(e.Member.Address));
             Publish(new Update.NodeGone(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
             CompareSettings();
             return;
@@ -128,17 +128,17 @@ public sealed class NodeDirectoryActor : UntypedActor
         var now = disagreements.Select(d => d.Text).ToHashSet(StringComparer.Ordinal);
         disagreementsTold.IntersectWith(now);
         foreach (var text in now)
-            if (disagreementsTold.Add(text)) log.Warning("Nodes disagree: {0}.", text);
+            if (disagreementsTold.Add(text)) log.Warning("Configuration mismatch between nodes: {0}.", text);
     }
 
     private void NoteUnreachable(Member member)
     {
-        if (unreachable.Add(member.Address)) log.Warning("Node {0} ({1}) does not answer.", NameOf(member), AddressOf(member.Address));
+        if (unreachable.Add(member.Address)) log.Warning("Node {0} ({1}) is unreachable.", NameOf(member), AddressOf(member.Address));
     }
 
     private void NoteReachable(Member member)
     {
-        if (unreachable.Remove(member.Address)) log.Info("Node {0} ({1}) answers again.", NameOf(member), AddressOf(member.Address));
+        if (unreachable.Remove(member.Address)) log.Info("Node {0} ({1}) is reachable again.", NameOf(member), AddressOf(member.Address));
     }
 
     private bool IsSelf(Member member) => member.UniqueAddress == cluster.SelfUniqueAddress;
@@ -150,7 +150,7 @@ public sealed class NodeDirectoryActor : UntypedActor
 
     private void Leave(LeaveCluster asked)
     {
-        log.Info(asked.Rejoin ? "This node leaves the cluster and joins it again: {0}." : "This node leaves the cluster: {0}.", asked.Why);
+        log.Info(asked.Rejoin ? "Leaving and rejoining the cluster: {0}." : "Leaving the cluster: {0}.", asked.Why);
         Sender.Tell(new Departing());
         // Not awaited: this actor is a part of what goes down.
         _ = CoordinatedShutdown.Get(Context.System).Run(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
@@ -169,7 +169,7 @@ public sealed class NodeDirectoryActor : UntypedActor
         var dead = members.Values.Where(m => asked.Nodes.Contains(NameOf(m))).ToList();
         foreach (var member in dead)
         {
-            log.Warning("Node {0} ({1}) counts as dead from now on: {2}.", NameOf(member), AddressOf(member.Address), asked.Why);
+            log.Warning("Node {0} ({1}) is now considered down: {2}.", NameOf(member), AddressOf(member.Address), asked.Why);
             if (!listRules) NodeRemoval.Remove(cluster, member);
         }
 

@@ -83,15 +83,17 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
         var survivors = Survivors.Of(members.ConvertAll(ReachabilityTracker.Voter), lasting, cluster.Settings.MonitoredByNrOfMembers);
         if (!survivors.Contains(self.UniqueAddress))
         {
-            log.Warning("This node ends, since {0}. Who does not hear whom: {1}.",
-                survivors.IsEmpty ? "no part of the cluster has most of the scheduler nodes" : "most of the scheduler nodes go on without it", Told(members, lasting));
+            log.Warning("This node is shutting down because {0}. Connectivity: {1}.",
+                survivors.IsEmpty ? "no side of the network partition has a quorum" : "a quorum of scheduler nodes is continuing without it",
+                Told(members, lasting));
             NodeRemoval.RemoveSelf(cluster);
         }
         else if (self.HasRole(NodeRoles.Scheduler))
         {
             foreach (var member in members.Where(m => !survivors.Contains(m.UniqueAddress)))
             {
-                log.Warning("Node {0} is taken out of the cluster, since it and others do not hear each other. Who does not hear whom: {1}.", NameOf(member), Told(members, lasting));
+                log.Warning("Node {0} was downed because of a network partition between it and other nodes. Connectivity: {1}.",
+                    NameOf(member), Told(members, lasting));
                 NodeRemoval.Remove(cluster, member);
             }
         }
@@ -109,7 +111,8 @@ internal sealed class SplitWatch(Cluster cluster, TimeSpan stableAfter) : Untype
     private static string Told(List<Member> members, List<Unheard> unheard)
     {
         var names = members.ToDictionary(m => m.UniqueAddress, NameOf);
-        return string.Join("; ", unheard.Where(u => names.ContainsKey(u.By) && names.ContainsKey(u.Of)).GroupBy(u => names[u.By], u => names[u.Of]).Select(g => $"{g.Key} not {string.Join(", ", g)}"));
+        return string.Join("; ", unheard.Where(u => names.ContainsKey(u.By) && names.ContainsKey(u.Of)).GroupBy(u => names[u.By], u => names[u.Of])
+            .Select(g => $"{g.Key} cannot reach {string.Join(", ", g)}"));
     }
 
     private sealed class Due : INoSerializationVerificationNeeded

@@ -35,9 +35,9 @@ internal sealed class Admission(ActorSystem system, TlsSession session, Address 
         // A node that is joining ends when it hears that.
         if (frame is Frame.Quarantine) return session.Peer.Has(NodeRoles.Scheduler);
         if (frame is not Frame.Delivery delivery) return true;
-        if (gate is null) throw new InvalidDataException("it sends before it has said who it is");
+        if (gate is null) throw new InvalidDataException("it sent a message before identifying itself");
         if (gate.Refuse(delivery, Members.Select(Known)) is not { } why) return true;
-        refusals.Warn($"A message of node {session.Peer.Name} is refused, {delivery.Content.Name}: {why}");
+        refusals.Warn($"Rejected a message from node {session.Peer.Name} ({delivery.Content.Name}): {why}");
         return false;
     }
 
@@ -62,10 +62,10 @@ internal sealed class Admission(ActorSystem system, TlsSession session, Address 
     private string? Refuse(NodeProcessId process)
     {
         var (address, place) = (process.Address, ClusterMembers.AddressOf(process.Address));
-        if (gate is not null) return process == gate.Process ? null : "it says that it is another than before";
-        if (address.Protocol != $"akka.{self.Protocol}" || address.System != self.System) return $"{address} is no address of a node";
-        if (place == ClusterMembers.AddressOf(self)) return "it has the address of this node";
-        if (dialled is not null && place != ClusterMembers.AddressOf(dialled)) return $"its address is {place}; name it so in akka.cluster.seed-nodes";
-        return session.Names(address.Host ?? "") ? null : $"its certificate does not name its host {address.Host}";
+        if (gate is not null) return process == gate.Process ? null : "its identity changed during the connection";
+        if (address.Protocol != $"akka.{self.Protocol}" || address.System != self.System) return $"{address} is not a valid node address";
+        if (place == ClusterMembers.AddressOf(self)) return "it has the same address as this node";
+        if (dialled is not null && place != ClusterMembers.AddressOf(dialled)) return $"its address is {place}; use that address in akka.cluster.seed-nodes";
+        return session.Names(address.Host ?? "") ? null : $"its certificate does not include its host name {address.Host}";
     }
 }

@@ -36,19 +36,20 @@ internal abstract record Dial(string Address)
             if (peer.Tls is { } tls) await tls.DialAsync(host, patience.Token);
             var line = new LinkConnection(peer);
             opened = line;
-            if (peer.Tls?.Peer.Has(NodeRoles.Scheduler) == false) throw new AuthenticationException("its certificate lacks the role scheduler");
+            if (peer.Tls?.Peer.Has(NodeRoles.Scheduler) == false) throw new AuthenticationException("its certificate lacks the scheduler role");
             await peer.Stream.WriteAsync(LinkConnection.Opening.ToArray(), patience.Token);
-            var view = (await line.ReadAsync(cancel: patience.Token)).Message as GatewayView ?? throw new InvalidDataException("it does not greet");
+            var view = (await line.ReadAsync(cancel: patience.Token)).Message as GatewayView ?? throw new InvalidDataException("it sent no handshake");
             return view.Self != address || peer.Tls?.Names(host) != false
                 ? new Answered(address, line, view)
-                : throw new AuthenticationException($"its certificate does not name its host {host}");
+                : throw new AuthenticationException($"its certificate does not include its host name {host}");
         }
         catch (Exception e)
         {
             opened?.Dispose();
             var hungUp = opened is LinkConnection && e is not OperationCanceledException;
-            var why = e is OperationCanceledException ? "no answer"
-                : hungUp && e is IOException ? "it hangs up: it is no scheduler node that takes links, or its log says why it refuses this node"
+            var why = e is OperationCanceledException ? "no response"
+                : hungUp && e is IOException ? "it closed the connection: "
+                    + "either it is not a scheduler node that accepts links, or it rejected this node (see its log)"
                 : e.Message;
             return new Failed(address, why, hungUp);
         }

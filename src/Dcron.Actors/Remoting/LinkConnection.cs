@@ -67,11 +67,12 @@ internal sealed class LinkConnection : IDisposable
         {
             await FillAsync(head, cancel);
             var length = BinaryPrimitives.ReadUInt32LittleEndian(head);
-            if (length > MaxBodyBytes) throw new InvalidDataException($"it sends a frame of {length} bytes");
+            if (length > MaxBodyBytes) throw new InvalidDataException($"it sent a frame of {length} bytes");
             var body = new byte[length];
             await FillAsync(body, cancel);
             if (!WireTable.ByManifest.TryGetValue(Encoding.ASCII.GetString(head.AsSpan(8).TrimEnd((byte)0)), out var row)) continue;
-            if (role is not null && !WireSenders.Roles[row.Type].Contains(role)) throw new InvalidDataException($"no {role} may send {row.Type.Name}");
+            if (role is not null && !WireSenders.Roles[row.Type].Contains(role))
+                throw new InvalidDataException($"the {role} role is not allowed to send {row.Type.Name}");
             try
             {
                 return (row.Read(body), (Lane)BinaryPrimitives.ReadInt32LittleEndian(head.AsSpan(4)));
@@ -119,7 +120,7 @@ internal sealed class LinkConnection : IDisposable
         while (!rest.IsEmpty)
         {
             var read = await input.ReadAsync(rest, cancel);
-            if (read == 0) throw new EndOfStreamException("It has hung up.");
+            if (read == 0) throw new EndOfStreamException("The peer closed the connection.");
             rest = rest[read..];
             quiet = 0;
         }

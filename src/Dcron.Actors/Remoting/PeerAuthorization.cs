@@ -28,7 +28,7 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
         foreach (var (known, roles) in members)
         {
             if (known.Address != process.Address && known.Incarnation != process.Incarnation) continue;
-            if (NodeRoles.NameOf(roles) is var name && name != peer.Name) return $"it takes the place of node {name}, which is still a member";
+            if (NodeRoles.NameOf(roles) is var name && name != peer.Name) return $"it would replace node {name}, which is still a member";
             if (RefuseRoles(roles) is { } why) return why;
         }
 
@@ -41,7 +41,7 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
         _ when IsScheduler => null,
 
         // The answer would reach a third node as the word of this one.
-        _ when delivery.Sender is { } sender && !IsOwn(sender) => "its sender is an actor of another node",
+        _ when delivery.Sender is { } sender && !IsOwn(sender) => "its sender is an actor on another node",
         Content.Message message => Refuse(message, members),
         Content.Join join => RefuseUnlessOwn(join.Process == process),
         Content.OfProcess said => RefuseUnlessOwn(said.Process == process),
@@ -52,11 +52,13 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
 
     private string? RefuseRoles(IReadOnlyCollection<string> roles)
     {
-        if (peer.SharedPrefix() is not null) return "its certificate is a shared one, which is for linked executors; set dcron.node.connection = link there";
+        if (peer.SharedPrefix() is not null)
+            return "it uses a shared certificate, which is only for linked executors; set dcron.node.connection = link on that node";
         var names = roles.Select(role => NodeRoles.NameOf([role])).OfType<string>().ToList();
-        if (names is not [var name] || name != peer.Name) return $"it calls itself '{string.Join("', '", names)}'; set dcron.node.name = {peer.Name} there";
+        if (names is not [var name] || name != peer.Name)
+            return $"it identifies as '{string.Join("', '", names)}'; set dcron.node.name = {peer.Name} on that node";
         return NodeRoles.PartsOf(roles).Except(peer.Roles).FirstOrDefault() is { } role
-            ? $"it plays the role {role}, which its certificate lacks; take that out of its akka.cluster.roles"
+            ? $"it has the role {role}, which its certificate does not allow; remove it from that node's akka.cluster.roles"
             : null;
     }
 
@@ -95,7 +97,7 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
 
     private bool IsOwn(string actor) => actor.StartsWith(actors, StringComparison.Ordinal);
 
-    private static string? RefuseUnlessOwn(bool isOwn) => isOwn ? null : "it speaks for another node";
+    private static string? RefuseUnlessOwn(bool isOwn) => isOwn ? null : "it impersonates another node";
 
     private static string Lacks(string[] roles) => $"its certificate lacks the role {string.Join(" or ", roles)}";
 }

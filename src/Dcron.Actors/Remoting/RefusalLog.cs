@@ -26,7 +26,7 @@ internal sealed class RefusalLog(ILoggingAdapter log, TimeProvider clock)
 
             if (told.Count == MaxLines || !told.Add(line)) return;
             log.Warning("{0}.", line);
-            if (told.Count == MaxLines) log.Warning("Remoting refuses more than it tells: {0} lines a minute at most.", MaxLines);
+            if (told.Count == MaxLines) log.Warning("Suppressing further remoting rejections: at most {0} are logged per minute.", MaxLines);
         }
     }
 }

@@ -48,7 +48,7 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
     public void EndIfRevoked()
     {
         if (peer.Tls is not { IsTrusted: false }) return;
-        transport.Refusals.Warn($"The connection with node {Who} is ended: its certificate is not trusted any more");
+        transport.Refusals.Warn($"Closed the connection to node {Who}: its certificate is no longer trusted");
         _ = end.CancelAsync();
     }
 
@@ -80,10 +80,10 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
         }
         catch (Exception e)
         {
-            if (e is AuthenticationException or InvalidDataException) transport.Refusals.Warn($"Node {Who} is refused: {e.Message}");
+            if (e is AuthenticationException or InvalidDataException) transport.Refusals.Warn($"Rejected node {Who}: {e.Message}");
             else if (e is IOException && admission is { IsUnanswered: true } && !isClosing)
-                transport.Refusals.Warn($"Node {Who} hangs up without an answer. If that lasts it refuses this node, and its log says why");
-            else transport.Log.Debug("The connection with node {0} ends: {1}", Who, e.Message);
+                transport.Refusals.Warn($"Node {Who} closed the connection without responding. If this persists, it is rejecting this node; check its log");
+            else transport.Log.Debug("The connection to node {0} closed: {1}", Who, e.Message);
             await end.CancelAsync();
         }
     }
@@ -99,7 +99,7 @@ internal sealed class RemotingConnection(SocketTransport transport, PeerSocket p
             if (!isRead) await peer.Stream.ReadExactlyAsync(header, end.Token);
             var length = BinaryPrimitives.ReadUInt32LittleEndian(header);
             if (length > transport.MaximumPayloadBytes + WrappingBytes)
-                throw new InvalidDataException($"it sends a frame of {length} bytes, more than akka.remote.dot-netty.tcp.maximum-frame-size");
+                throw new InvalidDataException($"it sent a frame of {length} bytes, more than akka.remote.dot-netty.tcp.maximum-frame-size");
             var frame = new byte[length];
             await peer.Stream.ReadExactlyAsync(frame, end.Token);
             end.Token.ThrowIfCancellationRequested();

@@ -97,13 +97,13 @@ internal sealed class SocketTransport : Transport
         {
             peer?.Dispose();
             socket?.Dispose();
-            var who = $"What listens at {remote.Host}:{remote.Port}";
-            if (e is AuthenticationException) Refusals.Warn($"{who} is refused: {e.Message}");
+            var who = $"The peer at {remote.Host}:{remote.Port}";
+            if (e is AuthenticationException) Refusals.Warn($"{who} was rejected: {e.Message}");
             else if (peer is not null && !stop.IsCancellationRequested)
-                Refusals.Warn($"{who} does not finish a TLS handshake: it is no node, one without certificates, or one that stalls or ends");
+                Refusals.Warn($"{who} did not complete the TLS handshake: it is not a Dcron node, has no certificate, or is stalled or shutting down");
 
             // To Akka it is a closed port: it leaves the address alone for a moment, and tries again.
-            throw new InvalidAssociationException($"No connection with {remote}: {e.Message}");
+            throw new InvalidAssociationException($"Cannot connect to {remote}: {e.Message}");
         }
     }
 
@@ -121,7 +121,7 @@ internal sealed class SocketTransport : Transport
             }
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
-                Refusals.Warn($"Remoting cannot take a connection, and goes on trying: {e.Message}");
+                Refusals.Warn($"Remoting could not accept a connection; retrying: {e.Message}");
                 await Task.Delay(AcceptAgainAfter, Clock, stop.Token);
             }
         }
@@ -157,8 +157,8 @@ internal sealed class SocketTransport : Transport
         {
             // Who just hangs up is no news: the crash watch does, and so do load balancers.
             if (e is IOException or SocketException or OperationCanceledException or ObjectDisposedException)
-                Log.Debug("A caller from {0} did not finish its handshake: {1}", from, e.Message);
-            else Refusals.Warn($"A caller from {from?.Address} is refused: {e.Message}");
+                Log.Debug("A client at {0} did not complete the handshake: {1}", from, e.Message);
+            else Refusals.Warn($"Rejected a connection from {from?.Address}: {e.Message}");
             peer?.Dispose();
             socket.Dispose();
         }

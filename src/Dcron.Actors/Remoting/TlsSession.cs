@@ -68,7 +68,7 @@ internal sealed class TlsSession(Socket socket, NodeTrust trust)
         catch (AuthenticationException e)
         {
             var cause = e.GetBaseException().Message.TrimEnd('.');
-            throw new AuthenticationException(refusal ?? $"TLS failed ({cause}). If it is a node without certificates, bring it in with dcrond join", e);
+            throw new AuthenticationException(refusal ?? $"TLS failed ({cause}). If that node has no certificate, add it with dcrond join", e);
         }
     }
 

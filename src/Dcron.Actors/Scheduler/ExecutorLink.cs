@@ -110,7 +110,7 @@ internal sealed class ExecutorLink : UntypedActor
     {
         up = true;
         isRemote = Sender is { } from && ForwardingRef.IsRemote(from);
-        if (wasUp) log.Debug("Executor {0} told its ledger again: {1} attempts.", node.Name, entries.Length);
+        if (wasUp) log.Debug("Executor {0} resent its ledger: {1} attempts.", node.Name, entries.Length);
         else if (!isLinked) log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);
         wasUp = true;
         var parts = entries.ToLookup(e => e.Id.Execution.Job.PartitionOf(partitions.Count));
@@ -190,7 +190,8 @@ internal sealed class ExecutorLink : UntypedActor
     {
         if (batch.From == node.Incarnation) return;
         foreach (var late in batch.Reports.OfType<Report.Finished>())
-            log.Warning("Attempt {0}: another process of node {1} (incarnation {2}; now it is {3}) reports that it ended as {4}. This changes nothing.", late.Attempt, node.Name, batch.From, node.Incarnation, late.Result.Outcome);
+            log.Warning("Ignoring a result for attempt {0} from another process of node {1} (incarnation {2}; current is {3}), which reported {4}.",
+                late.Attempt, node.Name, batch.From, node.Incarnation, late.Result.Outcome);
     }
 
     private void ReachabilityChanged(bool now)
@@ -220,7 +221,7 @@ internal sealed class ExecutorLink : UntypedActor
     {
         if (draining) return;
         draining = true;
-        log.Info("Executor {0} drains: what is armed there is taken back.", node.Name);
+        log.Info("Executor {0} is draining: withdrawing its armed attempts.", node.Name);
         TellPartitions(new NodeLeaving(node.Incarnation));
     }
 

@@ -64,7 +64,7 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
         var at = asked.At ?? known?.At ?? Clock.Now();
         var rule = new PauseRule(asked.Label, asked.Reason, asked.By, at, asked.Until) { ByAdministrator = asked.ByAdministrator };
         if (rule == known) Answer(asker, JobChange.None, rule);
-        else if (!Fits(rule)) asker.Tell(new JobReply.Refused($"The pauses of labels would exceed {MaxBytes} bytes together. Lift some of them first."));
+        else if (!Fits(rule)) asker.Tell(new JobReply.Refused($"Label pauses would exceed {MaxBytes} bytes in total. Resume some of them first."));
         else Change(rules.With(rule), asker, known is null ? JobChange.Created : JobChange.Updated, rule);
     }
 
@@ -86,7 +86,7 @@ internal sealed class PauseActor(long term, IActorRef scheduler, IReadOnlyList<I
     private void Change(PauseRules next, IActorRef asker, JobChange change, PauseRule rule) => Persist(next, _ =>
     {
         rules = next;
-        Log.Info(change == JobChange.Deleted ? "The pause of {0} is over." : "Paused: {0}.", rule.Covers);
+        Log.Info(change == JobChange.Deleted ? "Resumed: {0}." : "Paused: {0}.", rule.Covers);
         Answer(asker, change, rule);
     });
 

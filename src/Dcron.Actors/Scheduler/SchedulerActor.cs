@@ -86,7 +86,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     // Without its entry the term has not begun, and nothing would ever begin it.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
-        log.Error(cause, "Scheduler: the journal refused entry {0}; it starts again.", sequenceNr);
+        log.Error(cause, "Scheduler: the journal rejected entry {0}; restarting.", sequenceNr);
         Context.Stop(Self);
     }
 
@@ -188,7 +188,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case AskEarlier m: Route(m.Job, new PartitionQuery(m.AnswerIn, Sender)); break;
             case ListJobs m: List(m); break;
             case Listed m: m.Asker.Tell(m.Answer); break;
-            case ListFailed m: log.Warning(m.Cause, "A list of jobs could not be made: a partition did not answer. Whoever asked gets none."); break;
+            case ListFailed m: log.Warning(m.Cause, "Could not list jobs: a partition did not respond. The request gets no response."); break;
             case FollowJobs m: Follow(m); break;
             case ReadBackup { Part: BackupPart.Jobs or BackupPart.Trash } m:
                 partitions.ElementAtOrDefault(m.Partition)?.Tell(new PartitionQuery(m.PageOf, Sender));
@@ -282,8 +282,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         {
             state.Apply(drains);
             var node = decision.Answer.Drain!.Node;
-            if (drains.Find(node) is null) log.Info("Node {0} may work again.", node);
-            else log.Info("Node {0} is drained: it gets nothing new, and what has not started there moves.", node);
+            if (drains.Find(node) is null) log.Info("Node {0} is undrained.", node);
+            else log.Info("Node {0} is drained: it gets no new attempts, and its pending attempts move to other nodes.", node);
             TellPartitions(drains);
             foreach (var directory in new ClusterPeers(Context.System).Directories()) directory.Tell(drains, Self);
             asker.Tell(decision.Answer);
@@ -315,7 +315,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private void OnPartitionDown(PartitionDown down)
     {
         partitionsUp.Remove(down.Index);
-        log.Warning("Partition {0} cannot write to the journal. What is armed runs; nothing else of its jobs happens until the journal is back.", down.Index);
+        log.Warning("Partition {0} cannot write to the journal. "
+            + "Armed attempts still run, but its jobs are otherwise stalled until the journal is available.", down.Index);
     }
 
     private void SettleStart()

@@ -26,16 +26,17 @@ internal sealed class ExecutorMeters : IDisposable
     {
         meter = new Meter(Name, version: null, tags: null, scope);
         lateness = meter.CreateHistogram(
-            "dcron.attempt.lateness", "s", "From the time an attempt was to start until it started.", advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = LatenessSeconds });
+            "dcron.attempt.lateness", "s",
+            "Delay between an attempt's planned and actual start.", advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = LatenessSeconds });
         duration = meter.CreateHistogram(
             "dcron.attempt.duration", "s", "How long an attempt ran.", advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationSeconds });
         ended = meter.CreateCounter<long>("dcron.attempts.ended", unit: null, "Attempts that ended on this node, by outcome.");
         // As Dkron documents them.
         succeeded = meter.CreateCounter<long>("dkron.job.executions.succeeded", unit: null, "Attempts of a job that succeeded on this node.");
         failed = meter.CreateCounter<long>("dkron.job.executions.failed", unit: null, "Attempts of a job that failed on this node.");
-        meter.CreateObservableGauge("dcron.attempts.armed", () => standing.Armed, unit: null, "Attempts that this node will start by itself.");
-        meter.CreateObservableGauge("dcron.attempts.running", () => standing.Running, unit: null, "Attempts that run on this node.");
-        meter.CreateObservableGauge("dcron.scheduler.term", () => standing.Term, unit: null, "The highest term that this node has heard of.");
+        meter.CreateObservableGauge("dcron.attempts.armed", () => standing.Armed, unit: null, "Armed attempts, which this node will start on its own.");
+        meter.CreateObservableGauge("dcron.attempts.running", () => standing.Running, unit: null, "Attempts running on this node.");
+        meter.CreateObservableGauge("dcron.scheduler.term", () => standing.Term, unit: null, "Highest scheduler term that this node has seen.");
     }
 
     public void Started(ArmedAttempt attempt, DateTimeOffset at) => lateness.Record(Math.Max(0, (at - attempt.ToStartAt).TotalSeconds));

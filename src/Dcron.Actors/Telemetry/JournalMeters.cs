@@ -12,12 +12,12 @@ internal static class JournalMeters
     private static readonly Meter Meter = new(Name);
 
     private static readonly Histogram<double> Journal =
-        Meter.CreateHistogram("dcron.journal.write.duration", "s", "From a decision about jobs until the journal has it.", advice: Seconds);
+        Meter.CreateHistogram("dcron.journal.write.duration", "s", "Time from a scheduling decision until it is written to the journal.", advice: Seconds);
 
-    private static readonly Counter<long> Events = Meter.CreateCounter<long>("dcron.journal.events", unit: null, "Facts about jobs that were written to the journal.");
+    private static readonly Counter<long> Events = Meter.CreateCounter<long>("dcron.journal.events", unit: null, "Job events written to the journal.");
 
     private static readonly Histogram<double> History =
-        Meter.CreateHistogram("dcron.history.write.duration", "s", "Of writing a batch of what ended to the history.", advice: Seconds);
+        Meter.CreateHistogram("dcron.history.write.duration", "s", "Time to write a batch of results to the history.", advice: Seconds);
 
     public static void Written(TimeSpan took, int events)
     {

@@ -19,7 +19,8 @@ internal static class OutcomeMeters
             () => Outcomes.Select(o => new Measurement<long>(Volatile.Read(ref Ended[(int)o]), new KeyValuePair<string, object?>("outcome", o.ToString()))),
             unit: null, "Executions that reached their final outcome.");
         meter.CreateObservableCounter(
-            "dcron.skips.unintended", () => Volatile.Read(ref missed), unit: null, "Stretches of due times skipped for an outage, no node or a parent.");
+            "dcron.skips.unintended", () => Volatile.Read(ref missed), unit: null,
+            "Ranges of due times skipped because of an outage, no eligible node or an upstream job.");
     }
 
     public static void Count(List<JobEvent> durable)

@@ -16,7 +16,7 @@ internal sealed class StallMeters : IDisposable
     public StallMeters(string ownNode)
     {
         series = StallCauses.All.ToImmutableDictionary(cause => (ownNode, cause), _ => 0);
-        meter.CreateObservableGauge("dcron.node.stalled", Measure, unit: null, "1 while due work does not start on a node, or its results do not arrive.");
+        meter.CreateObservableGauge("dcron.node.stalled", Measure, unit: null, "1 while a node is not starting due attempts or not reporting results.");
     }
 
     public void Note(ImmutableArray<Stall> stalls) => series = series

@@ -18,9 +18,11 @@ internal sealed class WatchdogMeters : IDisposable
     {
         meter = new Meter(Name, version: null, tags: null, scope);
         OutcomeMeters.ShowOn(meter);
-        alarms = meter.CreateCounter<long>("dcron.watchdog.alarms", unit: null, "How often the scheduler, or a part of it, was found silent.");
-        meter.CreateObservableGauge("dcron.scheduler.silence", () => standing.Silence.TotalSeconds, "s", "How long the scheduler has been silent beyond its beat; 0: it is heard.");
-        meter.CreateObservableGauge("dcron.scheduler.silent_parts", () => standing.SilentParts, unit: null, "Partitions of the scheduler that do not answer or wait for the journal.");
+        alarms = meter.CreateCounter<long>("dcron.watchdog.alarms", unit: null, "Times that the scheduler or one of its partitions was found unresponsive.");
+        meter.CreateObservableGauge("dcron.scheduler.silence", () => standing.Silence.TotalSeconds, "s",
+            "How long the scheduler's heartbeat is overdue; 0 when healthy.");
+        meter.CreateObservableGauge("dcron.scheduler.silent_parts", () => standing.SilentParts, unit: null,
+            "Scheduler partitions that are unresponsive or waiting for the journal.");
     }
 
     public void Alarm() => alarms.Add(1);

@@ -16,7 +16,8 @@ public sealed class NodeTrust(NodeCredentials first, TimeProvider clock)
     /// <summary>With its key.</summary>
     public X509Certificate2 Certificate => present.Certificate;
 
-    public NodeIdentity Identity { get; } = first.IdentityOf(first.Certificate) ?? throw new ArgumentException("It is no node's certificate.", nameof(first));
+    public NodeIdentity Identity { get; } = first.IdentityOf(first.Certificate) ?? throw new ArgumentException(
+        "This is not a node certificate.", nameof(first));
 
     /// <summary>What new tokens carry; null: the cluster has no authority of its own.</summary>
     // Of the old authority until it is gone: all certificates lead to that one.

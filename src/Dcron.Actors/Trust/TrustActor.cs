@@ -96,7 +96,7 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
             // As any other that is not believed.
         }
 
-        Log.Warning("Node {0} tells of a certificate that is not its own, or does not count.", report.Node);
+        Log.Warning("Node {0} reported a certificate that is invalid or not its own.", report.Node);
         return book;
     }
 
@@ -122,9 +122,9 @@ internal sealed class TrustActor(long term, IActorRef scheduler, NodeTrust trust
     {
         foreach (var (_, waiting) in reports.Values) waiting.Tell(book.Cluster);
         foreach (var node in book.Cluster.Admitted().ExceptBy(before.Nodes.Select(n => n.Key), n => n.Key))
-            Log.Info("Node {0} at {1} belongs to the cluster, with the roles {2}.", node.Name, node.Remoting, string.Join(", ", node.Roles));
+            Log.Info("Node {0} at {1} was added to the cluster with roles {2}.", node.Name, node.Remoting, string.Join(", ", node.Roles));
         foreach (var node in book.Cluster.Nodes.Where(n => n.RevokedAt is not null).IntersectBy(before.Admitted().Select(n => n.Key), n => n.Key))
-            Log.Warning("Node {0} is revoked.", node.Name);
-        if (book.Cluster.Authority != before.Authority) Log.Info("The cluster has a new authority; the old one counts no longer.");
+            Log.Warning("Node {0} was revoked.", node.Name);
+        if (book.Cluster.Authority != before.Authority) Log.Info("The cluster has a new certificate authority (CA); the old one is no longer trusted.");
     }
 }

@@ -25,7 +25,7 @@ public sealed class TrustClient(IReadOnlyActorRegistry registry, DcronSettings s
 
     public async Task<TrustAnswer> AskAsync(TrustCommand command, CancellationToken cancel) =>
         await TryAskAsync<TrustAnswer>(command, settings.ClientTimeout, cancel) ?? throw new SchedulerUnavailableException(
-            $"No scheduler answered within {settings.ClientTimeout.TotalSeconds:0} s. Whether it was carried out is not known; it is safe to repeat it.");
+            $"No scheduler responded within {settings.ClientTimeout.TotalSeconds:0} s. The request may or may not have been applied; it is safe to retry.");
 
     /// <returns>Null: there was nothing new for a while, or no scheduler.</returns>
     public Task<ClusterTrust?> ReportAsync(TrustReport report, CancellationToken cancel) => TryAskAsync<ClusterTrust>(report, ReportEvery, cancel);

@@ -62,7 +62,9 @@ internal sealed class WatchdogActor : UntypedActor
 
     private void Hear(SchedulerBeat beat)
     {
-        if (toldAt is not null) log.Info("The scheduler is heard again, on node {0} in term {1}, after {2:0} s.", beat.Node, beat.Term, clock.GetElapsedTime(heardAt).TotalSeconds);
+        if (toldAt is not null)
+            log.Info(
+                "The scheduler is responding again on node {0} (term {1}) after {2:0} s.", beat.Node, beat.Term, clock.GetElapsedTime(heardAt).TotalSeconds);
         (heardAt, last, toldAt) = (clock.GetTimestamp(), beat, null);
         meters.Note(TimeSpan.Zero, beat.Silent.Length);
         if (beat.Silent.Except(silentParts).ToList() is { Count: > 0 } news) TellOfParts(beat, news);
@@ -72,7 +74,8 @@ internal sealed class WatchdogActor : UntypedActor
     private void TellOfParts(SchedulerBeat beat, List<string> news)
     {
         meters.Alarm();
-        log.Error("The scheduler on node {0} (term {1}) is stuck in part: {2} has not answered for {3:0} s or waits for the journal. What is armed starts by itself; nothing else of those jobs happens.", beat.Node, beat.Term, string.Join(", ", news), Patience.TotalSeconds);
+        log.Error("The scheduler on node {0} (term {1}) is partly stalled: {2} has not responded for {3:0} s or is waiting for the journal. Armed attempts "
+            + "still start; nothing else is scheduled for the affected jobs.", beat.Node, beat.Term, string.Join(", ", news), Patience.TotalSeconds);
         if (isSpokesman(beat.Node)) publish(new Update.SchedulerSilent(clock.Now(), beat.Term, beat.Node, string.Join(", ", news), 0));
     }
 
@@ -91,13 +94,15 @@ internal sealed class WatchdogActor : UntypedActor
     {
         if (last is null)
         {
-            log.Error("No scheduler has been heard since this node started {0:0} s ago: nothing is planned. Look whether the scheduler nodes run, reach each other and their journal.", silence.TotalSeconds);
+            log.Error("No scheduler heartbeat since this node started {0:0} s ago: nothing is being scheduled. "
+                + "Check that the scheduler nodes are running and can reach each other and the journal.", silence.TotalSeconds);
             return;
         }
 
         var due = MissedDueTimes.DueMeanwhile(last.Expected, clock.Now());
         log.Error(
-            "The scheduler on node {0} (term {1}) has been silent for {2:0} s, and no other has taken over. Since then {3}. What is armed starts by itself; nothing new is planned.",
+            "The scheduler on node {0} (term {1}) has sent no heartbeat for {2:0} s, and no standby has taken over. Since then {3}. "
+            + "Armed attempts still start; nothing new is scheduled.",
             last.Node, last.Term, silence.TotalSeconds, Words(due));
         if (isNews && isSpokesman(last.Node)) publish(new Update.SchedulerSilent(clock.Now(), last.Term, last.Node, "scheduler", due.Sum(d => d.DueTimes)));
     }
@@ -105,7 +110,8 @@ internal sealed class WatchdogActor : UntypedActor
     private static string Words(ImmutableArray<(JobId Job, int DueTimes)> due) =>
         due.IsEmpty
             ? "no due time is known to have passed"
-            : $"at least {due.Sum(d => d.DueTimes)} due times have passed, of {string.Join(", ", due.Take(5).Select(d => d.Job.Value))}{(due.Length > 5 ? " and others" : "")}";
+            : $"at least {due.Sum(d => d.DueTimes)} due times have passed for "
+                + $"{string.Join(", ", due.Take(5).Select(d => d.Job.Value))}{(due.Length > 5 ? " and others" : "")}";
 
     private sealed class Look : INotInfluenceReceiveTimeout
     {

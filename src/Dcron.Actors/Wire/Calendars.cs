@@ -78,5 +78,6 @@ internal static partial class WireMapper
     private static DayOfWeek Weekday(int number) => Known((DayOfWeek)number);
 
     private static DateOnly Day(int number) =>
-        number >= 0 && number <= DateOnly.MaxValue.DayNumber ? DateOnly.FromDayNumber(number) : throw new SerializationException($"Day {number} is in no calendar.");
+        number >= 0 && number <= DateOnly.MaxValue.DayNumber ? DateOnly.FromDayNumber(number) : throw new SerializationException(
+            $"Day {number} is out of range.");
 }

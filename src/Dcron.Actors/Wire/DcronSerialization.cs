@@ -19,7 +19,7 @@ public static class DcronSerialization
     private static string Strict()
     {
         using var stream = typeof(DcronSerialization).Assembly.GetManifestResourceStream(Resource)
-            ?? throw new InvalidOperationException($"{Resource} is missing from the program; it was not built whole.");
+            ?? throw new InvalidOperationException($"{Resource} is missing from the program; the build is incomplete.");
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd();
     }

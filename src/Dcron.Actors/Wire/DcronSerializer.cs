@@ -32,7 +32,8 @@ public sealed class DcronSerializer(ExtendedActorSystem system) : SerializerWith
     public override object FromBinary(byte[] bytes, string manifest)
     {
         if (!WireTable.ByManifest.TryGetValue(manifest, out var row))
-            throw new SerializationException($"Manifest '{manifest}' is not known to this version of Dcron: it comes from a newer node, or from no node of ours.");
+            throw new SerializationException(
+                $"Manifest '{manifest}' is not known to this version of Dcron: it comes from a newer node or from another program.");
         try
         {
             return row.Read(bytes);

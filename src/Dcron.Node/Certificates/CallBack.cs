@@ -29,7 +29,7 @@ internal sealed class CallBack : IDisposable
     /// <summary>Why that is not where the machine is, as a clause; null: it is. Nothing is sent there.</summary>
     public static async Task<string?> TryAsync(DnsEndPoint address, string nonce, TimeProvider clock)
     {
-        const string stranger = "another program answers there";
+        const string stranger = "another program is listening on that port";
         using var patience = new CancellationTokenSource(Patience, clock);
         using var client = new TcpClient();
         try
@@ -41,7 +41,7 @@ internal sealed class CallBack : IDisposable
         }
         catch (Exception e) when (e is SocketException or IOException or OperationCanceledException)
         {
-            return e switch { SocketException => e.Message, IOException => stranger, _ => $"no answer within {Patience.TotalSeconds:0} s" };
+            return e switch { SocketException => e.Message, IOException => stranger, _ => $"no response within {Patience.TotalSeconds:0} s" };
         }
     }
 

@@ -12,7 +12,7 @@ internal sealed record CertificateFiles(string Certificate, string Key)
     /// <summary>All certificates in a file.</summary>
     /// <exception cref="TrustException">There is none.</exception>
     public static ImmutableArray<X509Certificate2> AllIn(string path) => TrustException.Reading(
-        path, text => Pem.Certificates(text) is { IsEmpty: false } all ? all : throw new CryptographicException("there is no certificate in PEM form in it"));
+        path, text => Pem.Certificates(text) is { IsEmpty: false } all ? all : throw new CryptographicException("it contains no PEM certificate"));
 
     /// <summary>Is another text when the file has changed. A new key comes with a new certificate.</summary>
     public string Stamp() => TrustException.Reading(Certificate, text => text);
@@ -28,7 +28,7 @@ internal sealed record CertificateFiles(string Certificate, string Key)
         }
         catch (CryptographicException e)
         {
-            throw new TrustException($"{Key} does not have the key of the first certificate in {Certificate}, in PEM form and without a password", e);
+            throw new TrustException($"{Key} does not contain the unencrypted PEM private key for the first certificate in {Certificate}", e);
         }
     }
 }

@@ -21,7 +21,8 @@ internal sealed class OwnCertificates(string folder, OwnCertificates.Source sour
             if (found == stamp) return Task.FromResult(false);
             var (before, next) = (Trust.Certificate, source.Read(Trust.Present.Cluster, Clock.GetUtcNow()));
             if (next.IdentityOf(next.Certificate) != Trust.Identity)
-                throw new TrustException($"{source.Files.Certificate} is for {Chains.NameOf(next.Certificate)} now, and this node is {Trust.Identity.Name}");
+                throw new TrustException(
+                    $"{source.Files.Certificate} is now issued to {Chains.NameOf(next.Certificate)}, but this node is {Trust.Identity.Name}");
             stamp = found;
             Trust.Replace(next);
             return Task.FromResult(before.Thumbprint != next.Certificate.Thumbprint);
@@ -33,7 +34,7 @@ internal sealed class OwnCertificates(string folder, OwnCertificates.Source sour
     private static ClusterTrust Known(string folder) =>
         !File.Exists(Path.Combine(folder, ClusterFile)) ? new ClusterTrust(ClusterId, 0, "", [])
         : ReadCluster(folder) is { Id: ClusterId } known ? known
-        : throw new TrustException($"{folder} is of a cluster with an authority of its own: move it away");
+        : throw new TrustException($"{folder} belongs to a cluster with its own certificate authority (CA): move it elsewhere");
 
     /// <param name="Host">By which others reach this node.</param>
     internal sealed record Source(CertificateFiles Files, string Authorities, ImmutableSortedDictionary<string, ImmutableArray<string>> Roles, string Host)
@@ -42,14 +43,14 @@ internal sealed class OwnCertificates(string folder, OwnCertificates.Source sour
         {
             var (own, between) = Files.Read();
             var authorities = CertificateFiles.AllIn(Authorities).ToLookup(Chains.IsRoot);
-            if (!authorities[true].Any()) throw new TrustException($"{Authorities} has intermediate authorities only: add the root that they come from");
+            if (!authorities[true].Any()) throw new TrustException($"{Authorities} contains only intermediate CAs: add their root certificate");
             var read = new NodeCredentials(own, [.. authorities[true]], cluster) { Intermediates = [.. between.Union(authorities[false])],
                 RolesByName = Roles };
             var uses = own.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
             var wrong = uses is not null && (uses[Chains.ServerUse.Value!] is null || uses[Chains.ClientUse.Value!] is null)
-                ? "it is not for both server and client use"
+                ? "it is not valid for both server and client authentication"
                 : read.Check(own, [], read.IdentityOf(own)?.SharedPrefix() is null ? Host : null, now).Refusal;
-            return wrong is null ? read : throw new TrustException($"other nodes would refuse a node with {Files.Certificate}: {wrong}");
+            return wrong is null ? read : throw new TrustException($"other nodes would reject the certificate {Files.Certificate}: {wrong}");
         }
     }
 }

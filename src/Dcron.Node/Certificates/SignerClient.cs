@@ -26,7 +26,7 @@ internal sealed class SignerClient : IDisposable
             DisableCertificateDownloads = true,
         };
         handler.SslOptions.RemoteCertificateValidationCallback =
-            (_, shown, _, _) => (disbelief = shown is X509Certificate2 certificate ? whyNot(certificate) : "it shows no certificate") is null;
+            (_, shown, _, _) => (disbelief = shown is X509Certificate2 certificate ? whyNot(certificate) : "it presented no certificate") is null;
         http = new HttpClient(handler) { BaseAddress = new Uri($"https://{JoinProtocol.ServerName}"), Timeout = timeout };
     }
 
@@ -41,27 +41,28 @@ internal sealed class SignerClient : IDisposable
             using var response = await http.PostAsJsonAsync(path, request, JoinProtocol.Json, cancel);
             if (response.IsSuccessStatusCode) return await response.Content.ReadFromJsonAsync<T>(JoinProtocol.Json, cancel) ?? throw new JsonException();
             var said = (await response.Content.ReadFromJsonAsync<Refusal>(JoinProtocol.Json, cancel))?.Detail;
-            throw new StartException((int)response.StatusCode < 500 ? NodeExitCode.Refused : NodeExitCode.Unreachable, $"{address} says: {said}");
+            throw new StartException((int)response.StatusCode < 500 ? NodeExitCode.Refused : NodeExitCode.Unreachable, $"{address} responded: {said}");
         }
         catch (HttpRequestException e) when (disbelief is not null)
         {
-            throw new StartException(NodeExitCode.Refused, $"{address} is not the node to ask: {disbelief}. Nothing was sent to it; check the address.", e);
+            throw new StartException(NodeExitCode.Refused, $"{address} could not be verified: {disbelief}. Nothing was sent to it; check the address.", e);
         }
         catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError)
         {
-            throw Unreachable("does not answer by HTTPS. Is that the dcron.http.port of a node that was started from its node.conf?", e);
+            throw Unreachable("does not respond over HTTPS. Check that this is the dcron.http.port of a node that was started with its node.conf.", e);
         }
         catch (HttpRequestException e)
         {
-            throw Unreachable($"cannot be reached: {e.GetBaseException().Message.TrimEnd('.')}. Does dcrond run there, and is that its dcron.http.port?", e);
+            throw Unreachable(
+                $"is unreachable: {e.GetBaseException().Message.TrimEnd('.')}. Check that dcrond is running there and that this is its dcron.http.port.", e);
         }
         catch (OperationCanceledException e) when (!cancel.IsCancellationRequested)
         {
-            throw Unreachable($"did not answer within {http.Timeout.TotalSeconds:0} s. Does a firewall keep this machine from that port?", e);
+            throw Unreachable($"did not respond within {http.Timeout.TotalSeconds:0} s. Check whether a firewall blocks that port.", e);
         }
         catch (JsonException e)
         {
-            throw Unreachable("gave an answer that this release of dcrond cannot read. Its log may tell why.", e);
+            throw Unreachable("sent a response that this release of dcrond cannot read. Check that node's log.", e);
         }
     }
 
@@ -74,7 +75,7 @@ internal sealed class SignerClient : IDisposable
         var socket = new Socket(SocketType.Stream, ProtocolType.Tcp) { NoDelay = true };
         try
         {
-            await socket.ConnectAsync(NodeAddress.Parse(address) ?? throw new IOException("it is no host with a port"), cancel);
+            await socket.ConnectAsync(NodeAddress.Parse(address) ?? throw new IOException("expected host:port"), cancel);
             var local = ((IPEndPoint)socket.LocalEndPoint!).Address;
             LocalAddress = local.IsIPv4MappedToIPv6 ? local.MapToIPv4() : local;
             return new NetworkStream(socket, ownsSocket: true);

@@ -17,7 +17,7 @@ internal sealed class TrustException(string message, Exception? inner = null) : 
         }
         catch (UnauthorizedAccessException e)
         {
-            throw new TrustException($"{path} is no file that the account {Environment.UserName} may read", e);
+            throw new TrustException($"{path} is not a file that user {Environment.UserName} can read", e);
         }
         catch (Exception e) when (e is FileNotFoundException or DirectoryNotFoundException)
         {

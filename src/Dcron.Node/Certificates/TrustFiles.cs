@@ -59,7 +59,7 @@ internal abstract class TrustFiles(string folder, NodeCredentials first, TimePro
 
     protected static ClusterTrust ReadCluster(string folder) => TrustException.Reading(
         Path.Combine(folder, ClusterFile),
-        text => JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.Json) ?? throw new JsonException("It is empty."));
+        text => JsonSerializer.Deserialize<ClusterTrust>(text, JoinProtocol.Json) ?? throw new JsonException("The file is empty."));
 
     protected static void WriteCluster(string folder, ClusterTrust cluster)
     {

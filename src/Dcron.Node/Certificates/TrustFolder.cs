@@ -36,7 +36,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         var certificate = TrustException.Reading(Path.Combine(folder, NodeFile), text => Pem.WithKey(text));
         var read = NodeCredentials.Of(certificate, ReadCluster(folder));
         return read.RevokedAt(certificate) is null && read.Check(certificate, [], host: null, now: null).Refusal is { } wrong
-            ? throw new TrustException($"{Path.Combine(folder, NodeFile)} does not fit the files beside it: {wrong}")
+            ? throw new TrustException($"{Path.Combine(folder, NodeFile)} does not match the other files in its directory: {wrong}")
             : read;
     }
 
@@ -56,7 +56,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         lock (Gate)
         {
             var cluster = Trust.Present.Cluster;
-            var node = cluster.WithKey(key) ?? throw new TrustException("The cluster knows no node with this key");
+            var node = cluster.WithKey(key) ?? throw new TrustException("No node in the cluster has this key");
             if (node.RevokedAt is { } at) throw new TrustException(Revoked(node.Name, at));
             var identity = new NodeIdentity(cluster.Id, node.Name, node.Roles);
             using var certificate = AuthorityOf(cluster.Signing()).Issue(NodeKeys.Read(key), identity, names, Clock.GetUtcNow(), lifetime);
@@ -66,7 +66,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
     }
 
     public static string Revoked(string node, DateTimeOffset at) =>
-        $"The node {node} {WasRevoked} {at:u}. To bring the machine back, move its data folder away and join by a new invitation";
+        $"The node {node} {WasRevoked} {at:u}. To rejoin, move its data directory elsewhere and join with a new invitation";
 
     /// <summary>Asks for a certificate only to hear it refused. Returns the words of a signer that knows this node as revoked; null: none does.</summary>
     public async Task<string?> AskIfRevokedAsync(CancellationToken cancel)
@@ -113,7 +113,7 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         var renewed = Pem.WithKey(text);
         lock (Gate)
         {
-            if (Trust.Check(renewed).Refusal is { } wrong) throw new TrustException($"The renewed certificate is of no use: {wrong}");
+            if (Trust.Check(renewed).Refusal is { } wrong) throw new TrustException($"The renewed certificate is invalid: {wrong}");
             PrivateFile.Write(Path.Combine(Folder, NodeFile), text);
             Trust.Replace(Trust.Present with { Certificate = renewed });
         }
@@ -176,12 +176,12 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
             }
         }
 
-        throw new TrustException($"No node with the roles scheduler and api renews this node's certificate. {string.Join(' ', failures).TrimEnd('.')}");
+        throw new TrustException($"No node with the scheduler and api roles could renew this node's certificate. {string.Join(' ', failures).TrimEnd('.')}");
     }
 
     private string? WhyNoSigner(X509Certificate2 shown) => Trust.Check(shown) switch
     {
-        { Identity: { } identity } => identity.Has(NodeRoles.Scheduler) ? null : "it is a node without the role scheduler",
+        { Identity: { } identity } => identity.Has(NodeRoles.Scheduler) ? null : "the node does not have the scheduler role",
         var check => check.Refusal,
     };
 
@@ -191,5 +191,5 @@ internal sealed class TrustFolder(string folder, ImmutableArray<string> hosts, T
         new[] { KeyFile, NextKeyFile }.Select(name => Path.Combine(Folder, name)).Where(File.Exists)
             .Select(path => TrustException.Reading(path, CertificateAuthority.FromPem))
             .FirstOrDefault(authority => Pem.Of([authority.Certificate]) == certificate)
-        ?? throw new TrustException($"{Path.Combine(Folder, KeyFile)} is missing, or not of the cluster's authority. Copy it from another scheduler node");
+        ?? throw new TrustException($"{Path.Combine(Folder, KeyFile)} is missing or does not belong to the cluster's CA. Copy it from another scheduler node");
 }

@@ -17,7 +17,8 @@ internal static class AccessSettingsReader
     {
         var mode = settings.Find("dcron.auth.mode")?.Text;
         if (mode == "anonymous")
-            warnings.Add("dcron.auth.mode = anonymous: nobody is asked who they are, so whoever reaches this node by HTTP can run commands on every executor");
+            warnings.Add(
+                "dcron.auth.mode = anonymous: authentication is disabled, so anyone who can reach this node over HTTP can run commands on every executor");
         return new AccessSettings(mode switch { "anonymous" => false, "auto" => secured, _ => true })
         {
             OpenMetrics = settings.Find("dcron.auth.open-metrics")?.Text is "on" or "true",
@@ -30,10 +31,10 @@ internal static class AccessSettingsReader
     {
         var domains = settings.Find(DomainsKey)?.List ?? [];
         foreach (var domain in domains.Where(text => Uri.CheckHostName(text) != UriHostNameType.Dns))
-            problems.Add(new Problem(DomainsKey, $"'{domain}' is wrong: expected domain names", "[\"example.org\"]"));
+            problems.Add(new Problem(DomainsKey, $"'{domain}' is invalid: expected domain names", "[\"example.org\"]"));
         if (!int.TryParse(settings.Find(PriorityKey)?.Text, CultureInfo.InvariantCulture, out var priority)) priority = Restrictions.HighestPriority;
         if (priority is < 0 or > Restrictions.HighestPriority)
-            problems.Add(new Problem(PriorityKey, $"'{priority}' is wrong: expected a whole number from 0 to {Restrictions.HighestPriority}", "0"));
+            problems.Add(new Problem(PriorityKey, $"'{priority}' is invalid: expected a whole number from 0 to {Restrictions.HighestPriority}", "0"));
         return new Restrictions
         {
             ProtectAdminPauses = settings.Find("dcron.auth.protect-admin-pauses")?.Text is "on" or "true",
@@ -50,7 +51,7 @@ internal static class AccessSettingsReader
         {
             if (IPNetwork.TryParse(text, out var network)) yield return network;
             else if (IPAddress.TryParse(text, out var one)) yield return new IPNetwork(one, 8 * one.GetAddressBytes().Length);
-            else problems.Add(new Problem(ProxiesKey, $"'{text}' is wrong: expected IP addresses or networks", "[\"10.0.0.5\", \"10.1.0.0/16\"]"));
+            else problems.Add(new Problem(ProxiesKey, $"'{text}' is invalid: expected IP addresses or networks", "[\"10.0.0.5\", \"10.1.0.0/16\"]"));
         }
     }
 }

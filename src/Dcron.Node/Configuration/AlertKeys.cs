@@ -25,7 +25,7 @@ internal sealed class AlertKeys(Settings settings, string section, List<Problem>
 
     public string Text(string key, string otherwise = "")
     {
-        if (Find(key) is { List: not null }) Wrong(key, "one value, not a list");
+        if (Find(key) is { List: not null }) Wrong(key, "a single value, not a list");
         return Find(key)?.Text is { Length: > 0 } text ? text : otherwise;
     }
 
@@ -60,7 +60,7 @@ internal sealed class AlertKeys(Settings settings, string section, List<Problem>
     public Uri? Url()
     {
         if (Uri.TryCreate(Text("url"), UriKind.Absolute, out var url) && url.Scheme is "http" or "https") return url;
-        Wrong("url", "an address with http or https", "\"https://example.org/hook\"");
+        Wrong("url", "an http or https URL", "\"https://example.org/hook\"");
         return null;
     }
 
@@ -80,7 +80,7 @@ internal sealed class AlertKeys(Settings settings, string section, List<Problem>
 
     public void Wrong(string key, string expected, string? example = null)
     {
-        var found = Find(key) is { Text: not "" } setting ? $"'{Secrets.Hide(setting).Show()}' ({setting.Origin}) is wrong" : "is not set";
+        var found = Find(key) is { Text: not "" } setting ? $"'{Secrets.Hide(setting).Show()}' ({setting.Origin}) is invalid" : "is not set";
         Complain(key, $"{found}: expected {expected}", example);
     }
 
@@ -90,7 +90,7 @@ internal sealed class AlertKeys(Settings settings, string section, List<Problem>
     public void Close()
     {
         foreach (var setting in settings.Under(section).ExceptBy(asked.Select(PathOf), setting => setting.Path))
-            problems.Add(new Problem(setting.Path, $"there is no such key ({setting.Origin}); known here: {string.Join(", ", asked)}"));
+            problems.Add(new Problem(setting.Path, $"unknown setting ({setting.Origin}); valid settings here: {string.Join(", ", asked)}"));
     }
 
     private string PathOf(string key) => HoconPath.Append(section, key);

@@ -23,12 +23,12 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
     private static readonly Expected Kinds = Expected.OneOf([.. AlertWords.Troubles.Select(AlertWords.Word)]);
     private static readonly Expected Label = new("name=value, in quotes", "\"team=billing\"", text => JobLabel.TryParse(text, out _));
     private static readonly Expected Zone = new("an IANA time zone", "Europe/Berlin", text => TimeZones.Ids.Contains(text) || text == "UTC");
-    private static readonly Expected Mailboxes = new("e-mail addresses", "[\"ops@example.org\"]", text => MailSender.Mailbox(text) is not null);
+    private static readonly Expected Mailboxes = new("email addresses", "[\"ops@example.org\"]", text => MailSender.Mailbox(text) is not null);
     private static readonly Expected Recipients =
-        new("e-mail addresses, or the word owner", "[\"ops@example.org\", owner]", text => text == AlertChannel.OwnerWord || Mailboxes.Accepts(text));
+        new("email addresses, or the word owner", "[\"ops@example.org\", owner]", text => text == AlertChannel.OwnerWord || Mailboxes.Accepts(text));
 
     private static readonly Expected Names =
-        new("names of jobs, in which * stands for anything", "[\"payroll-*\"]", text => JobId.TryOf(text.Replace('*', 'x'), out _));
+        new("job names, with * as a wildcard", "[\"payroll-*\"]", text => JobId.TryOf(text.Replace('*', 'x'), out _));
 
     private readonly AlertKeys root = new(settings, AlertSettings.Section, problems);
     private readonly List<AlertChannel> channels = [];
@@ -61,12 +61,13 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
     private void ReadEach(string section, Action<string, AlertKeys> read)
     {
         var all = root.Under(section);
-        if (root.List(section) is [_, ..]) root.Complain(section, "is a section with one section for each name, not a value");
+        if (root.List(section) is [_, ..]) root.Complain(section, "must be a section with one subsection per name, not a value");
         foreach (var name in all.Names())
         {
             if (name.Length is 0 or > 64 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
-                all.Complain(name, "a name is letters, digits, '_' and '-', 64 at most");
-            else if (channels.Exists(other => other.Name == name)) all.Complain(name, "another channel or letter has this name; choose another");
+                all.Complain(name, "a name may contain only letters, digits, '_' and '-', up to 64 characters");
+            else if (channels.Exists(other => other.Name == name))
+                all.Complain(name, "another channel or digest already has this name; choose a different one");
             else read(name, all.Under(name));
         }
     }
@@ -107,7 +108,7 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
         var cron = DayTime.TryParse(at, out var time) ? $"{time.Minute} {time.Hour} * * *" : at;
         var now = TimeProvider.System.GetUtcNow();
         if (!ScheduleParser.TryParse(cron, zone, JobId.Of("letter"), out var schedule, out _) || schedule.Next(DateTimeOffset.UnixEpoch) is null)
-            keys.Wrong("at", "a time of day, or a schedule as jobs have it", "\"07:30\"");
+            keys.Wrong("at", "a time of day or a cron schedule", "\"07:30\"");
         var clock = TimeZones.Find(zone) ?? TimeZoneInfo.Utc;
         if (!NightWindow.TryParse(window, now, clock, out _, out _)) keys.Wrong("window", $"a time such as {NightWindow.Examples}");
         var (labels, owner) = (keys.Text("label").Length > 0 ? ReadLabels(keys, "label") : [], keys.Text("owner"));
@@ -135,10 +136,11 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
 
     private static SmtpSettings ReadSmtp(AlertKeys keys)
     {
-        if (Uri.CheckHostName(keys.Text("host")) == UriHostNameType.Unknown) keys.Wrong("host", "the mail server, without its port", "smtp.example.org");
+        if (Uri.CheckHostName(keys.Text("host")) == UriHostNameType.Unknown)
+            keys.Wrong("host", "the mail server's host name, without a port", "smtp.example.org");
         var from = MailSender.Mailbox(keys.Text("from"));
         if (from is null) keys.Wrong("from", "the sender's address", "\"Dcron <dcron@example.org>\"");
-        if (keys.Text("user").Length == 0 && keys.Text("password").Length > 0) keys.Wrong("user", "the account whose password is set", "dcron");
+        if (keys.Text("user").Length == 0 && keys.Text("password").Length > 0) keys.Wrong("user", "the user name for the configured password", "dcron");
         var (security, port) = keys.Checked("security", Expected.OneOf("starttls", "tls", "none"), "starttls") switch
         {
             "tls" => (SecureSocketOptions.SslOnConnect, 465),
@@ -167,7 +169,7 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            keys.Wrong("ca-file", $"a file of certificates as PEM ({e.Message})", "/etc/dcron/mail-ca.pem");
+            keys.Wrong("ca-file", $"a file of PEM certificates ({e.Message})", "/etc/dcron/mail-ca.pem");
             return "";
         }
     }

@@ -28,7 +28,7 @@ internal static class ConfigLayers
     public static string DataDirOf(IEnumerable<Setting> given) => Defaults.Concat(given).Last(setting => setting.Path == DataDirKey) switch
     {
         { Text: { Length: > 0 } path } when !path.Contains('\0') => Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path)),
-        var wrong => throw new ConfigException(DataDirKey, $"'{wrong.Show()}' ({wrong.Origin}) is wrong: expected a folder"),
+        var wrong => throw new ConfigException(DataDirKey, $"'{wrong.Show()}' ({wrong.Origin}) is invalid: expected a directory"),
     };
 
     /// <summary>Every dcron.* key with its default.</summary>

@@ -22,14 +22,14 @@ internal static class ConnectionRules
     {
         var own = $"@{NodeAddress.Of(NodeAddress.HostOf(settings), 0)[..^1]}{settings.Find($"{NodeAddress.Remoting}.port")?.Text}";
         var seeds = settings.Find(NodeAddress.SeedsKey)?.List ?? [];
-        return settings.Find(TrustSettings.RolesKey)?.List is not [NodeRoles.Executor] ? "it has another role than executor"
-            : seeds.Any(seed => seed.EndsWith(own, StringComparison.Ordinal)) ? "it is one of the seeds, by which others join"
-            : settings.Find("dcron.first-start.crontab")?.Text?.Length > 0 ? "it puts the jobs of dcron.first-start.crontab"
-            : !FitsRemoting(settings) ? "akka.remote sets up a transport or TLS of Akka's"
+        return settings.Find(TrustSettings.RolesKey)?.List is not [NodeRoles.Executor] ? "it has a role other than executor"
+            : seeds.Any(seed => seed.EndsWith(own, StringComparison.Ordinal)) ? "it is a seed node, which other nodes use to join"
+            : settings.Find("dcron.first-start.crontab")?.Text?.Length > 0 ? "it loads the jobs in dcron.first-start.crontab"
+            : !FitsRemoting(settings) ? "akka.remote configures Akka's own transport or TLS"
             : null;
     }
 
     public static IEnumerable<Problem> Check(Settings settings) => settings.Find(Key)?.Text == "link" && WhyMember(settings) is { } why
-        ? [new Problem(Key, $"is link, but this node has to be a member: {why}", "auto")]
+        ? [new Problem(Key, $"is set to link, but this node must be a cluster member: {why}", "auto")]
         : [];
 }

@@ -22,18 +22,18 @@ internal static class ExecutorKeys
     {
         [Allow + "kinds"] = Expected.OneOf([ShellWork.KindName, HttpWork.KindName, NoopWork.KindName, ForeignWork.KindName, .. ConnectorKind.Names]),
         [Allow + "labels"] = Label,
-        [InheritedVariables.Key] = new("the name of a variable, which may have * in it", "PATH, \"LC_*\"", text => text.Length > 0 && !text.Contains('=')),
-        [Allow + "users"] = new("the name of an account", "backup", text => text.Length > 0 && !text.All(char.IsAsciiDigit)),
-        [Allow + "programs"] = new("an absolute path, which may have * in it", "\"/opt/jobs/*\"", Path.IsPathFullyQualified),
+        [InheritedVariables.Key] = new("a variable name, with * as a wildcard", "PATH, \"LC_*\"", text => text.Length > 0 && !text.Contains('=')),
+        [Allow + "users"] = new("a user name", "backup", text => text.Length > 0 && !text.All(char.IsAsciiDigit)),
+        [Allow + "programs"] = new("an absolute path, with * as a wildcard", "\"/opt/jobs/*\"", Path.IsPathFullyQualified),
         [Allow + "folders"] = new("an absolute path without *", "\"/srv\"", text => Path.IsPathFullyQualified(text) && !text.Contains('*')),
         [Allow + "urls"] = new(
-            "an address without a query, which may have * in it", "\"https://*.example.org/*\"",
+            "a URL without a query string, with * as a wildcard", "\"https://*.example.org/*\"",
             text => text.Split('/') is [[.. var scheme, ':'], "", not "", ..] && IsScheme(scheme) && !text.Contains('?')),
     };
 
     private static readonly Dictionary<string, Expected> Values = new(StringComparer.Ordinal)
     {
-        [Limits + "memory"] = new("0B, or 4MiB and more", "512MiB", text => Of(text).GetByteSize("v") is 0 or >= 4 << 20),
+        [Limits + "memory"] = new("0B, or at least 4MiB", "512MiB", text => Of(text).GetByteSize("v") is 0 or >= 4 << 20),
         [Limits + "cpu-percent"] = Expected.Between(0, 1_000_000),
         [Limits + "processes"] = Expected.Between(0, 1_000_000),
         [Limits + "cgroup"] = new("auto, off or an absolute path", "auto", text => text is "auto" or "off" || text.StartsWith('/')),
@@ -48,7 +48,8 @@ internal static class ExecutorKeys
         {
             // The value is not shown: it may be the secret itself.
             return setting.List is not null && HoconPath.Split(setting.Path).Count == 4 ? CheckEntries(setting, Label) : [new Problem(
-                setting.Path, $"is wrong ({setting.Origin}): expected a secret's name and the labels of the jobs that may use it; its value goes into a file",
+                setting.Path,
+                $"is invalid ({setting.Origin}): expected a secret name and the labels of the jobs that may use it; the secret's value belongs in a file",
                 $"{SecretsSection} {{ \"db.password\" = [\"team=db\"] }}")];
         }
 
@@ -58,14 +59,14 @@ internal static class ExecutorKeys
             && Lists.Contains(list) && setting.List is not null
             ? CheckAs(Allow + list, setting)
             : [new Problem(
-                setting.Path, $"is wrong ({setting.Origin}): expected a label as name=value, and in it lists named {string.Join(", ", Lists)}",
+                setting.Path, $"is invalid ({setting.Origin}): expected a label as name=value, containing lists named {string.Join(", ", Lists)}",
                 $"{LabelSection} {{ \"team=db\" {{ users = [postgres] }} }}")];
     }
 
     private static IEnumerable<Problem> CheckAs(string path, Setting setting)
     {
         if (path == Allow + "commands" && setting.List is { Length: > 1 } commands && commands.Contains("*"))
-            return [Wrong(setting, "*", "whole commands, or * alone", "[\"df -h\"]")];
+            return [Wrong(setting, "*", "complete commands, or * alone", "[\"df -h\"]")];
         if (Entries.TryGetValue(path, out var entry)) return CheckEntries(setting, entry);
         return Values.TryGetValue(path, out var value) && !value.Accepts(setting.Show())
             ? [Wrong(setting, setting.Show(), value.What, value.Example)]
@@ -74,13 +75,13 @@ internal static class ExecutorKeys
 
     private static IEnumerable<Problem> CheckEntries(Setting setting, Expected expected) =>
         setting.List is [var first, ..] all && all.All(entry => entry.StartsWith('!'))
-            ? [Wrong(setting, setting.Show(), "what is allowed, too", $"[\"*\", \"{first}\"]")]
+            ? [Wrong(setting, setting.Show(), "at least one allow entry as well", $"[\"*\", \"{first}\"]")]
             : from entry in setting.List ?? []
               where entry != "*" && !expected.Accepts(entry.StartsWith('!') ? entry[1..] : entry)
               select Wrong(setting, entry, expected.What, $"[{expected.Example}]");
 
     private static Problem Wrong(Setting setting, string found, string expected, string example) =>
-        new(setting.Path, $"'{found}' ({setting.Origin}) is wrong: expected {expected}", example);
+        new(setting.Path, $"'{found}' ({setting.Origin}) is invalid: expected {expected}", example);
 
     private static bool IsScheme(string scheme) => scheme is "http" or "https" or "*" || ConnectorKind.All.Any(kind => kind.Schemes.Contains(scheme));
 

@@ -19,7 +19,7 @@ internal static class GivenSettings
         warnings.AddRange(
             from setting in ConfigLayers.BeyondDefaults(below)
             where own.Find(setting.Path) is { } over && over.Show() != setting.Show()
-            select $"{setting.Path} of {setting.Origin} has no effect: {NodeFile.In(dataDir)} sets it, too");
+            select $"{setting.Path} in {setting.Origin} has no effect: {NodeFile.In(dataDir)} overrides it");
         return [.. named, .. own.All, .. overlays];
     }
 }

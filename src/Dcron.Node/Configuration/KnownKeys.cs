@@ -64,7 +64,7 @@ internal sealed class KnownKeys
         if (setting.IsEmptySection || Expects(setting.Path) is not { } expected) return null;
         var wantsList = expected == Expected.List;
         if (wantsList == setting.List is not null && (setting.List is not null || expected.Accepts(setting.Text ?? ""))) return null;
-        return new Problem(setting.Path, $"'{Secrets.Hide(setting).Show()}' ({setting.Origin}) is wrong: expected {expected.What}", expected.Example);
+        return new Problem(setting.Path, $"'{Secrets.Hide(setting).Show()}' ({setting.Origin}) is invalid: expected {expected.What}", expected.Example);
     }
 
     /// <summary>The known key that looks most like this one; null: none looks like it.</summary>
@@ -75,7 +75,7 @@ internal sealed class KnownKeys
     private Problem Unknown(Setting setting)
     {
         var section = this.reference.All.Any(s => HoconPath.IsUnder(s.Path, setting.Path));
-        var message = section ? $"is a section, not a value ({setting.Origin})" : $"there is no such key ({setting.Origin})";
+        var message = section ? $"is a section, not a value ({setting.Origin})" : $"unknown setting ({setting.Origin})";
         return new Problem(setting.Path, Nearest(setting.Path) is { } nearest && !section ? $"{message}; did you mean {nearest}?" : message);
     }
 

@@ -17,11 +17,11 @@ internal static class ManagedEtcdReader
         foreach (var key in (string[])["endpoints", "username", "tls.ca-file", "tls.certificate-file"])
         {
             if (settings.Find($"{EtcdStore.Section}.{key}") is { } own)
-                problems.Add(new Problem(own.Path, $"is for an etcd of your own ({own.Origin}), but {RunKey} is on: take out one of the two"));
+                problems.Add(new Problem(own.Path, $"applies to an external etcd ({own.Origin}), but {RunKey} is on: remove one of the two"));
         }
 
         if (Text("akka.persistence.journal.sql.provider-name").StartsWith(SqlStore.PostgreSql, StringComparison.Ordinal))
-            problems.Add(new Problem(RunKey, "is on, but the journal is in PostgreSQL: take out one of the two"));
+            problems.Add(new Problem(RunKey, "is on, but the journal is in PostgreSQL: remove one of the two"));
         if (Text(ClientPortKey) == Text(PeerPortKey)) problems.Add(new Problem(PeerPortKey, $"is the same as {ClientPortKey}: etcd needs two ports", "2380"));
 
         settings.Set("akka.persistence.journal.plugin", "akka.persistence.journal.etcd", Derived);

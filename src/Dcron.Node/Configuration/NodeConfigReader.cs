@@ -108,7 +108,9 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
             var root = HoconPath.Split(setting.Path)[0];
             if (root == "dcron" && keys.Check(setting) is { } problem) problems.Add(problem);
             else if (root == "akka") CheckAkka(setting);
-            else if (root != "dcron") problems.Add(new Problem(setting.Path, $"there is no such key ({setting.Origin}); keys begin with dcron. or akka.", keys.Nearest("dcron." + setting.Path)));
+            else if (root != "dcron")
+                problems.Add(new Problem(setting.Path,
+                    $"unknown setting ({setting.Origin}); setting names start with dcron. or akka.", keys.Nearest("dcron." + setting.Path)));
         }
     }
 
@@ -118,7 +120,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         if (setting.Path is RolesKey or NodeAddress.SeedsKey or SeedTimeoutKey or RemotingPortKey && akka.Check(setting) is { } problem) problems.Add(problem);
         if (akka.Knows(setting.Path) || AkkaSections.IsOpen(setting.Path)) return;
         var nearest = akka.Nearest(setting.Path) is { } known ? $"; did you mean {known}?" : "";
-        warnings.Add($"{setting.Path} ({setting.Origin}) is in none of Akka's reference files{nearest}");
+        warnings.Add($"{setting.Path} ({setting.Origin}) is not a known Akka setting{nearest}");
     }
 
     private string Name(int remotingPort)
@@ -135,7 +137,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
             };
         }
 
-        if (!Word().IsMatch(name)) Wrong("dcron.node.name", "letters, digits, '.', '_' and '-', 64 at most, the first a letter or digit", "node-1");
+        if (!Word().IsMatch(name)) Wrong("dcron.node.name", "up to 64 letters, digits, '.', '_' and '-', starting with a letter or digit", "node-1");
         return name;
     }
 
@@ -146,8 +148,9 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         foreach (var setting in settings.Under(section))
         {
             var key = string.Join('.', HoconPath.Split(setting.Path).Skip(3));
-            if (!Word().IsMatch(key)) Wrong(setting.Path, "a tag named by letters, digits, '.', '_' and '-', 64 at most", "dcron.node.tags { dc = eu }");
-            else if (setting.Text is not { Length: > 0 and <= 128 } value || value.Any(char.IsControl)) Wrong(setting.Path, "a text of 1 to 128 characters", "eu");
+            if (!Word().IsMatch(key)) Wrong(setting.Path, "a tag name of up to 64 letters, digits, '.', '_' and '-'", "dcron.node.tags { dc = eu }");
+            else if (setting.Text is not { Length: > 0 and <= 128 } value || value.Any(char.IsControl))
+                Wrong(setting.Path, "a string of 1 to 128 characters", "eu");
             else tags[key] = value;
         }
 
@@ -171,7 +174,8 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         string[] known = [NodeRoles.Scheduler, NodeRoles.Executor, NodeRoles.Api];
         if (roles.IsEmpty) Wrong(RolesKey, "at least one of scheduler, executor, api", "[scheduler, executor, api]");
         foreach (var role in roles.Except(known))
-            Wrong(RolesKey, $"scheduler, executor or api in place of '{role}' (name and tags of a node are set by dcron.node.name and dcron.node.tags)", "[executor]");
+            Wrong(RolesKey,
+                $"scheduler, executor or api instead of '{role}' (set the node's name and tags with dcron.node.name and dcron.node.tags)", "[executor]");
         return [.. roles.Distinct()];
     }
 
@@ -182,10 +186,11 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     {
         const string example = "[\"akka.tcp://dcron@10.0.0.1:4053\"]";
         var seeds = settings.Find(NodeAddress.SeedsKey)?.List ?? [];
-        foreach (var seed in seeds.Where(s => !Seed().IsMatch(s))) Wrong(NodeAddress.SeedsKey, $"addresses akka.tcp://dcron@HOST:PORT in place of '{seed}'",
-            example);
+        foreach (var seed in seeds.Where(s => !Seed().IsMatch(s)))
+            Wrong(NodeAddress.SeedsKey, $"addresses of the form akka.tcp://dcron@HOST:PORT instead of '{seed}'", example);
         if (seeds.IsEmpty && !IsAlone && !optional)
-            Wrong(NodeAddress.SeedsKey, "the addresses of the nodes that this one is to join, the same list on every node; or dcron.cluster.alone = on for a cluster of one node", example);
+            Wrong(NodeAddress.SeedsKey,
+                "the addresses of the nodes to join (the same list on every node), or dcron.cluster.alone = on for a single-node cluster", example);
         return [.. seeds.Select(s => s[(s.IndexOf('@', StringComparison.Ordinal) + 1)..])];
     }
 
@@ -202,7 +207,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         var port = Port("dcron.http.port");
         if (host == "localhost") return new IPEndPoint(IPAddress.Loopback, port);
         if (IPAddress.TryParse(host, out var address)) return new IPEndPoint(address, port);
-        Wrong("dcron.http.host", "an IP address (0.0.0.0 or :: for all of this machine), or localhost", "127.0.0.1");
+        Wrong("dcron.http.host", "an IP address (0.0.0.0 or :: for all interfaces) or localhost", "127.0.0.1");
         return new IPEndPoint(IPAddress.Loopback, port);
     }
 
@@ -211,7 +216,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         const string key = "dcron.http.public-url";
         if (Text(key) is not { Length: > 0 } text) return null;
         if (Uri.TryCreate(text, UriKind.Absolute, out var url) && url.Scheme is "http" or "https" && url is { Query: "", Fragment: "", UserInfo: "" }) return url;
-        Wrong(key, "the address that browsers use, with http or https, a host and perhaps a port and a path", "https://example.org/cron");
+        Wrong(key, "the URL that browsers use: http or https, a host, and an optional port and path", "https://example.org/cron");
         return null;
     }
 
@@ -220,7 +225,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         const string key = "dcron.http.origins";
         var origins = settings.Find(key)?.List ?? [];
         foreach (var origin in origins.Where(o => o != "*" && !IsOrigin(o)))
-            Wrong(key, $"origins of pages, which are http or https, a host and perhaps a port, in place of '{origin}'", "[\"https://dkron-ui.example.org\"]");
+            Wrong(key, $"web origins (http or https, a host and an optional port) instead of '{origin}'", "[\"https://dkron-ui.example.org\"]");
         return origins;
     }
 
@@ -231,8 +236,9 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     private DkronWebhook? Webhook(string keys)
     {
         if (Text(keys + "url") is not { Length: > 0 } text) return null;
-        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https")) Wrong(keys + "url", "an address with http or https", "https://example.org/dkron/webhook");
-        if (Text(keys + "payload").Length == 0) Wrong(keys + "payload", "what is posted to the address", "{{ .JobName }} {{ .Success }}");
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url.Scheme is not ("http" or "https"))
+            Wrong(keys + "url", "an http or https URL", "https://example.org/dkron/webhook");
+        if (Text(keys + "payload").Length == 0) Wrong(keys + "payload", "a template for the request body", "{{ .JobName }} {{ .Success }}");
         var payload = Understood(keys + "payload", () => DkronTemplate.Parse(Text(keys + "payload")), "{{ .JobName }} {{ .Success }}");
         var headers = Understood(keys + "headers", () => (settings.Find(keys + "headers")?.List ?? []).Select(DkronWebhook.ReadHeader).ToImmutableArray(), "[\"Content-Type: application/json\"]");
         return url is null || payload is null ? null : new DkronWebhook(url, payload, headers);
@@ -256,17 +262,17 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     private void CheckBindings(IPEndPoint http, bool httpIsGuarded)
     {
         if (AllowInsecure) return;
-        const string remedy = "so only this machine may reach the node. Give it a certificate by 'dcrond init' or 'dcrond join', "
+        const string remedy = "so the node may listen only on loopback. Issue it a certificate with 'dcrond init' or 'dcrond join', "
             + "bind 127.0.0.1, or accept the risk with dcron.security.allow-insecure = on";
         if (!httpIsGuarded && !IPAddress.IsLoopback(http.Address))
-            problems.Add(new Problem("dcron.http.host", $"'{Text("dcron.http.host")}' is refused: HTTP lacks encryption or authentication, {remedy}"));
+            problems.Add(new Problem("dcron.http.host", $"'{Text("dcron.http.host")}' is not allowed: HTTP lacks encryption or authentication, {remedy}"));
         if (!IsLoopback(Text(RemotingHostKey)))
-            problems.Add(new Problem(RemotingHostKey, $"'{Text(RemotingHostKey)}' is refused: remoting has no encryption or authentication, {remedy}"));
+            problems.Add(new Problem(RemotingHostKey, $"'{Text(RemotingHostKey)}' is not allowed: remoting has no encryption or authentication, {remedy}"));
     }
 
     private void CheckCrontab(string? path)
     {
-        if (path is not null && !File.Exists(path)) Wrong("dcron.first-start.crontab", "a crontab file that exists", "/etc/dcron/crontab");
+        if (path is not null && !File.Exists(path)) Wrong("dcron.first-start.crontab", "an existing crontab file", "/etc/dcron/crontab");
     }
 
     // Keys whose value follows from others. What Akka and the actors need is then found in one place.
@@ -301,13 +307,14 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     private void CheckTimes()
     {
         if (Duration("dcron.executor.warrant") < TimeSpan.FromSeconds(1))
-            Wrong("dcron.executor.warrant", "at least 1s, since it is renewed once a second", "3s");
+            Wrong("dcron.executor.warrant", "at least 1s, because the execution lease is renewed every second", "3s");
         if (ConfigurationFactory.ParseString($"v = {Text("dcron.executor.output-limit")}").GetByteSize("v") > MaxOutput)
-            Wrong("dcron.executor.output-limit", "at most 2MiB: an output travels in one message", "256KiB");
+            Wrong("dcron.executor.output-limit", "at most 2MiB, because output is sent in a single message", "256KiB");
         if (Duration("dcron.scheduler.stall-after").TotalSeconds is < 1 or > 30 * 86_400)
             Wrong("dcron.scheduler.stall-after", "a duration from 1s to 30d", "30s");
         if (Duration("dcron.scheduler.arm-ahead") < SlowTakeover)
-            warnings.Add($"dcron.scheduler.arm-ahead = {Text("dcron.scheduler.arm-ahead")} is shorter than a takeover may take ({SlowTakeover.TotalSeconds:0}s): when the scheduler's node dies, work that was not armed yet starts late");
+            warnings.Add($"dcron.scheduler.arm-ahead = {Text("dcron.scheduler.arm-ahead")} is shorter than a failover may take "
+                + $"({SlowTakeover.TotalSeconds:0}s): if the active scheduler fails, attempts that are not yet armed start late");
     }
 
     private const long MaxOutput = 2 * 1024 * 1024;
@@ -320,7 +327,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     private void Wrong(string path, string expected, string example)
     {
         var setting = settings.Find(path);
-        var found = setting is null ? "is not set" : $"'{setting.Show()}' ({setting.Origin}) is wrong";
+        var found = setting is null ? "is not set" : $"'{setting.Show()}' ({setting.Origin}) is invalid";
         problems.Add(new Problem(path, $"{found}: expected {expected}", example));
     }
 

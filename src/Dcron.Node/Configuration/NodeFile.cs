@@ -14,8 +14,8 @@ internal static class NodeFile
     public static bool IsItsMark(Setting setting) => setting.Path == TrustSettings.ClusterKey;
 
     public static void Write(string dataDir, Settings settings) => PrivateFile.Write(In(dataDir), $"""
-        # The settings of this node, as far as they differ from the defaults. Change them here, and start the node again.
-        # Keep the file to the node's account: it may have the store's password.
+        # This node's settings, where they differ from the defaults. Restart the node after you edit this file.
+        # Keep it readable only by the node's user: it may contain the store's password.
         {settings.ToHocon()}
         """);
 }

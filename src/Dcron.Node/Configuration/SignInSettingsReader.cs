@@ -28,9 +28,9 @@ internal sealed class SignInSettingsReader(Settings settings, List<Problem> prob
     {
         // Whoever has set these believes that the node is closed.
         foreach (var key in new[] { IssuerKey, AuthorityKey }.Where(key => !asked && IsSet(key)))
-            problems.Add(new Problem(key, "is set, but this node asks nobody who they are; set dcron.auth.mode = required, or take it out"));
+            problems.Add(new Problem(key, "is set, but authentication is disabled on this node; set dcron.auth.mode = required, or remove this setting"));
         if (IsSet(AuthorityKey) && !https)
-            problems.Add(new Problem(AuthorityKey, "needs HTTPS on this node; run 'dcrond init', or set dcron.http.tls.certificate"));
+            problems.Add(new Problem(AuthorityKey, "requires HTTPS on this node; run 'dcrond init', or set dcron.http.tls.certificate"));
         return new SignInSettings(Issuer(), People(), Jwts(), ClientCertificates());
     }
 
@@ -38,12 +38,12 @@ internal sealed class SignInSettingsReader(Settings settings, List<Problem> prob
     {
         var used = IsSet(ClientKey) || IsSet(AudienceKey);
         if (!used && !IsSet(IssuerKey)) return null;
-        if (!used) problems.Add(new Problem(ClientKey, $"is missing: an issuer needs it for people, or {AudienceKey} for machines", "dcron"));
+        if (!used) problems.Add(new Problem(ClientKey, $"is missing: an issuer requires it for user sign-in, or {AudienceKey} for machine clients", "dcron"));
         if (Uri.TryCreate(Text(IssuerKey), UriKind.Absolute, out var issuer)
             && issuer is { Query: "", Fragment: "", UserInfo: "" } and ({ Scheme: "https" } or { Scheme: "http", IsLoopback: true })
             && !issuer.AbsolutePath.Contains("/.well-known/", StringComparison.Ordinal))
             return issuer;
-        problems.Add(new Problem(IssuerKey, "must be the provider's https address, without /.well-known/ and what follows it", IssuerExample));
+        problems.Add(new Problem(IssuerKey, "must be the provider's https URL, without the /.well-known/... suffix", IssuerExample));
         return null;
     }
 
@@ -59,7 +59,8 @@ internal sealed class SignInSettingsReader(Settings settings, List<Problem> prob
     {
         if (Roles(Machines + "roles", AudienceKey) is not { } roles) return null;
         if (Text(AudienceKey) == Text(ClientKey))
-            problems.Add(new Problem(AudienceKey, $"must differ from {ClientKey}, or the ID token of a person would pass for a machine's", "dcron-api"));
+            problems.Add(new Problem(AudienceKey,
+                $"must differ from {ClientKey}; otherwise a user's ID token would be accepted as a machine token", "dcron-api"));
         return new JwtSettings(Text(AudienceKey), Duration(Machines + "max-lifetime"), Text(Machines + "role-claim"), roles);
     }
 
@@ -70,7 +71,7 @@ internal sealed class SignInSettingsReader(Settings settings, List<Problem> prob
             problems.Add(new Problem(roles.Key, $"'{grant.Group}' must begin with CN=, OU= or O=", "\"OU=ops\" = operator"));
         var revoked = List(Certificates + "revoked").Select(ClientCertificateSettings.Serial).ToImmutableHashSet();
         foreach (var serial in revoked.Where(serial => !serial.All(char.IsAsciiHexDigit)))
-            problems.Add(new Problem(Certificates + "revoked", $"'{serial}' is no serial number in hexadecimal", "[\"5F:3A:09\"]"));
+            problems.Add(new Problem(Certificates + "revoked", $"'{serial}' is not a valid hexadecimal serial number", "[\"5F:3A:09\"]"));
         return new ClientCertificateSettings(Authorities(Text(AuthorityKey)), revoked, roles);
     }
 
@@ -79,7 +80,7 @@ internal sealed class SignInSettingsReader(Settings settings, List<Problem> prob
         try
         {
             var all = Pem.Certificates(File.ReadAllText(path));
-            if (!all.Any(Chains.IsRoot)) problems.Add(new Problem(AuthorityKey, $"{path} has no root certificate in PEM; put the whole chain into it"));
+            if (!all.Any(Chains.IsRoot)) problems.Add(new Problem(AuthorityKey, $"{path} contains no PEM root certificate; include the full chain"));
             return all;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
@@ -99,7 +100,7 @@ internal sealed class SignInSettingsReader(Settings settings, List<Problem> prob
             return null;
         }
 
-        if (lines.Count == 0) problems.Add(new Problem(key, "gives nobody a role, so nobody would get in this way", "{ \"GROUP\" = viewer }"));
+        if (lines.Count == 0) problems.Add(new Problem(key, "grants no roles, so nobody could sign in with this method", "{ \"GROUP\" = viewer }"));
         return new RoleMap(key, [.. lines.Select(line => GrantOf(line, HoconPath.Split(key).Count)).OfType<Grant>()]);
     }
 
@@ -109,8 +110,8 @@ internal sealed class SignInSettingsReader(Settings settings, List<Problem> prob
         var labels = words.Skip(1).Select(word => JobLabel.TryParse(word, out var label) ? label : (JobLabel?)null).OfType<JobLabel>().ToImmutableArray();
         if (words is [var first, ..] && RoleWords.Read(first) is { } role && labels.DistinctBy(label => label.Name).Count() == words.Length - 1)
             return new Grant(string.Join('.', HoconPath.Split(line.Path).Skip(depth)), role, labels);
-        var expected = $"one of {string.Join(", ", RoleWords.All)}, then labels of different names, if any";
-        problems.Add(new Problem(line.Path, $"'{line.Show()}' ({line.Origin}) is wrong: expected {expected}", "\"editor team=web\""));
+        var expected = $"one of {string.Join(", ", RoleWords.All)}, optionally followed by labels with distinct names";
+        problems.Add(new Problem(line.Path, $"'{line.Show()}' ({line.Origin}) is invalid: expected {expected}", "\"editor team=web\""));
         return null;
     }
 

@@ -52,7 +52,8 @@ internal sealed class StoreSettings(Settings settings, List<Problem> problems, s
         var given = Text($"{HistorySection}.connection-string");
         var store = Fill(HistorySection, HistoryFile, Text($"{JournalSection}.provider-name"), "provider");
         if (store.IsSqlite && given.Length > 0)
-            problems.Add(new Problem($"{HistorySection}.connection-string", $"'{Redaction.HideInConnectionString(given)}' is of no use: the history in SQLite is the file {HistoryFile} in dcron.data-dir. Leave it empty"));
+            problems.Add(new Problem($"{HistorySection}.connection-string", $"'{Redaction.HideInConnectionString(given)}' has no effect: "
+                + $"SQLite history is always stored in {HistoryFile} in dcron.data-dir. Leave it empty"));
         return store;
     }
 
@@ -67,7 +68,7 @@ internal sealed class StoreSettings(Settings settings, List<Problem> problems, s
         {
             var hocon = ConfigurationFactory.ParseString(settings.ToHocon());
             var maxBytes = hocon.GetByteSize(MaxSizeKey) ?? 0;
-            if (maxBytes < LeastHistory) problems.Add(new Problem(MaxSizeKey, $"'{Text(MaxSizeKey)}' is too small to keep anything: expected 1MiB or more", "256MiB"));
+            if (maxBytes < LeastHistory) problems.Add(new Problem(MaxSizeKey, $"'{Text(MaxSizeKey)}' is too small: expected at least 1MiB", "256MiB"));
             var client = EtcdStore.Read(hocon);
             return new EtcdStore(managed?.Lead(client) ?? client, JournalInEtcd, HistoryInEtcd, maxBytes) { Managed = managed };
         }
@@ -87,7 +88,9 @@ internal sealed class StoreSettings(Settings settings, List<Problem> problems, s
         if (!store.IsSqlite && !store.IsPostgreSql)
         {
             // Said once, of the key that names it, and not of those that follow it.
-            if (provider != defaultProvider) problems.Add(new Problem($"{section}.{providerKey}", $"'{provider}' is no database that Dcron knows: expected SQLite.MS or PostgreSQL with its version", "PostgreSQL.13"));
+            if (provider != defaultProvider)
+                problems.Add(new Problem($"{section}.{providerKey}",
+                    $"'{provider}' is not a supported database: expected SQLite.MS or PostgreSQL with its version", "PostgreSQL.13"));
             return store;
         }
 

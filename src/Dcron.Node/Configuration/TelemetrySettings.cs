@@ -16,12 +16,12 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
 
     private const string Otlp = "OTEL_EXPORTER_OTLP_";
 
-    public static readonly Expected Endpoint = new("an address with http or https, and without a user", "http://localhost:4318", text =>
+    public static readonly Expected Endpoint = new("an http or https URL without credentials", "http://localhost:4318", text =>
         text is "" || (Uri.TryCreate(text, UriKind.Absolute, out var url) && url is { Scheme: "http" or "https", UserInfo: "" }));
 
     public static readonly Expected Protocol = new("http/protobuf or grpc", "grpc", text => text is "" or "http/protobuf" or "grpc");
 
-    public static readonly Expected Headers = new("name=value, several with commas between them", "\"authorization=Bearer abc\"", text =>
+    public static readonly Expected Headers = new("comma-separated name=value pairs", "\"authorization=Bearer abc\"", text =>
         text is "" || (text.Split(',').All(header => header.Trim().IndexOf('=') > 0) && !text.Any(char.IsControl)));
 
     public static readonly Expected Ratio = new("a number from 0 to 1", "0.1", text =>
@@ -68,7 +68,7 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
             bool IsGood(string option, Expected expected)
             {
                 if (expected.Accepts(Option(option) ?? "")) return true;
-                warnings.Add($"No {signal} are exported, since {VariableOf(option)} is wrong: expected {expected.What}");
+                warnings.Add($"Not exporting {signal}: {VariableOf(option)} is invalid; expected {expected.What}");
                 return false;
             }
         }
@@ -84,7 +84,7 @@ internal sealed record TelemetrySettings(OtlpTarget? Traces, OtlpTarget? Metrics
                 _ => "",
             };
             if (text is not "" && Ratio.Accepts(text)) return double.Parse(text, CultureInfo.InvariantCulture);
-            warnings.Add("All executions are traced: OTEL_TRACES_SAMPLER takes always_on, always_off, or traceidratio with an argument from 0 to 1");
+            warnings.Add("Tracing all executions: OTEL_TRACES_SAMPLER must be always_on, always_off, or traceidratio with an argument from 0 to 1");
             return 1;
         }
 

@@ -30,8 +30,9 @@ internal sealed class TrustSettings(Settings settings, List<Problem> problems)
     {
         var (own, lifetime, issued) = (FilesOf("dcron.trust"), Lifetime(), Text(ClusterKey).Length > 0);
         if (own is null && (Text(AuthoritiesKey).Length > 0 || settings.Under(NodesKey).Any()))
-            problems.Add(new Problem(CertificateKey, $"is not set, and without it {AuthoritiesKey} and {NodesKey} protect nothing", "/etc/dcron/node.pem"));
-        if (own is not null && issued) problems.Add(new Problem(CertificateKey, $"is set, and so is {ClusterKey}: a node has one certificate. Take one out"));
+            problems.Add(new Problem(CertificateKey, $"is not set, so {AuthoritiesKey} and {NodesKey} provide no protection", "/etc/dcron/node.pem"));
+        if (own is not null && issued)
+            problems.Add(new Problem(CertificateKey, $"cannot be combined with {ClusterKey}: a node has only one certificate. Remove one of the two"));
         if (own is null && !issued) return null;
         var folder = TrustFiles.FolderIn(HoconFile.FullPath(Text(ConfigLayers.DataDirKey)));
         try
@@ -42,7 +43,7 @@ internal sealed class TrustSettings(Settings settings, List<Problem> problems)
         }
         catch (TrustException e)
         {
-            const string remedy = "Start dcrond as the account that ran init or join. If the file is lost, join anew with an empty data folder and --replace";
+            const string remedy = "Start dcrond as the user who ran init or join. If the file is lost, join again with an empty data directory and --replace";
             problems.Add(issued ? new Problem(ClusterKey, $"{e.Message}. {remedy}") : new Problem(CertificateKey, e.Message));
             return null;
         }
@@ -68,13 +69,14 @@ internal sealed class TrustSettings(Settings settings, List<Problem> problems)
     {
         var before = problems.Count;
         if (Text(AuthoritiesKey).Length == 0)
-            problems.Add(new Problem(AuthoritiesKey, "is not set: expected the file with the authorities of all nodes' certificates", "/etc/dcron/ca.pem"));
+            problems.Add(new Problem(AuthoritiesKey, "is not set: expected a file with the CA certificates for all nodes", "/etc/dcron/ca.pem"));
         var roles = ImmutableSortedDictionary.CreateBuilder<string, ImmutableArray<string>>(StringComparer.Ordinal);
         foreach (var rule in settings.Under(NodesKey))
         {
             var given = rule.List ?? [.. (rule.Text ?? "").Split(',', StringSplitOptions.TrimEntries)];
             if (given.All(NodeRoles.All.Contains)) roles[string.Join('.', HoconPath.Split(rule.Path).Skip(3))] = given;
-            else problems.Add(new Problem(rule.Path, $"'{rule.Show()}' ({rule.Origin}) is wrong: expected some of scheduler, executor, api", "[executor]"));
+            else problems.Add(new Problem(rule.Path,
+                $"'{rule.Show()}' ({rule.Origin}) is invalid: expected one or more of scheduler, executor, api", "[executor]"));
         }
 
         if (problems.Count > before) return null;
@@ -85,19 +87,21 @@ internal sealed class TrustSettings(Settings settings, List<Problem> problems)
     private void Fit(NodeIdentity identity, ClusterTrust cluster)
     {
         if (cluster.HasAuthority() && cluster.Id != Text(ClusterKey))
-            problems.Add(new Problem(ClusterKey, $"the certificate in dcron.data-dir is of another cluster ({cluster.Id}). Name this node's own folder"));
+            problems.Add(new Problem(ClusterKey,
+                $"the certificate in dcron.data-dir belongs to another cluster ({cluster.Id}). Specify this node's own data directory"));
         if (Text(NameKey).Length == 0) settings.Set(NameKey, NameBy(identity), "the node's certificate");
         else if (!identity.Covers(Text(NameKey)))
-            problems.Add(new Problem(NameKey, $"is '{Text(NameKey)}', but the node's certificate is for {identity.Name}. Another name takes another one"));
+            problems.Add(new Problem(NameKey,
+                $"is '{Text(NameKey)}', but the node's certificate was issued to {identity.Name}. A different name requires a new certificate"));
         if (identity.SharedPrefix() is not null && (identity.Roles is not [NodeRoles.Executor] || Text(ConnectionRules.Key) != "link"))
         {
-            problems.Add(new Problem(CertificateKey, $"is for {identity.Name}, and only linked executors can share one: "
-                + $"set {ConnectionRules.Key} = link, and give that name no other role than executor in {NodesKey}"));
+            problems.Add(new Problem(CertificateKey, $"is a shared certificate for {identity.Name}, which only linked executors can use: "
+                + $"set {ConnectionRules.Key} = link, and give that name only the executor role in {NodesKey}"));
         }
 
         var roles = settings.Find(RolesKey)?.List ?? [];
         if (roles.Except(identity.Roles).FirstOrDefault() is { } beyond)
-            problems.Add(new Problem(RolesKey, $"has {beyond}, which the node's certificate does not allow", $"[{string.Join(", ", identity.Roles)}]"));
+            problems.Add(new Problem(RolesKey, $"includes {beyond}, which the node's certificate does not allow", $"[{string.Join(", ", identity.Roles)}]"));
         // The scheduler nodes of the day on which it joined may all be gone.
         if (cluster.HasAuthority() && !identity.Has(NodeRoles.Scheduler))
             settings.Set(new Setting(NodeAddress.SeedsKey, null, [.. SeedsOf(cluster).Union(settings.Find(NodeAddress.SeedsKey)?.List ?? [])], "derived"));
@@ -114,7 +118,8 @@ internal sealed class TrustSettings(Settings settings, List<Problem> problems)
         var (told, more) = (NodeAddress.HostOf(settings), settings.Find(AddressesKey)?.List ?? []);
         ImmutableArray<string> hosts = [.. more.Prepend(told).Distinct()];
         foreach (var wrong in hosts.Where(host => !NodeAddress.IsHost(host)))
-            problems.Add(new Problem(wrong == told ? NodeAddress.PublicKey : AddressesKey, $"'{wrong}' is no name or IP address of one machine", "host1"));
+            problems.Add(new Problem(wrong == told ? NodeAddress.PublicKey : AddressesKey,
+                $"'{wrong}' is not a valid host name or IP address for a single machine", "host1"));
         return hosts;
     }
 
@@ -124,7 +129,7 @@ internal sealed class TrustSettings(Settings settings, List<Problem> problems)
         if (!Expected.Duration.Accepts(Text(LifetimeKey))) return CertificateAuthority.Lifetime;
         var lifetime = ConfigurationFactory.ParseString($"v = {Text(LifetimeKey)}").GetTimeSpan("v");
         if (lifetime < TimeSpan.FromMinutes(1) || lifetime > TimeSpan.FromDays(825))
-            problems.Add(new Problem(LifetimeKey, $"'{Text(LifetimeKey)}' is wrong: expected 1m to 825d", "90d"));
+            problems.Add(new Problem(LifetimeKey, $"'{Text(LifetimeKey)}' is invalid: expected 1m to 825d", "90d"));
         return lifetime;
     }
 
@@ -132,7 +137,7 @@ internal sealed class TrustSettings(Settings settings, List<Problem> problems)
     {
         var (certificate, key) = (Text($"{section}.certificate"), Text($"{section}.key"));
         if (certificate.Length > 0) return new CertificateFiles(HoconFile.FullPath(certificate), HoconFile.FullPath(key.Length > 0 ? key : certificate));
-        if (key.Length > 0) problems.Add(new Problem($"{section}.certificate", $"is not set, although {section}.key is", "/etc/dcron/fullchain.pem"));
+        if (key.Length > 0) problems.Add(new Problem($"{section}.certificate", $"is not set, but {section}.key is", "/etc/dcron/fullchain.pem"));
         return null;
     }
 

@@ -25,7 +25,7 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
     {
         var (account, space) = (HoconFile.FullPath(Text("service-account")), Text("namespace"));
         if (Array.Find(["KUBERNETES_SERVICE_HOST", "KUBERNETES_SERVICE_PORT"], name => Environment.GetEnvironmentVariable(name) is null or "") is { } unset)
-            throw Unusable($"{unset} is not: this is no pod. Name the scheduler nodes by {NodeAddress.SeedsKey} instead.");
+            throw Unusable($"{unset} is not, so this is not a Kubernetes pod. List the scheduler nodes in {NodeAddress.SeedsKey} instead.");
         if (!File.Exists(Path.Combine(account, "token")))
             throw Unusable($"there is no token in {account}. Give the pod a service account, with automountServiceAccountToken.");
         var config = ConfigurationFactory.ParseString($$"""
@@ -46,7 +46,7 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
         catch (Exception e)
         {
             system.Dispose();
-            throw Unusable($"the way to the Kubernetes API cannot be used: {e.Message}");
+            throw Unusable($"the Kubernetes API connection cannot be set up: {e.Message}");
         }
 
         string Text(string key) => settings.GetString($"{Section}.{key}") ?? "";
@@ -65,7 +65,7 @@ internal sealed class KubernetesPods(ActorSystem system, ServiceDiscovery discov
         }
         catch (Exception e)
         {
-            throw new IOException($"The Kubernetes API does not list pods: {e.Message.TrimEnd('.')}. {e.InnerException?.GetBaseException().Message}", e);
+            throw new IOException($"Cannot list pods through the Kubernetes API: {e.Message.TrimEnd('.')}. {e.InnerException?.GetBaseException().Message}", e);
         }
 
         throw new IOException($"No running pod has the labels {lookup.ServiceName} and a port named {lookup.PortName}.");

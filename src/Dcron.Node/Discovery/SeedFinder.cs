@@ -75,7 +75,7 @@ internal sealed class SeedFinder(
             var pods = await list();
             var own = await Task.WhenAll(pods.Select(pod => OwnAddress.OfAsync(pod, trust, clock, CancellationToken.None)));
             ImmutableArray<string> now = [.. pods.Zip(own, (pod, address) => address ?? pod).Distinct().Order(StringComparer.Ordinal)];
-            if (!now.SequenceEqual(found)) log.Information("Kubernetes names the scheduler nodes {Seeds:l}", string.Join(", ", now));
+            if (!now.SequenceEqual(found)) log.Information("Discovered scheduler nodes through Kubernetes: {Seeds:l}", string.Join(", ", now));
             lock (gate) (found, answering) = (now, [.. now.Intersect(own.OfType<string>())]);
         }
         catch (IOException e)
@@ -83,7 +83,7 @@ internal sealed class SeedFinder(
             if (warned.Why != e.Message || clock.GetElapsedTime(warned.At) > WarnEvery)
             {
                 warned = (e.Message, clock.GetTimestamp());
-                log.Warning("dcrond goes on looking for scheduler nodes. {Trouble:l}", e.Message);
+                log.Warning("Scheduler node discovery failed; retrying. {Trouble:l}", e.Message);
             }
         }
 

@@ -17,7 +17,7 @@ internal static class HoconFile
     public static IReadOnlyList<Setting> Load(string file)
     {
         var path = Locate(file, Environment.CurrentDirectory)
-            ?? throw new ConfigException($"--config {file}", $"there is no such file, neither {Path.GetFullPath(file)} nor {Path.Combine(ShippedFolder, file)}");
+            ?? throw new ConfigException($"--config {file}", $"file not found; tried {Path.GetFullPath(file)} and {Path.Combine(ShippedFolder, file)}");
         return Flatten(Parse(Text(path), file, Path.GetDirectoryName(path)!, 0), file);
     }
 
@@ -41,7 +41,7 @@ internal static class HoconFile
 
     private static HoconRoot Parse(string text, string origin, string folder, int depth)
     {
-        if (depth > DeepestInclude) throw new ConfigException(origin, $"includes go {DeepestInclude} files deep: does a file include itself?");
+        if (depth > DeepestInclude) throw new ConfigException(origin, $"includes are nested {DeepestInclude} files deep: check whether a file includes itself");
         HoconLint.Check(text, origin);
         try
         {
@@ -49,14 +49,14 @@ internal static class HoconFile
         }
         catch (Exception e) when (e is not ConfigException)
         {
-            throw new ConfigException(origin, "is no HOCON that Akka can read: " + e.Message.ReplaceLineEndings(" "));
+            throw new ConfigException(origin, "is not valid HOCON: " + e.Message.ReplaceLineEndings(" "));
         }
     }
 
     private static HoconRoot Include(string include, string origin, string folder, int depth)
     {
         var path = Locate(include, folder)
-            ?? throw new ConfigException(origin, $"includes \"{include}\", which is neither in {folder} nor in {ShippedFolder}");
+            ?? throw new ConfigException(origin, $"includes \"{include}\", which was not found in {folder} or {ShippedFolder}");
         return Parse(Text(path), include, Path.GetDirectoryName(path)!, depth);
     }
 
@@ -88,7 +88,7 @@ internal static class HoconFile
     {
         var settings = new List<Setting>();
         if (root.Value.IsObject()) Walk(root.Value, "");
-        else if (!root.Value.IsEmpty) throw new ConfigException(origin, "is no HOCON: expected lines such as dcron.http.port = 8080");
+        else if (!root.Value.IsEmpty) throw new ConfigException(origin, "is not valid HOCON: expected lines such as dcron.http.port = 8080");
         return settings;
 
         void Walk(HoconValue value, string path)
@@ -111,11 +111,11 @@ internal static class HoconFile
         if (value.Values.Any(v => v is HoconArray) || value.IsArray())
         {
             var elements = value.Values.Any(v => v is HoconArray { Count: 0 }) ? [] : value.GetArray();
-            if (elements.Any(e => e.IsObject())) throw new ConfigException(path, $"is a list of sections ({origin}); expected a list of texts");
+            if (elements.Any(e => e.IsObject())) throw new ConfigException(path, $"is a list of sections ({origin}); expected a list of strings");
             return new Setting(path, null, [.. elements.Select(e => e.GetString())], origin);
         }
 
-        if (value.IsEmpty) throw new ConfigException(path, $"has no value ({origin}). Write \"\" for an empty text");
+        if (value.IsEmpty) throw new ConfigException(path, $"has no value ({origin}). Use \"\" for an empty string");
         return new Setting(path, value.GetString(), null, origin);
     }
 }

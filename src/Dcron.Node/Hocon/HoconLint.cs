@@ -59,7 +59,7 @@ internal sealed class HoconLint
         if (Sees("\"\"\""))
         {
             var end = this.text.IndexOf("\"\"\"", at + 3, StringComparison.Ordinal);
-            if (end < 0) throw Fault(start, "a text in \"\"\" has no end");
+            if (end < 0) throw Fault(start, "unterminated \"\"\" string");
             this.line += this.text.AsSpan(at, end - at).Count('\n');
             at = end + 2;
             return;
@@ -67,14 +67,14 @@ internal sealed class HoconLint
 
         for (at++; at < this.text.Length && this.text[at] is not ('"' or '\n'); at++)
             if (this.text[at] == '\\') at++;
-        if (at >= this.text.Length || this.text[at] == '\n') throw Fault(start, "a text in quotes has no end");
+        if (at >= this.text.Length || this.text[at] == '\n') throw Fault(start, "unterminated quoted string");
     }
 
     private void Close(char bracket)
     {
         var wanted = bracket == '}' ? '{' : '[';
-        if (!open.TryPop(out var opened)) throw Fault($"'{bracket}' closes nothing");
-        if (opened.Bracket != wanted) throw Fault($"'{bracket}' does not close the '{opened.Bracket}' of line {opened.Line}");
+        if (!open.TryPop(out var opened)) throw Fault($"unmatched '{bracket}'");
+        if (opened.Bracket != wanted) throw Fault($"'{bracket}' does not match the '{opened.Bracket}' on line {opened.Line}");
     }
 
     private bool StartsStatement()

@@ -47,7 +47,8 @@ internal static class Overlays
     private static Setting Value(string path, string text, string origin, Func<string, Expected?> expects)
     {
         if (text.StartsWith('{') && expects(path) != Expected.Text)
-            throw new ConfigException([new Problem(path, $"a section cannot be set as a whole ({origin}); set its keys one by one, or write it into a file", $"--set {path}.KEY=VALUE")]);
+            throw new ConfigException([new Problem(path,
+                $"a section cannot be set as a whole ({origin}); set its keys individually, or put it in a file", $"--set {path}.KEY=VALUE")]);
         if (IsQuoted(text) || (text.StartsWith('[') && text.Contains('"', StringComparison.Ordinal)))
             return HoconFile.Read($"v = {text}", $"{origin} {path}").Single() with { Path = path, Origin = origin };
         if (text.StartsWith('[') && text.EndsWith(']'))

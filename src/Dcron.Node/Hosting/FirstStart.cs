@@ -26,7 +26,7 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
         if (config.FirstStartCrontab is not { } file) return;
         if (config.Trust?.Identity.Roles is [NodeRoles.Executor])
         {
-            log.LogWarning("{File} is not loaded: the certificate of an executor may not put jobs. Load it with 'dcron crontab import'", file);
+            log.LogWarning("{File} was not loaded: an executor's certificate cannot create jobs. Load it with 'dcron crontab import'", file);
             return;
         }
 
@@ -36,11 +36,11 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
         }
         catch (UnreadableTextException fault)
         {
-            log.LogError("{File} is not loaded: it {Reason}. Then start this node again, or load it with 'dcron crontab import'", file, fault.Message);
+            log.LogError("{File} was not loaded: it {Reason}. Then restart this node, or load it with 'dcron crontab import'", file, fault.Message);
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
         {
-            log.LogError("{File} is not loaded: {Reason} Mend that and start this node again, or load it with 'dcron crontab import'", file, fault.Message);
+            log.LogError("{File} was not loaded: {Reason} Fix this and restart the node, or load it with 'dcron crontab import'", file, fault.Message);
         }
     }
 
@@ -48,13 +48,13 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
     {
         if (!File.Exists(unfinished) && (await WhenSchedulerAnswersAsync(() => client.ListJobsAsync(null, 1, cancel), cancel)).Items.Length > 0)
         {
-            log.LogInformation("{File} is not loaded: there are jobs already (dcron.first-start.crontab is for the first start only)", file);
+            log.LogInformation("{File} was not loaded: jobs already exist (dcron.first-start.crontab applies only to the first start)", file);
             return;
         }
 
         var crontab = CrontabReader.Read(FileText.Decode(await File.ReadAllBytesAsync(file, cancel)), new CrontabOptions());
         await File.WriteAllTextAsync(unfinished, $"Jobs of {file} are being loaded.\n", cancel);
-        if (crontab.Format == CrontabFormat.System) log.LogInformation("{File} is a system crontab: each command runs as the account that its line names", file);
+        if (crontab.Format == CrontabFormat.System) log.LogInformation("{File} is a system crontab: each command runs as the user specified on its line", file);
         foreach (var note in crontab.Notes) log.LogWarning("{File}, {Note}", file, note.ToString());
         foreach (var job in crontab.Jobs)
         {
@@ -63,7 +63,7 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
         }
 
         File.Delete(unfinished);
-        log.LogInformation("loaded {Count} jobs from {File}, since there was no job yet", crontab.Jobs.Length, file);
+        log.LogInformation("Loaded {Count} jobs from {File} because the cluster had no jobs", crontab.Jobs.Length, file);
     }
 
     private async Task<T> WhenSchedulerAnswersAsync<T>(Func<Task<T>> call, CancellationToken cancel)

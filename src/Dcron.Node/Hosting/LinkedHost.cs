@@ -26,13 +26,13 @@ internal static class LinkedHost
         if (wish == "member" || config is { Seeds.IsEmpty: true, FindsSeeds: false } || ConnectionRules.WhyMember(config.Given) is not null) return false;
         // Who has set this wants the node to give up, as a member does.
         if (wish == "auto" && config.Given.Find("akka.cluster.shutdown-after-unsuccessful-join-seed-nodes") is { Text: not "off" }) return false;
-        log.Information("dialling the cluster of {Seeds:l}", string.Join(", ", ContactOf(config).FindSeeds()));
+        log.Information("Connecting to the cluster through {Seeds:l}", string.Join(", ", ContactOf(config).FindSeeds()));
         if (wish == "link") return true;
         var why = await LinkHosting.WhyNoLinkAsync(
             ContactOf(config),
-            trouble => log.Warning("dcrond waits for its cluster. {Trouble:l}. {Advice:l}", trouble.TrimEnd('.'), LinkDefaults.MovedAdvice),
+            trouble => log.Warning("Waiting for the cluster. {Trouble:l}. {Advice:l}", trouble.TrimEnd('.'), LinkDefaults.MovedAdvice),
             TimeProvider.System, stop);
-        if (why is not null) log.Information("This node becomes a member, since {Reason:l}", why);
+        if (why is not null) log.Information("Joining as a cluster member because {Reason:l}", why);
         return why is null;
     }
 

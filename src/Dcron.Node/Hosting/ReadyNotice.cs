@@ -28,7 +28,7 @@ internal sealed class ReadyNotice(
         await Completed(done => lifetime.ApplicationStarted.Register(done)).WaitAsync(stoppingToken);
         var cluster = Cluster.Get(system);
         if (config is { KeepsList: false, StandsAlone: false, FindsSeeds: false })
-            log.LogInformation("joining the cluster of {Seeds}", string.Join(", ", cluster.Settings.SeedNodes));
+            log.LogInformation("Joining the cluster through {Seeds}", string.Join(", ", cluster.Settings.SeedNodes));
         await Completed(cluster.RegisterOnMemberUp).WaitAsync(stoppingToken);
 
         systemd.Notify(ServiceState.Ready);

@@ -12,15 +12,15 @@ internal static class AdminTokenVerb
     {
         var config = NodeConfig.Load(call.Files, call.Options, call.Environment);
         if (!config.Has(NodeRoles.Scheduler))
-            throw new StartException(NodeExitCode.Configuration, $"{config.Name} has not the role scheduler. Run this on a node that has.");
+            throw new StartException(NodeExitCode.Configuration, $"{config.Name} does not have the scheduler role. Run this command on a scheduler node.");
         if (config is { Trust: null, Access.Required: false })
         {
             throw new StartException(NodeExitCode.Configuration,
-                $"No node that asks for tokens is set up in {config.DataDir}. Give the --data-dir or --config that the node is started with.");
+                $"No node with authentication enabled is set up in {config.DataDir}. Pass the --data-dir or --config that the node is started with.");
         }
 
         PrivateFile.CreateFolder(config.DataDir);
         await call.Out.WriteLineAsync(AdminTokenFile.Write(config.DataDir, config.Trust?.Fingerprint));
-        await notes.WriteLineAsync($"It is shown this once. It counts from its first use at {config.Name}, or from that node's next start.");
+        await notes.WriteLineAsync($"This token is shown only once. It becomes valid when first used on {config.Name}, or when that node next starts.");
     }
 }

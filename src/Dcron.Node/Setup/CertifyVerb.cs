@@ -19,14 +19,14 @@ internal static class CertifyVerb
 
     public static Command Create(TimeProvider clock)
     {
-        var folder = new Argument<string>("FOLDER") { Description = "Gets ca.pem, NAME.pem for each node, and authority.pem with the authority's key" };
+        var folder = new Argument<string>("FOLDER") { Description = "Output directory for ca.pem, NAME.pem for each node, and authority.pem (the CA key)" };
         var nodes = new Argument<string[]>("HOST")
         {
-            Description = "A node's host name, whose first part is its name; or NAME-* for all linked executors whose names begin so",
+            Description = "A node's host name (its first label is the node name), or NAME-* for all linked executors with that name prefix",
             Arity = ArgumentArity.OneOrMore,
         };
-        var more = new Option<string[]>("--address") { Description = "Another name or IP address of all these nodes; may be repeated", HelpName = "HOST" };
-        var command = new Command("certify", "Makes certificates ahead, for nodes in containers; run again, it renews them") { folder, nodes, more };
+        var more = new Option<string[]>("--address") { Description = "Extra host name or IP address for all these nodes; may be repeated", HelpName = "HOST" };
+        var command = new Command("certify", "Issue certificates in advance for nodes in containers; run it again to renew them") { folder, nodes, more };
         command.SetAction(parsed =>
         {
             var console = parsed.InvocationConfiguration;
@@ -60,10 +60,10 @@ internal static class CertifyVerb
         foreach (var (file, text) in issued)
         {
             WriteForContainers(folder, file, text);
-            output.WriteLine($"{file} is good until {now + Lifetime:yyyy-MM-dd}.");
+            output.WriteLine($"{file} is valid until {now + Lifetime:yyyy-MM-dd}.");
         }
 
-        if (isNew) output.WriteLine($"Keep {authorityFile} to renew them, and give it to no node: who reads it owns the cluster.");
+        if (isNew) output.WriteLine($"Keep {authorityFile} for renewals and do not copy it to any node: anyone who can read it controls the cluster.");
 
         string Issue(string node, string file)
         {
@@ -78,9 +78,9 @@ internal static class CertifyVerb
     private static void Check(string folder, string[] nodes, string[] more)
     {
         var files = nodes.Select(FileOf).Concat([AuthorityFile, RootFile]).GroupBy(file => file, StringComparer.OrdinalIgnoreCase);
-        var wrong = folder is "" ? "FOLDER is empty; name one, such as certificates"
+        var wrong = folder is "" ? "FOLDER is empty; specify a directory, such as certificates"
             : Array.Find(nodes, node => !IsNode(node)) is { } odd ? $"'{odd}' is neither a host name, such as cron-1.example.org, nor of the form worker-*"
-            : Array.Find(more, host => !NodeAddress.IsHost(host)) is { } address ? $"'{address}' is no name or IP address of one machine"
+            : Array.Find(more, host => !NodeAddress.IsHost(host)) is { } address ? $"'{address}' is not a valid host name or IP address for a single machine"
             : files.FirstOrDefault(same => same.Skip(1).Any()) is { } twice ? $"{twice.Key} would be written twice; choose another name"
             : null;
         if (wrong is not null) throw new StartException(NodeExitCode.Usage, $"{wrong}. Nothing was written.");

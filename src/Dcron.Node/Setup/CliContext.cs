@@ -16,7 +16,7 @@ internal static class CliContext
     {
         var isHere = NodeAddress.IsAny(config.Http.Address) && config.HttpsFiles is null;
         var endpoint = "https://" + (isHere ? NodeAddress.Of("127.0.0.1", config.Http.Port) : config.HttpsAddress);
-        var otherwise = $"Give it to dcron as DCRON_TOKEN, with DCRON_ENDPOINT={endpoint}";
+        var otherwise = $"To use it with dcron, set DCRON_TOKEN to the token and DCRON_ENDPOINT={endpoint}";
         if (FolderOf(environment) is not { } folder) return otherwise;
         var path = Path.Combine(folder, "dcron", "contexts.json");
         try
@@ -28,7 +28,7 @@ internal static class CliContext
             root["current"] = cluster;
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
             PrivateFile.Write(path, root.ToJsonString(JoinProtocol.Json) + "\n");
-            return $"dcron of this account uses it from now on (context {cluster}{before}). Elsewhere, give it as DCRON_TOKEN.";
+            return $"The dcron CLI now uses it for this user (context {cluster}{before}). Elsewhere, set DCRON_TOKEN.";
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException or InvalidOperationException or ArgumentException)
         {

@@ -7,9 +7,13 @@ namespace Dcron.Node.Setup;
 /// <param name="hook"><c>webhook</c> or <c>pre-webhook</c>.</param>
 internal sealed class DkronFlags(string hook, string when)
 {
-    private readonly Option<string?> url = new($"--{hook}-url", $"--{hook}-endpoint") { Description = $"As in Dkron: is posted to {when}", HelpName = "URL" };
-    private readonly Option<string?> payload = new($"--{hook}-payload") { Description = "What is posted there", HelpName = "TEMPLATE" };
-    private readonly Option<string[]> headers = new($"--{hook}-headers", $"--{hook}-header") { Description = "May be repeated", HelpName = "Name:value" };
+    private readonly Option<string?> url = new($"--{hook}-url", $"--{hook}-endpoint") { Description = $"Dkron webhook called {when}", HelpName = "URL" };
+    private readonly Option<string?> payload = new($"--{hook}-payload") { Description = "Webhook request body", HelpName = "TEMPLATE" };
+    private readonly Option<string[]> headers = new($"--{hook}-headers", $"--{hook}-header")
+    {
+        Description = "Webhook header; may be repeated",
+        HelpName = "Name:value",
+    };
 
     public Option[] Options => [url, payload, headers];
 

@@ -60,12 +60,13 @@ internal static class InitVerb
         call.Out.WriteLine($"{config.Name} is the first node of the cluster {cluster.Id}. Its settings and keys are in {draft.DataDir}.");
         if (ofStore is not null) call.Out.WriteLine(ofStore);
         if (config.Journal is { IsSqlite: true })
-            call.Out.WriteLine("The store is SQLite: other nodes can execute and serve HTTP, but only this one schedules. With --store etcd all can.");
+            call.Out.WriteLine(
+                "The store is SQLite: other nodes can run jobs and serve HTTP, but only this one can be a scheduler. Use --store etcd for failover.");
         else if (ofStore is null && new SqliteFolder(draft.DataDir).LeftBehind is { } left) call.Out.WriteLine(left);
         draft.TellOfAccount(config);
         call.Out.WriteLine($"""
 
-            The first administrator's token, shown this once:
+            Administrator token (shown only once):
               {token}
             {CliContext.Add(call.Environment, config, cluster.Id, token)}
 
@@ -80,7 +81,8 @@ internal static class InitVerb
     {
         if (draft.Roles is not { } roles) return;
         if (!roles.Contains(NodeRoles.Scheduler))
-            throw new StartException(NodeExitCode.Configuration, "The first node needs the role scheduler. Run init on such a node, and let this one join.");
+            throw new StartException(NodeExitCode.Configuration,
+                "The first node must have the scheduler role. Run init on a scheduler node, then join this node to it.");
         // Nobody could join otherwise.
         draft.Set(TrustSettings.RolesKey, roles.Union([NodeRoles.Api]));
     }
@@ -103,21 +105,21 @@ internal static class InitVerb
         else if (store is "etcd" or "postgresql")
             draft.Take([.. HoconFile.Load(Path.Combine(HoconFile.ShippedFolder, $"{store}.conf")).Where(setting => !draft.Has(setting.Path))]);
         else if (store == "sqlite" && draft.Read().Journal is not { IsSqlite: true })
-            throw new StartException(NodeExitCode.Configuration, "--store sqlite is given, but the settings name another store. Leave one of the two out.");
+            throw new StartException(NodeExitCode.Configuration, "--store sqlite conflicts with the store in the settings. Remove one of the two.");
     }
 
     public static async Task CheckAddressAsync(string host, CancellationToken cancel)
     {
-        const string remedy = "Name the one by which others reach it with --address. "
-            + $"Where that is forwarded to it (NAT, a container), add --set {NodeAddress.BoundKey}=0.0.0.0.";
+        const string remedy = "Use --address to specify the address at which other nodes reach it. "
+            + $"If that address is forwarded to this machine (NAT, a container), add --set {NodeAddress.BoundKey}=0.0.0.0.";
         try
         {
             if (!(await Dns.GetHostAddressesAsync(host, cancel)).Any(NodeDraft.IsOfThisMachine))
-                throw new StartException(NodeExitCode.Port, $"{host} is no address of this machine. {remedy}");
+                throw new StartException(NodeExitCode.Port, $"{host} is not an address of this machine. {remedy}");
         }
         catch (SocketException e)
         {
-            throw new StartException(NodeExitCode.Port, $"{host} is no address of this machine: the name is not known. {remedy}", e);
+            throw new StartException(NodeExitCode.Port, $"{host} is not an address of this machine: the name cannot be resolved. {remedy}", e);
         }
     }
 }

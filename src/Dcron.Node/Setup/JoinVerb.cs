@@ -56,8 +56,9 @@ internal static class JoinVerb
         var roles = draft.Roles ?? offer.Roles;
         if (roles.Contains(NodeRoles.Scheduler) && offer.LocalKeys.FirstOrDefault(key => !draft.Has(key)) is { } local)
         {
-            throw new StartException(NodeExitCode.Configuration, "The node that was asked reaches the store by loopback or a socket, which means another "
-                + $"store here. Say how this machine reaches the same one: --set {local}=... The invitation is still good.");
+            throw new StartException(NodeExitCode.Configuration,
+                "The inviting node connects to the store over loopback or a Unix socket, which would be a different "
+                + $"store on this machine. Specify how to reach the same store with --set {local}=... The invitation is still valid.");
         }
 
         draft.Set(TrustSettings.RolesKey, roles);
@@ -90,7 +91,7 @@ internal static class JoinVerb
         }
         catch (StartException e)
         {
-            throw new StartException(e.Code, $"{e.Message} Run the same command again: the invitation stays good for this data folder.", e);
+            throw new StartException(e.Code, $"{e.Message} Run the same command again: the invitation remains valid for this data directory.", e);
         }
     }
 
@@ -99,14 +100,15 @@ internal static class JoinVerb
         if (!Token.TryParse(text, out var token, out var problem)) throw new StartException(NodeExitCode.Usage, problem);
         return token is { Kind: Token.Join, Fingerprint: { } fingerprint }
             ? (token.Text, fingerprint)
-            : throw new StartException(NodeExitCode.Usage, "This token is no invitation: those begin with dcron_join_. Get one by 'dcron node invite'.");
+            : throw new StartException(NodeExitCode.Usage,
+                "This token is not an invitation: invitations start with dcron_join_. Create one with 'dcron node invite'.");
     }
 
     private static string AddressIn(string text)
     {
         var bare = (text.StartsWith("https://", StringComparison.Ordinal) ? text["https://".Length..] : text).TrimEnd('/');
         return NodeAddress.Parse(bare) is not null ? bare : throw new StartException(
-            NodeExitCode.Usage, $"'{text}' is not the address of a node, such as host1:8080. Take the line that 'dcron node invite' prints.");
+            NodeExitCode.Usage, $"'{text}' is not a valid node address, such as host1:8080. Use the command that 'dcron node invite' prints.");
     }
 
     private static void CheckClock(DateTimeOffset own, DateTimeOffset theirs)
@@ -115,7 +117,7 @@ internal static class JoinVerb
         if (apart <= ClocksWithin) return;
         var much = $"{DurationText.Format(TimeSpan.FromMinutes(Math.Round(apart.TotalMinutes)))} {(own > theirs ? "ahead of" : "behind")}";
         throw new StartException(NodeExitCode.Refused, $"This machine's clock is {much} the cluster's: {own:u} here, {theirs:u} there. "
-            + "Jobs would start at wrong times. Set the one that is wrong, best by NTP, and join again: the invitation is still good.");
+            + "Jobs would start at the wrong time. Correct the clock that is off, preferably with NTP, and join again: the invitation is still valid.");
     }
 
     private static void TellOf(NodeCredentials there, NodeDraft draft, string fingerprint, TextWriter output)
@@ -125,12 +127,13 @@ internal static class JoinVerb
         if (Chains.Problem(there.Certificate, fingerprint, [], now: null) is not null)
         {
             throw new StartException(NodeExitCode.Refused,
-                $"{draft.DataDir} is the node {name} of another cluster ({there.Cluster.Id}); nothing was changed. Name another folder by --data-dir.");
+                $"{draft.DataDir} belongs to node {name} of another cluster ({there.Cluster.Id}); nothing was changed. "
+                    + "Choose another directory with --data-dir.");
         }
 
-        output.WriteLine($"{draft.DataDir} is the node {name} of this cluster already; nothing was changed.");
+        output.WriteLine($"{draft.DataDir} already belongs to node {name} of this cluster; nothing was changed.");
         output.WriteLine($"  Start it:  {draft.StartLine}");
-        output.WriteLine("If it was revoked while it was off, move that folder away and join again: the invitation is still good.");
+        output.WriteLine("If the node was revoked while offline, move that directory elsewhere and join again: the invitation is still valid.");
     }
 
     private static void TellJoined(TextWriter output, NodeDraft draft, NodeConfig config, ClusterTrust cluster, string? ofStore)
@@ -139,7 +142,7 @@ internal static class JoinVerb
         output.WriteLine($"Its settings and keys are in {draft.DataDir}.");
         if (ofStore is not null) output.WriteLine(ofStore);
         else if (new SqliteFolder(draft.DataDir).LeftBehind is not null)
-            output.WriteLine("The jobs in journal.db of that folder are not the cluster's: the file stays, but they do not run any more.");
+            output.WriteLine("The jobs in that directory's journal.db are not part of the cluster: the file is kept, but they no longer run.");
         draft.TellOfAccount(config);
         output.WriteLine($"\nNext:\n  Start the node:  {draft.StartLine}");
     }

@@ -72,10 +72,12 @@ internal sealed class NodeDraft
     {
         if (NodeFile.IsIn(DataDir)) return TrustFolder.Read(TrustFiles.FolderIn(DataDir));
         if (TrustSettings.IsOn(settings))
-            throw new StartException(NodeExitCode.Configuration, "These settings are of a node that has a certificate (dcron.trust). Start it as it is.");
+            throw new StartException(NodeExitCode.Configuration,
+                "These settings belong to a node that already has a certificate (dcron.trust). Start it without running init or join.");
         var file = NodeFile.In(DataDir);
         return !File.Exists(file) || call.Files.Select(Path.GetFullPath).Contains(file) ? null : throw new StartException(
-            NodeExitCode.Configuration, $"{file} is there, and was not written by init or join. Take its settings along by --config, or move it away.");
+            NodeExitCode.Configuration,
+                $"{file} exists but was not written by init or join. Pass it with --config to keep its settings, or move it elsewhere.");
     }
 
     public bool Has(string key) => settings.Find(key) is not null;
@@ -95,8 +97,8 @@ internal sealed class NodeDraft
         Hosts = [.. named.Concat(settings.Find(TrustSettings.AddressesKey)?.List ?? []).Select(host => host.Trim('[', ']').ToLowerInvariant()).Distinct()];
         if (Hosts.FirstOrDefault(host => !NodeAddress.IsHost(host)) is { } wrong)
         {
-            throw new StartException(NodeExitCode.Usage, $"'{wrong}' is no address of one machine. Give --address a host name or an IP address, "
-                + $"without a port: those are set by --set dcron.http.port=... and --set {NodeAddress.Remoting}.port=...");
+            throw new StartException(NodeExitCode.Usage, $"'{wrong}' is not a valid address for a single machine. Pass --address a host name or an IP address "
+                + $"without a port. Set ports with --set dcron.http.port=... and --set {NodeAddress.Remoting}.port=...");
         }
 
         var address = Hosts[0] == "localhost" ? IPAddress.Loopback : IPAddress.TryParse(Hosts[0], out var parsed) ? parsed : null;
@@ -114,7 +116,7 @@ internal sealed class NodeDraft
     {
         var config = NodeConfig.Of([.. settings.All, new Setting("dcron.cluster.alone", "on", null, Origin)], isDraft: true);
         return config.RemotingPort != 0 && !config.HttpsAddress.EndsWith(":0", StringComparison.Ordinal) ? config : throw new StartException(
-            NodeExitCode.Configuration, $"Other nodes must find this one again: dcron.http.port and {NodeAddress.Remoting}.port cannot be 0.");
+            NodeExitCode.Configuration, $"Other nodes need fixed ports to reach this one: dcron.http.port and {NodeAddress.Remoting}.port cannot be 0.");
     }
 
     public static TrustedNode NodeOf(NodeConfig config, ECDsa key) =>
@@ -158,6 +160,6 @@ internal sealed class NodeDraft
     public void TellOfAccount(NodeConfig config)
     {
         if (!config.Has(NodeRoles.Scheduler) || !config.Has(NodeRoles.Executor) || Has("dcron.executor.allow.users")) return;
-        call.Out.WriteLine($"A job that runs here as {Environment.UserName} can read the cluster's keys; dcron.executor.allow.users can forbid such jobs.");
+        call.Out.WriteLine($"Jobs that run here as {Environment.UserName} can read the cluster's keys; use dcron.executor.allow.users to forbid such jobs.");
     }
 }

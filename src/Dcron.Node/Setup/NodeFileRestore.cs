@@ -22,13 +22,13 @@ internal static class NodeFileRestore
         if (call.Addresses.Length == 0 && (hasFile || draft.Has(ManagedEtcdKeys.RunKey))) return;
         if (!Directory.Exists(trust))
         {
-            throw new StartException(NodeExitCode.Configuration, $"{draft.DataDir} has no folder 'trust'. Check --data-dir, or copy 'trust' and 'node.conf' "
+            throw new StartException(NodeExitCode.Configuration, $"{draft.DataDir} has no 'trust' directory. Check --data-dir, or copy 'trust' and 'node.conf' "
                 + "of a scheduler node there from your backup. If they are lost, run 'dcrond init --store etcd' first; all other nodes must then join again.");
         }
 
         var own = TrustFolder.Read(trust);
         if (own.Cluster.WithKey(NodeKeys.Of(own.Certificate)) is not { RevokedAt: null } node || !node.Roles.Contains(NodeRoles.Scheduler))
-            throw new StartException(NodeExitCode.Configuration, $"{trust} is not that of an active scheduler node. Use the backup of another node.");
+            throw new StartException(NodeExitCode.Configuration, $"{trust} does not belong to a current scheduler node. Use the backup of another node.");
         var previous = NodeAddress.Parse(node.Remoting)!;
         if (hasFile) draft.Take(WithoutAddress([.. HoconFile.Load(NodeFile.In(draft.DataDir))]));
         else draft.Take(DerivedFrom(node).Where(setting => !draft.Has(setting.Path)).ToList());

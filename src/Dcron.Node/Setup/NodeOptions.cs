@@ -9,19 +9,19 @@ internal sealed class NodeOptions
 {
     public Option<string[]> Config { get; } = new("--config", "-c")
     {
-        Description = "A configuration file, HOCON; may be repeated, later wins. A bare name is also looked up among the files that come with dcrond",
+        Description = "HOCON configuration file; may be repeated (later files win). A bare name is also looked up among the files shipped with dcrond",
         HelpName = "FILE",
     };
 
     public Option<string[]> Set { get; } = new("--set", "-s")
     {
-        Description = "One setting; may be repeated. Overrides files and environment",
+        Description = "Set one setting; may be repeated. Overrides files and environment variables",
         HelpName = "path=value",
     };
 
     public Option<string?> DataDir { get; } = new("--data-dir")
     {
-        Description = "The node's folder, dcron.data-dir. Default: ./data; that of the systemd unit is /var/lib/dcron",
+        Description = "Data directory (dcron.data-dir). Default: ./data; the systemd unit uses /var/lib/dcron",
         HelpName = "FOLDER",
     };
 

@@ -12,17 +12,17 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
 {
     private readonly Option<string[]> addresses = new("--address")
     {
-        Description = "The host name or IP address by which other nodes reach this one; more of them are for its certificate",
+        Description = "Host name or IP address at which other nodes reach this one; repeat it to add names to the certificate",
         HelpName = "HOST",
     };
 
-    private readonly Option<string?> name = new("--name") { Description = "The node's name, dcron.node.name. Default: the machine's", HelpName = "NAME" };
+    private readonly Option<string?> name = new("--name") { Description = "Node name (dcron.node.name). Default: the host name", HelpName = "NAME" };
 
     public Command Init()
     {
-        var store = new Option<string?>("--store") { Description = "Where the jobs are kept; etcd: one that dcrond runs. Default: sqlite" };
+        var store = new Option<string?>("--store") { Description = "Storage backend; etcd runs an etcd managed by dcrond. Default: sqlite" };
         store.AcceptOnlyFromAmong("sqlite", "etcd", "postgresql");
-        var command = new Command("init", "Makes this machine the first node of a cluster: authority, certificate, settings, an administrator's token")
+        var command = new Command("init", "Set up the first node of a cluster: certificate authority (CA), certificate, settings and an administrator token")
         {
             addresses, name, store,
         };
@@ -31,10 +31,10 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
 
     public Command Join()
     {
-        var address = new Argument<string>("ADDRESS") { Description = "Of a node of the cluster, as host:port" };
-        var token = new Argument<string>("TOKEN") { Description = "The invitation" };
-        var replace = new Option<bool>("--replace") { Description = "Take the name of a node that is gone for good; that one is revoked" };
-        var command = new Command("join", "Makes this machine a node of a cluster, by the line that 'dcron node invite' prints")
+        var address = new Argument<string>("ADDRESS") { Description = "Address of a cluster node, as host:port" };
+        var token = new Argument<string>("TOKEN") { Description = "Invitation token" };
+        var replace = new Option<bool>("--replace") { Description = "Reuse the name of a permanently lost node, and revoke that node" };
+        var command = new Command("join", "Join this machine to a cluster, using the command that 'dcron node invite' prints")
         {
             address, token, addresses, name, replace,
         };
@@ -43,7 +43,7 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
     }
 
     public Command AdminToken() => Acting(
-        new Command("admin-token", "Prints a new administrator's token, on a scheduler node: the way back when all tokens are lost"),
+        new Command("admin-token", "Create an administrator token on a scheduler node, to regain access when all tokens are lost"),
         (call, parsed, _) => AdminTokenVerb.RunAsync(call, parsed.InvocationConfiguration.Error));
 
     private Command Acting(Command command, Func<SetupCall, ParseResult, CancellationToken, Task> act)
@@ -71,11 +71,12 @@ internal sealed class SetupCommands(NodeOptions options, IDictionary environment
     private static StartException? Explain(Exception e) => e switch
     {
         StartException start => start,
-        ConfigException wrong => new(NodeExitCode.Configuration, $"the configuration cannot be used:\n  {string.Join("\n  ", wrong.Problems)}"),
-        TrustException => new(NodeExitCode.Store, $"{e.Message}. Nothing was changed. To begin anew, name an empty folder by --data-dir."),
+        ConfigException wrong => new(NodeExitCode.Configuration, $"invalid configuration:\n  {string.Join("\n  ", wrong.Problems)}"),
+        TrustException => new(NodeExitCode.Store, $"{e.Message}. Nothing was changed. To start over, specify an empty directory with --data-dir."),
         IOException or UnauthorizedAccessException =>
-            new(NodeExitCode.Store, $"The data folder cannot be written: {e.Message.TrimEnd('.')}. Name one by --data-dir that this account may write."),
-        OperationCanceledException => new(NodeExitCode.Interrupted, "interrupted. The same command can be run again."),
+            new(NodeExitCode.Store,
+                $"Cannot write to the data directory: {e.Message.TrimEnd('.')}. Use --data-dir to specify one that this user can write to."),
+        OperationCanceledException => new(NodeExitCode.Interrupted, "interrupted. It is safe to run the same command again."),
         _ => PortCheck.Explain(e),
     };
 }

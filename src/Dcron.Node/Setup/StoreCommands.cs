@@ -13,28 +13,29 @@ namespace Dcron.Node.Setup;
 /// <summary><c>dcrond store</c>: what is done with a store on the node's machine, where no API can be asked.</summary>
 internal sealed class StoreCommands(NodeOptions options, IDictionary environment, TimeProvider clock)
 {
-    private readonly Option<string> snapshot = new("--snapshot") { Description = "From this snapshot, not from the member's data", HelpName = "FILE" };
-    private readonly Option<bool> yes = new("--yes") { Description = "Do not ask" };
+    private readonly Option<string> snapshot = new("--snapshot") { Description = "Recover from this snapshot instead of the member's data", HelpName = "FILE" };
+    private readonly Option<bool> yes = new("--yes") { Description = "Do not ask for confirmation" };
     private readonly Option<bool> paused = new("--paused") { Description = "Pause all jobs before any of them runs" };
-    private readonly Option<bool> catchUp = new("--catch-up") { Description = "Run missed due times by the misfire policy, even if they ran before" };
+    private readonly Option<bool> catchUp = new("--catch-up") { Description = "Apply the misfire policy to missed due times, even if they already ran" };
     private readonly Option<string[]> address = new("--address") { Description = "This machine's address, if it differs from the node's", HelpName = "HOST" };
 
-    public Command Create() => new("store", "Moves a node's store, or looks after the etcd that it runs")
+    public Command Create() => new("store", "Migrate a node's store, or maintain its managed etcd")
     {
-        Verb(new("copy", "Moves a stopped node from SQLite to the store that its settings name"), (config, parsed, cancel) =>
+        Verb(new("copy", "Copy a stopped node's data from SQLite to the store in its settings"), (config, parsed, cancel) =>
             new StoreCopy(config.Storage, Out(parsed)).RunAsync(cancel)),
-        Verb(new("status", "Shows the members of the etcd that the nodes run"), (config, parsed, cancel) =>
+        Verb(new("status", "Show the members of the managed etcd cluster"), (config, parsed, cancel) =>
             StatusAsync(ManagedEtcdSettings.Of(config.Storage), Out(parsed), cancel)),
         Verb(
-            new("recover", "Makes this stopped node the only etcd member. On a new machine, copy 'trust' and 'node.conf' into the data folder first")
+            new("recover", "Make this stopped node the only etcd member. On a new machine, first copy 'trust' and 'node.conf' into the data directory")
             {
                 snapshot, address, paused, catchUp, yes,
             },
             (config, parsed, cancel) => new Recovery(config.Storage, Out(parsed), clock) { Options = RestoreOptionsOf(parsed) }
                 .RunAsync(parsed.GetValue(snapshot), question => Agrees(parsed, question), cancel),
             RestoreNodeFileAsync),
-        Verb(new("mark-restored", "Tells this stopped node that its store was restored with the database's own tools") { paused, catchUp }, MarkRestoredAsync),
-        Verb(new("new-authority", "Locks out whoever has the store's present keys, such as a revoked scheduler node") { yes }, (config, parsed, _) =>
+        Verb(new("mark-restored", "Record that this stopped node's store was restored with the database's own tools") { paused, catchUp }, MarkRestoredAsync),
+        Verb(new("new-authority",
+            "Replace the store's CA to lock out anyone who has its current keys, such as a revoked scheduler node") { yes }, (config, parsed, _) =>
             NewAuthorityAsync(ManagedEtcdSettings.Of(config.Storage).Folder, parsed)),
     };
 
@@ -62,10 +63,10 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
 
     private static StartException? Explain(Exception fault) => fault switch
     {
-        ConfigException e => new(NodeExitCode.Configuration, $"the configuration cannot be used:\n  {string.Join("\n  ", e.Problems)}"),
-        TrustException => new(NodeExitCode.Configuration, $"{fault.Message}. Copy the whole folder 'trust' from one backup."),
-        OperationCanceledException => new(NodeExitCode.Interrupted, "Interrupted. Nothing is lost: run the command again."),
-        IOException or UnauthorizedAccessException => new(NodeExitCode.Store, $"{fault.Message} Run this as the node's user, with room on its disk."),
+        ConfigException e => new(NodeExitCode.Configuration, $"invalid configuration:\n  {string.Join("\n  ", e.Problems)}"),
+        TrustException => new(NodeExitCode.Configuration, $"{fault.Message}. Copy the whole 'trust' directory from a single backup."),
+        OperationCanceledException => new(NodeExitCode.Interrupted, "Interrupted. Nothing was lost: run the command again."),
+        IOException or UnauthorizedAccessException => new(NodeExitCode.Store, $"{fault.Message} Run this as the node's user, and check for free disk space."),
         _ => fault as StartException,
     };
 
@@ -88,30 +89,30 @@ internal sealed class StoreCommands(NodeOptions options, IDictionary environment
     {
         Out(parsed).WriteLine(question);
         if (parsed.GetValue(yes)) return true;
-        Out(parsed).Write("Go on? Answer 'yes': ");
+        Out(parsed).Write("Continue? Type 'yes': ");
         return Console.ReadLine()?.Trim() == "yes";
     }
 
     private static async Task StatusAsync(ManagedEtcdSettings settings, TextWriter output, CancellationToken cancel)
     {
         settings.Folder.Require();
-        if (!File.Exists(settings.Folder.Certificate)) throw new StartException(NodeExitCode.Store, "This node has never run. Start dcrond.");
+        if (!File.Exists(settings.Folder.Certificate)) throw new StartException(NodeExitCode.Store, "This node has never run. Start dcrond first.");
         using var admin = new EtcdAdmin(settings, EtcdAdmin.CommandTimeout);
         var members = await admin.LookAsync(cancel);
         if (members is not null) output.WriteLine(StoreReport.Of(members).Text);
         foreach (var m in members ?? [])
             output.WriteLine($"  {m.Name,-20} {(m.Votes ? "voter" : "learner"),-8} {(m.Answers ? $"etcd {m.Version}" : "no answer"),-12} {m.ClientUrl}");
-        output.WriteLine($"Last snapshot here: {EtcdMaintenance.SnapshotsIn(settings.Folder).LastOrDefault() ?? "none"}");
+        output.WriteLine($"Latest local snapshot: {EtcdMaintenance.SnapshotsIn(settings.Folder).LastOrDefault() ?? "none"}");
         if (members is null) throw new StartException(NodeExitCode.Store, StoreReport.WithoutMajority(settings.Known.Last).And(admin.Distrust).Text);
     }
 
     private async Task NewAuthorityAsync(StoreFolder folder, ParseResult parsed)
     {
         using var held = folder.Lock();
-        if (!Agrees(parsed, "The other scheduler nodes will refuse this one until they have the new authority, too."))
-            throw new StartException(NodeExitCode.Usage, "Nothing is changed. To go on answer 'yes', or add --yes.");
+        if (!Agrees(parsed, "The other scheduler nodes will reject this one until they also have the new CA."))
+            throw new StartException(NodeExitCode.Usage, "Nothing was changed. To continue, type 'yes' or add --yes.");
         await EtcdProcess.StopLeftAsync(folder);
         StoreFolder.Write(folder.Authority, StoreCertificates.NewAuthority(clock.GetUtcNow()));
-        Out(parsed).WriteLine($"Stop the other scheduler nodes, copy {folder.Authority} over theirs (it is secret), and start all.");
+        Out(parsed).WriteLine($"Stop the other scheduler nodes, copy {folder.Authority} over theirs (it is secret), then start all nodes.");
     }
 }

@@ -69,13 +69,13 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
         try
         {
             var started = signals[^1].GetRequiredService<T>();
-            log.Information("{Signal:l} go to {Endpoint:l} by OTLP", signal, target.Endpoint.GetLeftPart(UriPartial.Path));
+            log.Information("Exporting {Signal:l} to {Endpoint:l} over OTLP", signal, target.Endpoint.GetLeftPart(UriPartial.Path));
             return started;
         }
         catch (Exception e)
         {
             // Whatever it is, jobs are to run.
-            log.Warning("No {Signal:l} are exported; look at the OTEL_ variables. {Reason:l}", signal, e.GetBaseException().Message);
+            log.Warning("Not exporting {Signal:l}; check the OTEL_ variables. {Reason:l}", signal, e.GetBaseException().Message);
             return null;
         }
     }

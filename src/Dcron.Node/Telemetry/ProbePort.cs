@@ -60,9 +60,9 @@ internal sealed class ProbePort : IAsyncDisposable
         (http.Response.StatusCode, var text) = http.Request.Path.Value switch
         {
             "/health/live" => (200, "ok"),
-            "/health/ready" => isReady() ? (200, "ok") : (503, "This node is not in its cluster yet, or stops."),
-            "/metrics" => (403, "Metrics name jobs, and this port asks for no token: set dcron.probes.metrics = on."),
-            _ => (404, "This port has /health/live, /health/ready and /metrics."),
+            "/health/ready" => isReady() ? (200, "ok") : (503, "This node has not joined its cluster yet, or is shutting down."),
+            "/metrics" => (403, "Metrics contain job names and this port is unauthenticated. To serve them here, set dcron.probes.metrics = on."),
+            _ => (404, "This port serves /health/live, /health/ready and /metrics."),
         };
         http.Response.ContentType = "text/plain";
         return http.Response.WriteAsync(text + "\n", http.RequestAborted);

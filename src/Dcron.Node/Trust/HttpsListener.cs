@@ -68,13 +68,13 @@ internal sealed class HttpsListener(NodeTrust? trust, CertificateFiles? files, T
             {
                 var (certificate, between) = named.Read();
                 (ofFiles, complaint) = ((stamp, SslStreamCertificateContext.Create(certificate, [.. between], offline: true)), null);
-                log.LogInformation("HTTPS shows the certificate in {File}, good until {End:u}", named.Certificate, Chains.EndOf(certificate));
+                log.LogInformation("HTTPS is using the certificate in {File}, valid until {End:u}", named.Certificate, Chains.EndOf(certificate));
             }
         }
         catch (TrustException e) when (ofFiles.Context is not null)
         {
             // Whoever renews two files writes one of them first.
-            if (complaint != e.Message) log.LogWarning("HTTPS keeps the certificate that it has: {Problem}", e.Message);
+            if (complaint != e.Message) log.LogWarning("HTTPS is keeping its current certificate: {Problem}", e.Message);
             complaint = e.Message;
         }
 

@@ -54,9 +54,9 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
         RefusalException refused => new ApiProblem(refused.Kind, e.Message),
         SchedulerUnavailableException => new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message),
         TrustException => new ApiProblem(ProblemKind.Internal, e.Message + "."),
-        JsonException => new ApiProblem(ProblemKind.InvalidJson, "The request is not one that this release of dcrond knows."),
+        JsonException => new ApiProblem(ProblemKind.InvalidJson, "This release of dcrond does not recognize the request."),
         BadHttpRequestException bad => new ApiProblem(ProblemKind.BadRequest with { Status = bad.StatusCode }, e.Message),
-        OperationCanceledException => new ApiProblem(ProblemKind.BadRequest with { Status = 408 }, "The request came too slowly."),
+        OperationCanceledException => new ApiProblem(ProblemKind.BadRequest with { Status = 408 }, "The request timed out."),
         _ => null,
     };
 
@@ -77,8 +77,8 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
         if (await CallBack.TryAsync(remoting, request.Nonce, clock) is { } unreached)
         {
             throw new RefusalException(ProblemKind.ClusterRefused,
-                $"The node {config.Name} does not reach the new one at {node.Remoting} ({unreached}). "
-                + "Name the address by which others reach it with --address, and open that port in its firewall. The invitation is still good.");
+                $"Node {config.Name} cannot reach the new node at {node.Remoting} ({unreached}). "
+                + "Use --address to specify the address at which other nodes reach it, and open that port in its firewall. The invitation is still valid.");
         }
 
         // It is spent before anything is signed.
@@ -105,7 +105,7 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
     private async Task<Invitation> InvitationAsync(HttpContext http, string text, string key)
     {
         if (failures.IsBlocked(http))
-            throw new RefusalException(ProblemKind.TooManyRequests, "Too many wrong tokens came from this address. Try again in a minute.");
+            throw new RefusalException(ProblemKind.TooManyRequests, "Too many invalid tokens from this address. Try again in a minute.");
         if (Token.TryParse(text, out var token, out var problem))
         {
             var book = (await keeper.AskAsync(new TrustCommand.Show(), http.RequestAborted)).Book;
@@ -131,6 +131,6 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
     private static void CheckHosts(ImmutableArray<string> hosts)
     {
         if (hosts.Length > MostHosts || !hosts.All(NodeAddress.IsHost))
-            throw new RefusalException(ProblemKind.InvalidDocument, $"A certificate names up to {MostHosts} host names and IP addresses.");
+            throw new RefusalException(ProblemKind.InvalidDocument, $"A certificate can contain at most {MostHosts} host names and IP addresses.");
     }
 }

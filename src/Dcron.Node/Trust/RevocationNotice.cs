@@ -18,6 +18,6 @@ internal static class RevocationNotice
     }
 
     public static string AdviceTo(NodeConfig config) => config.Trust is null
-        ? "Start it again to join anew."
-        : "Unless 'dcron node certificates' shows it as revoked, start it again to join anew.";
+        ? "Restart it to rejoin."
+        : "Restart it to rejoin, unless 'dcron node certificates' shows it as revoked.";
 }

@@ -26,7 +26,7 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
     public static string? RevocationOf(NodeConfig config) =>
         config.Trust?.Present is not { } own || own.RevokedAt(own.Certificate) is not { } at ? null
         : own.Cluster.HasAuthority() ? TrustFolder.Revoked(config.Name, at) + "."
-        : $"The node {config.Name} was revoked at {at:u}. To bring it back, give it a new key, and a certificate whose validity begins after that.";
+        : $"The node {config.Name} was revoked at {at:u}. To rejoin, give it a new key and a certificate whose validity starts after that time.";
 
     /// <summary>Before anything listens: renews a certificate that others would refuse, however long that takes.</summary>
     /// <exception cref="StartException">Waiting does not help.</exception>
@@ -41,13 +41,13 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
             try
             {
                 if (round > 0) await Task.Delay(TimeSpan.FromSeconds(Math.Min(round, 10)), TimeProvider.System, stop);
-                if (!await files.RefreshAsync(stop)) throw new TrustException($"Other nodes would refuse this one: {unfit}");
-                log.Information("This node has renewed its certificate, since {Reason:l}", unfit);
+                if (!await files.RefreshAsync(stop)) throw new TrustException($"Other nodes would reject this node: {unfit}");
+                log.Information("Renewed this node's certificate because {Reason:l}", unfit);
             }
             catch (Exception e) when (IsExpected(e))
             {
                 if (files is not TrustFolder { Signs: false }) throw new StartException(NodeExitCode.Configuration, e.Message, e);
-                if (round % 10 == 0) log.Warning("dcrond waits for a new certificate, since {Reason:l}. {Problem:l}", unfit, e.Message);
+                if (round % 10 == 0) log.Warning("Waiting for a new certificate because {Reason:l}. {Problem:l}", unfit, e.Message);
             }
         }
     }
@@ -68,14 +68,14 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
             if (HasEnded) return;
         }
 
-        log.LogError("This node was revoked, and ends");
+        log.LogError("This node was revoked and is shutting down");
         if (system.TryGetExtension<Cluster>(out var cluster)) NodeRemoval.RemoveSelf(cluster);
         else await NodeRemoval.ShutDownAsync(system);
     }
 
     private async Task RefreshAsync(CancellationToken cancel)
     {
-        if (await files.RefreshAsync(cancel)) log.LogInformation("This node has a new certificate, good until {End:u}", Chains.EndOf(files.Trust.Certificate));
+        if (await files.RefreshAsync(cancel)) log.LogInformation("This node has a new certificate, valid until {End:u}", Chains.EndOf(files.Trust.Certificate));
         if ((files as TrustFolder)?.Proposal() is { } proposal) await keeper.AskAsync(proposal, cancel);
     }
 
@@ -101,7 +101,7 @@ internal sealed class TrustAgent(NodeConfig config, TrustFiles files, TrustClien
             {
                 warned = clock.GetTimestamp();
                 log.LogWarning(
-                    IsExpected(e) ? null : e, "This node keeps the certificate that it has, good until {End:u}, and tries again: {Problem}",
+                    IsExpected(e) ? null : e, "Keeping the current certificate, valid until {End:u}, and will retry: {Problem}",
                     Chains.EndOf(files.Trust.Certificate), e.Message);
             }
 

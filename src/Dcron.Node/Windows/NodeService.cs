@@ -56,7 +56,7 @@ internal sealed class NodeService(string[] arguments, Func<string[], Supervision
         }
 
         if (code == 0) return code;
-        var why = $"dcrond ended with exit code {code}. {complaints}".Trim();
+        var why = $"dcrond exited with code {code}. {complaints}".Trim();
         report.Tell(code, why);
         TellEventLog(why);
         return code;

@@ -17,18 +17,18 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
 
     private readonly Option<string> name = new("--service-name")
     {
-        Description = "For more than one node on a machine",
+        Description = "Service name, for running several nodes on one machine",
         HelpName = "NAME",
         DefaultValueFactory = _ => DefaultName,
     };
 
-    public Command Create() => new("service", "Runs the node as a service of Windows")
+    public Command Create() => new("service", "Run the node as a Windows service")
     {
-        Verb("install", "Has Windows run dcrond with these options in this folder, from each boot on", options.DataDir, options.Config, options.Set),
-        Verb("start", "Starts it, and waits until ports and store are open"),
-        Verb("stop", "Stops it, and waits until it has drained"),
-        Verb("status", "Tells whether it runs; exit code 69 if not"),
-        Verb("uninstall", "Stops it and takes the service away; the data stay"),
+        Verb("install", "Install a service that starts dcrond at boot, with these options and in this directory", options.DataDir, options.Config, options.Set),
+        Verb("start", "Start the service and wait until its ports and store are open"),
+        Verb("stop", "Stop the service and wait until the node has drained"),
+        Verb("status", "Show whether the service is running; exit code 69 if not"),
+        Verb("uninstall", "Stop and remove the service; its data is kept"),
     };
 
     private Command Verb(string verb, string description, params Option[] more)
@@ -40,7 +40,8 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
             try
             {
                 if (!OperatingSystem.IsWindows())
-                    throw new StartException(NodeExitCode.Usage, "This is for Windows. Here systemd or launchd runs a node: systemctl start dcrond");
+                    throw new StartException(NodeExitCode.Usage,
+                        "This command is available only on Windows. Use systemd or launchd instead: systemctl start dcrond");
                 await parsed.InvocationConfiguration.Output.WriteLineAsync(await RunAsync(verb, parsed, cancel));
                 return (int)NodeExitCode.Ok;
             }
@@ -58,7 +59,7 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     {
         var called = parsed.GetRequiredValue(name);
         if (called.Length is 0 or > 80 || !called.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_' or '.'))
-            throw new StartException(NodeExitCode.Usage, $"'{called}' is no name for a service. Take up to 80 letters, digits, '-', '_' and '.'.");
+            throw new StartException(NodeExitCode.Usage, $"'{called}' is not a valid service name. Use up to 80 letters, digits, '-', '_' and '.'.");
         using var service = new ServiceControl(called, clock);
         return verb switch
         {
@@ -79,14 +80,14 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
         if (files is [] && !NodeFile.IsIn(config.DataDir))
         {
             throw new StartException(NodeExitCode.Configuration, $"No node is set up in {config.DataDir}. Run 'dcrond init' or 'dcrond join' first. "
-                + "For an open node, by which every user of this machine can run commands as SYSTEM, give --config single.conf.");
+                + "For an unauthenticated node, which lets every user of this machine run commands as SYSTEM, pass --config single.conf.");
         }
 
         string[] arguments = [.. files.SelectMany(file => new[] { "--config", file }), .. settings.SelectMany(setting => new[] { "--set", setting })];
         await service.InstallAsync([NodeService.FolderOption, Environment.CurrentDirectory, .. arguments]);
         return $"""
-            The service {called} is installed. It runs as SYSTEM, starts with the machine, and again after a failure.
-              Its log:       {NodeLog.FolderOf(config)}
+            The service {called} is installed. It runs as SYSTEM, starts at boot and restarts after a failure.
+              Log:           {NodeLog.FolderOf(config)}
               Start it now:  dcrond service start{(called == DefaultName ? "" : $" --service-name {called}")}
             """;
     }
@@ -94,13 +95,13 @@ internal sealed class ServiceCommands(NodeOptions options, TimeProvider clock)
     private static StartException? Explain(Exception e, string service) => e switch
     {
         StartException start => start,
-        ConfigException wrong => new(NodeExitCode.Configuration, $"the configuration cannot be used:\n  {string.Join("\n  ", wrong.Problems)}"),
+        ConfigException wrong => new(NodeExitCode.Configuration, $"invalid configuration:\n  {string.Join("\n  ", wrong.Problems)}"),
         InvalidOperationException { InnerException: Win32Exception cause } => Explain(cause, service),
         Win32Exception { NativeErrorCode: AccessDenied } => new(NodeExitCode.Refused, "Access is denied. Open the terminal with 'Run as administrator'."),
         Win32Exception { NativeErrorCode: NoSuchService } =>
-            new(NodeExitCode.Unreachable, $"There is no service {service}. 'dcrond service install' makes it."),
-        Win32Exception => new(NodeExitCode.Internal, $"Windows says of the service {service}: {e.Message}"),
-        OperationCanceledException => new(NodeExitCode.Interrupted, "interrupted. The service goes on with what it was told."),
+            new(NodeExitCode.Unreachable, $"The service {service} does not exist. Install it with 'dcrond service install'."),
+        Win32Exception => new(NodeExitCode.Internal, $"Windows reported an error for the service {service}: {e.Message}"),
+        OperationCanceledException => new(NodeExitCode.Interrupted, "interrupted. The service operation continues in the background."),
         _ => null,
     };
 }

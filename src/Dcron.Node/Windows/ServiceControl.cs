@@ -17,7 +17,7 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
     public async Task InstallAsync(string[] arguments)
     {
         if (ServiceController.GetServices().Any(other => other.ServiceName.Equals(name, StringComparison.OrdinalIgnoreCase)))
-            throw new StartException(NodeExitCode.Usage, $"There is a service {name} already. To change its options, run 'dcrond service uninstall' first.");
+            throw new StartException(NodeExitCode.Usage, $"The service {name} already exists. To change its options, run 'dcrond service uninstall' first.");
         var line = $"\"{Path.Combine(AppContext.BaseDirectory, "dcrond.exe")}\" {WindowsArguments.Join(arguments)}";
         await ScAsync("create", "binPath=", line, "start=", "auto", "DisplayName=", $"Dcron node ({name})");
         try
@@ -34,9 +34,9 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
 
     public async Task<string> StartAsync(CancellationToken cancel)
     {
-        if (await SettledAsync(cancel) == ServiceControllerStatus.Running) return $"The service {name} runs already.";
+        if (await SettledAsync(cancel) == ServiceControllerStatus.Running) return $"The service {name} is already running.";
         await StartReport.AwaitAsync(id => service.Start([id]), cancel);
-        return $"The service {name} runs.";
+        return $"The service {name} is running.";
     }
 
     public async Task<string> StopAsync(CancellationToken cancel)
@@ -59,12 +59,12 @@ internal sealed class ServiceControl(string name, TimeProvider clock) : IDisposa
     {
         await StopAsync(cancel);
         await ScAsync("delete");
-        return $"The service {name} is removed. Its data folder is as it was.";
+        return $"The service {name} was removed. Its data directory is unchanged.";
     }
 
     public string Status() => service.Status switch
     {
-        ServiceControllerStatus.Running => $"The service {name} runs.",
+        ServiceControllerStatus.Running => $"The service {name} is running.",
         ServiceControllerStatus.StartPending => throw NotRunning("starting"),
         ServiceControllerStatus.StopPending => throw NotRunning("stopping"),
         _ => throw NotRunning("stopped"),

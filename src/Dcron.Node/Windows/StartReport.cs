@@ -39,7 +39,7 @@ internal sealed class StartReport : IDisposable
         await connecting;
         using var said = new MemoryStream();
         await pipe.CopyToAsync(said, cancel);
-        if (said.ToArray() is not [var code, .. var why]) throw new StartException(NodeExitCode.Internal, "The node ended while it started; see its log.");
+        if (said.ToArray() is not [var code, .. var why]) throw new StartException(NodeExitCode.Internal, "The node exited during startup; see its log.");
         if (code != 0) throw new StartException((NodeExitCode)code, Encoding.UTF8.GetString(why));
     }
 

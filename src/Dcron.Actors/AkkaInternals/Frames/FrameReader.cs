@@ -82,5 +82,5 @@ internal static class FrameReader
 
     private static Address Read(Proto.Place place) => new(place.Protocol, place.System, place.Host, (int)place.Port);
 
-    private static InvalidDataException NoFrame(Exception? cause = null) => new("what it sends is no frame of Akka's remoting", cause);
+    private static InvalidDataException NoFrame(Exception? cause = null) => new("it sent data that is not an Akka remoting frame", cause);
 }

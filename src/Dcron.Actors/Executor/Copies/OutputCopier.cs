@@ -36,7 +36,9 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
             }
             catch (Exception fault)
             {
-                var reason = fault is not OperationCanceledException ? fault.Message : hurry.IsCancellationRequested ? "the node stops" : $"it took longer than {Patience.TotalSeconds:0} s";
+                var reason = fault is not OperationCanceledException ? fault.Message
+                    : hurry.IsCancellationRequested ? "the node is shutting down"
+                    : $"it took longer than {Patience.TotalSeconds:0} s";
                 log.Warning("The output of {0} was not copied to {1}: {2}", ended.Attempt.Id, Name(copy), reason);
                 ended.Output.Append($"\n[not copied to {Name(copy)}: {reason}]\n");
                 left = true;
@@ -64,14 +66,14 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
                 await systemLog.WriteAsync(ended.Attempt.Id.Execution.Job.Value, text, cancel);
                 return "Output in syslog";
             default:
-                throw new InvalidOperationException($"this release of Dcron does not know the place {copy.To}");
+                throw new InvalidOperationException($"this release of Dcron does not support the destination {copy.To}");
         }
     }
 
     private void WriteLog(WorkEnded ended, string text)
     {
         var level = ended.Outcome == Outcome.Succeeded ? LogLevel.InfoLevel : LogLevel.WarningLevel;
-        if (!log.IsEnabled(level)) throw new InvalidOperationException("dcron.log.level leaves it out");
+        if (!log.IsEnabled(level)) throw new InvalidOperationException("it is filtered out by dcron.log.level");
         if (level == LogLevel.InfoLevel) log.Info("Output of {0}:\n{1}", ended.Attempt.Id, text);
         else log.Warning("Output of {0}, which ended as {1}:\n{2}", ended.Attempt.Id, ended.Outcome, text);
     }

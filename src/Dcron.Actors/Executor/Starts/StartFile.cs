@@ -31,7 +31,7 @@ internal sealed class StartFile(string boot)
         var lines = text.Split('\n');
         // What follows the last line's end was being written when the process died.
         foreach (var (number, line) in lines.SkipLast(1).Index())
-            if (!IsRead(line, file)) throw new FormatException($"line {number + 1} is not of a file of starts: '{line[..Math.Min(line.Length, 80)]}'");
+            if (!IsRead(line, file)) throw new FormatException($"line {number + 1} is not a valid start ledger entry: '{line[..Math.Min(line.Length, 80)]}'");
         if (file.ofAnotherLife) file.Live.Clear();
         return file;
     }

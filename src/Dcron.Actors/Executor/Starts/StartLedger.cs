@@ -160,7 +160,8 @@ internal sealed class StartLedger : IDisposable
         {
             ownership?.Dispose();
             throw new StartsUnusableException(
-                $"The file of starts '{at}' cannot be opened: {e.Message} Is a node of the same name and dcron.data-dir running already, or may this user not write there?", e);
+                $"Cannot open the start ledger '{at}': "
+                    + $"{e.Message} Check that no node with the same name and dcron.data-dir is already running, and that this user can write there.", e);
         }
     }
 
@@ -173,7 +174,8 @@ internal sealed class StartLedger : IDisposable
         }
         catch (FormatException e)
         {
-            log.Error("The file of starts '{0}' is damaged ({1}). It is begun anew: what this node's earlier process had started is not known.", at, e.Message);
+            log.Error("The start ledger '{0}' is corrupt ({1}). Creating a new one; "
+                + "the attempts that this node's previous process started are unknown.", at, e.Message);
             return new StartFile(boot);
         }
     }
@@ -244,12 +246,14 @@ internal sealed class StartLedger : IDisposable
         {
             file?.Dispose();
             File.Delete(path!);
-            log.Error(cause, "The file of starts '{0}' can no longer be written: {1} It is removed, and work goes on; should this process crash, what it may have started is called lost.", path, cause.Message);
+            log.Error(cause, "Cannot write the start ledger '{0}': {1} It was removed and jobs continue to run; "
+                + "if this process crashes, attempts that it may have started are recorded as lost.", path, cause.Message);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             MayStart = false;
-            log.Error(e, "The file of starts '{0}' can be neither written nor removed: {1} This node starts nothing more; restart it when its disk is well.", path, e.Message);
+            log.Error(e, "Cannot write or remove the start ledger '{0}': {1} This node will start no more attempts; "
+                + "fix the disk and restart the node.", path, e.Message);
         }
 
         file = null;

@@ -90,7 +90,7 @@ public sealed partial class PackedHistory
                 return sweep;
             }
 
-            throw new InvalidOperationException($"Other nodes changed the same part of the history {MaxSweeps} times in a row while it was trimmed.");
+            throw new InvalidOperationException($"Concurrent changes by other nodes interrupted history trimming {MaxSweeps} times in a row.");
         }
         finally
         {

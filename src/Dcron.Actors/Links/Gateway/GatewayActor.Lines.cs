@@ -62,7 +62,7 @@ internal sealed partial class GatewayActor
         if (caller is not { IsAdmitted: true, Call.Node: var node }) return;
         if (!PeerAuthorization.IsOfItself(message, node.Name, node.Process, NameOf))
         {
-            refusals.Warn($"A message of node {node.Name} is refused, {message.GetType().Name}: it speaks for another node");
+            refusals.Warn($"Rejected a message from node {node.Name} ({message.GetType().Name}): it impersonates another node");
             return;
         }
 
@@ -84,7 +84,7 @@ internal sealed partial class GatewayActor
         var node = call.Node with { Address = port.ToString() };
         var caller = callers.GetValueOrDefault(node.Process);
         var isAnother = (roll.Nodes.GetValueOrDefault(node.Process) ?? caller?.Call.Node ?? node).Name != node.Name;
-        if ((isAnother ? "it speaks for another node" : CallRules.RefuseCaller(node, line.Peer.Tls?.Peer)) is { } why)
+        if ((isAnother ? "it impersonates another node" : CallRules.RefuseCaller(node, line.Peer.Tls?.Peer)) is { } why)
         {
             Refuse(line, new LinkRefused(why, IsFinal: false));
             return;
@@ -123,7 +123,7 @@ internal sealed partial class GatewayActor
     private void Warn(LinkConnection line, string why)
     {
         var name = line.Peer.Tls?.Peer.Name ?? lines.GetValueOrDefault(line)?.Call.Node.Name ?? "a node";
-        refusals.Warn($"The link of {name} ({line.Peer.Host}) is refused: {why}");
+        refusals.Warn($"Rejected a link from {name} ({line.Peer.Host}): {why}");
     }
 
     private void Close(LinkConnection line)

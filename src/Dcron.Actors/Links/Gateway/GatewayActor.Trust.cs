@@ -30,7 +30,7 @@ internal sealed partial class GatewayActor
             foreach (var line in open)
             {
                 line.Send(told.For(line.Peer.Tls!.Peer.Name));
-                if (!line.Peer.Tls.IsTrusted) hub.Tell(new Broken(line, "its certificate is not trusted any more"), ActorRefs.NoSender);
+                if (!line.Peer.Tls.IsTrusted) hub.Tell(new Broken(line, "its certificate is no longer trusted"), ActorRefs.NoSender);
             }
         });
     }

@@ -184,7 +184,7 @@ internal sealed partial class GatewayActor : UntypedActor
             MaxRunning = pulse?.Capacity,
             InheritsAllVariables = pulse is { InheritsAllVariables: true },
             Disagreement = node.Warrant == settings.Warrant ? null : $"its dcron.executor.warrant is {DurationText.Format(node.Warrant)}, "
-                + $"but {DurationText.Format(settings.Warrant)} on {settings.NodeName}; set it alike on all of them",
+                + $"but {DurationText.Format(settings.Warrant)} on {settings.NodeName}; use the same value on all nodes",
         };
     }
 
@@ -202,7 +202,7 @@ internal sealed partial class GatewayActor : UntypedActor
         catch (Exception e)
         {
             // No reason to lose the lines of all others.
-            refusals.Warn($"{order.GetType().Name} for node {caller.Call.Node.Name} cannot be written: {e.Message}");
+            refusals.Warn($"{order.GetType().Name} for node {caller.Call.Node.Name} cannot be serialized: {e.Message}");
         }
     }
 

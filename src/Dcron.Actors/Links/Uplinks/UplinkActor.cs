@@ -49,7 +49,7 @@ internal sealed class UplinkActor : UntypedActor
 
     protected override void PreStart() => Tick();
 
-    protected override void PostRestart(Exception reason) => End($"its link has failed: {reason.Message}");
+    protected override void PostRestart(Exception reason) => End($"its link failed: {reason.Message}");
 
     protected override void PostStop()
     {
@@ -79,11 +79,11 @@ internal sealed class UplinkActor : UntypedActor
         DialMissing();
         secondsAlone = hubs.Values.Any(hub => hub.IsAdmitted) ? 0 : secondsAlone + 1;
         if (secondsAlone % WarnEverySeconds == patience.Broken % WarnEverySeconds && secondsAlone > 0)
-            log.Warning("This node has no link, and goes on dialling. {0}. {1}", string.Join("; ", hubs.Values.Select(TroubleOf)), LinkDefaults.MovedAdvice);
+            log.Warning("Not connected to any scheduler node; retrying. {0}. {1}", string.Join("; ", hubs.Values.Select(TroubleOf)), LinkDefaults.MovedAdvice);
         everySecond.At(clock.Now().AddSeconds(1));
 
         static string TroubleOf(GatewayEndpoint hub) =>
-            $"{hub.Address}: {(hub.Line is null ? hub.Trouble?.TrimEnd('.') ?? "no answer" : "it waits for the scheduler")}";
+            $"{hub.Address}: {(hub.Line is null ? hub.Trouble?.TrimEnd('.') ?? "no response" : "it is waiting for the scheduler")}";
     }
 
     private void DialMissing()
@@ -114,7 +114,7 @@ internal sealed class UplinkActor : UntypedActor
         if (dial is Dial.Failed failed)
         {
             hub.Trouble = failed.Why;
-            if (failed.HungUp && secondsAlone > 0 && call.Node.Ticket != 0 && ++hangUps == MaxHangUps) End("no scheduler node takes its link any more");
+            if (failed.HungUp && secondsAlone > 0 && call.Node.Ticket != 0 && ++hangUps == MaxHangUps) End("no scheduler node accepts its link any more");
         }
 
         if (dial is not Dial.Answered { Line: var line, View: var view }) return;
@@ -122,7 +122,7 @@ internal sealed class UplinkActor : UntypedActor
         // A seed may be another name of a node, or a load balancer: each scheduler node counts once, by its own address.
         if (isOut || view.Self != hub.Address)
         {
-            hub.Trouble = $"it is known as {view.Self}";
+            hub.Trouble = $"its advertised address is {view.Self}";
             line.Dispose();
             return;
         }
@@ -144,7 +144,7 @@ internal sealed class UplinkActor : UntypedActor
             {
                 var (message, lane) = await line.ReadAsync();
                 if (contact.Trust?.Present is { } present && !ReferenceEquals(present, checkedBy))
-                    checkedBy = line.Peer.Tls!.IsTrusted ? present : throw new InvalidDataException("its certificate is not trusted any more");
+                    checkedBy = line.Peer.Tls!.IsTrusted ? present : throw new InvalidDataException("its certificate is no longer trusted");
                 // Before what follows: after its own revocation that is the end.
                 if (message is ClusterTrust told) uplink.Follow(told);
                 actor.Tell(new Heard(hub, line, message, lane), ActorRefs.NoSender);
@@ -153,7 +153,7 @@ internal sealed class UplinkActor : UntypedActor
         catch (Exception e)
         {
             line.Dispose();
-            actor.Tell(new Broken(hub, line, e is InvalidDataException ? e.Message : "the line broke"), ActorRefs.NoSender);
+            actor.Tell(new Broken(hub, line, e is InvalidDataException ? e.Message : "the connection was lost"), ActorRefs.NoSender);
         }
     }
 
@@ -164,7 +164,7 @@ internal sealed class UplinkActor : UntypedActor
             case GatewayView m: OnView(hub, m); break;
             case LinkAdmitted m: OnAdmitted(hub, m.Ticket); break;
             case LinkRefused { IsFinal: true } m: End(m.Why); break;
-            case LinkRefused m: Close(hub, $"it refuses this node: {m.Why}"); break;
+            case LinkRefused m: Close(hub, $"it rejected this node: {m.Why}"); break;
             case ClusterTrust m: if (m.Version > trustWanted.Version) trustWanted.Asker?.Tell(m); break;
             case Hello m: OnHello(hub, m); break;
             case OrderBatch when hub != hello.By: break; // overtaken by a hello that came another way
@@ -176,8 +176,8 @@ internal sealed class UplinkActor : UntypedActor
 
     private void OnView(GatewayEndpoint hub, GatewayView view)
     {
-        const string membersOnly = "a scheduler node of the cluster takes no links, such as one of an earlier release";
-        if (view.Offer == LinkOffer.Later) Close(hub, "it is in no cluster now");
+        const string membersOnly = "a scheduler node does not accept links (it may run an earlier release)";
+        if (view.Offer == LinkOffer.Later) Close(hub, "it is not currently in a cluster");
         else if (view.Offer == LinkOffer.MembersOnly) End(membersOnly);
         else
         {
@@ -193,11 +193,11 @@ internal sealed class UplinkActor : UntypedActor
         // It was taken out between the two, and what it holds may have run elsewhere.
         if (call.Node.Ticket != 0 && call.Node.Ticket != ticket)
         {
-            End("the cluster went on without it");
+            End("it was removed from the cluster");
             return;
         }
 
-        if (secondsAlone >= patience.Broken) log.Info("This node has a link to {0}.", hub.Address);
+        if (secondsAlone >= patience.Broken) log.Info("Connected to scheduler node {0}.", hub.Address);
         (call, hub.IsAdmitted, secondsAlone) = (call with { Node = call.Node with { Ticket = ticket } }, true, 0);
         SetPeers();
     }
@@ -228,7 +228,7 @@ internal sealed class UplinkActor : UntypedActor
 
     private void OnLeave(LeaveCluster asked, IActorRef asker)
     {
-        log.Info("This node leaves the cluster: {0}.", asked.Why);
+        log.Info("Leaving the cluster: {0}.", asked.Why);
         asker.Tell(new Departing());
         uplink.End(asked.Rejoin ? Rejoining.Instance : CoordinatedShutdown.ClusterLeavingReason.Instance);
     }
@@ -245,7 +245,7 @@ internal sealed class UplinkActor : UntypedActor
     {
         if (isOut) return;
         isOut = true;
-        log.Error("This node ends: {0}.", why);
+        log.Error("This node is shutting down: {0}.", why);
         foreach (var hub in hubs.Values.ToList()) Close(hub, why);
         uplink.End(CoordinatedShutdown.ClusterDowningReason.Instance);
     }

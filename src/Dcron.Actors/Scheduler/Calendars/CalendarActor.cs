@@ -61,7 +61,7 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
     {
         if (asker is null) Begin(command, from);
         else if (waiting.Count < MaxWaiting) waiting.Enqueue((command, from));
-        else from.Tell(new CalendarReply.Refused($"{waiting.Count} other changes of calendars wait already; try again in a moment"));
+        else from.Tell(new CalendarReply.Refused($"{waiting.Count} other calendar changes are already pending; try again in a moment"));
     }
 
     private void Begin(CalendarCommand command, IActorRef from)

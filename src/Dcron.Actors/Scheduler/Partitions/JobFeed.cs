@@ -196,7 +196,7 @@ internal sealed class JobFeed(int index)
             }
             catch (Exception e)
             {
-                partition.Log.Error(e, "Job {0} cannot be shown: lists leave it out or show it as it was.", job);
+                partition.Log.Error(e, "Cannot build the view of job {0}: lists will omit it or show stale data.", job);
             }
 
             return true;

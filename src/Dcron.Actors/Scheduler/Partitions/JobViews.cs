@@ -55,7 +55,7 @@ internal static class JobViews
     private static ExecutionView Shorten(ExecutionView open) =>
         MessageSize.Of(open.Request.Overrides) > MaxOverrides ? open with { Request = open.Request with { Overrides = RunOverrides.Omitted } } : open;
 
-    private const string InDoubt = "its node is gone, and whether it had started is not known: it waits for the node to come back and say";
+    private const string InDoubt = "its node is down and the attempt may or may not have started: waiting for the node to return and report";
 
     private static AttemptView Of(JobState job, OpenExecution open, OpenAttempt attempt, Partition partition, DateTimeOffset now)
     {

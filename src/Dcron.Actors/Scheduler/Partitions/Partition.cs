@@ -167,7 +167,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
             catch (InvalidOperationException misfit) when (followsGap)
             {
                 Log.Warning(
-                    "Job {0}: {1} of {2:u} is left out, since the journal lacks entries before it, as after a restore under running nodes. {3}",
+                    "Job {0}: ignoring {1} of {2:u} because earlier journal entries are missing, for example after a restore while nodes were running. {3}",
                     e.Job, e.GetType().Name, e.At, misfit.Message);
                 continue;
             }

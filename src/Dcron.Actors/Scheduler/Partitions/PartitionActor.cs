@@ -85,7 +85,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
     // What was refused is not in the journal, and its round would wait for it for ever: start again from what is there.
     protected override void OnPersistRejected(Exception cause, object @event, long sequenceNr)
     {
-        Context.GetLogger().Error(cause, "Partition {0}: the journal refused entry {1}; it starts again without it.", index, sequenceNr);
+        Context.GetLogger().Error(cause, "Partition {0}: the journal rejected entry {1}; restarting without it.", index, sequenceNr);
         Context.Stop(Self);
     }
 
@@ -121,7 +121,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         }
     }
 
-    private InvalidOperationException IsOver(long next) => new($"Partition {index} belongs to term {next}; this is term {term}, which is over.");
+    private InvalidOperationException IsOver(long next) => new($"Partition {index} belongs to term {next}; this scheduler's term {term} has ended.");
 
     // The first write of a term: from here on the old scheduler's next write to this partition fails, for its number is taken.
     private void Enter() => Persist(new TermEntered(term), _ =>
@@ -155,7 +155,9 @@ internal sealed class PartitionActor : UntypedPersistentActor
             case NodeLoads m: partition.Nodes.Note(m); break;
             case Recorded m: Take(m); break;
             case SaveSnapshotSuccess m: DeleteOld(m.Metadata.SequenceNr); break;
-            case SaveSnapshotFailure m: Context.GetLogger().Warning(m.Cause, "Partition {0}: a snapshot could not be saved; recovery takes longer until one is.", index); break;
+            case SaveSnapshotFailure m:
+                Context.GetLogger().Warning(m.Cause, "Partition {0}: could not save a snapshot; recovery will be slower until one is saved.", index);
+                break;
             case DeleteMessagesSuccess or DeleteSnapshotsSuccess: break;
             case DeleteMessagesFailure m: Context.GetLogger().Warning(m.Cause, "Partition {0}: old events could not be deleted.", index); break;
             case DeleteSnapshotsFailure m: Context.GetLogger().Warning(m.Cause, "Partition {0}: old snapshots could not be deleted.", index); break;

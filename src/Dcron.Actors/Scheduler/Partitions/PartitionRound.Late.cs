@@ -19,7 +19,7 @@ internal sealed partial class PartitionRound
         if (result is not null && partition.UnknownAttempts.Add((on, attempt.Id)))
         {
             partition.Log.Warning(
-                "Attempt {0}: a process of node {1} that does not have it (incarnation {2}; it is with {3}) reports that it ended as {4}. This changes nothing.",
+                "Ignoring a result for attempt {0} from a process of node {1} that does not own it (incarnation {2}; the owner is {3}), which reported {4}.",
                 attempt.Id, attempt.Id.Node, on, attempt.On, result.Outcome);
         }
 
@@ -32,13 +32,14 @@ internal sealed partial class PartitionRound
         if (KnownEnd(id) is { } known && known.Outcome != result.Outcome)
         {
             partition.Log.Warning(
-                "Attempt {0}: node {1} reports at last that it ended as {2} at {3:u}; it was recorded as {4} ({5}). This changes nothing.",
+                "Ignoring a late result for attempt {0}: node {1} reported {2} at {3:u}, but it was already recorded as {4} ({5}).",
                 id, id.Node, result.Outcome, result.FinishedAt, known.Outcome, known.Reason);
             return;
         }
 
         // A scheduler that is behind hears the same again and again.
-        partition.Log.Debug("Attempt {0}: node {1} (incarnation {2}) reports that it ended as {3}, which is known or was never asked of it. This changes nothing.", id, id.Node, on, result.Outcome);
+        partition.Log.Debug(
+            "Ignoring a duplicate or unexpected result for attempt {0}: node {1} (incarnation {2}) reported {3}.", id, id.Node, on, result.Outcome);
     }
 
     private AttemptResult? KnownEnd(AttemptId id)

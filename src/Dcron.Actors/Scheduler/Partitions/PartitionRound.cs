@@ -232,7 +232,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     private void Warn(JobEvent e)
     {
-        if (e is JobEvent.Paused { By: Runaway.By } x) partition.Log.Warning("Job {0} is paused by the {1}: {2}", x.Job, Runaway.By, x.Reason);
+        if (e is JobEvent.Paused { By: Runaway.By } x) partition.Log.Warning("Job {0} was paused by the {1}: {2}", x.Job, Runaway.By, x.Reason);
     }
 
     private void Forget(JobEvent e)

@@ -19,8 +19,9 @@ internal sealed class Quarantine(ILoggingAdapter log)
 
     public void Add(JobId job, Exception cause)
     {
-        log.Error(cause, "Job {0} is quarantined: what is due for it could not be decided. It runs no more until it is changed; all others go on.", job);
-        faults[job] = $"what is due could not be decided ({cause.GetType().Name}: {cause.Message}); the job runs no more until it is changed";
+        log.Error(cause,
+            "Job {0} is quarantined: its due times could not be evaluated. It will not run until it is updated; other jobs are not affected.", job);
+        faults[job] = $"its due times could not be evaluated ({cause.GetType().Name}: {cause.Message}); the job will not run until it is updated";
     }
 
     public void Release(JobId job) => faults.Remove(job);

@@ -101,7 +101,7 @@ internal static class PartitionEntries
     {
         if (bytes is not [Compressed, ..]) return new CodedInputStream(bytes);
         if (bytes.Length <= Head || BinaryPrimitives.ReadInt32LittleEndian(bytes.AsSpan(1)) != bytes.Length)
-            throw new InvalidDataException("It is not as long as it was written.");
+            throw new InvalidDataException("Its length does not match the recorded length.");
         return new CodedInputStream(new ZLibStream(new MemoryStream(bytes, Head, bytes.Length - Head), CompressionMode.Decompress));
     }
 }
