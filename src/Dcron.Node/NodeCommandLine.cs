@@ -1,10 +1,8 @@
 using System.Collections;
 using System.CommandLine;
-using Dcron.ManPages;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 using Dcron.Node.Setup;
-using Dcron.Node.Windows;
 
 namespace Dcron.Node;
 
@@ -12,40 +10,11 @@ namespace Dcron.Node;
 /// <param name="Ended">A verb has run, or help, version or a complaint has been printed, and there is nothing more to do.</param>
 internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool PrintConfig, NodeExitCode? Ended)
 {
-    private const string Description = """
-        dcrond - a node of Dcron, the distributed cron.
-
-        Later settings override earlier ones: built-in defaults, each --config FILE, the environment
-        (DCRON__HTTP__PORT=8081 sets dcron.http.port: two underscores become a dot, one becomes a dash), each --set.
-        A node.conf written by init or join in the data directory overrides the --config files. Default file: single.conf.
-
-        Examples:
-          dcrond                                             one node, SQLite under ./data, HTTP on 127.0.0.1:8080
-          dcrond init --address host1 --store etcd           set up the first node of a cluster; then run dcrond
-          dcrond --set dcron.http.port=8081 --set dcron.data-dir=/var/lib/dcron
-          dcrond --config executor.conf --config /etc/dcron/node.conf
-          dcrond --config node.conf --print-config           print the effective configuration, secrets masked
-        """;
-
     /// <param name="console">Where help, complaints and the verbs write.</param>
     public static async Task<NodeCommandLine> RunAsync(string[] args, IDictionary environment, InvocationConfiguration console, TimeProvider clock)
     {
-        var options = new NodeOptions();
-        var print = new Option<bool>("--print-config") { Description = "Print the effective configuration and exit" };
-        var optional = new Option<string?>("--config-if-exists") { Description = "Like --config, but optional after init or join", HelpName = "FILE" };
-        var setup = new SetupCommands(options, environment, clock);
-        var root = new RootCommand(Description)
-        {
-            options.Config, optional, options.Set, options.DataDir, print, setup.Init(), setup.Join(), setup.AdminToken(),
-            CertifyVerb.Create(clock),
-            new StoreCommands(options, environment, clock).Create(), new ServiceCommands(options, clock).Create(),
-        };
-        DkronFlags[] webhooks = [new("webhook", "after each run"), new("pre-webhook", "when a run starts")];
-        foreach (var flag in webhooks.SelectMany(hook => hook.Options)) root.Add(flag);
-        // Without an action of its own it would ask for a verb.
-        root.SetAction(_ => { });
-        new ManPage("dcrond", 8, "a node of Dcron, the distributed cron", _ => null).AddTo(root);
-
+        var syntax = new NodeSyntax(environment, clock);
+        var (root, options, optional) = (syntax.Root, syntax.Options, syntax.OptionalConfig);
         var result = root.Parse(args);
         List<string> errors = [.. result.Errors.Select(error => error.Message)];
         var verb = root.Subcommands.FirstOrDefault(command => result.GetResult(command) is not null) ?? root;
@@ -65,8 +34,8 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
             return new NodeCommandLine([], [], false, NodeExitCode.Configuration);
         }
 
-        string[] settings = [.. options.SettingsOf(result), .. webhooks.SelectMany(hook => hook.SettingsOf(result))];
-        return new NodeCommandLine([.. first, .. options.FilesOf(result)], settings, result.GetValue(print), null);
+        string[] settings = [.. options.SettingsOf(result), .. syntax.Webhooks.SelectMany(hook => hook.SettingsOf(result))];
+        return new NodeCommandLine([.. first, .. options.FilesOf(result)], settings, result.GetValue(syntax.PrintConfig), null);
     }
 
     // A service must not come up empty and open because init was run in another folder.

@@ -29,11 +29,12 @@ internal sealed class ExecutorMeters : IDisposable
             "dcron.attempt.lateness", "s",
             "Delay between an attempt's planned and actual start.", advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = LatenessSeconds });
         duration = meter.CreateHistogram(
-            "dcron.attempt.duration", "s", "How long an attempt ran.", advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationSeconds });
+            "dcron.attempt.duration", "s", "Duration of attempts, by outcome.",
+            advice: new InstrumentAdvice<double> { HistogramBucketBoundaries = DurationSeconds });
         ended = meter.CreateCounter<long>("dcron.attempts.ended", unit: null, "Attempts that ended on this node, by outcome.");
         // As Dkron documents them.
-        succeeded = meter.CreateCounter<long>("dkron.job.executions.succeeded", unit: null, "Attempts of a job that succeeded on this node.");
-        failed = meter.CreateCounter<long>("dkron.job.executions.failed", unit: null, "Attempts of a job that failed on this node.");
+        succeeded = meter.CreateCounter<long>("dkron.job.executions.succeeded", unit: null, "Attempts that succeeded on this node, by job_name.");
+        failed = meter.CreateCounter<long>("dkron.job.executions.failed", unit: null, "Attempts that failed on this node, by job_name.");
         meter.CreateObservableGauge("dcron.attempts.armed", () => standing.Armed, unit: null, "Armed attempts, which this node will start on its own.");
         meter.CreateObservableGauge("dcron.attempts.running", () => standing.Running, unit: null, "Attempts running on this node.");
         meter.CreateObservableGauge("dcron.scheduler.term", () => standing.Term, unit: null, "Highest scheduler term that this node has seen.");

@@ -17,7 +17,7 @@ internal static class OutcomeMeters
         meter.CreateObservableCounter(
             "dcron.executions.ended",
             () => Outcomes.Select(o => new Measurement<long>(Volatile.Read(ref Ended[(int)o]), new KeyValuePair<string, object?>("outcome", o.ToString()))),
-            unit: null, "Executions that reached their final outcome.");
+            unit: null, "Finished executions, including lost ones, by outcome.");
         meter.CreateObservableCounter(
             "dcron.skips.unintended", () => Volatile.Read(ref missed), unit: null,
             "Ranges of due times skipped because of an outage, no eligible node or an upstream job.");

@@ -16,9 +16,9 @@ internal sealed class SlotMeters : IDisposable
     public SlotMeters(object? scope = null)
     {
         meter = new Meter(Name, version: null, tags: null, scope);
-        meter.CreateObservableGauge("dcron.slots.most", () => Of(l => l.Max), unit: null, "Maximum concurrent attempts under a concurrency limit.");
-        meter.CreateObservableGauge("dcron.slots.taken", () => Of(l => l.Taken), unit: null, "Attempts holding a slot of a concurrency limit.");
-        meter.CreateObservableGauge("dcron.slots.waiting", () => Of(l => l.Waiting), unit: null, "Attempts waiting for a slot of a concurrency limit.");
+        meter.CreateObservableGauge("dcron.slots.most", () => Of(l => l.Max), unit: null, "Maximum concurrent attempts, by limit.");
+        meter.CreateObservableGauge("dcron.slots.taken", () => Of(l => l.Taken), unit: null, "Attempts holding a slot, by limit.");
+        meter.CreateObservableGauge("dcron.slots.waiting", () => Of(l => l.Waiting), unit: null, "Attempts waiting for a slot, by limit.");
     }
 
     /// <summary>How things stand by now.</summary>

@@ -16,7 +16,8 @@ internal sealed class StallMeters : IDisposable
     public StallMeters(string ownNode)
     {
         series = StallCauses.All.ToImmutableDictionary(cause => (ownNode, cause), _ => 0);
-        meter.CreateObservableGauge("dcron.node.stalled", Measure, unit: null, "1 while a node is not starting due attempts or not reporting results.");
+        meter.CreateObservableGauge("dcron.node.stalled", Measure, unit: null,
+            "1 while a node is not starting due attempts or not reporting results, otherwise 0; by node and cause.");
     }
 
     public void Note(ImmutableArray<Stall> stalls) => series = series

@@ -23,7 +23,7 @@ internal static class CliContext
         {
             var root = (File.Exists(path) ? JsonNode.Parse(File.ReadAllText(path))?.AsObject() : null) ?? [];
             var contexts = (root["contexts"] ??= new JsonObject()).AsObject();
-            var before = root["current"] is { } used ? $", in place of {used}" : "";
+            var before = root["current"] is { } used ? $", instead of {used}" : "";
             contexts[cluster] = new JsonObject { ["endpoint"] = endpoint, ["token"] = token };
             root["current"] = cluster;
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);

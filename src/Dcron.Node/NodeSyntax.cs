@@ -1,0 +1,52 @@
+using System.Collections;
+using System.CommandLine;
+using Dcron.ManPages;
+using Dcron.Node.Setup;
+using Dcron.Node.Windows;
+
+namespace Dcron.Node;
+
+/// <summary>The commands and options of dcrond.</summary>
+internal sealed class NodeSyntax
+{
+    private const string Description = """
+        dcrond - a node of Dcron, the distributed cron.
+
+        Later settings override earlier ones: built-in defaults, each --config FILE, the environment
+        (DCRON__HTTP__PORT=8081 sets dcron.http.port: two underscores become a dot, one becomes a dash), each --set.
+        A node.conf written by init or join in the data directory overrides the --config files. Default file: single.conf.
+
+        Examples:
+          dcrond                                             one node, SQLite under ./data, HTTP on 127.0.0.1:8080
+          dcrond init --address host1 --store etcd           set up the first node of a cluster; then run dcrond
+          dcrond --set dcron.http.port=8081 --set dcron.data-dir=/var/lib/dcron
+          dcrond --config executor.conf --config /etc/dcron/node.conf
+          dcrond --config node.conf --print-config           print the effective configuration, secrets masked
+        """;
+
+    public NodeSyntax(IDictionary environment, TimeProvider clock)
+    {
+        var setup = new SetupCommands(Options, environment, clock);
+        Root = new RootCommand(Description)
+        {
+            Options.Config, OptionalConfig, Options.Set, Options.DataDir, PrintConfig, setup.Init(), setup.Join(), setup.AdminToken(),
+            CertifyVerb.Create(clock),
+            new StoreCommands(Options, environment, clock).Create(), new ServiceCommands(Options, clock).Create(),
+        };
+        foreach (var flag in Webhooks.SelectMany(hook => hook.Options)) Root.Add(flag);
+        // Without an action of its own it would ask for a verb.
+        Root.SetAction(_ => { });
+        new ManPage("dcrond", 8, "a node of Dcron, the distributed cron", _ => null).AddTo(Root);
+    }
+
+    public RootCommand Root { get; }
+
+    public NodeOptions Options { get; } = new();
+
+    public Option<bool> PrintConfig { get; } = new("--print-config") { Description = "Print the effective configuration and exit" };
+
+    public Option<string?> OptionalConfig { get; } =
+        new("--config-if-exists") { Description = "Like --config, but optional after init or join", HelpName = "FILE" };
+
+    public DkronFlags[] Webhooks { get; } = [new("webhook", "after each run"), new("pre-webhook", "when a run starts")];
+}
