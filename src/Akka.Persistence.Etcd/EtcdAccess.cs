@@ -35,7 +35,7 @@ internal sealed class EtcdAccess : IDisposable
     public async Task<PersistenceHealthCheckResult> CheckPluginAsync(string plugin, CancellationToken cancel) =>
         await health.ServesAsync($"Health check of the {plugin}", cancel) is { } failure
             ? new PersistenceHealthCheckResult(PersistenceHealthStatus.Unhealthy, failure.Message, failure)
-            : new PersistenceHealthCheckResult(PersistenceHealthStatus.Healthy, $"{Settings} answers.");
+            : new PersistenceHealthCheckResult(PersistenceHealthStatus.Healthy, $"{Settings} is reachable.");
 
     public void Dispose()
     {

@@ -10,47 +10,49 @@ internal static class EtcdMetrics
     private static readonly Meter Meter = new("Akka.Persistence.Etcd");
 
     public static readonly Histogram<double> CommitDuration =
-        Meter.CreateHistogram<double>("akka.persistence.etcd.commit.duration", "s", "From sending a transaction of the journal to its outcome, retries included.");
+        Meter.CreateHistogram<double>("akka.persistence.etcd.commit.duration", "s", "Duration of journal transactions, including retries.");
 
     public static readonly Histogram<int> CommitEvents =
-        Meter.CreateHistogram<int>("akka.persistence.etcd.commit.events", "{event}", "Events in one transaction.");
+        Meter.CreateHistogram<int>("akka.persistence.etcd.commit.events", "{event}", "Events per transaction.");
 
     public static readonly UpDownCounter<int> InFlight =
-        Meter.CreateUpDownCounter<int>("akka.persistence.etcd.commit.in_flight", "{transaction}", "Transactions of the journal without an outcome yet.");
+        Meter.CreateUpDownCounter<int>("akka.persistence.etcd.commit.in_flight", "{transaction}", "Journal transactions in flight.");
 
     public static readonly Counter<long> CommittedBytes =
-        Meter.CreateCounter<long>("akka.persistence.etcd.commit.size", "By", "Bytes of keys and values that the journal sent to be committed.");
+        Meter.CreateCounter<long>("akka.persistence.etcd.commit.size", "By", "Bytes of keys and values sent in journal transactions.");
 
     public static readonly Counter<long> Conflicts =
-        Meter.CreateCounter<long>("akka.persistence.etcd.conflicts", "{write}", "Writes refused because another writer had the sequence number.");
+        Meter.CreateCounter<long>("akka.persistence.etcd.conflicts", "{write}", "Writes that failed because another writer had used the sequence number.");
 
     public static readonly Counter<long> Failures =
-        Meter.CreateCounter<long>("akka.persistence.etcd.failures", "{write}", "Writes that failed for any reason, conflicts included.");
+        Meter.CreateCounter<long>("akka.persistence.etcd.failures", "{write}", "Writes that failed for any reason, including conflicts.");
 
     public static readonly Counter<long> ReplayedEvents =
         Meter.CreateCounter<long>("akka.persistence.etcd.replay.events", "{event}", "Events read by replays.");
 
     public static readonly Histogram<double> SnapshotDuration =
-        Meter.CreateHistogram<double>("akka.persistence.etcd.snapshot.duration", "s", "Of saving or loading one snapshot; tag 'operation'.");
+        Meter.CreateHistogram<double>("akka.persistence.etcd.snapshot.duration", "s", "Duration of snapshot saves and loads, by 'operation'.");
 
     public static readonly Counter<long> SnapshotBytes =
-        Meter.CreateCounter<long>("akka.persistence.etcd.snapshot.size", "By", "Bytes of snapshots saved or loaded; tag 'operation'.");
+        Meter.CreateCounter<long>("akka.persistence.etcd.snapshot.size", "By", "Bytes of snapshots saved or loaded, by 'operation'.");
 
     public static readonly Counter<long> WatchBreaks =
-        Meter.CreateCounter<long>("akka.persistence.etcd.watch.breaks", "{break}", "Watches of live queries that broke, and attempts to open them that failed.");
+        Meter.CreateCounter<long>("akka.persistence.etcd.watch.breaks", "{break}", "Live query watches that were interrupted or failed to open.");
 
     public static readonly Counter<long> LostLeases =
-        Meter.CreateCounter<long>("akka.persistence.etcd.leases.lost", "{lease}", "Leases that their owner could not keep.");
+        Meter.CreateCounter<long>("akka.persistence.etcd.leases.lost", "{lease}", "Leases lost by their owner.");
 
     public static readonly Counter<long> Compactions =
-        Meter.CreateCounter<long>("akka.persistence.etcd.compactions", "{compaction}", "Compactions that this process made.");
+        Meter.CreateCounter<long>("akka.persistence.etcd.compactions", "{compaction}", "Compactions performed by this process.");
 
     private static readonly ConcurrentDictionary<string, EtcdMember> Members = new(StringComparer.Ordinal);
 
     static EtcdMetrics()
     {
-        Meter.CreateObservableGauge("akka.persistence.etcd.database.size", () => Measure(m => m.DatabaseSize), "By", "Size of a member's database file; tag 'endpoint'.");
-        Meter.CreateObservableGauge("akka.persistence.etcd.database.in_use", () => Measure(m => m.DatabaseSizeInUse), "By", "Bytes of it in use; tag 'endpoint'.");
+        Meter.CreateObservableGauge("akka.persistence.etcd.database.size", () => Measure(m => m.DatabaseSize), "By",
+            "Size of a member's database file, by 'endpoint'.");
+        Meter.CreateObservableGauge("akka.persistence.etcd.database.in_use", () => Measure(m => m.DatabaseSizeInUse), "By",
+            "Bytes in use in a member's database file, by 'endpoint'.");
     }
 
     /// <summary>Takes what a member said of its database last.</summary>

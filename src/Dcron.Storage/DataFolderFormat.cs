@@ -17,8 +17,8 @@ public static class DataFolderFormat
             if (!File.Exists(path) || !int.TryParse(File.ReadLines(path).FirstOrDefault(), out var found) || found <= Known) return;
             throw new StartException(
                 NodeExitCode.Store,
-                $"The data folder {dataDir} has format {found}, made by a newer dcrond; this one knows format {Known}, and has changed nothing. "
-                + "Run the newer release, or set another dcron.data-dir.");
+                $"The data directory {dataDir} has format {found}, written by a newer dcrond. This release supports format {Known} and has changed nothing. "
+                + "Run the newer release, or use a different dcron.data-dir.");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -56,7 +56,8 @@ public static class StoreCheck
             foreach (var target in CopyTarget.Of(config, withHistory: true))
             {
                 if (await target.ReadMarkAsync(cancel) is { } source)
-                    throw new StartException(NodeExitCode.Store, $"{target.Where} holds an unfinished copy of {source}. Run 'dcron store copy' there again.");
+                    throw new StartException(NodeExitCode.Store,
+                        $"{target.Where} contains an incomplete copy of {source}. Run 'dcron store copy' on that node again.");
             }
         }
         catch (Exception e) when (e is StoreUnavailableException or EtcdException)
@@ -77,7 +78,7 @@ public static class StoreCheck
         }
         catch (Exception e) when (e is DbException or EtcdException or TimeoutException)
         {
-            throw new StartException(NodeExitCode.Store, $"The list of scheduler nodes cannot be read ({store.Where}): {e.Message}", e);
+            throw new StartException(NodeExitCode.Store, $"Cannot read the membership table ({store.Where}): {e.Message}", e);
         }
     }
 
@@ -126,7 +127,8 @@ public static class StoreCheck
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new StartException(NodeExitCode.Store, $"The data folder {folder} cannot be created: {e.Message.TrimEnd('.')}. Set dcron.data-dir to a folder that this user may write.", e);
+            throw new StartException(NodeExitCode.Store,
+                $"Cannot create the data directory {folder}: {e.Message.TrimEnd('.')}. Set dcron.data-dir to a directory that this user can write to.", e);
         }
     }
 
@@ -144,7 +146,8 @@ public static class StoreCheck
         catch (SqliteException e) when (e.SqliteExtendedErrorCode is SQLitePCL.raw.SQLITE_FULL or SQLitePCL.raw.SQLITE_IOERR_SHMSIZE)
         {
             var file = new SqliteConnectionStringBuilder(store.ConnectionString).DataSource;
-            throw new StartException(NodeExitCode.Store, $"The {what} cannot be opened: the disk of {file} is full. Make room, and start the node again.", e);
+            throw new StartException(NodeExitCode.Store,
+                $"The {what} cannot be opened: the disk of {file} is full. Free up space and start the node again.", e);
         }
         catch (Exception e) when (e is DbException or ArgumentException or IOException or TimeoutException)
         {
@@ -158,7 +161,7 @@ public static class StoreCheck
     private static async Task PrepareSqliteAsync(DbConnection connection, CancellationToken cancel)
     {
         var mode = await AskAsync(connection, "PRAGMA journal_mode=WAL", cancel);
-        if (mode != "wal") throw new IOException($"it does not take write-ahead logging (journal_mode is {mode})");
+        if (mode != "wal") throw new IOException($"write-ahead logging could not be enabled (journal_mode is {mode})");
         var synchronous = await AskAsync(connection, "PRAGMA synchronous", cancel);
         if (synchronous is not ("2" or "3")) throw new IOException($"it opens with synchronous={synchronous}; expected 2 (FULL)");
         // Takes the write lock and gives it back: a read-only file or folder is found out here.
@@ -173,10 +176,13 @@ public static class StoreCheck
         var encoding = await AskAsync(connection, "SHOW server_encoding", cancel);
         if (encoding is "UTF8" or "SQL_ASCII") return null;
         var name = connection.Database;
-        var problem = $"the encoding of database {name} is {encoding}, which has no room for every letter that jobs write. Make another, 'createdb -E UTF8 -T template0 {name}_utf8'";
+        var problem =
+            $"database {name} uses the encoding {encoding}, which cannot store all job output. "
+            + $"Create a UTF-8 database with 'createdb -E UTF8 -T template0 {name}_utf8'";
         var isEmpty = await AskAsync(connection, "SELECT count(*) FROM pg_tables WHERE schemaname = ANY (current_schemas(false))", cancel) == "0";
-        if (isEmpty) throw new IOException($"{problem}, and name it in dcron.postgresql.connection-string.");
-        return $"PostgreSQL: {problem}, stop all nodes, take along what is there, 'pg_dump {name} | psql {name}_utf8', and name it in dcron.postgresql.connection-string.";
+        if (isEmpty) throw new IOException($"{problem} and specify it in dcron.postgresql.connection-string.");
+        return $"PostgreSQL: {problem}, stop all nodes, copy the data with 'pg_dump {name} | psql {name}_utf8', and specify the new database in "
+            + "dcron.postgresql.connection-string.";
     }
 
     private static async Task<string?> AskAsync(DbConnection connection, string sql, CancellationToken cancel)

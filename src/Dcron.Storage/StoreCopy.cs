@@ -46,17 +46,17 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
             }
             else if (folder.MovedTo != targets[0].Where || await targets[0].IsEmptyAsync(cancel))
             {
-                throw Refused($"This node has moved to {folder.MovedTo} already. To copy what it had before that once more, delete {folder.Moved}.");
+                throw Refused($"This node was already migrated to {folder.MovedTo}. To copy its old SQLite data again, delete {folder.Moved}.");
             }
 
             foreach (var target in targets.Reverse()) await target.UnmarkAsync(CancellationToken.None);
-            output.WriteLine($"{config.Name} has moved to {folder.MovedTo}.");
-            output.WriteLine($"Start dcrond with these settings. What was copied stays in {config.DataDir} as well, unused.");
+            output.WriteLine($"{config.Name} was migrated to {folder.MovedTo}.");
+            output.WriteLine($"Start dcrond with these settings. The original data remains in {config.DataDir} but is no longer used.");
         }
         catch (Exception e) when (e is StoreUnavailableException or EtcdException or DbException or TimeoutException or RecordRefusedException)
         {
             throw new StartException(
-                NodeExitCode.Store, $"{e.Message}\nThe copy is not finished, and SQLite still has everything. Mend that, and copy again.", e);
+                NodeExitCode.Store, $"{e.Message}\nThe copy is incomplete, and the SQLite data is intact. Fix the error and run the copy again.", e);
         }
     }
 
@@ -67,16 +67,17 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         if (!config.IsScheduler || config.Journal is { IsSqlite: true })
         {
             throw new StartException(NodeExitCode.Configuration, $"""
-                These settings name no store to copy to. Give the node the role scheduler and one of the following, and copy with its settings:
-                  an etcd that dcrond runs   {ManagedEtcdKeys.RunKey} = on
-                  an etcd of your own        include "etcd.conf", and akka.persistence.etcd.endpoints
-                  PostgreSQL                 include "postgresql.conf", and dcron.postgresql.connection-string
+                These settings do not specify a target store. Give the node the scheduler role and one of the following, then run the copy again:
+                  managed etcd    {ManagedEtcdKeys.RunKey} = on
+                  external etcd   include "etcd.conf", and akka.persistence.etcd.endpoints
+                  PostgreSQL      include "postgresql.conf", and dcron.postgresql.connection-string
                 """);
         }
 
         if (!File.Exists(folder.Journal))
             throw new StartException(
-                NodeExitCode.Configuration, $"There is no {folder.Journal} that this user may read. Name the node's folder with --data-dir.");
+                NodeExitCode.Configuration,
+                    $"{folder.Journal} does not exist or is not readable by this user. Specify the node's data directory with --data-dir.");
     }
 
     private async Task<ManagedEtcd?> StartEtcdAsync()
@@ -101,7 +102,7 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw Refused($"Nothing is copied. {config.Etcd!.Managed!.Known.Report?.Text} The log of etcd is {config.Etcd.Managed.Folder.Log}.");
+            throw Refused($"Nothing was copied. {config.Etcd!.Managed!.Known.Report?.Text} See the etcd log in {config.Etcd.Managed.Folder.Log}.");
         }
     }
 
@@ -111,15 +112,15 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
         {
             var mark = await target.ReadMarkAsync(cancel);
             if (mark is null && !await target.IsEmptyAsync(cancel))
-                throw Refused($"{target.Where} is not empty, and two stores are never merged. {target.HowToEmpty}, and copy before a node starts there.");
-            if (mark == Source) output.WriteLine($"An earlier copy to {target.Where} was not finished; it begins anew.");
+                throw Refused($"{target.Where} is not empty, and stores cannot be merged. {target.HowToEmpty}, and run the copy before any node starts on it.");
+            if (mark == Source) output.WriteLine($"An earlier copy to {target.Where} was incomplete; starting over.");
         }
 
         foreach (var target in targets)
         {
             await target.MarkAsync(Source, cancel);
             if (await target.ReadMarkAsync(cancel) is var mark && mark != Source)
-                throw Refused($"{target.Where} holds an unfinished copy of {mark}. {target.HowToEmpty}.");
+                throw Refused($"{target.Where} contains an incomplete copy of {mark}. {target.HowToEmpty}.");
             // The node may have run since, so nothing of an earlier copy can stay.
             await target.ClearAsync(cancel);
         }
@@ -137,6 +138,6 @@ public sealed class StoreCopy(StorageOptions config, TextWriter output)
             await part.WriteAsync(cancel);
         }
 
-        foreach (var part in parts) output.WriteLine($"Checked the {part.Name}: {await part.CheckAsync(cancel)}");
+        foreach (var part in parts) output.WriteLine($"Verified the {part.Name}: {await part.CheckAsync(cancel)}");
     }
 }

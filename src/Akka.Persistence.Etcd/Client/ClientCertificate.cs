@@ -20,7 +20,8 @@ internal static class ClientCertificate
         }
         catch (CryptographicException e)
         {
-            throw new ConfigurationException($"akka.persistence.etcd.tls: '{tls.CertificateFile}' and '{tls.KeyFile}' are no certificate in PEM form and its key: {e.Message}", e);
+            throw new ConfigurationException(
+                $"akka.persistence.etcd.tls: '{tls.CertificateFile}' and '{tls.KeyFile}' are not a valid PEM certificate and key pair: {e.Message}", e);
         }
     }
 

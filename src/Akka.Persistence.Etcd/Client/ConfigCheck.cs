@@ -37,7 +37,8 @@ internal static class ConfigCheck
         foreach (var (name, child) in given.Items)
         {
             if (!names.Contains(name))
-                throw new ConfigurationException($"{path}.{name} is not a setting of Akka.Persistence.Etcd. Known here: {string.Join(", ", names.Order())}.");
+                throw new ConfigurationException(
+                    $"{path}.{name} is not a setting of Akka.Persistence.Etcd. Valid settings: {string.Join(", ", names.Order())}.");
 
             var inner = known.Select(k => k.GetKey(name)).Where(k => k is not null && k.IsObject()).Select(k => k.GetObject()).ToArray();
             var free = inner.Length == 0 || inner.Any(i => i.Items.Count == 0);

@@ -23,8 +23,8 @@ internal sealed record EtcdAnswer(string Words, Subject Subject, EtcdFault Fault
 /// <summary>The errors of etcd that a client meets.</summary>
 internal static class EtcdAnswers
 {
-    private const string Learner = "It is a learner: promote it (etcdctl member promote), or leave it out of the endpoints until then.";
-    private const string Token = "etcd refuses the tokens that it gives: see --auth-token of its members, and whether they start again and again.";
+    private const string Learner = "This member is a learner. Promote it (etcdctl member promote), or remove it from the endpoints until it is promoted.";
+    private const string Token = "etcd rejects the tokens it issues. Check the members' --auth-token setting, and whether they keep restarting.";
 
     private static readonly EtcdAnswer[] Known =
     [
@@ -53,7 +53,8 @@ internal static class EtcdAnswers
         new("invalid user ID or password", Subject.Request, EtcdFault.Credentials),
         new("user name is empty", Subject.Request, EtcdFault.Credentials),
         new("authentication is not enabled", Subject.Request, EtcdFault.Credentials),
-        new("corrupt cluster", Subject.Request, EtcdFault.Damaged, "The data of its members differs (alarm CORRUPT): 'etcdctl alarm list' names the member to remove and add anew."),
+        new("corrupt cluster", Subject.Request, EtcdFault.Damaged,
+            "The members' data is inconsistent (alarm CORRUPT). Run 'etcdctl alarm list' to find the member to remove and add again."),
     ];
 
     public static EtcdAnswer Of(RpcException e) =>

@@ -127,7 +127,7 @@ public sealed class EtcdConnection : IDisposable
             }
             catch (OperationCanceledException e)
             {
-                return (null, new EtcdException(EtcdFault.TimedOut, $"{what} was given up.", e));
+                return (null, new EtcdException(EtcdFault.TimedOut, $"{what} was cancelled.", e));
             }
         }
     }

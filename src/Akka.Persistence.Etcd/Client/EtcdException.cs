@@ -9,7 +9,7 @@ public enum EtcdFault
     /// <summary>No endpoint answered within the deadline. What was asked may still have been done.</summary>
     TimedOut,
 
-    /// <summary>etcd's database is at its quota (alarm NOSPACE).</summary>
+    /// <summary>etcd's database is at its quota (alarm NOSPACE). The write that reaches the quota may still have been applied.</summary>
     NoSpace,
 
     /// <summary>etcd refused user and password, or wants them and has none.</summary>

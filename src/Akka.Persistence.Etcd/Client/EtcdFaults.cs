@@ -27,15 +27,23 @@ internal static class EtcdFaults
 
     private static string Remedy(EtcdFault fault, EtcdSettings settings) => fault switch
     {
-        EtcdFault.Unavailable => $"Check that a majority of the etcd members runs, and that {settings.Path}.endpoints names them.",
-        EtcdFault.TimedOut => $"No answer in time ({settings.Path}.deadline is {settings.Deadline.TotalSeconds} s): check the members' load, disk and network.",
-        EtcdFault.NoSpace => "The database is at its quota: compact, 'etcdctl defrag' every member, then 'etcdctl alarm disarm'; or raise --quota-backend-bytes.",
-        EtcdFault.Credentials when !settings.HasUser => $"This etcd wants a user: set {settings.Path}.username and password.",
-        EtcdFault.Credentials when settings.Username.Length == 0 => "Check the user and password that EtcdClientOptions.Credentials gives, and whether etcd's authentication is on.",
-        EtcdFault.Credentials => $"Check {settings.Path}.username ('{settings.Username}') and password, and whether etcd's authentication is on.",
-        EtcdFault.Permission => $"Grant '{(settings.Username.Length == 0 ? "the client" : settings.Username)}' read and write on the prefix '{settings.KeyPrefix}': etcdctl role grant-permission ROLE --prefix=true readwrite {settings.KeyPrefix}",
-        EtcdFault.Tls => $"Check {settings.Path}.tls: ca-file ('{settings.Tls.CaFile}') must have signed the members' certificates, which must name the host; certificate-file where etcd asks for one.",
-        EtcdFault.TooLarge => "Raise --max-txn-ops or --max-request-bytes of etcd, or lower max-operations or max-transaction-size of the plugin.",
+        EtcdFault.Unavailable => $"Check that a majority of the etcd members are running and that {settings.Path}.endpoints lists them.",
+        EtcdFault.TimedOut =>
+            $"The request timed out ({settings.Path}.deadline is {settings.Deadline.TotalSeconds} s). Check the members' load, disk and network.",
+        EtcdFault.NoSpace =>
+            "The database has reached its quota. Compact it, run 'etcdctl defrag' on every member, then 'etcdctl alarm disarm'; "
+            + "or raise --quota-backend-bytes.",
+        EtcdFault.Credentials when !settings.HasUser => $"etcd requires authentication: set {settings.Path}.username and password.",
+        EtcdFault.Credentials when settings.Username.Length == 0 =>
+            "Check the user and password returned by EtcdClientOptions.Credentials, and whether etcd authentication is enabled.",
+        EtcdFault.Credentials => $"Check {settings.Path}.username ('{settings.Username}') and password, and whether etcd authentication is enabled.",
+        EtcdFault.Permission =>
+            $"Grant '{(settings.Username.Length == 0 ? "the client" : settings.Username)}' read and write access to the prefix '{settings.KeyPrefix}': "
+            + $"etcdctl role grant-permission ROLE --prefix=true readwrite {settings.KeyPrefix}",
+        EtcdFault.Tls =>
+            $"Check {settings.Path}.tls: the members' certificates must be signed by ca-file ('{settings.Tls.CaFile}') and match the host name. "
+            + "Set certificate-file if etcd requires a client certificate.",
+        EtcdFault.TooLarge => "Raise etcd's --max-txn-ops or --max-request-bytes, or lower the plugin's max-operations or max-transaction-size.",
         EtcdFault.Compacted => "Read from a later revision.",
         _ => "See the log of that etcd member.",
     };

@@ -50,7 +50,7 @@ public sealed record EtcdSettings
 
     internal bool HasUser => Username.Length > 0 || Client.Credentials is not null;
 
-    internal string UserInWords => Username.Length > 0 ? $"'{Username}'" : "its user";
+    internal string UserInWords => Username.Length > 0 ? $"'{Username}'" : "the client's user";
 
     /// <summary>Equal for settings that can share a connection.</summary>
     internal object Identity => (string.Join(' ', Endpoints), this with { Endpoints = [], Path = "" });
@@ -75,7 +75,7 @@ public sealed record EtcdSettings
             Deadline = Positive(config, path, "deadline"),
             KeepAliveInterval = Positive(config, path, "keep-alive-interval"),
             KeepAliveTimeout = Positive(config, path, "keep-alive-timeout"),
-            Quota = config.GetByteSize("quota") ?? throw Wrong(path, "quota is no size in bytes, such as 2GiB."),
+            Quota = config.GetByteSize("quota") ?? throw Wrong(path, "quota is not a valid size, such as 2GiB."),
             Path = path,
         };
         settings.Check();
@@ -88,22 +88,23 @@ public sealed record EtcdSettings
     private void Check()
     {
         if (Endpoints.Count == 0) throw Wrong(Path, "endpoints is empty: list the client address of every etcd member.");
-        if (Endpoints.Any(e => e.Scheme != Endpoints[0].Scheme)) throw Wrong(Path, "endpoints mixes http:// and https://: use one of them for all.");
+        if (Endpoints.Any(e => e.Scheme != Endpoints[0].Scheme)) throw Wrong(Path,
+            "endpoints mixes http:// and https://: use the same scheme for all endpoints.");
         if (KeyPrefix.Length == 0) throw Wrong(Path, "key-prefix is empty: give this Akka cluster's keys a prefix such as \"akka/\".");
         if (Username.Length == 0 != (Password.Length == 0)) throw Wrong(Path, "username and password must be set together, or both be empty.");
-        if (Tls.IsSet && Endpoints[0].Scheme != Uri.UriSchemeHttps) throw Wrong(Path, "tls is set, but the endpoints are http://: write https://.");
+        if (Tls.IsSet && Endpoints[0].Scheme != Uri.UriSchemeHttps) throw Wrong(Path, "tls is set, but the endpoints are http://: use https://.");
         if (Deadline < AttemptTimeout) throw Wrong(Path, $"deadline ({Deadline}) is shorter than attempt-timeout ({AttemptTimeout}).");
     }
 
     private static Uri Endpoint(string text, string path) =>
         Uri.TryCreate(text, UriKind.Absolute, out var uri) && uri.Scheme is "http" or "https" && uri.AbsolutePath is "/"
             ? uri
-            : throw Wrong(path, $"endpoints holds '{text}': write it as http://host:port or https://host:port.");
+            : throw Wrong(path, $"endpoints contains the invalid URL '{text}': use http://host:port or https://host:port.");
 
     private static TimeSpan Positive(Config config, string path, string key)
     {
         var time = config.GetTimeSpan(key, allowInfinite: false);
-        return time > TimeSpan.Zero ? time : throw Wrong(path, $"{key} must be above zero.");
+        return time > TimeSpan.Zero ? time : throw Wrong(path, $"{key} must be greater than zero.");
     }
 
     private static ConfigurationException Wrong(string path, string what) => new($"{path}: {what}");
@@ -122,7 +123,7 @@ public sealed record TlsSettings(string CaFile, string CertificateFile, string K
             throw new ConfigurationException($"{path}: certificate-file and key-file must be set together.");
         foreach (var file in (string[])[tls.CaFile, tls.CertificateFile, tls.KeyFile])
             if (file.Length > 0 && !File.Exists(file))
-                throw new ConfigurationException($"{path}: there is no file '{file}', or it may not be read.");
+                throw new ConfigurationException($"{path}: the file '{file}' does not exist or is not readable.");
         return tls;
     }
 }

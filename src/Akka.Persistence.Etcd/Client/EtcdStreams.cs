@@ -16,7 +16,7 @@ internal static class EtcdStreams
         catch (Exception e) when (EtcdFaults.IsBreak(e))
         {
             await EndAsync(call.ResponseStream, stop);
-            throw new RpcException(new Status(StatusCode.Unavailable, "the connection broke while a request was sent", e));
+            throw new RpcException(new Status(StatusCode.Unavailable, "the connection was lost while sending a request", e));
         }
     }
 

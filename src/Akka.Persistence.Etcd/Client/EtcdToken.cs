@@ -54,7 +54,7 @@ internal sealed class EtcdToken(EtcdSettings settings)
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            throw new EtcdException(EtcdFault.Credentials, $"No user and password for {settings}: EtcdClientOptions.Credentials failed: {e.Message}", e);
+            throw new EtcdException(EtcdFault.Credentials, $"Cannot get credentials for {settings}: EtcdClientOptions.Credentials failed: {e.Message}", e);
         }
     }
 }

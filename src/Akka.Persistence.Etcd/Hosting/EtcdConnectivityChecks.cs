@@ -34,7 +34,8 @@ public static class EtcdConnectivityChecks
     private static AkkaHealthCheckRegistration Check(string kind, string id, HealthStatus status, string? name, IEnumerable<string>? tags) =>
         new(name ?? $"Akka.Persistence.Etcd.{kind}.{id}.Connectivity", new PluginCheck(kind, id, status), status, tags ?? ["akka", "persistence", "etcd", kind, "connectivity"]);
 
-    private static InvalidOperationException NotEtcd(string what) => new($"This {what} is not in etcd: call WithConnectivityCheck in the builder that WithEtcdPersistence hands out.");
+    private static InvalidOperationException NotEtcd(string what) => new(
+        $"This {what} does not use etcd. Call WithConnectivityCheck on the builder that WithEtcdPersistence provides.");
 
     private sealed class PluginCheck(string kind, string id, HealthStatus unhealthy) : IAkkaHealthCheck
     {

@@ -56,9 +56,10 @@ public static class EtcdPersistenceHosting
         Action<AkkaPersistenceJournalBuilder>? journalBuilder = null,
         Action<AkkaPersistenceSnapshotBuilder>? snapshotBuilder = null)
     {
-        if (journal is null && snapshots is null) throw new ArgumentException("Neither a journal nor a snapshot store is asked for.", nameof(journal));
-        if (journal is null && journalBuilder is not null) throw new ArgumentException("There is no journal to set up.", nameof(journalBuilder));
-        if (snapshots is null && snapshotBuilder is not null) throw new ArgumentException("There is no snapshot store to set up.", nameof(snapshotBuilder));
+        if (journal is null && snapshots is null) throw new ArgumentException("Specify options for a journal, a snapshot store, or both.", nameof(journal));
+        if (journal is null && journalBuilder is not null) throw new ArgumentException("A journal builder requires journal options.", nameof(journalBuilder));
+        if (snapshots is null && snapshotBuilder is not null) throw new ArgumentException(
+            "A snapshot builder requires snapshot store options.", nameof(snapshotBuilder));
 
         string[] plugins = [.. JournalPath(journal), .. SnapshotPath(snapshots)];
         Connect(builder, connection, plugins);

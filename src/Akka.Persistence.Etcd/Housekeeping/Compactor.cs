@@ -12,8 +12,9 @@ namespace Akka.Persistence.Etcd.Housekeeping;
 internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggingAdapter log)
 {
     private const string MayNot =
-        "This etcd is not compacted, and its database grows until it is full: newer releases let only root compact. "
-        + "Have etcd do it (--auto-compaction-mode=periodic --auto-compaction-retention=10m on every member) and set compaction.interval = off, or grant the user the role root.";
+        "etcd is not being compacted, so its database will grow until it is full: newer releases allow only root to compact. "
+        + "Enable auto-compaction (--auto-compaction-mode=periodic --auto-compaction-retention=10m on every member) and set compaction.interval = off, or "
+        + "grant the user the root role.";
 
     private long revision;
     private long compacted;
@@ -29,12 +30,13 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
         try
         {
             var last = revision;
-            revision = (await connection.RangeAsync("Read of the revision", new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true }, stop)).Header.Revision;
+            revision = (await connection.RangeAsync(
+                "Reading the current revision", new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true }, stop)).Header.Revision;
             Tell(last <= compacted || await IsDoneAsync(last, stop) ? null : MayNot);
         }
         catch (EtcdException e)
         {
-            Tell($"etcd could not be compacted; it is tried again after each interval. {e.Message}");
+            Tell($"Compacting etcd failed and will be retried at each interval. {e.Message}");
         }
     }
 
@@ -70,7 +72,7 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
     {
         try
         {
-            await connection.RangeAsync("Read of an old revision", new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true, Revision = at }, stop);
+            await connection.RangeAsync("Reading an old revision", new RangeRequest { Key = keys.PersistenceIds, KeysOnly = true, Revision = at }, stop);
             return false;
         }
         catch (EtcdException e)
@@ -81,7 +83,7 @@ internal sealed class Compactor(EtcdConnection connection, EtcdKeys keys, ILoggi
 
     private void Tell(string? problem)
     {
-        if (problem is null && Problem is not null) log.Info("etcd is compacted again");
+        if (problem is null && Problem is not null) log.Info("etcd compaction has resumed");
         else if (problem is not null && Problem is null) log.Warning("{0}", problem);
         Problem = problem;
     }

@@ -17,18 +17,19 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
     public async Task<EtcdHealth> RunAsync(CancellationToken stop)
     {
         var serving = ServesAsync("Health check", stop);
-        var listing = connection.AskAnyAsync("List of alarms", patience, (e, o) => e.Maintenance.AlarmAsync(ListAlarms, o), stop);
+        var listing = connection.AskAnyAsync("Listing alarms", patience, (e, o) => e.Maintenance.AlarmAsync(ListAlarms, o), stop);
         var states = await Task.WhenAll(connection.Endpoints.Select(e => MemberAsync(e, stop)));
         var (failure, alarms) = (await serving, (await listing).Answer?.Alarms ?? []);
 
         var members = states.Select(s => s.Member).ToList();
         var words = alarms.Select(a => Words(a, Array.Find(states, s => s.Id == a.MemberID)?.Member)).Concat(members.Select(m => m.Problem).Where(p => p.Length > 0)).ToList();
         if (failure is not null && !words.Contains(failure.Message)) words.Add(failure.Message);
-        else if (failure is null && alarms.Count == 0 && Array.Exists(states, s => !s.Serves)) words.Add("The others carry on.");
+        else if (failure is null && alarms.Count == 0 && Array.Exists(states, s => !s.Serves)) words.Add("The other members are still serving requests.");
 
         var condition = failure is not null || alarms.Count > 0 ? EtcdCondition.Unhealthy : words.Count > 0 ? EtcdCondition.Degraded : EtcdCondition.Healthy;
         var hint = Array.Exists(states, s => s.IsSilent)
-            ? $"This etcd tells the size of its database to root alone, so nobody here will see it fill up. Grant {settings.UserInWords} the role root (etcdctl user grant-role), or watch etcd_mvcc_db_total_size_in_bytes of its own metrics."
+            ? "etcd reports its database size only to root, so this client cannot warn before it fills up. "
+                + $"Grant {settings.UserInWords} the root role (etcdctl user grant-role), or monitor etcd's metric etcd_mvcc_db_total_size_in_bytes."
             : "";
         return new EtcdHealth(condition, words.Count > 0 ? string.Join(' ', words) : Healthy(members), members) { Hint = hint };
     }
@@ -55,8 +56,10 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
     }
 
     private static string? Unable(EtcdEndpoint endpoint, StatusResponse status) =>
-        status.IsLearner ? $"etcd at {endpoint} is a learner: it serves nobody yet. Promote it (etcdctl member promote {Hex(status.Header.MemberId)}), or leave it out of the endpoints until then."
-        : status.Leader == 0 ? $"etcd at {endpoint} has no leader: it cannot reach a majority of the members. See whether they run, and its network."
+        status.IsLearner ? $"etcd at {endpoint} is a learner and cannot serve requests yet. "
+            + $"Promote it (etcdctl member promote {Hex(status.Header.MemberId)}), or remove it from the endpoints until it is promoted."
+        : status.Leader == 0 ? $"etcd at {endpoint} has no leader: it cannot reach a majority of the members. "
+            + "Check that they are running and reachable from it."
         : null;
 
     // etcd compares its quota with the size of the file, also where much of the file is free.
@@ -66,9 +69,10 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
         var quota = status.DbSizeQuota > 0 ? status.DbSizeQuota : settings.Quota;
         if (status.DbSize < quota * Near) return null;
         var remedy = status.DbSizeInUse < quota * Near / 2
-            ? "Most of the file is free: 'etcdctl defrag' every member, one after the other."
-            : "See that it is compacted and what fills it, then 'etcdctl defrag' every member; or raise --quota-backend-bytes.";
-        return $"The database of etcd at {endpoint} has filled {100 * status.DbSize / quota} % of its quota of {MiB(quota)}; when it is full no member takes writes any more. {remedy}";
+            ? "Most of the file is free space: run 'etcdctl defrag' on each member, one at a time."
+            : "Check that compaction is enabled and what is using the space, then run 'etcdctl defrag' on each member; or raise --quota-backend-bytes.";
+        return $"The etcd database at {endpoint} is at {100 * status.DbSize / quota}% of its {MiB(quota)} quota. "
+            + $"When it is full, all members reject writes. {remedy}";
     }
 
     private static string Words(AlarmMember alarm, EtcdMember? member)
@@ -76,17 +80,20 @@ internal sealed class HealthCheck(EtcdConnection connection, EtcdKeys keys, Etcd
         var where = member is null ? $"member {Hex(alarm.MemberID)}" : $"etcd at {member.Endpoint.GetLeftPart(UriPartial.Authority)}";
         return alarm.Alarm switch
         {
-            AlarmType.Nospace => $"Alarm NOSPACE: the database of {where} is at its quota, and no member takes writes. Compact, 'etcdctl defrag' every member, then 'etcdctl alarm disarm'; or raise --quota-backend-bytes.",
-            AlarmType.Corrupt => $"Alarm CORRUPT: the data of {where} differs from that of the others. Remove that member, and add it anew with an empty data folder.",
-            _ => $"Alarm {alarm.Alarm} of {where}. See its log.",
+            AlarmType.Nospace =>
+                $"Alarm NOSPACE: the database of {where} has reached its quota, and all members reject writes. "
+                + "Compact it, run 'etcdctl defrag' on every member, then 'etcdctl alarm disarm'; or raise --quota-backend-bytes.",
+            AlarmType.Corrupt =>
+                $"Alarm CORRUPT: the data of {where} is inconsistent with the other members. Remove that member and add it again with an empty data directory.",
+            _ => $"Alarm {alarm.Alarm} on {where}. See its log.",
         };
     }
 
     private static string Healthy(List<EtcdMember> members)
     {
         var largest = members.Max(m => m.DatabaseSize);
-        var sizes = largest == 0 ? "" : $"; the largest database has {MiB(largest)}, {MiB(members.Max(m => m.DatabaseSizeInUse))} of it in use";
-        return string.Create(CultureInfo.InvariantCulture, $"All {members.Count} endpoints of etcd answer{sizes}.");
+        var sizes = largest == 0 ? "" : $"; the largest database is {MiB(largest)}, with {MiB(members.Max(m => m.DatabaseSizeInUse))} in use";
+        return string.Create(CultureInfo.InvariantCulture, $"All {members.Count} etcd endpoints are healthy{sizes}.");
     }
 
     private static string MiB(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{bytes / 1048576.0:0.0} MiB");

@@ -50,7 +50,7 @@ internal sealed class Housekeeper : IDisposable
 
         var words = found.Condition == EtcdCondition.Healthy ? "" : found.Description;
         if (words == told) return;
-        if (words.Length == 0) log.Info("etcd is well again. {0}", found.Description);
+        if (words.Length == 0) log.Info("etcd has recovered. {0}", found.Description);
         else if (found.Condition == EtcdCondition.Unhealthy) log.Error("{0}", words);
         else log.Warning("{0}", words);
         told = words;
@@ -78,7 +78,7 @@ internal sealed class Housekeeper : IDisposable
         }
         catch (Exception e) when (!stop.IsCancellationRequested)
         {
-            log.Error(e, "Housekeeping of etcd failed; it goes on after the interval");
+            log.Error(e, "etcd housekeeping failed; retrying at the next interval");
         }
         catch (Exception e) when (e is not OperationCanceledException)
         {

@@ -21,6 +21,6 @@ internal sealed record HousekeepingSettings(TimeSpan? CompactionInterval, TimeSp
     {
         if (config.GetString(key) is "off" or "false" or "no") return null;
         var interval = config.GetTimeSpan(key, allowInfinite: false);
-        return interval >= Least ? interval : throw new ConfigurationException($"{path}.{key} is '{config.GetString(key)}': write off, or 1s or more.");
+        return interval >= Least ? interval : throw new ConfigurationException($"{path}.{key} is '{config.GetString(key)}': it must be off, or at least 1s.");
     }
 }

@@ -74,6 +74,6 @@ internal sealed class Commit(EtcdConnection connection, EtcdKeys keys, LargeWrit
     }
 
     private static string Describe(IReadOnlyList<Part> parts) => parts.Count == 1
-        ? $"Persist of '{parts[0].Write.PersistenceId}', sequence numbers {parts[0].First.SequenceNr} to {parts[0].Last.SequenceNr},"
-        : $"Persist of {parts.Sum(p => p.Count)} events of {parts.Count} persistence ids, '{parts[0].Write.PersistenceId}' among them,";
+        ? $"Persisting '{parts[0].Write.PersistenceId}' (sequence numbers {parts[0].First.SequenceNr} to {parts[0].Last.SequenceNr})"
+        : $"Persisting {parts.Sum(p => p.Count)} events for {parts.Count} persistence ids (including '{parts[0].Write.PersistenceId}')";
 }

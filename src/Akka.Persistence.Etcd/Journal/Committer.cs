@@ -33,7 +33,8 @@ internal sealed class Committer(JournalSettings settings, Commit commit)
 
     private static EtcdException Failed(Write write) => new(
         EtcdFault.Conflict,
-        $"Persist of '{write.PersistenceId}' from sequence number {write.Records[0].SequenceNr} on was not tried: an earlier persist of this actor failed, so it must stop.");
+        $"Persisting '{write.PersistenceId}' from sequence number {write.Records[0].SequenceNr} was not attempted: an earlier persist by this "
+            + "actor failed, so it must stop.");
 
     // Not on the journal actor's thread: while this waits for one, more writes come, and go into the same transaction.
     private void Pump()

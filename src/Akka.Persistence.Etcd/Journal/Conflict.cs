@@ -7,7 +7,7 @@ internal static class Conflict
 {
     public static EtcdException With(Part part) => new(
         EtcdFault.Conflict,
-        $"Persist of '{part.Write.PersistenceId}' from sequence number {part.First.SequenceNr} on failed: {part.FirstFree} or a later one is in the journal already, "
-        + "so another actor with this persistence id writes, or has written since this one recovered. Nothing was stored of this write. "
-        + "This actor must stop; see that only one with this persistence id runs in the cluster.");
+        $"Persisting '{part.Write.PersistenceId}' from sequence number {part.First.SequenceNr} failed: {part.FirstFree} or later is already in the journal. "
+        + "Another actor with this persistence id is writing, or has written since this one recovered. Nothing from this write was stored. "
+        + "This actor must stop. Make sure that only one actor with this persistence id runs in the cluster.");
 }

@@ -142,11 +142,14 @@ public sealed class EtcdJournal : AsyncWriteJournal
         if (records.Count - from == 1 && records[from].Tags.Count == 0) return;
 
         if (records.Count - from > LargeWrites.MaxEvents)
-            throw new NotSupportedException($"The atomic write of '{write.PersistenceId}' has {records.Count - from} events; etcd's journal takes at most {LargeWrites.MaxEvents}.");
+            throw new NotSupportedException(
+                $"The atomic write of '{write.PersistenceId}' has {records.Count - from} events; the etcd journal supports at most {LargeWrites.MaxEvents}.");
 
         var most = LargeWrites.MaxTags(settings.MaxOperations);
         var tags = records.Skip(from).SelectMany(r => r.Tags).Distinct().Count();
         if (tags > most)
-            throw new NotSupportedException($"The atomic write of '{write.PersistenceId}' has {tags} different tags; with max-operations = {settings.MaxOperations}, at most {most} fit into its transaction.");
+            throw new NotSupportedException(
+                $"The atomic write of '{write.PersistenceId}' has {tags} distinct tags; "
+                + $"with max-operations = {settings.MaxOperations}, at most {most} fit in one transaction.");
     }
 }

@@ -21,7 +21,7 @@ internal sealed class EventDeletion(EtcdConnection connection, EtcdKeys keys, Hi
     /// <exception cref="EtcdException">Not deleted, or only in part: from the lowest number up to some other.</exception>
     public async Task DeleteAsync(string persistenceId, long to, CancellationToken stop)
     {
-        var what = $"Delete of the events of '{persistenceId}' up to {to}";
+        var what = $"Deleting the events of '{persistenceId}' up to {to}";
         var (first, beyond, tags) = await LookAsync(what, persistenceId, to, stop);
         if (first is null) return;
 
@@ -79,7 +79,9 @@ internal sealed class EventDeletion(EtcdConnection connection, EtcdKeys keys, Hi
     private TxnRequest Events(string persistenceId, IReadOnlyList<string> tags, long to, bool tombstone)
     {
         if (tags.Count > maxOperations - OtherOperations)
-            throw new EtcdException(EtcdFault.TooLarge, $"'{persistenceId}' has had events with {tags.Count} different tags; deletes work with at most {maxOperations - OtherOperations}. Raise --max-txn-ops of etcd and max-operations of the journal.");
+            throw new EtcdException(EtcdFault.TooLarge,
+                $"'{persistenceId}' has used {tags.Count} distinct tags; deletion supports at most {maxOperations - OtherOperations}. "
+                + "Raise etcd's --max-txn-ops and the journal's max-operations.");
 
         var request = new TxnRequest();
         Delete(request, keys.Event(persistenceId, 0), keys.Event(persistenceId, tombstone ? to : to + 1));

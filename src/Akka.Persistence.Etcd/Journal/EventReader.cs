@@ -97,7 +97,7 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
     {
         var parser = new LargeParser();
         var least = Math.Max(from, large.DeletedTo + 1);
-        var what = $"Read of the atomic write of '{persistenceId}', sequence numbers {large.First} to {large.Last},";
+        var what = $"Reading the atomic write of '{persistenceId}' (sequence numbers {large.First} to {large.Last})";
         await foreach (var chunk in chunks.ReadAsync(what, n => keys.Chunk(persistenceId, large.First, large.Write, n), large.Chunks, revision: 0, stop))
         {
             if (chunk is null)
@@ -123,12 +123,13 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
     private async Task<KeyValue?> FirstFromAsync(string persistenceId, long sequenceNr, CancellationToken stop)
     {
         var request = new RangeRequest { Key = keys.Event(persistenceId, sequenceNr), RangeEnd = keys.EndOfEvents(persistenceId), Limit = 1 };
-        var answer = await connection.RangeAsync($"Replay of '{persistenceId}'", request, stop);
+        var answer = await connection.RangeAsync($"Replaying '{persistenceId}'", request, stop);
         return answer.Kvs.Count == 0 ? null : answer.Kvs[0];
     }
 
     private Task<RangeResponse> ReadAsync(string persistenceId, long from, long end, CancellationToken stop) =>
-        connection.RangeAsync($"Replay of '{persistenceId}'", new RangeRequest { Key = keys.Event(persistenceId, from), RangeEnd = keys.Event(persistenceId, end) }, stop);
+        connection.RangeAsync(
+            $"Replaying '{persistenceId}'", new RangeRequest { Key = keys.Event(persistenceId, from), RangeEnd = keys.Event(persistenceId, end) }, stop);
 
     /// <returns>Null: the events may be too large to read so many at once.</returns>
     private static async Task<RangeResponse?> FittingAsync(Task<RangeResponse> page, int size)
@@ -157,7 +158,9 @@ internal sealed class EventReader(EtcdConnection connection, EtcdKeys keys, Chun
         }
         catch (InvalidProtocolBufferException e)
         {
-            throw new EtcdException(EtcdFault.Damaged, $"The value of {kv.Key.ToStringUtf8()} is no journal entry: {e.Message} See what else writes under this key-prefix.", e);
+            throw new EtcdException(EtcdFault.Damaged,
+                $"The value of {kv.Key.ToStringUtf8()} is not a valid journal entry: {e.Message} Check whether another application "
+                + "writes under this key-prefix.", e);
         }
     }
 

@@ -31,7 +31,7 @@ internal sealed class HighestSequenceNr(EtcdConnection connection, EtcdKeys keys
             var sorted = jumps == MaxJumps;
             if (sorted) (request.Limit, request.SortOrder, request.SortTarget) = (1, RangeRequest.Types.SortOrder.Descend, RangeRequest.Types.SortTarget.Key);
 
-            var page = await connection.RangeAsync($"Read of the highest sequence number of '{persistenceId}'", request, stop);
+            var page = await connection.RangeAsync($"Reading the highest sequence number of '{persistenceId}'", request, stop);
             if (page.Kvs.Count == 0)
             {
                 if (from == 0) return 0;

@@ -19,7 +19,7 @@ internal sealed class LargeWrites(EtcdConnection connection, EtcdKeys keys, Chun
     public async Task CommitAsync(Part part)
     {
         var write = Guid.NewGuid().ToString("N");
-        var what = $"Persist of '{part.Write.PersistenceId}', sequence numbers {part.First.SequenceNr} to {part.Last.SequenceNr} in one atomic write,";
+        var what = $"Persisting '{part.Write.PersistenceId}' (sequence numbers {part.First.SequenceNr} to {part.Last.SequenceNr} in one atomic write)";
         var count = await chunks.PutAsync(what, Key(part, write), ChunkCutter.Cut(Pieces(part), chunkSize), CancellationToken.None);
 
         var large = new Proto.Large { First = part.First.SequenceNr, Last = part.Last.SequenceNr, Chunks = count, Write = write, Writer = part.Write.Writer };

@@ -39,7 +39,9 @@ public sealed class EtcdLease : Coordination.Lease
         : base(settings)
     {
         if (TimeToLive < TimeSpan.FromSeconds(1))
-            throw new ArgumentException($"heartbeat-timeout of lease '{settings.LeaseName}' is {TimeToLive.TotalSeconds} s: etcd counts whole seconds, at least 2.", nameof(settings));
+            throw new ArgumentException(
+                $"heartbeat-timeout of lease '{settings.LeaseName}' is {TimeToLive.TotalSeconds} s: etcd requires "
+                + "whole seconds, at least 2.", nameof(settings));
         var access = etcd.Of(Path, settings.LeaseConfig);
         calls = new LeaseCalls(access.Connection, access.Keys.Lease(settings.LeaseName), settings.LeaseName, settings.OwnerName);
         (this.log, this.clock) = (log, clock);
@@ -91,7 +93,8 @@ public sealed class EtcdLease : Coordination.Lease
             return false;
         }
 
-        if (time.IsOver) throw new LeaseTimeoutException($"Lease '{Settings.LeaseName}' was acquired too late to be sure of it: etcd took longer than the time-to-live of {lease.TTL} s.");
+        if (time.IsOver) throw new LeaseTimeoutException(
+            $"Lease '{Settings.LeaseName}' may already have expired: etcd took longer than its time-to-live of {lease.TTL} s to grant it.");
         onLost = callback;
         var holding = new HeldLease(lease.ID, calls, time, clock, log, Lost);
         Volatile.Write(ref held, holding);
@@ -126,7 +129,9 @@ public sealed class EtcdLease : Coordination.Lease
     private void Lost(HeldLease lost, Exception? cause)
     {
         if (Interlocked.CompareExchange(ref held, null, lost) != lost) return;
-        log.Warning("Lease '{0}' of '{1}' is lost. {2}", Settings.LeaseName, Settings.OwnerName, cause?.Message ?? "It has ended in etcd, or was given to another.");
+        log.Warning(
+            "Lease '{0}' held by '{1}' was lost. {2}",
+            Settings.LeaseName, Settings.OwnerName, cause?.Message ?? "It expired or was revoked in etcd, or another owner acquired it.");
         EtcdMetrics.LostLeases.Add(1);
         try
         {
@@ -134,7 +139,7 @@ public sealed class EtcdLease : Coordination.Lease
         }
         catch (Exception e)
         {
-            log.Error(e, "What was to be done when lease '{0}' is lost failed", Settings.LeaseName);
+            log.Error(e, "The lease-lost callback for '{0}' failed", Settings.LeaseName);
         }
     }
 
@@ -157,7 +162,9 @@ public sealed class EtcdLease : Coordination.Lease
         catch (Exception e) when (late.IsCancellationRequested && e is OperationCanceledException or RpcException)
         {
             throw new LeaseTimeoutException(
-                $"Lease '{Settings.LeaseName}' could not be {done} by '{Settings.OwnerName}': etcd did not answer within lease-operation-timeout ({timeout.TotalSeconds:0.#} s). Check that a majority of the etcd members runs, and akka.persistence.etcd.endpoints.", e);
+                $"Lease '{Settings.LeaseName}' could not be {done} by '{Settings.OwnerName}': etcd did not respond within lease-operation-timeout "
+                + $"({timeout.TotalSeconds:0.#} s). Check that a majority of the etcd members are running "
+                + "and that akka.persistence.etcd.endpoints lists them.", e);
         }
         catch (EtcdException e)
         {

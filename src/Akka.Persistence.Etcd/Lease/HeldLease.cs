@@ -50,7 +50,7 @@ internal sealed class HeldLease : IDisposable
         while (true)
         {
             await Task.Delay(Positive(Shorter(pause, time.Left)), clock, stop);
-            if (time.IsOver) return cause ?? new TimeoutException("this process was not running, or the machine slept, for longer than the lease lasts");
+            if (time.IsOver) return cause ?? new TimeoutException("this process was suspended, or the machine slept, for longer than the lease's time-to-live");
 
             var asked = HoldingTime.Now(clock);
             using var late = new CancellationTokenSource(Positive(Shorter(third / 2, time.Left)), clock);
@@ -64,7 +64,7 @@ internal sealed class HeldLease : IDisposable
             catch (Exception e) when (!stop.IsCancellationRequested)
             {
                 // Whatever it is: the owner must hear of the loss when time runs out.
-                if (cause is null) log.Warning("{0} It is tried again for {1:0.0} s.", e.Message, time.Left.TotalSeconds);
+                if (cause is null) log.Warning("{0} Retrying for {1:0.0} s.", e.Message, time.Left.TotalSeconds);
                 (pause, cause) = (soon, e);
             }
         }

@@ -68,7 +68,7 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
             using var call = endpoint.Lease.LeaseKeepAlive(options);
             await call.SendAsync(new LeaseKeepAliveRequest { ID = leaseId }, stop);
             await call.RequestStream.CompleteAsync();
-            if (!await call.ResponseStream.MoveNext(stop)) throw new RpcException(new Status(StatusCode.Unavailable, "the stream ended without an answer"));
+            if (!await call.ResponseStream.MoveNext(stop)) throw new RpcException(new Status(StatusCode.Unavailable, "the stream ended without a response"));
             if (call.ResponseStream.Current.TTL <= 0) return false;
 
             var holder = await endpoint.Kv.RangeAsync(new RangeRequest { Key = key }, options);
@@ -83,7 +83,8 @@ internal sealed class LeaseCalls(EtcdConnection connection, ByteString key, stri
         catch (OperationCanceledException e)
         {
             connection.Suspect(endpoint);
-            throw new EtcdException(EtcdFault.TimedOut, $"{What("Keep-alive")} failed: etcd at {endpoint} did not answer in time. Check that a majority of the etcd members runs.", e);
+            throw new EtcdException(EtcdFault.TimedOut,
+                $"{What("Keep-alive")} failed: etcd at {endpoint} timed out. Check that a majority of the etcd members are running.", e);
         }
     }
 }

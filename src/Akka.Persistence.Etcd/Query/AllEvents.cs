@@ -12,7 +12,7 @@ namespace Akka.Persistence.Etcd.Query;
 internal sealed class AllEvents(
     EtcdConnection connection, EtcdKeys keys, EventReader reader, Envelopes envelopes, ReadSettings settings, ILoggingAdapter log, TimeProvider clock)
 {
-    private const string What = "Read of all events";
+    private const string What = "Reading all events";
 
     private readonly JournalIndex index = new(connection, keys, settings.TagBuffer);
     private readonly EntryValues values = new(connection, keys, settings);
@@ -37,7 +37,7 @@ internal sealed class AllEvents(
             }
 
             after = Math.Max(after, TagEntry.LastOffsetOf(through));
-            using var watch = new KeyWatch(connection, "Watch of all events", keys.Events, EtcdKeys.EndOf(keys.Events), through + 1, log, clock);
+            using var watch = new KeyWatch(connection, "Watching all events", keys.Events, EtcdKeys.EndOf(keys.Events), through + 1, log, clock);
             while (await watch.NextAsync(stop) is { What: not WatchNews.Kind.Compacted } news)
                 foreach (var (entry, value) in JournalEntry.Of(news.Puts).Where(e => e.Entry.Offset > after))
                 {

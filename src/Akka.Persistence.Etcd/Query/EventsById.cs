@@ -29,7 +29,7 @@ internal sealed class EventsById(
     {
         if (to < from || to < 1) yield break;
         var (start, end) = (keys.Event(persistenceId, 0), keys.EndOfEvents(persistenceId));
-        using var watch = new KeyWatch(connection, $"Watch of the events of '{persistenceId}'", start, end, from: 0, log, clock);
+        using var watch = new KeyWatch(connection, $"Watching the events of '{persistenceId}'", start, end, from: 0, log, clock);
         for (var next = Math.Max(1, from); next <= to;)
         {
             // A delete puts a key again, so the last put need not be the highest.

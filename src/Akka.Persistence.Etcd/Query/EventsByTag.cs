@@ -40,7 +40,8 @@ internal sealed class EventsByTag(
             }
 
             after = Math.Max(after, TagEntry.LastOffsetOf(through));
-            using var watch = new KeyWatch(connection, $"Watch of the events with tag '{tag}'", keys.Tag(tag), EtcdKeys.EndOf(keys.Tag(tag)), through + 1, log, clock);
+            using var watch = new KeyWatch(connection,
+                $"Watching events with tag '{tag}'", keys.Tag(tag), EtcdKeys.EndOf(keys.Tag(tag)), through + 1, log, clock);
             while (await watch.NextAsync(stop) is { What: not WatchNews.Kind.Compacted } news)
             {
                 var entries = news.Puts.Select(TagEntry.Of).Where(e => e.LastOffset > after).OrderBy(e => e.Offset).ToList();
@@ -71,7 +72,7 @@ internal sealed class EventsByTag(
 
     private async IAsyncEnumerable<EventEnvelope> EventsAsync(List<TagEntry> entries, string tag, long after, [EnumeratorCancellation] CancellationToken stop)
     {
-        await foreach (var (i, found) in values.ReadAsync($"Read of the events with tag '{tag}'", [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))], stop))
+        await foreach (var (i, found) in values.ReadAsync($"Reading events with tag '{tag}'", [.. entries.Select(e => (e.PersistenceId, e.SequenceNr))], stop))
             await foreach (var envelope in ExpandAsync(entries[i], found, tag, after, stop)) yield return envelope;
     }
 

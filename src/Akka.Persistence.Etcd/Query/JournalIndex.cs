@@ -78,7 +78,7 @@ internal sealed class JournalIndex(EtcdConnection connection, EtcdKeys keys, int
         var request = new RangeRequest { Key = keys.Events, RangeEnd = EtcdKeys.EndOf(keys.Events), Limit = Page, KeysOnly = true };
         while (true)
         {
-            var page = await connection.RangeAsync("Read of all events", request, stop);
+            var page = await connection.RangeAsync("Reading all events", request, stop);
             yield return (page.Kvs, page.Header.Revision);
             if (!page.More) yield break;
             request.Key = EtcdKeys.After(page.Kvs[^1].Key);

@@ -109,7 +109,7 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
 
     private bool Healed()
     {
-        if (isBroken) log.Info("{0} goes on, by etcd at {1}", what, endpoint);
+        if (isBroken) log.Info("{0} resumed on etcd at {1}", what, endpoint);
         return false;
     }
 
@@ -126,7 +126,7 @@ internal sealed class KeyWatch(EtcdConnection connection, string what, ByteStrin
         }
 
         connection.Suspect(endpoint);
-        if (!isBroken) log.Warning("{0} is tried until it works. {1}", what, connection.Describe(what, endpoint, e).Message);
+        if (!isBroken) log.Warning("{0} will be retried until it succeeds. {1}", what, connection.Describe(what, endpoint, e).Message);
         isBroken = true;
         EtcdMetrics.WatchBreaks.Add(1);
         await Task.Delay(pause, clock, stop);

@@ -14,7 +14,11 @@ internal static class Offsets
         NoOffset or null => 0,
         Sequence sequence => sequence.Value,
         FromEnd last when last.Count <= most => await beforeLast(last.Count),
-        FromEnd last => throw new ArgumentException($"Offset.FromEnd({last.Count}) counts further back than {EtcdReadJournal.Identifier}.tag-buffer = {most}. Raise the setting, or ask for fewer.", nameof(offset)),
-        _ => throw new ArgumentException($"etcd's read journal knows no offset of type {offset.GetType().Name}: use Offset.NoOffset(), Offset.Sequence or Offset.FromEnd.", nameof(offset)),
+        FromEnd last => throw new ArgumentException(
+            $"Offset.FromEnd({last.Count}) exceeds {EtcdReadJournal.Identifier}.tag-buffer = {most}. "
+            + "Raise the setting, or request fewer events.", nameof(offset)),
+        _ => throw new ArgumentException(
+            $"The etcd read journal does not support offsets of type {offset.GetType().Name}: use Offset.NoOffset(), "
+            + "Offset.Sequence or Offset.FromEnd.", nameof(offset)),
     };
 }

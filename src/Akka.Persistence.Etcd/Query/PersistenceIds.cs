@@ -32,7 +32,8 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
             }
 
             seen = through;
-            using var watch = new KeyWatch(connection, "Watch of the persistence ids", keys.PersistenceIds, EtcdKeys.EndOf(keys.PersistenceIds), seen + 1, log, clock);
+            using var watch = new KeyWatch(connection,
+                "Watching persistence ids", keys.PersistenceIds, EtcdKeys.EndOf(keys.PersistenceIds), seen + 1, log, clock);
             while (await watch.NextAsync(stop) is { What: not WatchNews.Kind.Compacted } news)
             {
                 foreach (var kv in news.Puts.Where(kv => kv.Version == 1)) yield return keys.PersistenceIdOf(kv.Key);
@@ -47,7 +48,7 @@ internal sealed class PersistenceIds(EtcdConnection connection, EtcdKeys keys, I
         var request = new RangeRequest { Key = keys.PersistenceIds, RangeEnd = EtcdKeys.EndOf(keys.PersistenceIds), Limit = Page, KeysOnly = true };
         for (var through = 0L; ;)
         {
-            var page = await connection.RangeAsync("Read of the persistence ids", request, stop);
+            var page = await connection.RangeAsync("Reading persistence ids", request, stop);
             if (through == 0) through = page.Header.Revision;
             yield return ([.. page.Kvs.Where(kv => kv.CreateRevision > after && kv.CreateRevision <= through).Select(kv => keys.PersistenceIdOf(kv.Key))], through);
             if (!page.More) yield break;

@@ -32,7 +32,8 @@ internal readonly record struct TagEntry(long Revision, int Index, bool IsLarge,
         }
         catch (Exception e) when (e is InvalidProtocolBufferException or FormatException)
         {
-            throw new EtcdException(EtcdFault.Damaged, $"{kv.Key.ToStringUtf8()} is no entry of the tag index: {e.Message} See what else writes under this key-prefix.", e);
+            throw new EtcdException(EtcdFault.Damaged,
+                $"{kv.Key.ToStringUtf8()} is not a valid tag index entry: {e.Message} Check whether another application writes under this key-prefix.", e);
         }
     }
 }

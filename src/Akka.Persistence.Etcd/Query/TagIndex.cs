@@ -14,7 +14,7 @@ internal sealed class TagIndex(EtcdConnection connection, EtcdKeys keys, string 
     // etcd looks at all keys of a range for each page of it, so pages are large; an entry is small.
     private const int Page = 10_000;
 
-    private readonly string what = $"Read of the events with tag '{tag}'";
+    private readonly string what = $"Reading events with tag '{tag}'";
 
     /// <summary>Picks the first entries after one offset and through a revision; more remain where as many come as the buffer takes.</summary>
     /// <param name="through">The last revision to see; 0: the present one.</param>

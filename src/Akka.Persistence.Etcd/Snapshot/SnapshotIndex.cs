@@ -37,7 +37,7 @@ internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
 
     private async Task<IReadOnlyList<IndexedSnapshot>> ReadAsync(string persistenceId, RangeRequest request, CancellationToken stop)
     {
-        var answer = await connection.RangeAsync($"Search for snapshots of '{persistenceId}'", request, stop);
+        var answer = await connection.RangeAsync($"Listing the snapshots of '{persistenceId}'", request, stop);
         return [.. answer.Kvs.Select(kv => new IndexedSnapshot(persistenceId, EtcdKeys.SequenceNr(kv.Key), Parse(kv), answer.Header.Revision))];
     }
 
@@ -55,7 +55,9 @@ internal sealed class SnapshotIndex(EtcdConnection connection, EtcdKeys keys)
         }
         catch (InvalidProtocolBufferException e)
         {
-            throw new EtcdException(EtcdFault.Damaged, $"The value of {kv.Key.ToStringUtf8()} is no snapshot's index entry: {e.Message} See what else writes under this key-prefix.", e);
+            throw new EtcdException(EtcdFault.Damaged,
+                $"The value of {kv.Key.ToStringUtf8()} is not a valid snapshot index entry: {e.Message} Check whether another application "
+                + "writes under this key-prefix.", e);
         }
     }
 }

@@ -31,7 +31,7 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
     private async Task<byte[]> ReadAsync(IndexedSnapshot snapshot, CancellationToken stop)
     {
         var (id, sequenceNr, entry) = (snapshot.PersistenceId, snapshot.SequenceNr, snapshot.Index);
-        var what = $"Load of the snapshot of '{id}' at {sequenceNr}";
+        var what = $"Loading the snapshot of '{id}' at {sequenceNr}";
         var bytes = new byte[entry.Size];
         var at = 0;
         await foreach (var chunk in chunks.ReadAsync(what, n => keys.SnapshotChunk(id, sequenceNr, entry.Write, n), entry.Chunks, snapshot.Revision, stop))
@@ -44,7 +44,8 @@ internal sealed class SnapshotLoader(EtcdKeys keys, SnapshotIndex index, ChunkSt
 
         EtcdException Torn() => new(
             EtcdFault.Damaged,
-            $"{what} failed: under {keys.SnapshotChunks(id, sequenceNr).ToStringUtf8()} are not the {entry.Chunks} chunks of together {entry.Size} bytes that its index entry names. "
+            $"{what} failed: the chunks under {keys.SnapshotChunks(id, sequenceNr).ToStringUtf8()} do not match its index entry "
+            + $"({entry.Chunks} chunks, {entry.Size} bytes). "
             + "Delete this snapshot, so that an older one or the journal is used, or restore etcd from a backup.");
     }
 }

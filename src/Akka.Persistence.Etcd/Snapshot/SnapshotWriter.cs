@@ -16,7 +16,7 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
     /// <param name="index">Its description, without chunks and write.</param>
     public async Task SaveAsync(SnapshotMetadata metadata, Proto.Index index, byte[] bytes, CancellationToken stop)
     {
-        var what = $"Save of the snapshot of '{metadata.PersistenceId}' at {metadata.SequenceNr}";
+        var what = $"Saving the snapshot of '{metadata.PersistenceId}' at {metadata.SequenceNr}";
         index.Write = Guid.NewGuid().ToString("N");
         var (id, sequenceNr) = (metadata.PersistenceId, metadata.SequenceNr);
         var small = bytes.Length <= chunkSize;
@@ -36,7 +36,7 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
                 Delete(request, keys.Snapshot(snapshot.PersistenceId, snapshot.SequenceNr), ByteString.Empty);
                 Delete(request, start, EtcdKeys.EndOf(start));
             }
-            await connection.TxnAsync($"Delete of {some.Length} snapshots of '{some[0].PersistenceId}'", request, stop);
+            await connection.TxnAsync($"Deleting {some.Length} snapshots of '{some[0].PersistenceId}'", request, stop);
         }
     }
 
@@ -49,7 +49,7 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
             : (keys.Snapshot(persistenceId, to + 1), keys.SnapshotChunks(persistenceId, to + 1));
         Delete(request, keys.Snapshot(persistenceId, from), index);
         Delete(request, keys.SnapshotChunks(persistenceId, from), chunk);
-        return connection.TxnAsync($"Delete of the snapshots of '{persistenceId}' up to {to}", request, stop);
+        return connection.TxnAsync($"Deleting the snapshots of '{persistenceId}' up to {to}", request, stop);
     }
 
     private async Task PutIndexAsync(string what, string id, long sequenceNr, Proto.Index index, ByteString? onlyChunk, CancellationToken stop)
@@ -66,7 +66,7 @@ internal sealed class SnapshotWriter(EtcdConnection connection, EtcdKeys keys, C
             // The answer to the first attempt was lost; it was carried out.
             if (replaced?.Write == index.Write) return;
             if (onlyChunk is null && answer.Responses[1].ResponseRange.Kvs.Count == 0)
-                throw new EtcdException(EtcdFault.Conflict, $"{what} failed: its chunks were deleted while they were being stored. Save a later one.");
+                throw new EtcdException(EtcdFault.Conflict, $"{what} failed: its chunks were deleted while they were being stored. Save a newer snapshot.");
 
             revision = now?.ModRevision ?? 0;
         }

@@ -46,5 +46,5 @@ public static class AdminTokenFile
     public static async Task<TokenCommand.Adopt> ReadAsync(string dataDir, string id, CancellationToken cancel) =>
         (await File.ReadAllTextAsync(PathOf(dataDir, id), cancel)).Trim() is { Length: 64 } hash && hash.All(char.IsAsciiHexDigitLower)
             ? new TokenCommand.Adopt(id, hash)
-            : throw new InvalidDataException("It holds no hash of a token.");
+            : throw new InvalidDataException("The file does not contain a token hash.");
 }

@@ -27,7 +27,7 @@ public sealed class AdminTokenIntake(string dataDir, Func<ITokenClient> keeper, 
         {
             // Where it is gone, another request has taken it in.
             if (File.Exists(path) && givenUp.TryAdd(id, true))
-                log.LogWarning("{Path} cannot be taken in and deleted: {Reason} Delete it, and run 'dcrond admin-token' again", path, e.Message);
+                log.LogWarning("Cannot import and delete {Path}: {Reason} Delete the file and run 'dcrond admin-token' again", path, e.Message);
         }
     }
 
@@ -41,7 +41,7 @@ public sealed class AdminTokenIntake(string dataDir, Func<ITokenClient> keeper, 
             }
             catch (Exception e) when (e is SchedulerUnavailableException or IOException or OperationCanceledException)
             {
-                log.LogDebug("No administrator's token is taken in for now: {Reason}", e.Message);
+                log.LogDebug("Cannot import the admin token yet: {Reason}", e.Message);
             }
 
             await Task.Delay(LookEvery, clock, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -12,9 +12,9 @@ namespace Dcron.Application.Access;
 public sealed class CallerContext(AccessSettings settings, TokenCopy tokens, TimeProvider clock, IAccessObserver? observer = null) : IDisposable
 {
     public const string NoCaller =
-        "This node asks who is calling. Send a token as 'Authorization: Bearer TOKEN'; an administrator makes one by 'dcron token create'.";
+        "Authentication is required. Send a token as 'Authorization: Bearer TOKEN'. An administrator can create one with 'dcron token create'.";
 
-    private const string Stale = "This node has heard no scheduler for too long to tell which tokens count. Ask another node.";
+    private const string Stale = "This node cannot validate tokens because it has been out of contact with the scheduler for too long. Try another node.";
 
     private readonly Lock gate = new();
     private SignInWatch? watch;

@@ -17,7 +17,8 @@ public sealed partial class GuardedClient
         var sum = new ChartBuilder(from, to, step).Build();
         var own = job is null ? (await jobs.FreshAsync(cancel)).Jobs : [];
         if (own.Count > MaxJobsCharted)
-            throw access.Refuse(new Change("request", "chart"), $"Within labels the runs of {MaxJobsCharted} jobs at most are counted together. Name a job.");
+            throw access.Refuse(new Change("request", "chart"),
+                $"With label-restricted access, a chart can cover at most {MaxJobsCharted} jobs. Specify a job.");
         foreach (var some in own.Chunk(ChartsAtOnce))
             foreach (var chart in await Task.WhenAll(some.Select(view => ChartOwnRunsAsync(from, to, step, view, cancel))))
                 sum = sum with { Steps = [.. sum.Steps.Zip(chart.Steps, Add)] };

@@ -29,6 +29,7 @@ public sealed partial class GuardedClient
     /// <param name="simulate">Null: the change has no dry run.</param>
     private Task<T> ApplyAsync<T>(Right right, Change change, Func<Task<T>> act, Func<SchedulerSimulation, Task<T>>? simulate, CancellationToken cancel) =>
         access.ChangeAsync(
-            right, change, simulation is { } dry ? () => simulate?.Invoke(dry) ?? throw new NotSupportedException($"{change.Action} has no dry run.") : act,
+            right, change,
+            simulation is { } dry ? () => simulate?.Invoke(dry) ?? throw new NotSupportedException($"{change.Action} does not support dry runs.") : act,
             cancel);
 }

@@ -70,7 +70,7 @@ public sealed partial class GuardedClient
         {
             access.Demand(Right.See);
             if (job is not null && !await IsStillVisibleAsync(job, cancel))
-                throw access.Refuse(new Change("request", "output"), $"Job '{job.Definition.Name}' is outside the labels of '{Reader.Name}'.");
+                throw access.Refuse(new Change("request", "output"), $"Job '{job.Definition.Name}' is outside the label scope of '{Reader.Name}'.");
             yield return part;
         }
     }

@@ -56,7 +56,8 @@ public sealed partial class GuardedClient(
         var change = new Change("job.delete-history", $"job/{job}");
         var caller = access.Demand(Right.Edit, change);
         if (caller.IsLimited && await IsInTrashOfOthersAsync(caller, job, cancel) && await HasOwnJobAsync())
-            throw access.Refuse(change, $"The history of '{job}' includes a deleted job outside the labels of '{caller.Name}'. Ask an editor of both.");
+            throw access.Refuse(change,
+                $"The history of '{job}' includes a deleted job outside the label scope of '{caller.Name}'. Ask an editor with access to both jobs.");
         var present = caller.IsLimited ? await FindAnyJobAsync(job, cancel) : null;
         if (await RefuseOutsideLabelsAsync(Signed(new JobCommand.RestartTally(job), caller), present, change, cancel) is not null) return false;
         return await ApplyAsync(Right.Edit, change, DeleteAsync, simulate: null, cancel);
@@ -127,7 +128,7 @@ public sealed partial class GuardedClient(
         access.Demand(Right.Administer, change);
         var signed = drain with { By = access.Sign(new OperatorNote(drain.Reason, drain.By)).By };
         if (!(await whole.ListNodesAsync(cancel)).Named(drain.Node).Roles.Contains(NodeRoles.Executor))
-            throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{drain.Node}' has no role executor: it runs no work that could be drained.");
+            throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{drain.Node}' cannot be drained because it does not have the executor role.");
         return await ApplyAsync(Right.Administer, change, () => whole.DrainNodeAsync(signed, cancel), SimulateDrain, cancel);
     }
 
@@ -144,7 +145,7 @@ public sealed partial class GuardedClient(
         var name = (label ?? rule?.Label) is { } known ? $"the pause of {known}" : "that pause";
         var why = isOwn
             ? access.Restrictions.WhyNotChange(caller, rule)
-            : $"'{caller.Name}' is {caller.Standing}, and {name} may hold other jobs, too. Pause and resume them one by one.";
+            : $"'{caller.Name}' is {caller.Standing}, and {name} may also affect other jobs. Pause and resume jobs individually.";
         return why is null ? caller : throw access.Refuse(change, why);
     }
 
@@ -161,7 +162,7 @@ public sealed partial class GuardedClient(
     }
 
     private void AuditOutsideLabels(Caller caller, Change change) =>
-        _ = access.Refuse(change, $"'{caller.Name}' is {caller.Standing}, and the job is outside these labels.");
+        _ = access.Refuse(change, $"'{caller.Name}' is {caller.Standing}, and the job is outside that label scope.");
 
     // Where nobody is asked, commands travel as nodes of every release know them.
     private JobCommand Signed(JobCommand command, Caller caller) => command switch
@@ -188,7 +189,8 @@ public sealed partial class GuardedClient(
         var before = (await FindJobAsync(job.Name, cancel))?.Definition.Schedule as AfterSchedule;
         foreach (var parent in after.Jobs.Except(before?.Jobs ?? []))
             if (await FindAnyJobAsync(parent, cancel) is { } found ? !caller.Covers(found.Definition) : await IsInTrashOfOthersAsync(caller, parent, cancel))
-                return $"'{caller.Name}' is {caller.Standing}, and '{parent}' is none of these. Ask an editor of both to let '{job.Name}' run after it.";
+                return $"'{caller.Name}' is {caller.Standing}, and '{parent}' is outside that label scope. "
+                    + $"Ask an editor with access to both jobs to make '{job.Name}' depend on it.";
         return null;
     }
 

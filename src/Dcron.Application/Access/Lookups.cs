@@ -16,8 +16,8 @@ public static class Lookups
     {
         if (nodes.FirstOrDefault(node => node.Name == name) is { } found) return found;
         var near = NearestWord.Of(name, [.. nodes.Select(node => node.Name)]);
-        var remedy = near is null ? "dcron node list, or GET /api/nodes, lists those that are" : $"did you mean '{near}'?";
-        throw new RefusalException(ProblemKind.NodeNotFound, $"No node '{Excerpt.Of(name)}' is in the cluster; {remedy}");
+        var remedy = near is null ? "list nodes with dcron node list or GET /api/nodes" : $"did you mean '{near}'?";
+        throw new RefusalException(ProblemKind.NodeNotFound, $"Node '{Excerpt.Of(name)}' is not in the cluster; {remedy}");
     }
 
     public static async Task<CalendarCatalogue> ReadCalendarsAsync(this IDcronClient client, CancellationToken cancel)

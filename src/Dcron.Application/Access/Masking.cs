@@ -40,7 +40,8 @@ public static class Masking
     public static string? WhyNot(Caller caller, JobDefinition job, JobDefinition? stored) =>
         caller.Kind != CallerKind.Anonymous
         && Values(job).Where(one => one.Value == Mask).Except(stored is null ? [] : Values(stored)).Select(one => one.Field).ToList() is { Count: > 0 } fields
-            ? $"job '{job.Name}' has '{Mask}' for {string.Join(", ", fields)}, as viewers and operators see it; write the values, or export it as an editor"
+            ? $"job '{job.Name}' has the masked value '{Mask}' for {string.Join(", ", fields)}, as shown to viewers and operators; "
+                + "supply the real values, or export the job as an editor"
             : null;
 
     private static JobDefinition Hide(JobDefinition job) => DkronExtraFields.Of(job).WithoutValues()

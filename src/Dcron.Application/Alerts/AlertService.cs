@@ -49,15 +49,19 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
     private static Alert WithoutOthers(Alert alert) => alert with
     {
         Downstream = [],
-        Cause = alert.Kind == AlertKind.Skipped && !alert.Cause.StartsWith("misfire:", StringComparison.Ordinal) ? "its chain broke before it" : alert.Cause,
+        Cause = alert.Kind == AlertKind.Skipped && !alert.Cause.StartsWith("misfire:", StringComparison.Ordinal)
+            ? "an upstream job did not meet the dependency condition"
+            : alert.Cause,
     };
 
     private static string WhyNone(TestAlert test, List<string> channels) => test switch
     {
-        _ when channels.Count == 0 => "No channel is set up. Start the scheduler nodes with one, such as dcron.alerts.webhook.url.",
+        _ when channels.Count == 0 =>
+            "No notification channels are configured. Configure one on the scheduler nodes, for example with dcron.alerts.webhook.url.",
         { Channel.Length: > 0 } when !channels.Contains(test.Channel) =>
-            $"There is no channel '{Excerpt.Of(test.Channel)}'. There are: {string.Join(", ", channels)}.",
-        { Job.Length: > 0 } => $"Nobody would be told of job '{test.Job}': it fits no filter, or has no owner.email for a channel that mails owners.",
-        _ => "Nothing was sent. A channel that mails owners needs a job, as in 'dcron alert test --job NAME'; a letter has to be named.",
+            $"Unknown channel '{Excerpt.Of(test.Channel)}'. Configured channels: {string.Join(", ", channels)}.",
+        { Job.Length: > 0 } =>
+            $"No channel receives alerts for job '{test.Job}': it matches no filter, or it has no owner.email for a channel that emails owners.",
+        _ => "Nothing was sent. To test a channel that emails owners, use 'dcron alert test --job NAME'. To test a digest, specify its channel.",
     };
 }

@@ -29,6 +29,6 @@ public sealed partial class Heartbeat(AlertSettings settings, HttpSender http, I
         while (await timer.WaitForNextTickAsync(stoppingToken));
     }
 
-    [LoggerMessage(LogLevel.Warning, "The heartbeat (dcron.alerts.heartbeat.url) did not arrive: {Why}")]
+    [LoggerMessage(LogLevel.Warning, "Failed to send the heartbeat (dcron.alerts.heartbeat.url): {Why}")]
     private static partial void Missed(ILogger log, string why);
 }

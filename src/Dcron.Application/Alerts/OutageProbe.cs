@@ -47,7 +47,8 @@ public sealed class OutageProbe(
         }
         catch (SchedulerUnavailableException)
         {
-            return new Outage($"node {options.NodeName} gets no answer from a scheduler; what is armed starts, nothing new is planned", await reading, warning);
+            return new Outage(
+                $"node {options.NodeName} cannot reach an active scheduler; armed attempts still start, but nothing new is scheduled", await reading, warning);
         }
     }
 

@@ -62,6 +62,6 @@ public sealed partial class OutageState
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "{File} cannot be used: {Why} Outages are told all the same, but across a restart perhaps twice, or without their end")]
+    [LoggerMessage(LogLevel.Warning, "Cannot use {File}: {Why} Outage alerts are still sent, but a restart may repeat one or lose its resolution")]
     private static partial void Unusable(ILogger log, string file, string why);
 }

@@ -78,9 +78,9 @@ public sealed partial class OutageWatch(
             Dispatch.Settle(delivery, await post.SendAsync(own.Book.MessageOf(delivery), cancel), settings.Policy, clock.GetUtcNow());
     }
 
-    [LoggerMessage(LogLevel.Error, "Scheduler and store could not be looked at for alerts; it is tried again")]
+    [LoggerMessage(LogLevel.Error, "Failed to check the scheduler and store for outage alerts; retrying")]
     private static partial void Fault(ILogger log, Exception fault);
 
-    [LoggerMessage(LogLevel.Warning, "Channel {Channel} has not been told {Title}: {Why}")]
+    [LoggerMessage(LogLevel.Warning, "Failed to notify channel {Channel} of {Title}: {Why}")]
     private static partial void NotTold(ILogger log, string channel, string title, string why);
 }

@@ -23,7 +23,7 @@ public sealed class AuditObserver(IAudit audit, [FromKeyedServices(Unguarded.Key
         }
         catch (SchedulerUnavailableException) when (begun is null && CannotWait(change.Action))
         {
-            audit.Note(asked.Ended(AuditOutcome.Unknown, "passed on although the audit was out of reach"));
+            audit.Note(asked.Ended(AuditOutcome.Unknown, "forwarded although the audit log was unavailable"));
             return await act();
         }
     }

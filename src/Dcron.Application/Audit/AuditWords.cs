@@ -30,9 +30,10 @@ internal static class AuditWords
     {
         JobReply.Accepted accepted => Revised(Changed(entry, accepted.Change), accepted),
         JobReply.RunAccepted run => entry.Ended(AuditOutcome.Done, run.Execution.ToString()),
-        JobReply.Changed => entry.Ended(AuditOutcome.Failed, "the job is not what the request expected"),
+        JobReply.Changed => entry.Ended(AuditOutcome.Failed, "the job does not match the request's precondition"),
         JobReply.Refused refused => entry.Ended(AuditOutcome.Failed, refused.Reason),
-        JobReply.NotFound or CalendarReply.NotFound or PauseAnswer { Rule: null } => entry.Ended(AuditOutcome.Failed, "not found, or not the caller's"),
+        JobReply.NotFound or CalendarReply.NotFound or PauseAnswer { Rule: null } =>
+            entry.Ended(AuditOutcome.Failed, "not found, or outside the caller's scope"),
         CalendarReply.Accepted accepted => Changed(entry, accepted.Change),
         CalendarReply.Refused refused => entry.Ended(AuditOutcome.Failed, refused.Reason),
         // The request named only the pause's id.
@@ -45,7 +46,7 @@ internal static class AuditWords
         // The node did not answer.
         false when entry.Action.StartsWith("node.", StringComparison.Ordinal) => entry,
         // What was recorded of a job that is gone is deleted all the same, unless the caller is limited to labels.
-        false when caller is { IsLimited: true } => entry.Ended(AuditOutcome.Failed, "not found, or not the caller's"),
+        false when caller is { IsLimited: true } => entry.Ended(AuditOutcome.Failed, "not found, or outside the caller's scope"),
         _ => entry.Done(),
     };
 
@@ -55,7 +56,7 @@ internal static class AuditWords
     {
         if (entry.After is null) return entry;
         var overtaken = accepted.Change == JobChange.Updated && accepted.Revision > entry.RevisionBefore.GetValueOrDefault() + 1;
-        return entry.Ended(entry.Outcome, overtaken ? "another change came between before and after" : "") with { RevisionAfter = accepted.Revision };
+        return entry.Ended(entry.Outcome, overtaken ? "the diff includes a concurrent change" : "") with { RevisionAfter = accepted.Revision };
     }
 
     private static string Token(AccessToken token) => $"{token.Holder.Name} ({token.Id}): {token.Holder.Standing} {Until(token.ExpiresAt)}".TrimEnd();

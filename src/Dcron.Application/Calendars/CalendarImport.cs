@@ -20,8 +20,9 @@ public sealed record CalendarImport(IcalDates Days, DateOnly From, DateOnly To)
         {
             var days = IcalDates.Read(FileText.Decode(file), from, to, clock, out var problem) ?? throw RefusalException.Invalid(problem!);
             if (!days.Dates.IsEmpty) return new CalendarImport(days, from, to);
-            throw RefusalException.Invalid(new Problem("", $"holds no whole day from {from:yyyy-MM-dd} and before {to:yyyy-MM-dd}, so the calendar stays "
-                + $"as it is (events with a time of day: {days.Timed}, cancelled: {days.Cancelled})"));
+            throw RefusalException.Invalid(new Problem("",
+                $"has no all-day events on or after {from:yyyy-MM-dd} and before {to:yyyy-MM-dd}, so the calendar was "
+                + $"not changed (timed events: {days.Timed}, cancelled: {days.Cancelled})"));
         }
         catch (UnreadableTextException e)
         {

@@ -28,7 +28,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
     {
         if (!text.Contains("BEGIN:", StringComparison.OrdinalIgnoreCase))
         {
-            problem = new Problem("", "is no iCalendar file: it has no BEGIN:VCALENDAR");
+            problem = new Problem("", "is not a valid iCalendar file: BEGIN:VCALENDAR is missing");
             return null;
         }
 
@@ -39,7 +39,8 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
             var timed = events.Count(each => !each.WriteWholeDays(whole));
             var rules = events.Where(each => each.Rule is not null).ToLookup(each => each.Uid, each => each.Rule!, StringComparer.Ordinal);
             if (rules.FirstOrDefault(series => series.Sum(rule => rule.Cost(from.AddYears(-1), to)) > MaxSeriesCost) is { } costly)
-                throw new IcalException(costly.First().Line, "the events with this UID recur too often to expand; start them later, or give each its own UID");
+                throw new IcalException(costly.First().Line,
+                    "the events with this UID have too many recurrences to expand; use a later start date, or give each event its own UID");
             var read = Expand(CalendarCollection.Load(whole.Append("END:VCALENDAR\n").ToString()), rules, from, to, clock, out problem);
             return read is null ? null : read with { Timed = timed };
         }
@@ -51,7 +52,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
         // The library names no kinds of exceptions for text that is wrong, and throws what its parts do.
         catch (Exception e) when (e is not (OutOfMemoryException or OperationCanceledException))
         {
-            problem = new Problem("", $"cannot be read as iCalendar: {Excerpt.Within(e.Message.ReplaceLineEndings(" ").TrimEnd('.'), 200)}");
+            problem = new Problem("", $"cannot be parsed as iCalendar: {Excerpt.Within(e.Message.ReplaceLineEndings(" ").TrimEnd('.'), 200)}");
             return null;
         }
     }
@@ -82,7 +83,7 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
             }
             catch (EvaluationException) when (rules[series.Key ?? ""].FirstOrDefault() is { } rule)
             {
-                throw new IcalException(rule.Line, "the RRULE names a day that never comes, such as 30 February; correct it or remove the event");
+                throw new IcalException(rule.Line, "the RRULE specifies a date that never occurs, such as 30 February; correct it or remove the event");
             }
 
             if ((problem = Exceeded()) is not null) return null;
@@ -91,8 +92,8 @@ public sealed record IcalDates(ImmutableSortedSet<DateOnly> Dates, int Timed, in
         return new IcalDates(days.ToImmutable(), 0, cancelled);
 
         Problem? Exceeded() =>
-            occurrences > MaxOccurrences ? TooMuch($"recurs more than {MaxOccurrences} times")
-            : days.Count > CalendarDefinition.MaxDates ? TooMuch($"holds more than {CalendarDefinition.MaxDates} days, the most that fit into one calendar")
+            occurrences > MaxOccurrences ? TooMuch($"has more than {MaxOccurrences} recurrences")
+            : days.Count > CalendarDefinition.MaxDates ? TooMuch($"contains more than {CalendarDefinition.MaxDates} days, the limit for one calendar")
             : clock.GetElapsedTime(began) > LongestReading ? TooMuch($"takes longer than {LongestReading.TotalSeconds:0} s to expand")
             : null;
     }

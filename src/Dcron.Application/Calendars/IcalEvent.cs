@@ -31,7 +31,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
     /// <exception cref="IcalException">Something of it cannot be read.</exception>
     public bool WriteWholeDays(StringBuilder text)
     {
-        var start = Find("DTSTART") ?? throw new IcalException(line, "the event has no DTSTART, so when it is cannot be told");
+        var start = Find("DTSTART") ?? throw new IcalException(line, "the event has no start date (DTSTART)");
         zone = ZoneOf(start.Zone) ?? ZoneOf(calendarZone);
         var days = DaysOf(start);
         if (days is null && zone is not null)
@@ -44,7 +44,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         if (days is not var (first, end))
         {
             if (Find("X-MICROSOFT-CDO-ALLDAYEVENT")?.Value.ToUpperInvariant() == "TRUE")
-                throw new IcalException(start.Number, $"the event is said to last all day, but begins at {start.Value}; export the calendar with its time zone");
+                throw new IcalException(start.Number, $"the event is marked as all-day but starts at {start.Value}; export the calendar with its time zone");
             return false;
         }
 
@@ -85,7 +85,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
     private static DateTime After(DateTime first, IcalLine duration)
     {
         var shape = Duration().Match(duration.Value);
-        if (!shape.Success) throw new IcalException(duration.Number, $"'{Excerpt.Of(duration.Value)}' is no duration, such as P1D");
+        if (!shape.Success) throw new IcalException(duration.Number, $"'{Excerpt.Of(duration.Value)}' is not a valid duration, such as P1D");
         long Number(string unit) => shape.Groups[unit].Success ? long.Parse(shape.Groups[unit].Value, CultureInfo.InvariantCulture) : 0;
         return first.AddDays((Number("w") * 7) + Number("d")).AddSeconds((Number("h") * 3600) + (Number("m") * 60) + Number("s"));
     }
@@ -97,7 +97,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
         var time = TimeOf(of, text);
         // Late in the evening in UTC it is the next day already east of it.
         if (text.EndsWith('Z') && zone is null && time.TimeOfDay != default && Find("DTSTART")?.Zone is { } unknown)
-            throw new IcalException(of.Number, $"the day of '{text}' cannot be told, since nobody knows the time zone '{Excerpt.Of(unknown)}'");
+            throw new IcalException(of.Number, $"cannot determine the date of '{text}': unknown time zone '{Excerpt.Of(unknown)}'");
         return time.ToString("yyyyMMdd", CultureInfo.InvariantCulture);
     }
 
@@ -105,7 +105,7 @@ internal sealed partial class IcalEvent(int line, string? calendarZone)
     {
         var format = IsDate(value) ? "yyyyMMdd" : "yyyyMMdd'T'HHmmss";
         if (!DateTime.TryParseExact(value.TrimEnd('Z', 'z'), format, CultureInfo.InvariantCulture, DateTimeStyles.None, out var time))
-            throw new IcalException(of.Number, $"'{Excerpt.Of(value)}' after {of.Name} is no day that there is, such as 20261225 or 20261225T000000");
+            throw new IcalException(of.Number, $"'{Excerpt.Of(value)}' in {of.Name} is not a valid date, such as 20261225 or 20261225T000000");
         if (!value.EndsWith('Z') || zone is null) return time;
         return Instant.FromDateTimeUtc(DateTime.SpecifyKind(time, DateTimeKind.Utc)).InZone(zone).ToDateTimeUnspecified();
     }

@@ -30,7 +30,7 @@ internal static class IcalFile
                     if (IsIn(open, "VEVENT")) events.Add(new IcalEvent(line.Number, zone));
                     break;
                 case "END":
-                    if (!IsIn(open, line.Value)) throw new IcalException(line.Number, $"END:{Excerpt.Of(line.Value)} ends nothing that has begun");
+                    if (!IsIn(open, line.Value)) throw new IcalException(line.Number, $"END:{Excerpt.Of(line.Value)} has no matching BEGIN");
                     open.Pop();
                     break;
                 case "X-WR-TIMEZONE":
@@ -39,7 +39,7 @@ internal static class IcalFile
                 default:
                     if (!IsIn(open, "VEVENT")) break;
                     if (line.Name is "RDATE" or "EXDATE") dateLines++;
-                    if (dateLines > MaxDateLines) throw new IcalException(line.Number, $"there are more than {MaxDateLines} lines of RDATE and EXDATE");
+                    if (dateLines > MaxDateLines) throw new IcalException(line.Number, $"there are more than {MaxDateLines} RDATE and EXDATE lines");
                     CheckRule(line, events[^1]);
                     events[^1].Add(line);
                     break;
@@ -55,12 +55,12 @@ internal static class IcalFile
 
     private static void CheckRule(IcalLine line, IcalEvent of)
     {
-        if (line.Name == "EXRULE") throw new IcalException(line.Number, "EXRULE is not read; list the exceptions with EXDATE");
+        if (line.Name == "EXRULE") throw new IcalException(line.Number, "EXRULE is not supported; list the exceptions with EXDATE");
         if (line.Name != "RRULE") return;
-        if (of.Has("RRULE")) throw new IcalException(line.Number, "the event has a second RRULE; give each an event of its own");
+        if (of.Has("RRULE")) throw new IcalException(line.Number, "the event has more than one RRULE; use a separate event for each");
         var value = line.Value.ToUpperInvariant();
         var frequency = value.Split(';').Select(part => part.Trim()).FirstOrDefault(part => part.StartsWith("FREQ=", StringComparison.Ordinal))?["FREQ=".Length..];
         if (frequency is null || !Frequencies.Contains(frequency))
-            throw new IcalException(line.Number, $"'{Excerpt.Of(frequency ?? value)}' is no frequency of days; known are {string.Join(", ", Frequencies)}");
+            throw new IcalException(line.Number, $"unsupported frequency '{Excerpt.Of(frequency ?? value)}'; use one of {string.Join(", ", Frequencies)}");
     }
 }

@@ -17,7 +17,7 @@ internal sealed partial record IcalLine(int Number, string Name, string? Zone, s
     private static IcalLine Read(string line, int number)
     {
         var colon = ColonOf(line);
-        if (colon < 0) throw new IcalException(number, $"'{Excerpt.Of(line)}' cannot be read as iCalendar, whose lines are NAME:value");
+        if (colon < 0) throw new IcalException(number, $"'{Excerpt.Of(line)}' is not a valid iCalendar line; expected NAME:value");
         var head = line[..colon];
         var name = head.Split(';')[0].Trim().ToUpperInvariant();
         var zone = ZoneParameter().Match(head);

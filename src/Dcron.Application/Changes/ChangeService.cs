@@ -28,12 +28,12 @@ public sealed class ChangeService(GuardedClient client, IJobProjection jobs, Cal
     public MadeChange Find(string id) =>
         Recent.FirstOrDefault(one => id == "latest" ? one.Caller.Subject == access.Caller!.Subject : one.Id == id) ?? throw new RefusalException(
             ProblemKind.ChangeNotFound,
-            $"This node knows no change '{Excerpt.Of(id)}'. A change is undone through the node that made it, until that node restarts.");
+            $"Change '{Excerpt.Of(id)}' was not found on this node. A change can be undone only on the node that made it, and only until that node restarts.");
 
     /// <summary>Resolves a request against the present jobs and nodes.</summary>
     public async Task<(Proposal Proposal, Spread? Spread)> ProposeAsync(ChangeRequest asked, CancellationToken cancel)
     {
-        if (asked.Edit is { Fields: "" }) throw RefusalException.Invalid(new Problem("set", "sets nothing", """{"timeout": "10m"}"""));
+        if (asked.Edit is { Fields: "" }) throw RefusalException.Invalid(new Problem("set", "must set at least one field", """{"timeout": "10m"}"""));
         access.Demand(asked.Needs);
         if (asked.Node is { } node) await client.DryRun().DrainNodeAsync(new DrainNode(node, asked.Reason, asked.By), cancel);
         var picture = await jobs.FreshAsync(cancel);
@@ -71,7 +71,7 @@ public sealed class ChangeService(GuardedClient client, IJobProjection jobs, Cal
     public MadeChange Make(Proposal proposal, string by, string? fingerprint = null)
     {
         if (fingerprint is not null && fingerprint != proposal.Fingerprint())
-            throw new RefusalException(ProblemKind.Refused, "It would no longer do what the dry run showed, so nothing was done. Look at it again.");
+            throw new RefusalException(ProblemKind.Refused, "Nothing was changed because the result would no longer match the dry run. Repeat the dry run.");
         var change = new MadeChange(proposal, access.Demand(Right.Operate), access.By(by), clock.GetUtcNow(), Begin(proposal, client));
         if (!proposal.Steps.IsEmpty) log.Add(change);
         return change;

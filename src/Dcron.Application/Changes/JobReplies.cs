@@ -6,7 +6,7 @@ namespace Dcron.Application.Changes;
 public static class JobReplies
 {
     internal const string Gone = "it has been deleted";
-    internal const string Changed = "somebody has changed it meanwhile; look at it again";
+    internal const string Changed = "it was changed by someone else in the meantime; review it and try again";
 
     /// <summary>Null: it was done.</summary>
     public static string? WhyNot(JobReply reply) => reply switch
@@ -20,6 +20,6 @@ public static class JobReplies
 
     /// <summary>What to know of it though it was done; empty: nothing.</summary>
     public static string Note(JobReply reply) => reply is JobReply.Accepted { Unreached: { Count: > 0 } nodes }
-        ? $"{string.Join(", ", nodes)} did not confirm in time, and may still start what was handed out before"
+        ? $"{string.Join(", ", nodes)} did not confirm in time and may still start attempts that were already assigned"
         : "";
 }

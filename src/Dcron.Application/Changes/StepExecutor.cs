@@ -16,7 +16,7 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
 {
     private static readonly StepResult Changed = new(null, JobReplies.Changed);
     private static readonly StepResult Gone = new(null, JobReplies.Gone);
-    private static readonly StepResult NameTaken = new(null, "there is another job of this name by now");
+    private static readonly StepResult NameTaken = new(null, "another job with this name now exists");
 
     // A command that is on its way is waited for, or its step would be missing from the undo.
     private static readonly CancellationToken Never = CancellationToken.None;
@@ -80,7 +80,7 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
     {
         var name = step.Node;
         if ((await client.ListNodesAsync(Never)).FirstOrDefault(one => one.Name == name) is not { } node)
-            return new StepResult(null, "it is not in the cluster now");
+            return new StepResult(null, "the node is not currently in the cluster");
         // The list of nodes hears of a drain a moment after it is made, so that it shows none proves nothing.
         if ((node.Drain is not null || step.After is not null) && Settled(ref step, HoldOf(node.Drain)) is { } settled) return settled;
         sent = step;
@@ -111,7 +111,7 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
         var now = clock.GetUtcNow();
         // Either pause may have ended by itself meanwhile.
         if (isUndo) step = step with { Before = step.Before?.Until <= now ? null : step.Before, After = step.After?.Until <= now ? null : step.After };
-        if (!isUndo && step.After?.Until <= now) return new StepResult(null, "the end of the pause has passed meanwhile; choose another");
+        if (!isUndo && step.After?.Until <= now) return new StepResult(null, "the pause's end time has already passed; choose a later one");
         if (isUndo && step.LeadsTo(present)) return StepResult.Needless;
         if (isUndo && !step.StartsFrom(present)) return Changed;
         step = step with { Before = present };

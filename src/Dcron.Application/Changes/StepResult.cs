@@ -37,7 +37,7 @@ internal sealed record StepResult(ChangeStep? Taken, string? Refusal = null)
         }
         catch (SchedulerUnavailableException e)
         {
-            return new StepResult(sent(), $"no answer, so it may have been done or not: {e.Message}") { Unanswered = true };
+            return new StepResult(sent(), $"no response, so the change may or may not have been applied: {e.Message}") { Unanswered = true };
         }
     }
 }

@@ -9,10 +9,10 @@ public static class JsonText
     {
         JsonValueKind.Object => "an object",
         JsonValueKind.Array => "an array",
-        JsonValueKind.String => "a text",
+        JsonValueKind.String => "a string",
         JsonValueKind.Number => "a number",
         JsonValueKind.Null => "null",
-        _ => "a truth value",
+        _ => "a boolean",
     };
 
     /// <summary>A member that is there and not null. None where a name in the object is no Unicode: its reader will refuse it for that.</summary>

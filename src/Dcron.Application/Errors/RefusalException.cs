@@ -23,14 +23,14 @@ public class RefusalException(ProblemKind kind, string message) : Exception(mess
     public static RefusalException Invalid(params IReadOnlyList<Problem> fields) =>
         new(ProblemKind.InvalidDocument, Problem.Summary(fields)) { Fields = fields };
 
-    public static RefusalException NotFound(JobId job) => new(ProblemKind.JobNotFound, $"There is no job '{job}'.");
+    public static RefusalException NotFound(JobId job) => new(ProblemKind.JobNotFound, $"Job '{job}' does not exist.");
 
     /// <exception cref="InvalidOperationException">The reply is not one by which an unconditional command is refused.</exception>
     public static RefusalException Of(JobReply reply) => reply switch
     {
         JobReply.NotFound missing => NotFound(missing.Job),
         JobReply.Refused refused => new RefusalException(ProblemKind.Refused, refused.Reason),
-        _ => throw new InvalidOperationException($"{reply.GetType().Name} does not answer this command."),
+        _ => throw new InvalidOperationException($"Unexpected reply {reply.GetType().Name} to this command."),
     };
 
     public static void ThrowIfAny(IEnumerable<Problem> problems)

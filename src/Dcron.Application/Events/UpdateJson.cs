@@ -21,7 +21,7 @@ public static class UpdateJson
         Update.NodeGone => "node-gone",
         Update.TermBegan => "term-began",
         Update.SchedulerSilent => "scheduler-silent",
-        _ => throw new ArgumentOutOfRangeException(nameof(update), update, "The event stream does not know this update."),
+        _ => throw new ArgumentOutOfRangeException(nameof(update), update, "The event stream does not support this update type."),
     };
 
     /// <summary>The job that it is about; null: it is about none.</summary>

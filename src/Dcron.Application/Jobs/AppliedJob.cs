@@ -29,6 +29,6 @@ public sealed record AppliedJob(int? Item, string Job, string Result, IReadOnlyL
         JobChange.Updated => "changed",
         JobChange.None => "unchanged",
         JobChange.Deleted => "deleted",
-        _ => throw new ArgumentOutOfRangeException(nameof(change), change, "This change has no word."),
+        _ => throw new ArgumentOutOfRangeException(nameof(change), change, "Unknown change type."),
     };
 }

@@ -16,8 +16,8 @@ public sealed class BackfillService(GuardedClient client)
         var schedule = (await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.NotFound(job)).Definition.Schedule;
         if (schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
         {
-            throw new RefusalException(ProblemKind.Refused, $"Job '{job}' has no due times of its own ({schedule.Text}), so there are none to run. "
-                + $"A run by hand is dcron job run {job}, or POST /api/jobs/{job}/run.");
+            throw new RefusalException(ProblemKind.Refused, $"Job '{job}' has no due times of its own ({schedule.Text}), so there is nothing to backfill. "
+                + $"To run it manually, use dcron run {job} or POST /api/jobs/{job}/run.");
         }
 
         try
@@ -38,7 +38,7 @@ public sealed class BackfillService(GuardedClient client)
         var (plan, command) = await PlanAsync(job, from, to, cancel);
         if (command.Due.Length < plan.Missing.Length)
         {
-            var limit = $"more than the {Backfill.MaxDueTimes} of one backfill; an earlier one takes the first {Backfill.MaxDueTimes}";
+            var limit = $"more than the limit of {Backfill.MaxDueTimes} per backfill; use an earlier time to run the first {Backfill.MaxDueTimes}";
             throw RefusalException.Invalid(new Problem("to", $"leaves {plan.Missing.Length} due times to run, {limit}", Instants.Text(command.To)));
         }
 
@@ -52,7 +52,8 @@ public sealed class BackfillService(GuardedClient client)
     {
         var (plan, _) = await PlanAsync(command.Job, command.From, command.To, cancel);
         if (command.Due.Except(plan.Missing).Any())
-            throw new RefusalException(ProblemKind.Refused, "Some of these are no longer missing, so nothing was begun. See again what is missing.");
+            throw new RefusalException(ProblemKind.Refused,
+                "The backfill was not started because some of these due times are no longer missing. Preview it again.");
         await SendAsync(client, command, plan, cancel);
     }
 
@@ -60,8 +61,8 @@ public sealed class BackfillService(GuardedClient client)
     {
         if (command.Due.IsEmpty)
         {
-            var why = $"{plan.Executed} have run or run now, {plan.Pending} are to come, and of {plan.Unknown} it is not known whether they ran";
-            throw new RefusalException(ProblemKind.Refused, $"No due time of job '{command.Job}' is missing from {command.From:u} to {command.To:u}: {why}.");
+            var why = $"{plan.Executed} already ran or are running, {plan.Pending} are pending, and {plan.Unknown} have an unknown outcome";
+            throw new RefusalException(ProblemKind.Refused, $"Job '{command.Job}' has no missing due times from {command.From:u} to {command.To:u}: {why}.");
         }
 
         if (await target.SendAsync(command, cancel) is not JobReply.Accepted and var reply) throw RefusalException.Of(reply);

@@ -58,8 +58,8 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     public ChangeRun RestoreAll(IReadOnlyList<JobId> jobs) =>
         ChangeRun.Of(jobs, job => job.Value, async job => await RestoreAsync(job, CancellationToken.None) switch
         {
-            JobReply.NotFound => new JobReply.Refused("it is not kept any more"),
-            JobReply.Changed => new JobReply.Refused("there is another job of this name by now"),
+            JobReply.NotFound => new JobReply.Refused("the deleted job is no longer retained"),
+            JobReply.Changed => new JobReply.Refused("another job with this name now exists"),
             var reply => reply,
         });
 

@@ -81,7 +81,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         }
 
         await waves.FinishAsync();
-        if (slots.Count == 0) throw new RefusalException(ProblemKind.InvalidJson, "The body has no job document; nothing was changed.");
+        if (slots.Count == 0) throw new RefusalException(ProblemKind.InvalidJson, "The request body contains no job documents. Nothing was changed.");
     }
 
     /// <summary>Deletes the owner's jobs that were not in the request; none where something in it was refused, which may have been one of them.</summary>
@@ -121,7 +121,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
     private RefusalException TooManyProblems()
     {
         var first = slots.Select(s => s.Result).First(r => r?.Problems.Count > 0)!;
-        var message = $"There are {MaxProblems} problems or more in the documents so far, and the rest was not read. "
+        var message = $"Stopped reading the documents after finding at least {MaxProblems} problems. "
             + $"The first is in item {first.Item}: {first.Problems[0]}.";
         return new RefusalException(ProblemKind.InvalidDocument, message) { Fields = first.Problems };
     }
@@ -130,7 +130,8 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
     {
         if (dryRun) return "";
         var refused = slots.Count(s => s.Result!.Problems.Count > 0);
-        return $"Of the documents before that {slots.Count - refused} were applied and {refused} refused; apply the whole again when it is mended, which changes nothing twice.";
+        return $"Of the preceding documents, {slots.Count - refused} were applied and {refused} were rejected. "
+            + "Fix the error and apply all documents again; applying is idempotent.";
     }
 
     // What has come does not wait for a slow sender.
@@ -186,20 +187,21 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         {
             CalendarReply.Accepted accepted => AppliedJob.Taken(item, calendar.Name, accepted.Change, accepted.Unreached),
             CalendarReply.Refused refused => Refuse(item, "", new Problem(CalendarMember, refused.Reason)),
-            var other => throw new InvalidOperationException($"{other.GetType().Name} does not answer this command."),
+            var other => throw new InvalidOperationException($"Unexpected reply {other.GetType().Name} to this command."),
         };
     }
 
     private AppliedJob? Read(JsonElement document, int item, out JobDefinition? definition, out Pause? pause)
     {
         (definition, pause) = (null, null);
-        if (document.ValueKind != JsonValueKind.Object) return Refuse(item, "", new Problem("", $"is {JsonText.KindOf(document)}, and not a job document, which is an object"));
+        if (document.ValueKind != JsonValueKind.Object)
+            return Refuse(item, "", new Problem("", $"is {JsonText.KindOf(document)}, but a job document must be an object"));
         var shown = JsonText.MemberOf(document, "name") is { ValueKind: JsonValueKind.String } name ? Excerpt.Of(SafeText(name)) : "";
         if (!JobDocument.TryReadExported(document, out definition, out pause, out var problems)) return Refuse(item, shown, [.. problems]);
-        if (!itemOf.TryAdd(definition.Name, item)) return Refuse(item, shown, new Problem("name", $"is also that of item {itemOf[definition.Name]}"));
+        if (!itemOf.TryAdd(definition.Name, item)) return Refuse(item, shown, new Problem("name", $"duplicates the name of item {itemOf[definition.Name]}"));
         if (owner is not { } label) return null;
         if (definition.Labels.TryGetValue(label.Name, out var other) && other != label.Value)
-            return Refuse(item, shown, new Problem($"labels.{label.Name}", $"is '{Excerpt.Of(other)}', but the request is of owner '{label.Value}'"));
+            return Refuse(item, shown, new Problem($"labels.{label.Name}", $"is '{Excerpt.Of(other)}', but the request specifies owner '{label.Value}'"));
         definition = definition with { Labels = definition.Labels.SetItem(label.Name, label.Value) };
         return null;
     }
@@ -214,7 +216,8 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
             if (present is not null && !mine.IsOn(present.Definition))
             {
                 var whose = present.Definition.Labels.TryGetValue(mine.Name, out var theirs) ? $"owner '{theirs}'" : "no owner";
-                return Refuse(item, definition.Name.Value, new Problem("name", $"is that of a job of {whose}; give it the label {mine.Name}={mine.Value} first, or take another name"));
+                return Refuse(item, definition.Name.Value, new Problem("name",
+                    $"is already used by a job with {whose}; add the label {mine.Name}={mine.Value} to that job first, or use another name"));
             }
 
             expected = present is null ? JobVersion.Absent : JobVersion.Of(present);

@@ -22,11 +22,11 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
     /// <exception cref="RefusalException">The caller may not have this node request an address, or there is no Dkron at it.</exception>
     public async Task<IReadOnlyList<Judged>> LookAsync(string address, CancellationToken cancel)
     {
-        var server = DkronServer.At(address) ?? throw new DkronRefusal("This is no address of a server, such as http://old:8080");
+        var server = DkronServer.At(address) ?? throw new DkronRefusal("Enter a valid server URL, such as http://old:8080");
         var change = new Change("dkron.read", $"dkron/{server.JobsUrl.Authority}", server.JobsUrl.AbsoluteUri);
         // The node itself sends the request, and no executor's allow-list applies to it.
         if (access.Demand(Right.Edit, change) is { IsLimited: true } caller)
-            throw access.Refuse(change, $"'{caller.Name}' is {caller.Standing}, and may not have this node request an address. Use 'dcron migrate dkron'.");
+            throw access.Refuse(change, $"'{caller.Name}' is {caller.Standing}, and cannot make this node fetch a URL. Use 'dcron migrate dkron'.");
         var judged = new List<Judged>();
         foreach (var job in DkronOrder.ParentsFirst(await access.ChangeAsync(Right.EditAll, change, () => ReadAsync(server, cancel), cancel)))
             judged.Add(await JudgeAsync(job, cancel));
@@ -80,7 +80,7 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
         }
         catch (Exception e) when (e is HttpRequestException or GoJsonException)
         {
-            throw new DkronRefusal(e is GoJsonException ? $"The jobs cannot be read from {server.JobsUrl}: {e.Message}" : e.Message);
+            throw new DkronRefusal(e is GoJsonException ? $"Cannot read the jobs from {server.JobsUrl}: {e.Message}" : e.Message);
         }
     }
 }

@@ -40,11 +40,11 @@ public static class NightHtml
         return $"""
             <div style="margin-top:14px;padding:18px;border-radius:12px;background:#ffffff;border-left:4px solid {colour}">
             <h2 style="margin:0;font-size:17px;font-weight:400">{Named(group.Title())}</h2>
-            {Line(Safe(group.Cause), $"color:{colour};font-weight:600")}{Line(Named(group.Consequence()))}
+            {Line(Safe(StoredReason.Display(group.Cause)), $"color:{colour};font-weight:600")}{Line(Named(group.Consequence()))}
             {Line(Safe(group.Circumstances(window)), Quiet + "font-size:13px")}
             {Line(string.Join(" → ", group.Chain.GroupBy(step => step.Depth, Step).Select(same => string.Join(' ', same))))}
             {(group.Comparison is { } comparison ? string.Concat(Compared(comparison, group.Cause, window)) : "")}{Line(Named(group.Since), Quiet)}
-            {(link is null || group.Reruns.IsEmpty ? "" : $"<a href=\"{Safe(link)}\" style=\"{Button}\">Open to run the rest</a>")}
+            {(link is null || group.Reruns.IsEmpty ? "" : $"<a href=\"{Safe(link)}\" style=\"{Button}\">Open in Dcron to rerun</a>")}
             </div>
             """;
     }
@@ -61,7 +61,7 @@ public static class NightHtml
             if (after.Length > 0) yield return Line("+ " + Safe(after), Mono + "margin:0;padding:3px 8px;background:#e7f3eb");
         }
 
-        if (!comparison.Same.IsEmpty) yield return Line($"The same: {string.Join(", ", comparison.Same)}", Quiet + "font-size:13px");
+        if (!comparison.Same.IsEmpty) yield return Line($"Unchanged: {string.Join(", ", comparison.Same)}", Quiet + "font-size:13px");
         if (!comparison.AddsTo(cause)) yield break;
         yield return Line(comparison.LinesTitle, Small);
         yield return Line(string.Join("<br>", comparison.Lines.Select(Safe)), Mono + "padding:10px 12px;border-radius:8px;background:#10151f;color:#dfe5f0");

@@ -55,10 +55,11 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
     private static IEnumerable<string> Notes(NightTally tally, List<JobId> quarantined, int unlisted)
     {
         if (tally.Unread.Count > 0)
-            yield return $"Not counted, since there is too much to read: {NightWords.Names([.. tally.Unread])}. Ask for a shorter time, a label or an owner.";
-        if (quarantined.Count > 0) yield return $"Quarantined, and so neither run nor counted: {NightWords.Names(quarantined)}.";
-        if (tally.Trimmed.Count > 0) yield return $"The history of {NightWords.Names([.. tally.Trimmed])} does not reach back so far.";
-        if (unlisted > 0) yield return $"Further causes, counted and not listed: {unlisted:N0}. Ask for a shorter time, a label or an owner.";
+            yield return $"Not counted (too much history to read): {NightWords.Names([.. tally.Unread])}. "
+                + "Choose a shorter period, or filter by label or owner.";
+        if (quarantined.Count > 0) yield return $"Quarantined (not run and not counted): {NightWords.Names(quarantined)}.";
+        if (tally.Trimmed.Count > 0) yield return $"The history of {NightWords.Names([.. tally.Trimmed])} does not cover the whole period.";
+        if (unlisted > 0) yield return $"Additional causes, counted but not listed: {unlisted:N0}. Choose a shorter period, or filter by label or owner.";
     }
 
     // The latest failures of every job are read first. One that is not read goes with the next of its job that ended for the same recorded reason.
@@ -92,9 +93,9 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
         {
             Chain = chain.ToImmutable(),
             Comparison = failed is null ? null : await new LastGoodRun(client, audit, Masks).CompareAsync(job, failed, cancel),
-            Since = works ? $"A later run of `{root.Job}` has succeeded."
-                : failed?.Revision < job.Revision ? $"`{root.Job}` has been edited since: a new run uses revision {job.Revision}."
-                : group is { Root.Fate: Fate.Ran, NeedsLook: true } ? "A step that does not follow by itself can be run again from its own page."
+            Since = works ? $"A later run of `{root.Job}` succeeded."
+                : failed?.Revision < job.Revision ? $"`{root.Job}` has since been edited; a new run uses revision {job.Revision}."
+                : group is { Root.Fate: Fate.Ran, NeedsLook: true } ? "If a dependent job does not start automatically, rerun it from its own page."
                 : "",
         };
     }

@@ -26,7 +26,7 @@ public sealed class NightRepair(IDcronClient client, TimeProvider clock)
 
     private async Task<List<Rerun>> RunJobAsync(IGrouping<JobId, ExecutionId> asked, string by, CancellationToken cancel)
     {
-        if (await client.FindJobAsync(asked.Key, cancel) is not { } job) return [.. asked.Select(due => new Rerun(due, null, "there is no such job"))];
+        if (await client.FindJobAsync(asked.Key, cancel) is not { } job) return [.. asked.Select(due => new Rerun(due, null, "the job does not exist"))];
         var (done, wanted, now) = (new List<Rerun>(), new List<DueFate>(), clock.GetUtcNow());
         foreach (var id in asked)
         {
@@ -51,7 +51,7 @@ public sealed class NightRepair(IDcronClient client, TimeProvider clock)
         foreach (var (i, due) in wanted.Index())
         {
             done.Add((i > 0 || wouldKill) && job.Definition.Overlap is OverlapPolicy.Skip or OverlapPolicy.Replace
-                ? new Rerun(due.Place, null, "the job's overlap policy lets one due time run at once; ask again when that has ended")
+                ? new Rerun(due.Place, null, "the job's overlap policy allows only one run at a time; try again when the current run finishes")
                 : await RunInPlaceAsync(job, due, given[i], by, cancel));
         }
 
@@ -67,19 +67,19 @@ public sealed class NightRepair(IDcronClient client, TimeProvider clock)
     private async Task<Rerun> RunInPlaceAsync(JobView job, DueFate due, RunOverrides given, string by, CancellationToken cancel)
     {
         if (given != given.OnlyInputs() || given.Environment.ContainsValue(SecretNames.Mask))
-            return new Rerun(due.Place, null, "it was last run with values of its own; run it again from the page of that execution");
+            return new Rerun(due.Place, null, "its last run used overrides; rerun it from that execution's page");
         var run = new JobCommand.Run(due.Job, SuffixOf(job, [due])) { InPlaceOf = due.Place, By = by, Overrides = given };
         return Told(due, run.Suffix, await client.SendAsync(run, cancel));
     }
 
     private static string? WhyNot(JobView job, DueFate? due) => due switch
     {
-        null => "the job was not due then",
-        { IsDownstream: true } => "it waits for a job before it; run the rest from there",
-        { Fate: Fate.Ran } => "it has succeeded",
+        null => "the job was not due at that time",
+        { IsDownstream: true } => "it is waiting for an upstream job; rerun from that job",
+        { Fate: Fate.Ran } => "it already succeeded",
         { CanRunAgain: false } => $"it is {NightWords.State(due)}",
         _ when job.Pause is not null => "the job is paused; resume it first",
-        _ => job.Backfill?.Left.Contains(due.Due) == true ? "it is in line already" : null,
+        _ => job.Backfill?.Left.Contains(due.Due) == true ? "it is already queued" : null,
     };
 
     // A run of that name which is over and has left the failure standing never started: it must not be taken for this one.
@@ -93,5 +93,5 @@ public sealed class NightRepair(IDcronClient client, TimeProvider clock)
 
     private static Rerun Told(DueFate due, string suffix, JobReply reply) => reply is JobReply.RunAccepted or JobReply.Accepted
         ? new Rerun(due.Place, due.Place with { Suffix = suffix }, null)
-        : new Rerun(due.Place, null, (reply as JobReply.Refused)?.Reason ?? "there is no such job");
+        : new Rerun(due.Place, null, (reply as JobReply.Refused)?.Reason ?? "the job does not exist");
 }

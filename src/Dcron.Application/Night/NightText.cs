@@ -17,7 +17,7 @@ public static class NightText
         foreach (var group in report.Groups)
             lines.AddRange(["", group.Sentence(), .. Details(group, window).Where(line => line.Length > 0).Select(line => "  " + line)]);
         if (report.Groups.FirstOrDefault(group => !group.Reruns.IsEmpty) is { } first)
-            lines.AddRange(["", $"To run the rest: dcron night {window.Exact} --run-from {first.Reruns[0].Job}"]);
+            lines.AddRange(["", $"To rerun: dcron night {window.Exact} --run-from {first.Reruns[0].Job}"]);
         if (site is not null) lines.AddRange(["", NightDigest.Link(site, report.Question)]);
         return OutputLines.Plain(string.Join('\n', lines)) + "\n";
     }
@@ -39,7 +39,7 @@ public static class NightText
             foreach (var line in after.Split('\n', StringSplitOptions.RemoveEmptyEntries)) yield return $"    + {line}";
         }
 
-        if (!comparison.Same.IsEmpty) yield return $"  The same: {string.Join(", ", comparison.Same)}";
+        if (!comparison.Same.IsEmpty) yield return $"  Unchanged: {string.Join(", ", comparison.Same)}";
         if (!comparison.AddsTo(group.Cause)) yield break;
         yield return comparison.LinesTitle + ":";
         foreach (var line in comparison.Lines) yield return $"  | {line}";

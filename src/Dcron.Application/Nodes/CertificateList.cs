@@ -19,9 +19,10 @@ public sealed record CertificateList(string? Authority, string? Rotation, Immuta
 
     private static string? RotationOf(TrustState book) => book.Cluster switch
     {
-        { Next: { } next } => $"A new authority waits for {string.Join(", ", book.Awaited())} to {(next.Signs ? "get a certificate of it" : "trust it")}. "
-            + "Start nodes that are off; revoke those that are gone for good.",
-        { WantsAuthority: true } => "A new authority is being made.",
+        { Next: { } next } =>
+            $"CA rotation is waiting for {string.Join(", ", book.Awaited())} to {(next.Signs ? "get a certificate from the new CA" : "trust the new CA")}. "
+            + "Start any stopped nodes, and revoke any that are permanently gone.",
+        { WantsAuthority: true } => "A new certificate authority (CA) is being created.",
         _ => null,
     };
 }

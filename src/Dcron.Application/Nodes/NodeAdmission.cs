@@ -24,7 +24,7 @@ public sealed class NodeAdmission(
     public bool IsOn => keeper is not null;
 
     private ITrustClient Keeper => keeper ?? throw new RefusalException(ProblemKind.ClusterRefused,
-        "This cluster is open: its nodes have no certificates. Stop this node and run 'dcrond init' with its --config; its jobs stay.");
+        "This cluster is unauthenticated: its nodes have no certificates. Stop this node and run 'dcrond init' with its --config. Its jobs are kept.");
 
     public async Task<CertificateList> ListAsync(CancellationToken cancel)
     {
@@ -36,7 +36,8 @@ public sealed class NodeAdmission(
     public async Task<NodeInvitation> InviteAsync(ImmutableArray<string> roles, TimeSpan lasts, CancellationToken cancel)
     {
         var problems = new List<Problem>();
-        if (!roles.All(NodeRoles.All.Contains)) problems.Add(new Problem("roles", "must be some of scheduler, executor and api, with commas", "executor,api"));
+        if (!roles.All(NodeRoles.All.Contains))
+            problems.Add(new Problem("roles", "must be a comma-separated list of scheduler, executor and api", "executor,api"));
         if (lasts < TimeSpan.FromSeconds(1) || lasts > TrustRules.LongestInvitation)
             problems.Add(new Problem("for", "must be a duration from 1s to 30d", "1h"));
         RefusalException.ThrowIfAny(problems);
@@ -46,11 +47,11 @@ public sealed class NodeAdmission(
         var up = await UpAsync(cancel);
         var signer = book.Cluster.Signers().OrderByDescending(node => (node.Name == Keeper.Node, up.Contains(node.Name))).FirstOrDefault()
             ?? throw new RefusalException(ProblemKind.ClusterRefused,
-                "No node has both the roles scheduler and api, and only such a node answers joins. Start one with both.");
+                "Join requests are handled by nodes with both the scheduler and api roles, and there are none. Start a node with both roles.");
         var made = book.Invitations.First(invitation => invitation.Id == token.Id);
         var text = (token with { Fingerprint = CertificateList.Of(book, clock.GetUtcNow()).Authority }).Text;
         ImmutableArray<string> notes = roles.IsEmpty && !made.Roles.Contains(NodeRoles.Scheduler)
-            ? ["It is not for the role scheduler: the store is SQLite, which no second node can read. 'dcron store copy' moves it."]
+            ? ["This invitation excludes the scheduler role because a SQLite store cannot be shared between nodes. Migrate it with 'dcron store copy'."]
             : [];
         return new NodeInvitation(signer.Https, text, made.Roles, made.ExpiresAt, notes);
     }
@@ -60,21 +61,23 @@ public sealed class NodeAdmission(
     {
         access.Demand(Right.Administer);
         if (name == Keeper.Node)
-            throw new RefusalException(ProblemKind.ClusterRefused, $"{name} is the node that is being asked. Ask another one to revoke it.");
+            throw new RefusalException(ProblemKind.ClusterRefused, $"{name} cannot revoke itself. Send the request to another node.");
         var known = (await Keeper.AskAsync(new TrustCommand.Show(), cancel)).Book.Cluster;
         var node = known.Nodes.LastOrDefault(n => n.Name == name) ?? throw new RefusalException(ProblemKind.NodeNotFound,
-            $"No node named '{Excerpt.Of(name)}' has a certificate; 'dcron node certificates' lists those that have.");
+            $"No certificate was found for node '{Excerpt.Of(name)}'. Run 'dcron node certificates' to list them.");
         if (options is not null && await options.ObjectToRevocationAsync(name, cancel) is { } objection)
             throw new RefusalException(ProblemKind.ClusterRefused, objection);
         var answer = await ChangeAsync("node.revoke", $"node/{name}", new TrustCommand.Revoke(name), cancel);
         var unconfirmed = await PutOutAsync(name, answer.Behind, cancel);
         List<string> notes = [];
-        if (!unconfirmed.IsEmpty) notes.Add($"Not confirmed by {string.Join(", ", unconfirmed)}: a node hears of it as soon as it reaches the scheduler.");
+        if (!unconfirmed.IsEmpty)
+            notes.Add($"Not yet confirmed by {string.Join(", ", unconfirmed)}. Each node receives the revocation when it next reaches the scheduler.");
         if (node.Roles.Contains(NodeRoles.Scheduler))
         {
-            if (known.HasAuthority()) notes.Add($"{name} knows the authority's key, so a new one is rolled in: 'dcron node certificates' shows how far.");
-            notes.Add($"{name} can still open the store. If it is in other hands, change the store's password; "
-                + "for an etcd that the nodes run, see 'dcrond store new-authority --help'.");
+            if (known.HasAuthority())
+                notes.Add($"{name} has the CA's private key, so the CA is being rotated. Run 'dcron node certificates' to see the progress.");
+            notes.Add($"{name} can still access the store. If the node is compromised, change the store's password. "
+                + "For managed etcd, see 'dcrond store new-authority --help'.");
         }
 
         return new NodeRevocation(name, unconfirmed, [.. notes]);

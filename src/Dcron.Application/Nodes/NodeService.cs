@@ -26,10 +26,10 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     {
         var cluster = Cluster.Get(system ?? throw Refusal("This process has no actor system."));
         if (cluster.SelfMember.Status is MemberStatus.Up or MemberStatus.Joining or MemberStatus.WeaklyUp)
-            throw Refusal("This node is in a cluster already; a node changes its cluster by its configuration and a restart.");
+            throw Refusal("This node is already in a cluster. To move it to another, change its configuration and restart it.");
         var colon = address.LastIndexOf(':');
         if (colon < 1 || (!IPEndPoint.TryParse(address, out _) && address.IndexOf(':') != colon) || !int.TryParse(address[(colon + 1)..], out var port))
-            throw Refusal($"'{address}' is not host:port.");
+            throw Refusal($"'{address}' is not a valid host:port address.");
         await access.ChangeAsync(Right.Administer, new Change("node.join", "cluster", $"through {address}"), () =>
         {
             // Cluster.Join gives up after a second and returns to the configured seeds. As a seed, the address is tried until a node answers.
@@ -46,8 +46,8 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
         var (why, nodes) = (Why(note), await client.ListNodesAsync(cancel));
         RefuseHarm(Departures.WhyNotLeave(nodes.Named(name), nodes), force);
         if (await client.LeaveAsync(name, rejoin: false, why, cancel)) return;
-        throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{name}' does not answer, so it cannot leave in order. "
-            + $"If it is dead, let it count as such: dcron cluster down {name}, or POST /api/cluster/down.");
+        throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{name}' is not responding, so it cannot leave gracefully. "
+            + $"If it is dead, mark it as down with dcron cluster down {name} or POST /api/cluster/down.");
     }
 
     /// <param name="name">Null: every unreachable node.</param>
@@ -76,7 +76,7 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
         var (why, cluster) = (Why(note), await CheckHandOverAsync(force, cancel));
         if (await client.LeaveAsync(cluster.SchedulerNode, rejoin: true, why, cancel)) return cluster;
         throw new RefusalException(
-            ProblemKind.ClusterRefused, $"Node '{cluster.SchedulerNode}' schedules, but does not answer otherwise; its log may tell why.");
+            ProblemKind.ClusterRefused, $"Node '{cluster.SchedulerNode}' is the active scheduler but is not responding to this request. Check its log.");
     }
 
     /// <returns>With the jobs that no other node can run; null: this node does not know all jobs yet.</returns>

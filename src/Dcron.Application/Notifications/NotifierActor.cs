@@ -59,7 +59,7 @@ public sealed class NotifierActor(INotices notices) : UntypedActor
             return new Told(end.Id, partition);
         }, cancel).PipeTo(Self, Self, failure: e =>
         {
-            if (e is not OperationCanceledException) log.Error(e, "Nobody could be told that {0} has ended", end.Id);
+            if (e is not OperationCanceledException) log.Error(e, "Failed to send the completion notification for {0}", end.Id);
             return new Told(end.Id, partition);
         });
     }

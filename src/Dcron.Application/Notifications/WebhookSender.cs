@@ -44,7 +44,7 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
             using var request = notice();
             using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, both.Token);
             var status = (int)answer.StatusCode;
-            if (status is >= 500 or 408 or 429) return $"it answered {status}";
+            if (status is >= 500 or 408 or 429) return $"it returned HTTP {status}";
             if (!answer.IsSuccessStatusCode) Refused(log, execution, status);
             return null;
         }
@@ -54,7 +54,7 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return $"it did not answer within {AnswerWithin.TotalSeconds:0} s";
+            return $"it timed out after {AnswerWithin.TotalSeconds:0} s";
         }
         finally
         {
@@ -62,9 +62,9 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
         }
     }
 
-    [LoggerMessage(LogLevel.Warning, "The webhook was not told of {Execution}: it was tried for {Minutes} minutes. {Failure}")]
+    [LoggerMessage(LogLevel.Warning, "Gave up sending the webhook notification for {Execution} after {Minutes} minutes: {Failure}")]
     private static partial void GivenUp(ILogger log, ExecutionId execution, double minutes, string failure);
 
-    [LoggerMessage(LogLevel.Warning, "The webhook answered {Status} when it was told of {Execution}; it is not told again")]
+    [LoggerMessage(LogLevel.Warning, "The webhook returned HTTP {Status} for {Execution}; the notification will not be retried")]
     private static partial void Refused(ILogger log, ExecutionId execution, int status);
 }

@@ -32,7 +32,7 @@ public sealed partial class DkronTemplate
             var isClosed = action.Value.EndsWith("}}", StringComparison.Ordinal) && action.Value.LastIndexOf("{{", StringComparison.Ordinal) == 0;
             var shown = isClosed ? action.Value : string.Join(' ', action.Value.Split(' ', '"', '}').Take(2));
             throw new FormatException(
-                $"'{shown}' is not understood: it may be {{{{ .NAME }}}} or {{{{ js .NAME }}}}, and NAME one of {string.Join(", ", variables)}");
+                $"unsupported expression '{shown}': use {{{{ .NAME }}}} or {{{{ js .NAME }}}}, where NAME is one of {string.Join(", ", variables)}");
         }
 
         return new DkronTemplate(text);

@@ -11,7 +11,8 @@ public sealed record DkronWebhook(Uri Url, DkronTemplate Payload, ImmutableArray
     {
         var colon = header.IndexOf(':', StringComparison.Ordinal);
         var name = colon < 0 ? "" : header[..colon].Trim();
-        if (name.Length == 0 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_') || header.Any(char.IsControl)) throw new FormatException("a header is 'Name: value'");
+        if (name.Length == 0 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_') || header.Any(char.IsControl))
+            throw new FormatException("a header must have the form 'Name: value'");
         return (name, header[(colon + 1)..].Trim());
     }
 

@@ -27,7 +27,7 @@ internal sealed class AuditCopy(StorageOptions to) : ICopyPart
         for (string? last = null; await source.ReadAsync(null, last, Page, cancel) is { Count: > 0 } page; last = page[^1].Id)
         {
             var found = await target.ReadAsync(null, last, Page, cancel);
-            if (JsonSerializer.Serialize(found) != JsonSerializer.Serialize(page)) throw ICopyPart.Differs($"the audit from {page[^1].Id} to {page[0].Id}");
+            if (JsonSerializer.Serialize(found) != JsonSerializer.Serialize(page)) throw ICopyPart.Differs($"the audit log from {page[^1].Id} to {page[0].Id}");
             count += page.Count;
         }
 

@@ -46,7 +46,7 @@ internal abstract class CopyTarget
 
         public override string Where => settings.ToString();
 
-        public override string HowToEmpty => $"Set another {EtcdStore.Section}.key-prefix";
+        public override string HowToEmpty => $"Use a different {EtcdStore.Section}.key-prefix";
 
         public override async Task<string?> ReadMarkAsync(CancellationToken cancel) =>
             (await AskAsync(r => r.Read(new RangeRequest { Key = mark }), cancel)).Responses[0].ResponseRange.Kvs.SingleOrDefault()?.Value.ToStringUtf8();
@@ -76,7 +76,7 @@ internal abstract class CopyTarget
             var request = new TxnRequest();
             fill(request);
             using var connection = new EtcdConnection(settings, TimeProvider.System);
-            return await connection.TxnAsync("A look at the store", request, cancel);
+            return await connection.TxnAsync("Inspecting the store", request, cancel);
         }
     }
 
@@ -89,7 +89,7 @@ internal abstract class CopyTarget
 
         public override string Where => $"PostgreSQL ({Redaction.HideInConnectionString(connectionString)})";
 
-        public override string HowToEmpty => "Name a new database ('createdb -E UTF8 -T template0 NAME')";
+        public override string HowToEmpty => "Use a new database ('createdb -E UTF8 -T template0 NAME')";
 
         public override async Task<string?> ReadMarkAsync(CancellationToken cancel) =>
             await AskAsync("SELECT 'there' WHERE to_regclass('dcron_copy') IS NOT NULL", cancel) is [] ? null

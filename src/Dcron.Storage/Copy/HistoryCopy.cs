@@ -44,8 +44,8 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
         if (to.History is not null || bytes <= to.Etcd!.HistoryMaxBytes) return;
         throw new StartException(
             NodeExitCode.Configuration,
-            $"The history has about {(bytes >> 20) + 1} MiB, and etcd is to keep {to.Etcd.HistoryMaxBytes >> 20} MiB: the oldest would be lost. "
-            + "Raise dcron.history.etcd.max-size (to a quarter of etcd's quota at most), or keep the history in PostgreSQL (dcron.history.store = sql).");
+            $"The history is about {(bytes >> 20) + 1} MiB, but the limit in etcd is {to.Etcd.HistoryMaxBytes >> 20} MiB, so the oldest entries would be lost. "
+            + "Raise dcron.history.etcd.max-size (to at most a quarter of etcd's quota), or keep the history in PostgreSQL (dcron.history.store = sql).");
     }
 
     public async Task WriteAsync(CancellationToken cancel)
@@ -69,10 +69,10 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
         var skips = await PagesAsync<SkipRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
         await PagesAsync<TrimmedRow>(page => Parallel.ForEachAsync(page, several, CheckAsync), cancel);
         var packs = await PrintsAsync(new SqlPackStore(source), cancel);
-        if (!packs.SetEquals(await PrintsAsync(target.Packs, cancel))) throw ICopyPart.Differs("a pack of executions");
-        return $"attempts with their output {attempts}, skips {skips}"
-            + (packs.Count > 0 ? $", packs of executions {packs.Count}" : "")
-            + (shortened > 0 ? $"; runs by hand whose arguments and environment are too long for etcd, and left out: {shortened}" : "");
+        if (!packs.SetEquals(await PrintsAsync(target.Packs, cancel))) throw ICopyPart.Differs("an execution pack");
+        return $"attempts with output {attempts}, skips {skips}"
+            + (packs.Count > 0 ? $", execution packs {packs.Count}" : "")
+            + (shortened > 0 ? $"; manual runs copied without their arguments and environment (too large for etcd): {shortened}" : "");
     }
 
     public async ValueTask DisposeAsync()
@@ -116,7 +116,7 @@ internal sealed class HistoryCopy(StorageOptions to) : ICopyPart
     private async ValueTask CheckAsync(TrimmedRow row, CancellationToken cancel)
     {
         if ((await AroundAsync(row.Job, row.Through, cancel)).TrimmedThrough?.ToUnixTimeMilliseconds() != row.Through)
-            throw ICopyPart.Differs($"the beginning of the history of {row.Job}");
+            throw ICopyPart.Differs($"the start of the history of {row.Job}");
     }
 
     private Task<RecordedRange> AroundAsync(string job, long millis, CancellationToken cancel) =>

@@ -14,5 +14,5 @@ internal interface ICopyPart : IAsyncDisposable
     /// <exception cref="StoreUnavailableException">Something differs.</exception>
     Task<string> CheckAsync(CancellationToken cancel);
 
-    static StoreUnavailableException Differs(string what) => new($"The check has failed: {what} is not in the new store as it is in SQLite.");
+    static StoreUnavailableException Differs(string what) => new($"Verification failed: {what} differs between SQLite and the new store.");
 }

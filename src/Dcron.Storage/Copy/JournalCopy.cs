@@ -38,7 +38,7 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : 
             foreach (var page in Events(id, deleted).Chunk(Page))
             {
                 var (found, _) = await target.ReadAsync(id, from, page[^1].SequenceNr, cancel);
-                if (found.Count != page.Length || page.Zip(found, AreSame).Contains(false)) throw ICopyPart.Differs($"the stream '{id}' from event {from} on");
+                if (found.Count != page.Length || page.Zip(found, AreSame).Contains(false)) throw ICopyPart.Differs($"the stream '{id}' from event {from}");
                 (from, events) = (page[^1].SequenceNr + 1, events + page.Length);
             }
 
@@ -67,7 +67,8 @@ internal sealed class JournalCopy(SqliteConnection source, StorageOptions to) : 
     // The first three columns: serializer, manifest, bytes.
     private static Stored Payload(SqliteDataReader row) => row.GetInt32(0) == DcronSerializer.Number
         ? new Stored(row.GetString(1), row.GetFieldValue<byte[]>(2))
-        : throw new StoreUnavailableException($"The journal in SQLite holds '{row.GetValue(1)}' of serializer {row.GetInt32(0)}, which Dcron has not written.");
+        : throw new StoreUnavailableException(
+            $"The SQLite journal contains an entry that Dcron did not write: '{row.GetValue(1)}' (serializer {row.GetInt32(0)}).");
 
     private IEnumerable<(string Id, long First, long Deleted, long Highest)> Streams() => Rows(
         "SELECT persistence_id, min(sequence_number), max(sequence_number * deleted), max(sequence_number) FROM journal GROUP BY 1",

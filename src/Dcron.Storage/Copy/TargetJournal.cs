@@ -124,7 +124,7 @@ internal sealed class TargetJournal : IAsyncDisposable
             LoadSnapshotFailed m => m.Cause,
             _ => null,
         };
-        return fault is null ? answer : throw new StoreUnavailableException($"The new journal: {fault.Message}", fault);
+        return fault is null ? answer : throw new StoreUnavailableException($"The target journal failed: {fault.Message}", fault);
     }
 
     private sealed class Listener(ChannelWriter<object> answers) : UntypedActor

@@ -54,7 +54,7 @@ public sealed partial class EtcdExecutionStore
         {
             var request = new TxnRequest();
             foreach (var job in some) request.Read(range(job.Value));
-            found.AddRange((await connection.TxnAsync("Read of the history", request, cancel)).Responses.SelectMany(r => r.ResponseRange.Kvs).Select(read));
+            found.AddRange((await connection.TxnAsync("Reading the history", request, cancel)).Responses.SelectMany(r => r.ResponseRange.Kvs).Select(read));
         }
 
         return found;

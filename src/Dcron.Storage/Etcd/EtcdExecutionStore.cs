@@ -61,8 +61,9 @@ public sealed partial class EtcdExecutionStore : IRowStore
     {
         var found = await schema.OpenAsync(cancel);
         return EtcdSchema.FormatOf(found) ?? throw new StoreUnavailableException(
-            $"The history in {settings} has schema version {found}, made by a newer dcrond; this one knows version {EtcdSchema.VersionOf(StoreFormat.V3)}. "
-            + "Run the newer release, or use another akka.persistence.etcd.key-prefix.");
+            $"The history in {settings} has schema version {found}, written by a newer dcrond. "
+            + $"This release supports version {EtcdSchema.VersionOf(StoreFormat.V3)}. "
+            + "Run the newer release, or use a different akka.persistence.etcd.key-prefix.");
     });
 
     public Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) => ExplainedAsync(() => schema.ReadFormatAsync(cancel));
@@ -159,7 +160,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
         }
         catch (EtcdException e)
         {
-            throw new StoreUnavailableException(string.Create(CultureInfo.InvariantCulture, $"The history in etcd: {e.Message}"), e);
+            throw new StoreUnavailableException(string.Create(CultureInfo.InvariantCulture, $"Cannot access the history in etcd: {e.Message}"), e);
         }
     }
 }

@@ -10,7 +10,7 @@ internal sealed class EtcdHistoryEviction(EtcdConnection connection, EtcdHistory
 {
     public const string OutputRemoved = "[output removed: the history reached dcron.history.etcd.max-size]\n";
 
-    private const string What = "Trimming of the history";
+    private const string What = "Trimming the history";
 
     // An index entry has only the total size. Beyond this most of it is taken for output, until the record has been read.
     private const int LargeEntry = 1_500, UsualRecord = 500;

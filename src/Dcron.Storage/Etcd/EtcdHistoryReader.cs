@@ -15,7 +15,7 @@ namespace Dcron.Storage.Etcd;
 /// <summary>Reads the history of one job from etcd, page by page.</summary>
 internal sealed class EtcdHistoryReader(EtcdConnection connection, EtcdHistoryKeys keys)
 {
-    private const string What = "Read of the history";
+    private const string What = "Reading the history";
     public const int Rows = 500;
 
     /// <summary>etcd looks at all keys of a range for each page of it: where values are small or left out, pages are large.</summary>

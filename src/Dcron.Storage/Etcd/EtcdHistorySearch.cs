@@ -104,7 +104,7 @@ internal sealed class EtcdHistorySearch(EtcdConnection connection, EtcdHistoryKe
             var request = new TxnRequest();
             foreach (var start in some.Select(e => keys.Attempt(Path(e.Id))))
                 request.Success.Add(new RequestOp { RequestRange = new RangeRequest { Key = start, RangeEnd = EtcdHistoryKeys.EndOf(start) } });
-            var answer = await connection.TxnAsync("Read of the history", request, cancel);
+            var answer = await connection.TxnAsync("Reading the history", request, cancel);
 
             // One that was trimmed meanwhile is not there any more.
             foreach (var kvs in answer.Responses.Select(r => r.ResponseRange.Kvs).Where(kvs => kvs.Count > 0))

@@ -11,7 +11,7 @@ namespace Dcron.Storage.Etcd;
 /// <summary>Deletes old history from etcd in small steps, oldest first, and remembers per job how far, before it deletes.</summary>
 internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader)
 {
-    private const string What = "Trimming of the history";
+    private const string What = "Trimming the history";
     private const int RowsPerTransaction = 40;
     private const int MarksPerTransaction = 100;
     private const int AtOnce = 4;
@@ -161,7 +161,8 @@ internal sealed class EtcdHistoryTrimming(EtcdConnection connection, EtcdHistory
             if (request.Success.Count == 0 || (await connection.TxnAsync(What, request, cancel)).Succeeded) return;
         }
 
-        throw new StoreUnavailableException($"The history of {marks[0].Job} and other jobs in etcd is trimmed by several nodes at once. It is tried again in a minute.");
+        throw new StoreUnavailableException(
+            $"Several nodes are trimming the etcd history of {marks[0].Job} and other jobs concurrently. Retrying in a minute.");
     }
 
     private readonly record struct TrimCandidate(bool IsSkip, string Path, ByteString Entry);

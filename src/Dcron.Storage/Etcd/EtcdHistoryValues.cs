@@ -75,5 +75,5 @@ internal static class EtcdHistoryValues
 
     private static ByteString Json<T>(T row) => UnsafeByteOperations.UnsafeWrap(JsonSerializer.SerializeToUtf8Bytes(row));
 
-    private static T Row<T>(ByteString value) => JsonSerializer.Deserialize<T>(value.Span) ?? throw new JsonException("A row of the history is null.");
+    private static T Row<T>(ByteString value) => JsonSerializer.Deserialize<T>(value.Span) ?? throw new JsonException("A history row is null.");
 }

@@ -42,7 +42,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
         for (var n = 1; n < pending.Chunks.Count; n++)
         {
             var put = new PutRequest { Key = keys.Output(pending.Path, n), Value = pending.Chunks[n] };
-            await connection.CallAsync("Write of the history", (e, o) => e.Kv.PutAsync(put, o), cancel);
+            await connection.CallAsync("Writing the history", (e, o) => e.Kv.PutAsync(put, o), cancel);
         }
     }
 
@@ -56,7 +56,8 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
             left = still;
         }
 
-        if (left.Count > 0) throw new StoreUnavailableException("The history in etcd is written by others all the time: attempts that were to be recorded changed ten times in a row. It is tried again.");
+        if (left.Count > 0) throw new StoreUnavailableException(
+            "Recording attempts in the etcd history conflicted with other writers ten times in a row. The write will be retried.");
     }
 
     /// <returns>What is to be tried again, since its key was not as expected: nothing, mostly.</returns>
@@ -64,7 +65,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
     {
         var request = new TxnRequest();
         foreach (var pending in pack) Add(request, pending);
-        var answer = await connection.TxnAsync("Write of the history", request, cancel);
+        var answer = await connection.TxnAsync("Writing the history", request, cancel);
         if (answer.Succeeded) return [];
         return [.. pack.Select((p, i) => p.Found(answer.Responses[i].ResponseRange)).Where(p => p.Before is null || p.Row.Evidence >= p.Before.Evidence)];
     }
@@ -91,7 +92,7 @@ internal sealed class EtcdHistoryWriter(EtcdConnection connection, EtcdHistoryKe
             request.Put(keys.NewestOf(isSkip: true, path), EtcdHistoryValues.Entry(skip, value.Length));
         }
 
-        return connection.TxnAsync("Write of the history", request, cancel);
+        return connection.TxnAsync("Writing the history", request, cancel);
     }
 
     private static IEnumerable<List<Pending>> Packs(IEnumerable<Pending> all)

@@ -40,7 +40,8 @@ internal sealed class EtcdMemberStore : IMemberStore
         look.Read(new RangeRequest { Key = list });
         look.Read(new RangeRequest { Key = beats, RangeEnd = endOfBeats });
         look.Read(new RangeRequest { Key = scheduler, CountOnly = true });
-        var answers = (await connection.TxnAsync("List of scheduler nodes", look, cancel)).Responses.Where(r => r.ResponseRange is not null).Select(r => r.ResponseRange).ToList();
+        var answers = (await connection.TxnAsync(
+            "Reading the membership table", look, cancel)).Responses.Where(r => r.ResponseRange is not null).Select(r => r.ResponseRange).ToList();
         var found = answers[0].Kvs.SingleOrDefault();
         var read = found is null ? null : StoredList.Read(found.Value.ToStringUtf8());
         last = new Read(read?.Number ?? 0, found?.ModRevision ?? 0);
@@ -56,7 +57,7 @@ internal sealed class EtcdMemberStore : IMemberStore
         write.Unchanged(list, before.Revision);
         write.Put(list, ByteString.CopyFromUtf8(StoredList.Write(next)));
         foreach (var name in forgotten) write.Delete(Beat(name));
-        return (await connection.TxnAsync("List of scheduler nodes", write, cancel)).Succeeded;
+        return (await connection.TxnAsync("Writing the membership table", write, cancel)).Succeeded;
     }
 
     public ValueTask DisposeAsync()

@@ -13,7 +13,7 @@ namespace Dcron.Storage.Etcd;
 /// <param name="maxBytes">The oldest ends have to go when all packs are larger.</param>
 internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdSchema schema, long maxBytes) : IPackStore
 {
-    private const string What = "Write of the history", Reading = "Read of the history";
+    private const string What = "Writing the history", Reading = "Reading the history";
     private const int FirstPage = 4;
     private const int PacksPerTransaction = 60;
     private const int BytesPerTransaction = 1_000_000;

@@ -9,7 +9,7 @@ namespace Dcron.Storage.Etcd;
 /// <summary>The schema version of the history in etcd, which stands for the storage format of the whole store.</summary>
 internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys)
 {
-    private const string What = "Start of the history";
+    private const string What = "Initializing the history";
 
     /// <summary>Release 0.1.0 wrote version 2, so the version is one ahead of the format.</summary>
     public static string VersionOf(StoreFormat format) => ((int)format + 1).ToString(CultureInfo.InvariantCulture);
@@ -50,6 +50,6 @@ internal sealed class EtcdSchema(EtcdConnection connection, EtcdHistoryKeys keys
         var request = new TxnRequest();
         request.Unchanged(keys.Version, revision);
         request.Put(keys.Version, ByteString.CopyFromUtf8(VersionOf(format)));
-        return (await connection.TxnAsync("Write of the store's version", request, cancel)).Succeeded;
+        return (await connection.TxnAsync("Writing the schema version", request, cancel)).Succeeded;
     }
 }

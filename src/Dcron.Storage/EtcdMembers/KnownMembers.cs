@@ -42,13 +42,13 @@ public sealed class KnownMembers(StoreFolder folder)
         {
             return JsonSerializer.Deserialize<Remembered>(text) is { Voters.Length: > 0 } read
                 ? new Kept(text, read, [.. read.Voters.Select(v => new Uri(v))])
-                : throw new JsonException("It names no member.");
+                : throw new JsonException("The file lists no members.");
         }
         catch (Exception e) when (e is JsonException or UriFormatException)
         {
             throw new StartException(
                 NodeExitCode.Store,
-                $$"""{{folder.Members}} is damaged. Name a member in it, as in {"Voters":["https://host1:2379"]}: the rest is found again.""", e);
+                $$"""{{folder.Members}} is corrupt. List one member in it, as in {"Voters":["https://host1:2379"]}; the others are discovered.""", e);
         }
     }
 

@@ -41,7 +41,7 @@ internal static class MemberRules
     public static MemberStep? Tend(IReadOnlyList<StoreMember> members)
     {
         var voters = members.Count(m => m.Votes);
-        if (members.FirstOrDefault(m => m.IsRevoked && (!m.Votes || voters > 1)) is { } revoked) return new MemberStep.Remove(revoked, "its node is revoked");
+        if (members.FirstOrDefault(m => m.IsRevoked && (!m.Votes || voters > 1)) is { } revoked) return new MemberStep.Remove(revoked, "its node was revoked");
         // The only voter can go when another has taken over.
         var wanted = voters % 2 == 0 || members.Any(m => m.IsRevoked);
         return wanted && members.FirstOrDefault(m => m is { Votes: false, Answers: true }) is { } learner ? new MemberStep.Promote(learner) : null;
@@ -55,8 +55,8 @@ internal static class MemberRules
         var left = members.Where(m => m.Name != name && (m.Votes || isOnlyVoter)).ToList();
         if (left.Count(m => m.Answers) > left.Count / 2) return null;
         var away = string.Join(", ", left.Where(m => !m.Answers).Select(m => m.Name));
-        return $"Without {name} the store would have no majority, and nothing would be scheduled. "
-            + (isOnlyVoter ? "Another scheduler node must run first, to take it over." : $"Start or revoke {away} first.");
+        return $"Without {name} the store would lose quorum and scheduling would stop. "
+            + (isOnlyVoter ? "Start another scheduler node first so that it can take over the store." : $"Start or revoke {away} first.");
     }
 
     /// <summary>
@@ -65,7 +65,7 @@ internal static class MemberRules
     /// </summary>
     public static MemberStep? Relocate(IReadOnlyList<StoreMember> members, string name, string peerUrl) =>
         members.FirstOrDefault(m => m.Name == name && !m.Votes && m.PeerUrl != peerUrl) is { } learner
-            ? new MemberStep.Remove(learner, "its address has changed, so it is added again")
+            ? new MemberStep.Remove(learner, "its address changed, so it will be added again")
             : null;
 
     /// <summary>The next step of a node that has no data of etcd.</summary>
@@ -75,14 +75,16 @@ internal static class MemberRules
         {
             // One that has run before has promised things that are gone with its data: it cannot just go on.
             return former is { ClientUrl: null, Votes: false, IsRevoked: false } && former.PeerUrl == peerUrl ? new MemberStep.Start()
-                : former is { Answers: true, IsRevoked: false } ? new MemberStep.Wait($"another member named {name} runs at {former.PeerUrl}. Stop that node")
-                : new MemberStep.Remove(former, "this node takes its place");
+                : former is { Answers: true, IsRevoked: false } ? new MemberStep.Wait(
+                    $"another member named {name} is running at {former.PeerUrl}. Stop that node")
+                : new MemberStep.Remove(former, "this node replaces it");
         }
 
         if (members.FirstOrDefault(m => m.PeerUrl == peerUrl) is { } other)
-            return new MemberStep.Wait($"{peerUrl} is that of {other.Name}. Set {ManagedEtcdKeys.PeerPortKey}, or 'dcron node revoke {other.Name}'");
+            return new MemberStep.Wait(
+                $"{peerUrl} is already used by {other.Name}. Set {ManagedEtcdKeys.PeerPortKey}, or run 'dcron node revoke {other.Name}'");
         if (members.FirstOrDefault(m => !m.Answers) is { } away)
-            return new MemberStep.Wait($"etcd takes no new member while {away.Name} does not answer. Start it, or 'dcron node revoke {away.Name}'");
+            return new MemberStep.Wait($"etcd cannot add a member while {away.Name} is unreachable. Start it, or run 'dcron node revoke {away.Name}'");
         // etcd has one learner at a time.
         return members.FirstOrDefault(m => !m.Votes) is { } learner ? new MemberStep.Promote(learner) : new MemberStep.AddSelf();
     }

@@ -35,7 +35,8 @@ public static class StoreCertificates
     {
         using var authority = TryRead(folder.Authority) ?? throw new StartException(
             NodeExitCode.Store,
-            $"{folder.Authority} holds no certificate with its key. Copy it from another scheduler node, or see 'dcrond store new-authority'.");
+            $"{folder.Authority} does not contain a certificate and its private key. "
+                + "Copy it from another scheduler node, or see 'dcrond store new-authority'.");
         using var present = TryRead(folder.Certificate);
         var serves = present?.Issuer == authority.Subject && present.NotAfter.ToUniversalTime() - RenewAhead > now.UtcDateTime && present.MatchesHostname(host);
         if (serves && File.Exists(folder.Trusted)) return authority.Subject;

@@ -77,8 +77,8 @@ public sealed class StoreFolder(string dataDir)
         if (File.Exists(Authority) && File.Exists(Members)) return;
         throw new StartException(
             NodeExitCode.Configuration,
-            $"{ManagedEtcdKeys.RunKey} is on, but {Root} lacks authority.pem or members.json, or user '{Environment.UserName}' may not read them. "
-            + "They are made by 'dcrond init --store etcd', 'dcrond join' and 'dcron store copy'. "
+            $"{ManagedEtcdKeys.RunKey} is on, but authority.pem or members.json in {Root} is missing or not readable by user '{Environment.UserName}'. "
+            + "These files are created by 'dcrond init --store etcd', 'dcrond join' and 'dcron store copy'. "
             + "To restore a lost cluster, run 'dcrond store recover --snapshot FILE'.");
     }
 
@@ -93,7 +93,7 @@ public sealed class StoreFolder(string dataDir)
         }
         catch (IOException e)
         {
-            throw new StartException(NodeExitCode.Store, $"{Root} cannot be locked: {e.Message} If its node runs, stop it first.", e);
+            throw new StartException(NodeExitCode.Store, $"Cannot lock {Root}: {e.Message} If the node is running, stop it first.", e);
         }
     }
 

@@ -13,24 +13,26 @@ public sealed record StoreReport(string Text, bool Warns)
         var voters = members.Where(m => m.Votes).ToList();
         var away = members.Where(m => !m.Answers && m.ClientUrl is not null).ToList();
         var bears = voters.Count(m => m.Answers) - (voters.Count / 2) - 1;
-        var survives = bears > 0 ? $"the loss of {bears}" : members.Count < 3 ? "no loss yet: that takes three scheduler nodes" : "no loss now";
+        var survives = bears > 0 ? $"can tolerate {bears} {(bears == 1 ? "failure" : "failures")}"
+            : members.Count < 3 ? "cannot tolerate a failure yet: that requires three scheduler nodes"
+            : "cannot tolerate another failure";
         var names = string.Join(", ", voters.Select(m => m.Name));
         string[] sentences =
         [
-            $"The store has {voters.Count} voting {(voters.Count == 1 ? "member" : "members")} ({names}) and survives {survives}.",
+            $"The store has {voters.Count} voting {(voters.Count == 1 ? "member" : "members")} ({names}) and {survives}.",
             .. members.Where(m => !m.Votes).Select(m => m.ClientUrl is null
                 ? $"{m.Name} is joining; the others must reach it at {m.PeerUrl}."
-                : $"{m.Name} is a learner: it keeps a copy, and votes when that makes the number odd."),
-            .. away.Select(m => $"{m.Name} does not answer at {m.ClientUrl}: start dcrond there, or if it runs, check its disk space and log; "
-                + $"if it is gone for good, 'dcron node revoke {m.Name}', and 'dcron node invite' for a machine in its place."),
+                : $"{m.Name} is a learner: it replicates the data and is promoted when that gives an odd number of voters."),
+            .. away.Select(m => $"{m.Name} is unreachable at {m.ClientUrl}. Start dcrond there, or check its disk space and log if it is running. "
+                + $"If it is permanently gone, run 'dcron node revoke {m.Name}', then 'dcron node invite' to add a replacement."),
         ];
         return new StoreReport(string.Join(' ', sentences), away.Count > 0);
     }
 
     public static StoreReport WithoutMajority(Remembered known) => new(
-        $"The store does not answer: it needs {(known.Voters.Length / 2) + 1} of {string.Join(", ", known.Voters)}. Start dcrond there, and see that these "
-        + "nodes reach each other. If their addresses have changed, restore the old ones and change one node at a time. "
-        + "If too many are gone for good: stop dcrond, and 'dcrond store recover' on one scheduler node that is left.",
+        $"The store has no quorum: it needs {(known.Voters.Length / 2) + 1} of {string.Join(", ", known.Voters)}. Start dcrond on these nodes and check that "
+        + "they can reach each other. If their addresses have changed, restore the old ones and change one node at a time. "
+        + "If too many are permanently gone, stop dcrond and run 'dcrond store recover' on one surviving scheduler node.",
         Warns: true) { IsDown = true };
 
     /// <summary>What to do about a member that keeps crashing. On a full disk etcd cannot log the reason, and its data is intact.</summary>
@@ -39,7 +41,7 @@ public sealed record StoreReport(string Text, bool Warns)
         diskTrouble is not null ? $"{diskTrouble} {crash}"
         : Array.Exists(["no space left", "disk quota"], sign => crash.Contains(sign, StringComparison.OrdinalIgnoreCase))
             ? $"{crash} Free up space on the disk of {folder.Root}."
-            : $"{crash} Unless this node was revoked: stop dcrond, delete {folder.Data} and start it, and it gets a new copy from the others.";
+            : $"{crash} Unless this node was revoked, stop dcrond, delete {folder.Data} and start it again to resync from the other members.";
 
     /// <param name="trouble">Null: none.</param>
     public StoreReport And(string? trouble) => trouble is null ? this : this with { Text = $"{trouble} {Text}", Warns = true };

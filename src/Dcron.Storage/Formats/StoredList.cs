@@ -16,7 +16,7 @@ internal sealed record StoredList(string Cluster, string Name, long Number, IRea
 
     public static MemberList Read(string text)
     {
-        var stored = JsonSerializer.Deserialize<StoredList>(text, Json) ?? throw new JsonException("The list of scheduler nodes is null.");
+        var stored = JsonSerializer.Deserialize<StoredList>(text, Json) ?? throw new JsonException("The membership table is null.");
         return new MemberList(stored.Cluster, stored.Name, stored.Number, StoredNode.Read(stored.Members), [.. stored.Changes.Select(c => c.Read())]);
     }
 
@@ -24,7 +24,7 @@ internal sealed record StoredList(string Cluster, string Name, long Number, IRea
 
     public static ListBeat ReadBeat(string text)
     {
-        var stored = JsonSerializer.Deserialize<StoredBeat>(text, Json) ?? throw new JsonException("A sign of life of a scheduler node is null.");
+        var stored = JsonSerializer.Deserialize<StoredBeat>(text, Json) ?? throw new JsonException("A scheduler node's heartbeat is null.");
         return new ListBeat(stored.Node.Read(), stored.Count, stored.Belongs);
     }
 }

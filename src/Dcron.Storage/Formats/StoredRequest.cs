@@ -19,7 +19,7 @@ internal sealed record StoredRequest(bool Forced, IReadOnlyDictionary<string, st
 
     public static RunRequest Read(string text)
     {
-        var stored = JsonSerializer.Deserialize<StoredRequest>(text) ?? throw new JsonException("The request of a run in the history is null.");
+        var stored = JsonSerializer.Deserialize<StoredRequest>(text) ?? throw new JsonException("A run request in the history is null.");
         var environment = (stored.Environment ?? ImmutableSortedDictionary<string, string>.Empty).ToImmutableSortedDictionary(StringComparer.Ordinal);
         return new RunRequest(stored.Forced, new RunOverrides(environment, [.. stored.Arguments ?? []])) { By = stored.By ?? "", InPlaceOf = stored.InPlaceOf };
     }

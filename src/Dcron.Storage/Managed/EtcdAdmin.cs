@@ -53,7 +53,7 @@ public sealed class EtcdAdmin(ManagedEtcdSettings settings, TimeSpan? timeout = 
             {
                 cancel.ThrowIfCancellationRequested();
                 if (e.GetBaseException() is AuthenticationException)
-                    Distrust = $"The certificate of {url} is refused: see that it has the same store/authority.pem as this node, and the same time.";
+                    Distrust = $"The certificate of {url} was rejected. Check that both nodes have the same store/authority.pem and that their clocks agree.";
             }
         }
 

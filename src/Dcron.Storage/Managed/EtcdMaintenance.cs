@@ -28,7 +28,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
     {
         var disk = new DriveInfo(settings.Folder.Root);
         return disk.AvailableFreeSpace < Math.Min(disk.TotalSize / 10, 2 * quota)
-            ? $"The disk of {settings.Folder.Root} is more than 90 % full, and etcd ends when it is full: make room."
+            ? $"The disk of {settings.Folder.Root} is more than 90% full, and etcd exits when it fills up. Free up space."
             : null;
     }
 
@@ -41,7 +41,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
 
         StoreFolder.Create(settings.Folder.Snapshots);
         var size = (await admin.StatusAsync(giver.ClientUrl!, cancel))?.DbSize;
-        if (new DriveInfo(settings.Folder.Snapshots).AvailableFreeSpace < 2 * size) throw new IOException("a snapshot would leave etcd too little of the disk");
+        if (new DriveInfo(settings.Folder.Snapshots).AvailableFreeSpace < 2 * size) throw new IOException("not enough free disk space for a snapshot");
         var part = Path.Combine(settings.Folder.Snapshots, "part");
         try
         {
@@ -54,7 +54,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
         }
 
         foreach (var old in SnapshotsIn(settings.Folder).Where(f => f != file).SkipLast(settings.Snapshots - 1)) File.Delete(old);
-        log.Information("A snapshot of the store is in {File:l}", file);
+        log.Information("Saved a store snapshot to {File:l}", file);
     }
 
     /// <summary>etcd holds its quota against the size of its file, which never shrinks by itself; and its alarm stays until somebody ends it.</summary>
@@ -73,7 +73,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
         {
             await own.DefragmentAsync(new DefragmentRequest(), options);
             size = (await own.StatusAsync(new StatusRequest(), options)).DbSize;
-            log.Information("The store's file is defragmented: {Free} MiB of it were free", (status.DbSize - size) >> 20);
+            log.Information("Defragmented the store's database; reclaimed {Free} MiB", (status.DbSize - size) >> 20);
         }
 
         if (!alarmed || size > quota * 0.8) return;
@@ -96,7 +96,7 @@ public sealed class EtcdMaintenance(ManagedEtcdSettings settings, long quota, Et
             await file.WriteAsync(last = part.Blob.Memory, cancel);
         }
 
-        if (!last.Span.SequenceEqual(hash.GetCurrentHash())) throw new IOException($"the snapshot of {url} does not fit its hash");
+        if (!last.Span.SequenceEqual(hash.GetCurrentHash())) throw new IOException($"the snapshot from {url} failed its checksum");
         file.Flush(flushToDisk: true);
     }
 }

@@ -61,7 +61,7 @@ internal sealed class EtcdMemberReconciler(string name, ManagedEtcdSettings sett
         }
         catch (RpcException e) when (!cancel.IsCancellationRequested)
         {
-            return new MemberStep.Wait($"etcd says '{e.Status.Detail}'. It is asked again");
+            return new MemberStep.Wait($"etcd returned '{e.Status.Detail}'. Retrying");
         }
     }
 
@@ -87,7 +87,7 @@ internal sealed class EtcdMemberReconciler(string name, ManagedEtcdSettings sett
                 break;
             case MemberStep.Remove(var member, var why):
                 await admin.RemoveAsync(member, cancel);
-                log.Information("The member {Member:l} at {Peer:l} is removed from the store: {Why:l}", member.Name, member.PeerUrl, why);
+                log.Information("Removed member {Member:l} at {Peer:l} from the store: {Why:l}", member.Name, member.PeerUrl, why);
                 break;
         }
     }

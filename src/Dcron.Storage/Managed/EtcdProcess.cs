@@ -32,12 +32,13 @@ public sealed class EtcdProcess(StorageOptions config, EtcdProgram program, stri
         try
         {
             const string hostKey = "akka.remote.dot-netty.tcp.hostname";
-            PortCheck.Try(new IPEndPoint(address, settings.ClientPort), "store's client", ManagedEtcdKeys.ClientPortKey, hostKey);
-            PortCheck.Try(new IPEndPoint(address, settings.PeerPort), "store's peer", ManagedEtcdKeys.PeerPortKey, hostKey);
+            PortCheck.Try(new IPEndPoint(address, settings.ClientPort), "etcd client", ManagedEtcdKeys.ClientPortKey, hostKey);
+            PortCheck.Try(new IPEndPoint(address, settings.PeerPort), "etcd peer", ManagedEtcdKeys.PeerPortKey, hostKey);
         }
         catch (StartException e) when (e.InnerException is SocketException { SocketErrorCode: SocketError.AddressAlreadyInUse })
         {
-            throw new StartException(e.Code, $"{e.Message} If it is an unused etcd that its package has started: 'systemctl disable --now etcd'.", e);
+            throw new StartException(e.Code,
+                $"{e.Message} If an unused etcd service from a system package holds the port, run 'systemctl disable --now etcd'.", e);
         }
     }
 

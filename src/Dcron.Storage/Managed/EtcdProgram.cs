@@ -9,7 +9,7 @@ namespace Dcron.Storage.Managed;
 public sealed partial record EtcdProgram(string File, Version Version)
 {
     private const string Install = "Install it (Debian, Ubuntu: 'apt install etcd-server etcd-client && systemctl disable --now etcd'; Fedora: "
-        + $"'dnf install etcd'; macOS: 'brew install etcd'; else https://etcd.io), or name the program in {ManagedEtcdKeys.ProgramKey}.";
+        + $"'dnf install etcd'; macOS: 'brew install etcd'; otherwise https://etcd.io), or set its path in {ManagedEtcdKeys.ProgramKey}.";
 
     // The first that knows learners.
     private static readonly Version Oldest = new(3, 4);
@@ -20,9 +20,9 @@ public sealed partial record EtcdProgram(string File, Version Version)
     /// <exception cref="StartException">There is none that will do.</exception>
     public static async Task<EtcdProgram> FindAsync(string name)
     {
-        var file = Locate(name) ?? throw Unfit($"This node keeps its store in etcd, but the program '{name}' is not found. {Install}");
+        var file = Locate(name) ?? throw Unfit($"This node uses etcd as its store, but the executable '{name}' was not found. {Install}");
         var (_, said) = await RunAsync(file, ["--version"]);
-        if (VersionLine().Match(said) is not { Success: true } line) throw Unfit($"{file} --version does not answer as etcd does, but '{said}'. {Install}");
+        if (VersionLine().Match(said) is not { Success: true } line) throw Unfit($"{file} does not appear to be etcd: --version printed '{said}'. {Install}");
         var version = Version.Parse(line.Groups["version"].Value);
         return version >= Oldest
             ? new EtcdProgram(file, version)
@@ -46,7 +46,7 @@ public sealed partial record EtcdProgram(string File, Version Version)
     {
         if (store is null || (Version.Major == store.Major && Version.Minor - store.Minor is 0 or 1)) return;
         throw Unfit($"{File} is etcd {Version.ToString(2)}, but the cluster's store runs etcd {store.ToString(2)}: "
-            + $"a new member needs that or the release after it. Install it from https://etcd.io, and name it in {ManagedEtcdKeys.ProgramKey}.");
+            + $"a new member needs that version or the next minor release. Install it from https://etcd.io and set its path in {ManagedEtcdKeys.ProgramKey}.");
     }
 
     /// <param name="oldest">The oldest etcd among the members; null: not known.</param>
@@ -63,7 +63,7 @@ public sealed partial record EtcdProgram(string File, Version Version)
         // From 3.6 on only the first can.
         string[] names = ["etcdutl", "etcdctl"];
         var tool = names.Select(n => Path.Combine(Path.GetDirectoryName(File)!, n)).Concat(names).Select(Locate).FirstOrDefault(f => f is not null)
-            ?? throw Unfit("This needs etcdutl or etcdctl, and neither is found. They come with etcd (Debian, Ubuntu: 'apt install etcd-client').");
+            ?? throw Unfit("This command requires etcdutl or etcdctl, but neither was found. They ship with etcd (Debian, Ubuntu: 'apt install etcd-client').");
         var (succeeded, said) = await RunAsync(tool, ["snapshot", "restore", snapshot, .. arguments]);
         if (!succeeded) throw new StartException(NodeExitCode.Store, $"{tool} cannot restore {snapshot}: {said.Split('\n')[^1]}. Try another snapshot.");
     }
@@ -91,7 +91,7 @@ public sealed partial record EtcdProgram(string File, Version Version)
         }
         catch (Win32Exception e)
         {
-            throw Unfit($"{file} cannot be run: {new Win32Exception(e.NativeErrorCode).Message}. {Install}");
+            throw Unfit($"Cannot run {file}: {new Win32Exception(e.NativeErrorCode).Message}. {Install}");
         }
     }
 

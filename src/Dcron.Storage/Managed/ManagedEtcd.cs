@@ -67,7 +67,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
             CheckData(settings, program);
             if (program.UpgradeWarning(settings.Known.Last.Version) is { } warning) log.Warning("{Warning:l}", warning);
             var process = new EtcdProcess(config, program, StoreCertificates.Renew(settings.Folder, settings.Host, clock.GetUtcNow()));
-            if (await process.AdoptAsync()) log.Information("etcd still runs as process {Pid}, and is taken over", process.Pid);
+            if (await process.AdoptAsync()) log.Information("Adopted the running etcd process {Pid}", process.Pid);
             else EtcdProcess.CheckPorts(config);
             return new ManagedEtcd(config, folderLock, process, revocations, log, clock);
         }
@@ -76,7 +76,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
             folderLock?.Dispose();
             if (e is not (IOException or UnauthorizedAccessException)) throw;
             throw new StartException(
-                NodeExitCode.Store, $"{e.Message} User '{Environment.UserName}' must own {settings.Folder.Root}, with room on its disk.", e);
+                NodeExitCode.Store, $"{e.Message} User '{Environment.UserName}' must own {settings.Folder.Root}, and its disk must have free space.", e);
         }
     }
 
@@ -94,7 +94,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
             }
             catch (StartException e) when (IsPassing(e))
             {
-                log.Warning("dcrond waits for its store: {Reason:l}", e.Message);
+                log.Warning("Waiting for the store: {Reason:l}", e.Message);
             }
 
             await Task.Delay(Haste, clock, cancel);
@@ -123,8 +123,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
         if (known.Founds || known.Voters.Any(v => v != settings.ClientUrl)) return;
         throw new StartException(
             NodeExitCode.Store,
-            $"{settings.Folder.Data} is gone, and this node was the store's only voting member. Bring the folder back; or 'dcrond store recover' on the "
-            + $"second scheduler node, if there is one; or 'dcrond store recover --snapshot FILE' with one of {settings.Folder.Snapshots}.");
+            $"{settings.Folder.Data} is missing, and this node was the store's only voting member. Restore the directory, run 'dcrond store recover' on the "
+            + $"second scheduler node if there is one, or run 'dcrond store recover --snapshot FILE' with a snapshot from {settings.Folder.Snapshots}.");
     }
 
     /// <param name="round">Says when the next one is due.</param>
@@ -142,7 +142,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
             catch (Exception e)
             {
                 if (!stopping.IsCancellationRequested && e.Message != told)
-                    log.Error(e, "Looking after etcd failed, and is tried again: {Reason:l}", e.Message);
+                    log.Error(e, "Supervising etcd failed; retrying: {Reason:l}", e.Message);
                 told = e.Message;
             }
 
@@ -169,8 +169,8 @@ public sealed class ManagedEtcd : IAsyncDisposable
             var again = clock.GetElapsedTime(started) < LongestPause && pause > TimeSpan.Zero;
             pause = again ? TimeSpan.FromTicks(Math.Min(pause.Ticks * 2, LongestPause.Ticks)) : Haste;
             var why = process.LastWords();
-            log.Warning("etcd has ended ({Why:l}) and is started again in {Seconds} s; its log is {Log:l}", why, pause.TotalSeconds, settings.Folder.Log);
-            if (again) processTrouble = $"The etcd of {config.Name} ends again and again ({why}).";
+            log.Warning("etcd exited ({Why:l}); restarting it in {Seconds} s. See {Log:l}", why, pause.TotalSeconds, settings.Folder.Log);
+            if (again) processTrouble = $"etcd on {config.Name} keeps crashing ({why}).";
             return pause;
         }
 
@@ -180,7 +180,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
         if (how is null) return Haste;
         process.Start(settings.Folder.Data, how);
         (ran, started) = (true, clock.GetTimestamp());
-        log.Information("etcd runs as process {Pid}, at {Client:l} and {Peer:l}", process.Pid, settings.ClientUrl, settings.PeerUrl);
+        log.Information("Started etcd as process {Pid} (client {Client:l}, peer {Peer:l})", process.Pid, settings.ClientUrl, settings.PeerUrl);
         return Haste;
     }
 
@@ -202,7 +202,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
         if (step is not MemberStep.Wait) unhindered = clock.GetTimestamp();
         if (keeper.Own(seen) is { Answers: true }) processTrouble = null;
 
-        var hindrance = step is MemberStep.Wait wait && clock.GetElapsedTime(unhindered) > Usual ? $"A change of the store's members waits: {wait.Why}." : null;
+        var hindrance = step is MemberStep.Wait wait && clock.GetElapsedTime(unhindered) > Usual ? $"A store membership change is blocked: {wait.Why}." : null;
         // Advice that is given only while the others are a majority, and so have all that there is.
         var broken = processTrouble is { } trouble && settings.Folder.HasData && keeper.Own(seen) is not { IsRevoked: true }
             ? StoreReport.CrashAdvice(trouble, upkeep.DiskTrouble(), settings.Folder)
@@ -228,7 +228,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or RpcException)
         {
             upkeepTrouble =
-                $"The upkeep of {settings.Folder.Root} fails, and is tried each minute: {(e as RpcException)?.Status.Detail ?? e.Message.TrimEnd('.')}.";
+                $"Maintenance of {settings.Folder.Root} failed and is retried every minute: {(e as RpcException)?.Status.Detail ?? e.Message.TrimEnd('.')}.";
         }
 
         return Pace;
@@ -248,7 +248,7 @@ public sealed class ManagedEtcd : IAsyncDisposable
         }
         catch (Exception e) when (e is OperationCanceledException or RpcException or IOException)
         {
-            log.Warning("This node could not leave the store. If the others are no majority without it: 'dcrond store recover' on one of them");
+            log.Warning("This node could not leave the store. If the other members have no quorum without it, run 'dcrond store recover' on one of them");
         }
     }
 

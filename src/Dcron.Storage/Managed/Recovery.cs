@@ -33,12 +33,12 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         if (!File.Exists(source)) throw Missing(source);
         await RefuseIfItServesAsync(cancel);
         var question = $"""
-            {config.Name} becomes the only member of the store, with {snapshot ?? "the data that it had when it last heard the others"}.
-            What was stored later is lost, and tokens that were revoked since work again.
+            {config.Name} will become the only member of the store, using {snapshot ?? "its data as of its last contact with the other members"}.
+            Later writes will be lost, and tokens revoked since then will be valid again.
             {Options.Description}
-            All other scheduler nodes must be stopped or gone. If they are only cut off from here, every job will run twice.
+            All other scheduler nodes must be stopped or permanently gone. If they are only unreachable from this node, every job will run twice.
             """;
-        if (!agrees(question)) throw new StartException(NodeExitCode.Usage, "Nothing is changed. To go on answer 'yes', or add --yes.");
+        if (!agrees(question)) throw new StartException(NodeExitCode.Usage, "Nothing was changed. To continue, answer 'yes' or add --yes.");
 
         await EtcdProcess.StopLeftAsync(Folder);
         EtcdProcess.CheckPorts(config);
@@ -63,7 +63,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
     }
 
     private StartException Missing(string source) =>
-        new(NodeExitCode.Store, $"There is no {source}. Name a snapshot with --snapshot; this node keeps them in {Folder.Snapshots}.");
+        new(NodeExitCode.Store, $"{source} does not exist. Specify a snapshot with --snapshot; this node keeps snapshots in {Folder.Snapshots}.");
 
     // A replacement machine has only the snapshot. The member does not found a store, so the node cannot start empty if the recovery fails.
     private void CreateMissingFiles()
@@ -80,8 +80,8 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         if (!serves) return;
         throw new StartException(
             NodeExitCode.Store,
-            $"The store has its majority, and needs no recovery. If this node's data is damaged, delete {Folder.Data} and start dcrond: it gets a new copy. "
-            + "To go back to a snapshot, stop all scheduler nodes first.");
+            $"The store has quorum and does not need recovery. If this node's data is corrupt, delete {Folder.Data} and start dcrond to resync it. "
+            + "To restore a snapshot, stop all scheduler nodes first.");
     }
 
     // A store that is slow, or in an election, answers no look either, and a recovery would throw its members out for good.
@@ -138,7 +138,7 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
                 {
                     throw new StartException(
                         NodeExitCode.Store,
-                        $"etcd does not start with this data ({process.LastWords()}). Nothing is changed. Try another node, or --snapshot.");
+                        $"etcd failed to start with this data ({process.LastWords()}). Nothing was changed. Try another node, or use --snapshot.");
                 }
 
                 await Task.Delay(TimeSpan.FromMilliseconds(200), clock, cancel);
@@ -172,16 +172,17 @@ public sealed class Recovery(StorageOptions config, TextWriter output, TimeProvi
         {
             var before = $"{Folder.Data}.before-{clock.GetUtcNow():yyyyMMdd-HHmmss-fff}";
             Directory.Move(Folder.Data, before);
-            output.WriteLine($"What this member had is kept in {before}; delete it when all is well.");
+            output.WriteLine($"This member's previous data was moved to {before}. Delete it once you have verified the recovery.");
         }
 
         Directory.Move(Work, Folder.Data);
         settings.Known.Keep(new Remembered([settings.ClientUrl], 1, program.Version) { Votes = true });
         output.WriteLine($"""
-            {config.Name} is the store's only member. Next:
-              1. Start dcrond here, and look through 'dcron token list'.
-              2. For each other scheduler node, and each lost executor: 'dcron node invite', and there, with an empty data folder, 'dcrond join ... --replace'.
-                 For each that does not come back: 'dcron node revoke NAME'.
+            {config.Name} is now the store's only member. Next steps:
+              1. Start dcrond on this node and review 'dcron token list'.
+              2. For each other scheduler node and each lost executor, run 'dcron node invite'.
+                 Then run 'dcrond join ... --replace' on that node, with an empty data directory.
+              3. For each node that will not return, run 'dcron node revoke NAME'.
             """);
     }
 

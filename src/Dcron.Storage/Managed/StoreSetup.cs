@@ -29,7 +29,8 @@ public static class StoreSetup
         var settings = ManagedEtcdSettings.Of(toBe);
         (await EtcdProgram.FindAsync(settings.Program)).CheckFits(store);
         if (settings.Folder.HasData && joins)
-            throw new StartException(NodeExitCode.Store, $"{settings.Folder.Root} holds the data of an earlier member. Move that folder away, and join again.");
+            throw new StartException(NodeExitCode.Store,
+                $"{settings.Folder.Root} contains data from a previous member. Move that directory away and join again.");
         EtcdProcess.CheckPorts(toBe);
     }
 
@@ -37,14 +38,14 @@ public static class StoreSetup
     public static string Write(StorageOptions toBe, string grant)
     {
         var (settings, (authority, store)) = (ManagedEtcdSettings.Of(toBe), Read(grant));
-        if (settings.Folder.HasData) return $"The store in {settings.Folder.Root} stays, with all that it has.";
+        if (settings.Folder.HasData) return $"Keeping the existing store in {settings.Folder.Root} and all its data.";
         StoreFolder.Create(settings.Folder.Root);
         StoreFolder.Write(settings.Folder.Authority, authority);
         settings.Known.Keep(store ?? new Remembered([settings.ClientUrl], 1, null) { Founds = true });
         string?[] lines =
         [
-            $"dcrond runs a member of etcd here: other scheduler nodes must reach ports {settings.ClientPort} and {settings.PeerPort}.",
-            store?.Members >= 2 ? null : "The store survives no loss yet: that takes three scheduler nodes that run.",
+            $"dcrond runs an etcd member on this node. Other scheduler nodes must be able to reach ports {settings.ClientPort} and {settings.PeerPort}.",
+            store?.Members >= 2 ? null : "The store cannot tolerate a failure yet: that requires three running scheduler nodes.",
             new SqliteFolder(toBe.DataDir).LeftBehind,
         ];
         return string.Join('\n', lines.OfType<string>());

@@ -18,7 +18,7 @@ public sealed record ManagedEtcdSettings(StoreFolder Folder, string Program, str
     /// <exception cref="StartException">The node runs no etcd.</exception>
     public static ManagedEtcdSettings Of(StorageOptions config) => config.Etcd?.Managed ?? throw new StartException(
         NodeExitCode.Configuration,
-        $"The node in {config.DataDir} runs no etcd: that takes the role scheduler and {ManagedEtcdKeys.RunKey} = on. Is --data-dir right?");
+        $"The node in {config.DataDir} does not run etcd: that requires the scheduler role and {ManagedEtcdKeys.RunKey} = on. Check --data-dir.");
 
     /// <summary>Leads a client to whoever votes at the time, with the certificate of the time.</summary>
     public EtcdSettings Lead(EtcdSettings client) => client with

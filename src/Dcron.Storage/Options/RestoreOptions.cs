@@ -7,16 +7,16 @@ public sealed record RestoreOptions(bool CatchUp = false, bool Paused = false)
 {
     public string Description =>
         (CatchUp
-            ? "Due times that the restored store has no record of run by each job's misfire policy, even if they ran before."
-            : "At-most-once jobs skip the due times that the restored store has no record of; 'dcron job backfill' runs them.")
-        + (Paused ? " All jobs stay paused until 'dcron cluster resume'." : " Jobs run as soon as the node starts; --paused prevents that.");
+            ? "Due times missing from the restored store will follow each job's misfire policy, even if they already ran."
+            : "At-most-once jobs will skip due times missing from the restored store; use 'dcron job backfill' to run them.")
+        + (Paused ? " All jobs stay paused until you run 'dcron cluster resume'." : " Jobs will run as soon as the node starts, unless you add --paused.");
 
     /// <summary>Takes effect when this node next becomes the active scheduler.</summary>
     /// <exception cref="StartException">The node never does.</exception>
     public void Record(StorageOptions config, DateTimeOffset now)
     {
         if (!config.IsScheduler || !Directory.Exists(config.DataDir) || RollbackFile.Of(config.DataDir, config.Name) is not { } file)
-            throw new StartException(NodeExitCode.Configuration, $"{config.DataDir} is not the data folder of a scheduler node. Check --data-dir.");
+            throw new StartException(NodeExitCode.Configuration, $"{config.DataDir} is not the data directory of a scheduler node. Check --data-dir.");
         file.Write(new RollbackNotice(now, CatchUp, Paused));
     }
 }

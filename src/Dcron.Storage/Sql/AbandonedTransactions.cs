@@ -62,7 +62,7 @@ public sealed class AbandonedTransactions : IAsyncDisposable
                 // That the store is away is said by those who need it.
                 if (hasComplained || e is not PostgresException { IsTransient: false }) continue;
                 hasComplained = true;
-                log.Warning("Transactions that dead nodes leave open in PostgreSQL cannot be ended, and may hold up a takeover: {Reason:l}", e.Message);
+                log.Warning("Cannot terminate PostgreSQL transactions left open by dead nodes, which may delay a failover: {Reason:l}", e.Message);
             }
         }
     }
@@ -74,6 +74,6 @@ public sealed class AbandonedTransactions : IAsyncDisposable
         command.Parameters.Add(new NpgsqlParameter { Value = silentFor });
         await using var ended = await command.ExecuteReaderAsync(stop.Token);
         while (await ended.ReadAsync(stop.Token))
-            log.Warning("A node at {Address:l} left a transaction open in PostgreSQL that others waited for. It was rolled back.", ended.GetString(0));
+            log.Warning("Rolled back a PostgreSQL transaction that the node at {Address:l} left open; it was blocking other nodes.", ended.GetString(0));
     }
 }

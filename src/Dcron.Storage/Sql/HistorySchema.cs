@@ -129,8 +129,8 @@ internal static class HistorySchema
         if (found > Format3)
         {
             throw new StoreUnavailableException(
-                $"The history in {database.Where} has schema version {found}, made by a newer dcrond; this one knows version {Format3}. "
-                + "Run the newer release, or use another database.");
+                $"The history in {database.Where} has schema version {found}, written by a newer dcrond. This release supports version {Format3}. "
+                + "Run the newer release, or use a different database.");
         }
 
         // A store with additions has the tables of version 5, whatever it says.

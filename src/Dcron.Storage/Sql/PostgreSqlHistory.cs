@@ -49,7 +49,8 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         catch (Exception e) when (e is ArgumentException or FormatException or InvalidOperationException)
         {
             throw new StoreUnavailableException(
-                "dcron.postgresql.connection-string is not a PostgreSQL connection string; one looks like Host=db.example.org;Username=dcron;Password=...;Database=dcron.");
+                "dcron.postgresql.connection-string is not a valid PostgreSQL connection string. "
+                    + "Example: Host=db.example.org;Username=dcron;Password=...;Database=dcron.");
         }
     }
 
@@ -121,7 +122,7 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
         NpgsqlException { InnerException: SocketException e } =>
             $"The history in {Where} cannot be reached: {e.Message}. Start the server, or correct dcron.postgresql.connection-string.",
         NpgsqlException { InnerException: TimeoutException } or TimeoutException =>
-            $"The history in {Where} did not answer in time. See whether the server is overloaded or the network cut.",
+            $"The history in {Where} timed out. Check the server's load and the network connection.",
         NpgsqlException e => $"The history in {Where} failed: {e.Message}",
         SocketException e => $"The history in {Where} cannot be reached: {e.Message}. Start the server, or correct dcron.postgresql.connection-string.",
         _ => null,
@@ -130,13 +131,14 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
     private string Meaning(PostgresException fault) => fault.SqlState switch
     {
         PostgresErrorCodes.InvalidPassword or PostgresErrorCodes.InvalidAuthorizationSpecification =>
-            $"refused user '{settings.Username}': {fault.MessageText}. Correct the user name or the password in dcron.postgresql.connection-string.",
+            $"rejected user '{settings.Username}': {fault.MessageText}. Correct the user name or password in dcron.postgresql.connection-string.",
         PostgresErrorCodes.InvalidCatalogName =>
-            $"cannot be opened: the server has no such database. Create it (createdb {Database}), or correct dcron.postgresql.connection-string.",
+            $"cannot be opened: the database does not exist. Create it (createdb {Database}), or correct dcron.postgresql.connection-string.",
         PostgresErrorCodes.InsufficientPrivilege =>
-            $"refused: {fault.MessageText}. Grant user '{settings.Username}' the right to create and use tables there.",
-        PostgresErrorCodes.DiskFull => "cannot grow: the server's disk is full. Make room; writing goes on by itself.",
-        PostgresErrorCodes.TooManyConnections => "has no connection left. Raise the server's max_connections, or lower 'Maximum Pool Size' in dcron.postgresql.connection-string.",
+            $"denied access: {fault.MessageText}. Grant user '{settings.Username}' permission to create and use tables in that database.",
+        PostgresErrorCodes.DiskFull => "cannot be written: the server's disk is full. Free up space; writes resume automatically.",
+        PostgresErrorCodes.TooManyConnections =>
+            "has run out of connections. Raise the server's max_connections, or lower 'Maximum Pool Size' in dcron.postgresql.connection-string.",
         _ => $"failed: {fault.MessageText} (SQLSTATE {fault.SqlState}).",
     };
 

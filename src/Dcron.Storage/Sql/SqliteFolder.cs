@@ -18,7 +18,7 @@ public sealed class SqliteFolder(string dataDir)
 
     /// <summary>Null: there is nothing that a node on another store would leave behind.</summary>
     public string? LeftBehind => File.Exists(Journal) && MovedTo is null
-        ? $"{Journal} holds the jobs that this node had on SQLite. Take them along, 'dcron store copy --data-dir {dataDir}', or move that file away."
+        ? $"{Journal} contains this node's jobs from SQLite. Migrate them with 'dcron store copy --data-dir {dataDir}', or move that file away."
         : null;
 
     /// <exception cref="StartException">The node would start without its jobs, or with jobs that run elsewhere now.</exception>
@@ -29,8 +29,8 @@ public sealed class SqliteFolder(string dataDir)
         if (!IsUsedBy(config) || folder.MovedTo is not { } target) return;
         throw new StartException(
             NodeExitCode.Configuration,
-            $"This node has moved to {target}, but its settings name SQLite: its jobs would run twice. Start it with the settings that the copy was "
-            + $"made with. To go back, without what has happened since, delete {folder.Moved}.");
+            $"This node was migrated to {target}, but its settings specify SQLite, so its jobs would run twice. Start it with the settings used for "
+            + $"the copy. To roll back and lose all changes since the copy, delete {folder.Moved}.");
     }
 
     /// <summary>For as long as a node runs: a connection that stays open, by which a copy knows of it. Null: it is not on these files.</summary>
@@ -49,7 +49,7 @@ public sealed class SqliteFolder(string dataDir)
         }
         catch (Exception e) when (e is IOException or SqliteException { SqliteErrorCode: Busy })
         {
-            throw new StartException(NodeExitCode.Store, $"{dataDir} is in use, by its node or by another copy. Stop the node, and copy again.", e);
+            throw new StartException(NodeExitCode.Store, $"{dataDir} is in use by a running node or another copy. Stop the node and run the copy again.", e);
         }
     }
 

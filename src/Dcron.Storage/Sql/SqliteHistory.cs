@@ -102,16 +102,17 @@ internal sealed class SqliteHistory : HistoryDatabase
     {
         // SQLITE_CANTOPEN, SQLITE_READONLY, SQLITE_PERM
         14 when !Directory.Exists(Path.GetDirectoryName(file)) =>
-            $"cannot be opened: the folder {Path.GetDirectoryName(file)} does not exist. Create it, or set dcron.data-dir to one that exists.",
+            $"cannot be opened: the directory {Path.GetDirectoryName(file)} does not exist. Create it, or set dcron.data-dir to an existing directory.",
         14 or 8 or 3 =>
-            $"cannot be opened or written by user '{Environment.UserName}'. Give that user the folder {Path.GetDirectoryName(file)} and the files in it, or set dcron.data-dir to another.",
+            $"cannot be opened or written by user '{Environment.UserName}'. "
+                + $"Make that user the owner of {Path.GetDirectoryName(file)} and its files, or use a different dcron.data-dir.",
         // SQLITE_NOTADB, SQLITE_CORRUPT
-        26 => "is not an SQLite database. Move the file away, or set dcron.data-dir to another folder.",
-        11 => "is damaged. Stop the node, move the file away (the history starts anew; no job is lost with it), or restore it from a backup.",
+        26 => "is not an SQLite database. Move the file away, or set dcron.data-dir to another directory.",
+        11 => "is corrupt. Stop the node, then restore the file from a backup or move it away (the history restarts empty; no jobs are lost).",
         // SQLITE_FULL
-        13 => "cannot grow: the disk is full. Make room; writing goes on by itself.",
+        13 => "cannot be written: the disk is full. Free up space; writes resume automatically.",
         // SQLITE_BUSY, SQLITE_LOCKED
-        5 or 6 => "is locked by another process. Only one dcrond may use a data folder: stop the other, or give it a dcron.data-dir of its own.",
+        5 or 6 => "is locked by another process. Only one dcrond can use a data directory: stop the other one, or give it its own dcron.data-dir.",
         _ => $"failed: {fault.Message}",
     };
 

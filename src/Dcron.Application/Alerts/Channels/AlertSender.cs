@@ -20,7 +20,7 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
     {
         var delivery = message.Delivery;
         if (settings.Policy.Find(delivery.Channel) is not { } channel || (channel.Letter is null) == message.Alerts.IsEmpty)
-            return new Receipt(DeliveryState.Failed, "the node that sends has no such channel any more");
+            return new Receipt(DeliveryState.Failed, "the channel is no longer configured on the sending node");
         try
         {
             return await (channel.Letter is null ? TellAsync(channel, new Notification(message, Cluster, Site), cancel)
@@ -28,13 +28,13 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
         }
         catch (SchedulerUnavailableException e)
         {
-            return new Receipt(DeliveryState.Sending, $"it could not be written. {e.Message}");
+            return new Receipt(DeliveryState.Sending, $"the digest could not be generated. {e.Message}");
         }
         catch (Exception e) when (!cancel.IsCancellationRequested)
         {
             // Tried again it would fail again, and hold up all that is behind it.
             Fault(log, e, channel.Name);
-            return new Receipt(DeliveryState.Failed, $"a fault in Dcron ({e.GetType().Name}); the log of the node that sent it tells more");
+            return new Receipt(DeliveryState.Failed, $"internal error ({e.GetType().Name}); see the log of the sending node");
         }
     }
 
@@ -65,6 +65,6 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
         new MailSender(settings.Smtp!, clock)
             .SendAsync(delivery.Id, delivery.To.Length > 0 ? [delivery.To] : channel.To.Remove(AlertChannel.OwnerWord), said, cancel);
 
-    [LoggerMessage(LogLevel.Error, "A message for channel {Channel} could not be made or sent")]
+    [LoggerMessage(LogLevel.Error, "Failed to build or send a notification for channel {Channel}")]
     private static partial void Fault(ILogger log, Exception fault, string channel);
 }

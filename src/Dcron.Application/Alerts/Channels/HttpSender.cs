@@ -19,7 +19,7 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
 
     /// <inheritdoc cref="DkronWebhook.ReadHeader"/>
     public static (string Name, string Value) ReadHeader(string header) =>
-        Ascii.IsValid(header) ? DkronWebhook.ReadHeader(header) : throw new FormatException("a header has ASCII characters only");
+        Ascii.IsValid(header) ? DkronWebhook.ReadHeader(header) : throw new FormatException("a header must contain only ASCII characters");
 
     public static string ContentType(HttpTarget target) => target.Headers.FirstOrDefault(IsType).Value ?? "application/json";
 
@@ -34,19 +34,19 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
             using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, both.Token);
             return (int)answer.StatusCode switch
             {
-                < 300 and var status => new Receipt(DeliveryState.Delivered, $"answered {status}"),
-                < 400 and var status => new Receipt(DeliveryState.Failed, $"answered {status}, and redirects are not followed: set the address it leads to"),
-                (>= 500 or 408 or 429) and var status => new Receipt(DeliveryState.Sending, $"answered {status}"),
-                var status => new Receipt(DeliveryState.Failed, $"refused it with {status}: look at the url and the headers in the settings"),
+                < 300 and var status => new Receipt(DeliveryState.Delivered, $"HTTP {status}"),
+                < 400 and var status => new Receipt(DeliveryState.Failed, $"HTTP {status}; redirects are not followed, so configure the target URL"),
+                (>= 500 or 408 or 429) and var status => new Receipt(DeliveryState.Sending, $"HTTP {status}"),
+                var status => new Receipt(DeliveryState.Failed, $"rejected with HTTP {status}; check the channel's url and headers settings"),
             };
         }
         catch (HttpRequestException e)
         {
-            return new Receipt(DeliveryState.Sending, "not reached: " + (e.InnerException is SocketException socket ? socket.Message : Words(e)));
+            return new Receipt(DeliveryState.Sending, "connection failed: " + (e.InnerException is SocketException socket ? socket.Message : Words(e)));
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return new Receipt(DeliveryState.Sending, $"no answer within {AnswerWithin.TotalSeconds:0} s");
+            return new Receipt(DeliveryState.Sending, $"timed out after {AnswerWithin.TotalSeconds:0} s");
         }
     }
 
@@ -55,8 +55,8 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
     private static bool IsType((string Name, string Value) header) => header.Name.Equals(TypeHeader, StringComparison.OrdinalIgnoreCase);
 
     private static string Words(HttpRequestException e) => e.HttpRequestError == HttpRequestError.SecureConnectionError
-        ? "it speaks no TLS, or this machine does not believe its certificate"
-        : $"the connection broke ({e.HttpRequestError})";
+        ? "the server does not support TLS, or its certificate is not trusted"
+        : $"transport error ({e.HttpRequestError})";
 
     private HttpRequestMessage RequestOf(HttpTarget target, byte[] body, string? delivery)
     {

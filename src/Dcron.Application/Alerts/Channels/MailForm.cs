@@ -12,8 +12,8 @@ internal static class MailForm
         <body style="margin:0;padding:16px;font:15px/1.45 system-ui,'Segoe UI',Arial,sans-serif;overflow-wrap:anywhere">
         <div style="max-width:680px;margin:0 auto">
         {string.Join('\n', notification.Sections.Select(Of))}
-        <p style="font-size:13px;opacity:.75">From the cluster {HtmlEncode(notification.Cluster)}, by its channel {HtmlEncode(notification.Message.Delivery.Channel)}.
-        You are told when a trouble begins and when it is over, not of each run.</p>
+        <p style="font-size:13px;opacity:.75">Sent by cluster {HtmlEncode(notification.Cluster)} through channel {HtmlEncode(notification.Message.Delivery.Channel)}.
+        You are notified when an alert fires and when it resolves, not on every run.</p>
         </div></body></html>
         """;
 
@@ -21,7 +21,7 @@ internal static class MailForm
         <div style="margin:0 0 24px;padding:0 0 0 14px;border-left:4px solid {(section.IsBad ? "#d9453d" : "#2e9960")}">
         <h2 style="margin:0 0 6px;font-size:18px">{HtmlEncode(section.Headline)}</h2>
         <table style="border-collapse:collapse">{string.Concat(section.Facts.Select(Row))}</table>
-        {Output(section.Output)}{(section.Link is { } link ? $"<p style=\"margin:8px 0 0\"><a href=\"{HtmlEncode(link)}\">Open it in Dcron</a></p>" : "")}
+        {Output(section.Output)}{(section.Link is { } link ? $"<p style=\"margin:8px 0 0\"><a href=\"{HtmlEncode(link)}\">Open in Dcron</a></p>" : "")}
         </div>
         """;
 

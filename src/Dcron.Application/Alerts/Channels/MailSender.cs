@@ -22,8 +22,8 @@ public sealed class MailSender(SmtpSettings smtp, TimeProvider clock)
 
     public async Task<Receipt> SendAsync(string delivery, IReadOnlyList<string> to, (string Subject, string Text, string Html) said, CancellationToken cancel)
     {
-        if (to.Count == 0) return new Receipt(DeliveryState.Failed, "the channel names no recipient any more");
-        if (to.Any(one => Mailbox(one) is null)) return new Receipt(DeliveryState.Failed, "that is no e-mail address: mend owner.email of the job");
+        if (to.Count == 0) return new Receipt(DeliveryState.Failed, "the channel no longer has any recipients");
+        if (to.Any(one => Mailbox(one) is null)) return new Receipt(DeliveryState.Failed, "invalid email address; correct the job's owner.email");
         var body = new BodyBuilder { TextBody = said.Text, HtmlBody = said.Html }.ToMessageBody();
         using var mail = new MimeMessage([smtp.From], to.Select(one => Mailbox(one)!), said.Subject.ReplaceLineEndings(" "), body)
         {
@@ -39,7 +39,8 @@ public sealed class MailSender(SmtpSettings smtp, TimeProvider clock)
         }
         catch (SmtpCommandException e)
         {
-            return new Receipt(IsFinal(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending, $"the mail server said {(int)e.StatusCode} {e.Message}");
+            return new Receipt(IsFinal(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending,
+                $"the mail server returned {(int)e.StatusCode} {e.Message}");
         }
         catch (Exception e) when (!cancel.IsCancellationRequested && Words(e) is { } words)
         {
@@ -52,11 +53,11 @@ public sealed class MailSender(SmtpSettings smtp, TimeProvider clock)
     // Wrong settings are tried again as well: the message is still there when they have been mended.
     private static string? Words(Exception e) => e switch
     {
-        AuthenticationException or ServiceNotAuthenticatedException => $"the mail server wants another user or password: look at {Keys}.user",
-        SslHandshakeException => $"the mail server speaks no TLS there, or its certificate is not believed: look at {Keys}.security and ca-file",
-        NotSupportedException => $"{e.Message} Look at {Keys}.security and user",
-        SocketException or IOException or ProtocolException => $"the mail server was not reached: {e.Message}",
-        OperationCanceledException or TimeoutException => $"the mail server did not take it within {SentWithin.TotalSeconds:0} s",
+        AuthenticationException or ServiceNotAuthenticatedException => $"SMTP authentication failed; check {Keys}.user and password",
+        SslHandshakeException => $"the mail server does not support TLS on this port, or its certificate is not trusted; check {Keys}.security and ca-file",
+        NotSupportedException => $"{e.Message} Check {Keys}.security and user",
+        SocketException or IOException or ProtocolException => $"cannot reach the mail server: {e.Message}",
+        OperationCanceledException or TimeoutException => $"the mail server did not accept the message within {SentWithin.TotalSeconds:0} s",
         _ => null,
     };
 
@@ -68,7 +69,7 @@ public sealed class MailSender(SmtpSettings smtp, TimeProvider clock)
         if (smtp.User.Length > 0) await client.AuthenticateAsync(smtp.User, smtp.Password, cancel);
         await client.SendAsync(mail, cancel);
         await client.DisconnectAsync(quit: true, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return new Receipt(DeliveryState.Delivered, "the mail server took it" + string.Concat(client.Refused.Select(one => $", not for {one}")));
+        return new Receipt(DeliveryState.Delivered, "accepted by the mail server" + string.Concat(client.Refused.Select(one => $", rejected for {one}")));
     }
 
     private bool Believes(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)

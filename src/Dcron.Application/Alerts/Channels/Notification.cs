@@ -43,12 +43,12 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
         var (first, many) = (same[0], same.Count > 1);
         (string Name, string Value)[] facts =
         [
-            ("Which", many ? Names(same.Select(alert => alert.Subject)) : ""),
-            (first.Kind == AlertKind.Recovered ? "Over" : "Cause", first.Cause),
-            ("When", $"{first.At.UtcDateTime:ddd d MMM HH:mm:ss} UTC"),
+            ("Affected", many ? Names(same.Select(alert => alert.Subject)) : ""),
+            (first.Kind == AlertKind.Recovered ? "Resolved" : "Cause", StoredReason.Display(first.Cause)),
+            ("Time", $"{first.At.UtcDateTime:ddd d MMM HH:mm:ss} UTC"),
             ("Node", first.IsAboutJob ? Names(same.Select(alert => alert.Node).Where(node => node.Length > 0)) : ""),
             ("Downstream", Names(same.SelectMany(alert => alert.Downstream).Except(same.Select(alert => alert.Subject)))),
-            ("Output of", many && first.Output.Length > 0 ? first.Subject : ""),
+            ("Output from", many && first.Output.Length > 0 ? first.Subject : ""),
         ];
         var isBad = first.Kind is not (AlertKind.Recovered or AlertKind.Test);
         return new Section(AlertWords.Headline(first, same.Count), isBad, [.. facts.Where(f => f.Value.Length > 0)], first.Output, Link(first.Page));
