@@ -54,7 +54,7 @@ public sealed class NatsConnector : IConnector
             {
                 await connection.PublishAsync(subject, body, headers, cancellationToken: stop);
                 await FlushAsync();
-                return $"The server has taken {body.Length} bytes for the subject '{subject}'.";
+                return $"The server accepted {body.Length} bytes for the subject '{subject}'.";
             }
 
             if (JetStreamPublish.MessageId(work) is { } id) headers?[JetStreamPublish.IdHeader] = id;

@@ -28,7 +28,7 @@ public sealed class RabbitMqConnector : IConnector
             connection = await factory.CreateConnectionAsync(Connections.ClientName, stop);
             connection.ConnectionBlockedAsync += (_, blocked) =>
             {
-                writeLine($"The broker takes no messages for now: {blocked.Reason}");
+                writeLine($"The broker is blocking publishers: {blocked.Reason}");
                 return Task.CompletedTask;
             };
             var confirmed = new CreateChannelOptions(publisherConfirmationsEnabled: true, publisherConfirmationTrackingEnabled: true);

@@ -21,7 +21,7 @@ internal static class NightResponses
         JsonNamingPolicy.CamelCase.ConvertName(group.Root.Fate.ToString()), group.NeedsLook, group.Sentence(), group.Cause, group.Since,
         group.Jobs.Names(), group.Roots.Length, group.Downstream.Select(due => due.Job).Distinct().Names(), group.Downstream.Length,
         group.Root.Due, group.Root.Entry.Execution?.ToString(), [.. group.Reruns.Select(due => due.ToString())],
-        [.. group.Chain.Select(step => new ChainStepResponse(step.Job.Value, step.Depth, step.State, step.Due?.Entry.Execution?.ToString()))],
+        [.. group.Chain.Select(step => new ChainStepResponse(step.Job.Value, step.Depth, step.ApiState, step.Due?.Entry.Execution?.ToString()))],
         group.Comparison is { } comparison ? ToResponse(comparison) : null);
 
     private static RunComparisonResponse ToResponse(RunComparison comparison) => new(

@@ -66,10 +66,10 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
         string?[] parts =
         [
             Letter is not null
-                ? $"the night's letter, {ScheduleWords.Of(Letter)} ({Letter.TimeZone})"
+                ? $"email digest, {ScheduleWords.Of(Letter)} ({Letter.TimeZone})"
                 : Listed("alerts of kind ", Kinds.Select(AlertWords.Word)) ?? "all alerts",
-            Listed("jobs ", Jobs), Listed("with ", Labels), Listed("without ", ExceptLabels), Listed("of ", Owners), Listed("to ", To),
-            Quiet is null ? null : $"quiet {Quiet}",
+            Listed("jobs ", Jobs), Listed("with ", Labels), Listed("without ", ExceptLabels), Listed("owned by ", Owners), Listed("to ", To),
+            Quiet is null ? null : $"quiet hours {Quiet}",
         ];
         return string.Join("; ", parts.OfType<string>());
 

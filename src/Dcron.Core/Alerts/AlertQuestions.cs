@@ -69,7 +69,7 @@ public sealed record AlertsShown
 
         Delivery Show(Delivery delivery)
         {
-            string[] details = [delivery.Detail, delivery.IsOver ? "" : waits.GetValueOrDefault(delivery.Id, "waits behind an earlier message")];
+            string[] details = [delivery.Detail, delivery.IsOver ? "" : waits.GetValueOrDefault(delivery.Id, "queued behind an earlier message")];
             return delivery with { Alerts = [.. delivery.Alerts.Where(ids.Contains)], Detail = string.Join("; ", details.Where(text => text.Length > 0)) };
         }
     }

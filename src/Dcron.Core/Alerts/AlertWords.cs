@@ -23,30 +23,30 @@ public static partial class AlertWords
     public static string Headline(Alert alert, int count)
     {
         var (job, node) = count == 1 ? (alert.Subject, "Node " + alert.Subject) : ($"{count} jobs", $"{count} nodes");
-        var (are, were, s) = count == 1 ? ("is", "was", "s") : ("are", "were", "");
+        var (are, were, have, their) = count == 1 ? ("is", "was", "has", "its") : ("are", "were", "have", "their");
         return (alert.Troubles[0], Over: alert.Kind == AlertKind.Recovered) switch
         {
             (AlertKind.Failed, false) => $"{job} failed",
             (AlertKind.Lost, false) => $"{job} {were} lost",
-            (AlertKind.NoNode, false) => $"{job} found no node",
+            (AlertKind.NoNode, false) => $"{job} {have} no eligible node",
             (AlertKind.Skipped, false) => $"{job} did not run",
-            (AlertKind.Overdue, false) => $"{job} {are} not done in time",
-            (AlertKind.Overdue, true) => $"{job} {are} done now",
+            (AlertKind.Overdue, false) => $"{job} missed {their} deadline",
+            (AlertKind.Overdue, true) => $"{job} {have} now finished",
             (AlertKind.Late, false) => $"{job} {are} late",
-            (AlertKind.Late, true) => $"{job} start{s} in time again",
-            (AlertKind.TooLong, false) => $"{job} run{s} too long",
-            (AlertKind.TooShort, false) => $"{job} ended too soon",
-            (AlertKind.TooLong or AlertKind.TooShort, true) => $"{job} take{s} the expected time again",
-            (AlertKind.NodeGone, false) => $"{node} {are} gone",
-            (AlertKind.NodeGone, true) => $"{node} {are} back",
+            (AlertKind.Late, true) => $"{job} {are} starting on time again",
+            (AlertKind.TooLong, false) => $"{job} {are} taking too long",
+            (AlertKind.TooShort, false) => $"{job} finished too quickly",
+            (AlertKind.TooLong or AlertKind.TooShort, true) => $"{job} {are} back to {their} expected duration",
+            (AlertKind.NodeGone, false) => $"{node} {are} down",
+            (AlertKind.NodeGone, true) => $"{node} {are} back up",
             (AlertKind.Stalled, false) => $"{node} {are} stalled",
             (AlertKind.Stalled, true) => $"{node} {are} no longer stalled",
-            (AlertKind.NoScheduler, false) => "No scheduler answers",
-            (AlertKind.NoScheduler, true) => "A scheduler answers again",
-            (AlertKind.StoreTrouble, false) => "The store is in trouble",
-            (AlertKind.StoreTrouble, true) => "The store works again",
-            (AlertKind.Test, _) => alert.Subject.Length == 0 ? "A test alert" : $"A test alert for {job}",
-            _ => $"{job} work{s} again",
+            (AlertKind.NoScheduler, false) => "No scheduler is responding",
+            (AlertKind.NoScheduler, true) => "The scheduler recovered",
+            (AlertKind.StoreTrouble, false) => "The store is unhealthy",
+            (AlertKind.StoreTrouble, true) => "The store recovered",
+            (AlertKind.Test, _) => alert.Subject.Length == 0 ? "Test alert" : $"Test alert for {job}",
+            _ => $"{job} recovered",
         };
     }
 

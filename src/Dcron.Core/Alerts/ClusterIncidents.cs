@@ -30,7 +30,7 @@ public sealed class ClusterIncidents
                 continue;
             }
 
-            var why = node is null ? $"not heard of for {AlertWords.Rounded(grace)}, and not drained before" : null;
+            var why = node is null ? $"unreachable for {AlertWords.Rounded(grace)}, and it was not drained first" : null;
             found.Add(Judge(watch, AlertKind.NodeGone, watch.Key[NodePrefix.Length..], why, grace, now));
         }
 

@@ -50,14 +50,14 @@ public static class Dispatch
         if (next.ChangedAt > now) yield break;
         if (next.State == DeliveryState.Sending)
         {
-            yield return (next.ChangedAt.AddSeconds(Math.Min(Math.Pow(2, next.Tries), LongestDelay.TotalSeconds)), "waits for its next try");
+            yield return (next.ChangedAt.AddSeconds(Math.Min(Math.Pow(2, next.Tries), LongestDelay.TotalSeconds)), "waiting to retry");
             yield break;
         }
 
         if (channel is { Groups: true, Letter: null })
-            yield return (Instants.Earlier(next.ChangedAt + policy.GroupWait, next.CreatedAt + (LongestGathering * policy.GroupWait)), "gathers alerts");
+            yield return (Instants.Earlier(next.ChangedAt + policy.GroupWait, next.CreatedAt + (LongestGathering * policy.GroupWait)), "grouping alerts");
         var apart = TimeSpan.FromHours(1) / channel.PerHour;
         var drained = line.Where(d => d.FirstTriedAt <= now).Aggregate(DateTimeOffset.UnixEpoch, (at, d) => Instants.Later(at, d.FirstTriedAt!.Value) + apart);
-        yield return (drained - ((Math.Min(Burst, channel.PerHour) - 1) * apart), $"held by the limit of {channel.PerHour} an hour");
+        yield return (drained - ((Math.Min(Burst, channel.PerHour) - 1) * apart), $"held by the rate limit of {channel.PerHour} per hour");
     }
 }

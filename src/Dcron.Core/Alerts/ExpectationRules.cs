@@ -58,8 +58,8 @@ public static class ExpectationRules
         if (job.Owed is not { } due || job.Last.Any(end => end.Outcome == Outcome.Succeeded && end.Execution.Due >= due)) return null;
         // Later ends may have pushed the success out of sight.
         if (job.Last.Length == JobState.LastKept && job.Last[^1].Execution.Due > due) return null;
-        var state = job.Last.FirstOrDefault(end => end.Execution.Due >= due) is { } ended ? Cause.Of(job.Name, ended.Outcome).Text : "it has not ended";
-        return $"the run of {Instants.Text(due)} was to be done by {DayTime.Text(job.Definition.Expect.DoneBy!.Value)} {ZoneOf(job.Definition)}; {state}";
+        var state = job.Last.FirstOrDefault(end => end.Execution.Due >= due) is { } ended ? Cause.Of(job.Name, ended.Outcome).Text : "it has not finished";
+        return $"the run due at {Instants.Text(due)} had to finish by {DayTime.Text(job.Definition.Expect.DoneBy!.Value)} {ZoneOf(job.Definition)}; {state}";
     }
 
     /// <summary>For each expectation the run that decides, with how it breaks it; null: it meets it.</summary>
@@ -68,8 +68,8 @@ public static class ExpectationRules
         var (expect, runs) = (job.Definition.Expect, job.Runs.OrderByDescending(run => run.SeenAt).ThenBy(run => run.Id.Due).ToList());
         if (expect.StartsWithin is { } within && runs.Find(run => run.Delay > within || run is { Delay: not null, Outcome: not null }) is { } start)
         {
-            var what = start.Length is null ? "it has not started" : $"it started {Rounded(start.Delay!.Value)} late, not";
-            yield return (AlertKind.Late, start, start.Delay > within ? $"{what} within {Rounded(within)}" : null);
+            var what = start.Length is null ? "it has not started" : $"it started {Rounded(start.Delay!.Value)} late";
+            yield return (AlertKind.Late, start, start.Delay > within ? $"{what}; expected to start within {Rounded(within)}" : null);
         }
 
         if (expect.RunsAtMost is { } most && runs.Find(run => run.Outcome == Outcome.Succeeded || IsLong(run)) is { } slow)
@@ -86,8 +86,8 @@ public static class ExpectationRules
             : Usual(runs, run) is { } usual && run.Length < usual / 4 && run.Length < usual - Noise;
 
         string Took(RunTimes run, RunLength bound, string side) =>
-            $"it {(run.Outcome is null ? "has run" : "ran")} for {Rounded(run.Length!.Value)}; "
-            + (bound.Fixed is null ? $"usual is {Rounded(Usual(runs, run)!.Value)}" : $"expected is {side} {bound}");
+            $"it {(run.Outcome is null ? "has been running" : "ran")} for {Rounded(run.Length!.Value)}; "
+            + (bound.Fixed is null ? $"the typical duration is {Rounded(Usual(runs, run)!.Value)}" : $"expected {side} {bound}");
     }
 
     private static TimeSpan? Usual(List<RunTimes> latestFirst, RunTimes before)

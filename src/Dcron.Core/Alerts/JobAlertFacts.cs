@@ -29,16 +29,14 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
 /// <param name="IsExecution">False: it was skipped before it had one.</param>
 public sealed record Setback(AlertKind Kind, LastOutcome End, bool IsExecution = true)
 {
-    private const string OfChain = "after: ";
-
-    public string Cause => Says(End, OfChain) ? End.Reason[OfChain.Length..] : End.Reason;
+    public string Cause => StoredReason.WithoutDependencyPrefix(End.Reason);
 
     public static Setback? Of(LastOutcome end) => end.Outcome switch
     {
         Outcome.Failed or Outcome.TimedOut => new Setback(AlertKind.Failed, end),
         Outcome.Lost => new Setback(AlertKind.Lost, end),
-        Outcome.Skipped when Says(end, "no eligible node:") => new Setback(AlertKind.NoNode, end),
-        Outcome.Skipped when Says(end, OfChain) || Says(end, "misfire:") => new Setback(AlertKind.Skipped, end),
+        Outcome.Skipped when StoredReason.IsNoNode(end.Reason) => new Setback(AlertKind.NoNode, end),
+        Outcome.Skipped when StoredReason.IsDependency(end.Reason) || StoredReason.IsMisfire(end.Reason) => new Setback(AlertKind.Skipped, end),
         _ => null,
     };
 
@@ -50,8 +48,6 @@ public sealed record Setback(AlertKind Kind, LastOutcome End, bool IsExecution =
             when Of(new LastOutcome(ExecutionId.Scheduled(x.Job, x.Through), Outcome.Skipped, x.Reason, x.At)) is { } skip => skip with { IsExecution = false },
         _ => null,
     };
-
-    private static bool Says(LastOutcome end, string what) => end.Reason.StartsWith(what, StringComparison.Ordinal);
 }
 
 /// <summary>What expectations go by of one execution.</summary>

@@ -12,7 +12,7 @@ public static class Routing
     // Beyond so many messages for one receiver, alerts are grouped whatever the channel says.
     private const int MaxInLine = 1000;
 
-    private const string LetterTitle = "The night's letter";
+    private const string LetterTitle = "Email digest";
 
     /// <summary>What was found, with ids for its alerts and the deliveries that tell them.</summary>
     public static AlertEntry Route(AlertState book, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
@@ -50,7 +50,7 @@ public static class Routing
     public static AlertEntry Test(AlertState book, TestAlert test, AlertPolicy policy, DateTimeOffset now)
     {
         var newId = book.NewIds(now);
-        var alert = new Alert(AlertKind.Test, test.Job, now, "Nothing is wrong: somebody wanted to see whether alerts arrive here.")
+        var alert = new Alert(AlertKind.Test, test.Job, now, "This is a test of the notification channel. No action is needed.")
         {
             Id = newId(),
             Labels = test.Labels,

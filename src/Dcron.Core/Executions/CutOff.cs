@@ -6,11 +6,11 @@ namespace Dcron.Core.Executions;
 /// </summary>
 public static class CutOff
 {
-    private const string EarlierReason = "the node stopped before it had ended";
-
     public static string Reason(string node) => $"node {node} was stopped while it ran";
 
     /// <summary>The same result as it is told now: the first release called it Cancelled, and its nodes may report to later schedulers.</summary>
     public static AttemptResult Correct(AttemptId attempt, AttemptResult result) =>
-        result is { Outcome: Outcome.Cancelled, Reason: EarlierReason } ? result with { Outcome = Outcome.Lost, Reason = Reason(attempt.Node) } : result;
+        result.Outcome == Outcome.Cancelled && StoredReason.IsLegacyCutOff(result.Reason)
+            ? result with { Outcome = Outcome.Lost, Reason = Reason(attempt.Node) }
+            : result;
 }

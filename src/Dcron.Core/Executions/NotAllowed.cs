@@ -6,10 +6,8 @@ namespace Dcron.Core.Executions;
 /// </summary>
 public static class NotAllowed
 {
-    private const string Opening = "not allowed on node ";
-
-    public static string Reason(string node, string rule) => $"{Opening}{node}: {rule}";
+    public static string Reason(string node, string rule) => $"{StoredReason.NotAllowedPrefix}{node}: {rule}";
 
     public static bool Is(AttemptResult? result) =>
-        result is { Outcome: Outcome.Failed, ExitCode: null } && result.Reason.StartsWith(Opening, StringComparison.Ordinal);
+        result is { Outcome: Outcome.Failed, ExitCode: null } && StoredReason.IsNotAllowed(result.Reason);
 }

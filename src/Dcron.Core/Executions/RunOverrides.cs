@@ -47,7 +47,7 @@ public sealed record RunOverrides(ImmutableSortedDictionary<string, string> Envi
     /// <summary>Why this work cannot be overridden; null: it can.</summary>
     public string? WhyNot(WorkSpec work) => IsEmpty || work is ShellWork
         ? null
-        : $"the job's work is of kind {work.Kind}, and only shell work takes an environment and arguments; run it without them";
+        : $"only shell jobs accept environment variables and arguments, and this job's type is {work.Kind}; run it without them";
 
     /// <summary>The work as this run does it. Work of another kind, which the job may have been given since, is as it is.</summary>
     public WorkSpec Apply(WorkSpec work) => IsEmpty || work is not ShellWork shell

@@ -8,13 +8,8 @@ namespace Dcron.Core.Health;
 /// </summary>
 public static class NodeFaults
 {
-    private const string NotStarted = "not started: ";
-
-    public static bool Is(AttemptResult result) =>
-        result is { Outcome: Outcome.Failed, ExitCode: null }
-        && (result.Reason.StartsWith(NotStarted + "the node ", StringComparison.Ordinal)
-            || result.Reason.StartsWith(NotStarted + "the limits of dcron.executor.limits ", StringComparison.Ordinal));
+    public static bool Is(AttemptResult result) => result is { Outcome: Outcome.Failed, ExitCode: null } && StoredReason.IsNodeFault(result.Reason);
 
     /// <summary>The reason of such a result without its prefix.</summary>
-    internal static string Describe(AttemptResult result) => result.Reason[NotStarted.Length..].TrimEnd('.');
+    internal static string Describe(AttemptResult result) => StoredReason.Display(StoredReason.WithoutNotStartedPrefix(result.Reason)).TrimEnd('.');
 }

@@ -33,7 +33,7 @@ public static class StallCauses
             + "or raise dcron.executor.max-running and reserved-slots.",
         NotStarting => "Check the log of this node, its clock, and its connection to every scheduler node.",
         StartFailures => "Repair or restart the node, then run one of the jobs to confirm.",
-        NoWorkAccepted => "Check the log of this node and the free space in its data folder, then restart it.",
+        NoWorkAccepted => "Check the log of this node and the free space in its data directory, then restart it.",
         JobQuarantined => "Check the log of this node for the error, then edit or delete the jobs.",
         _ => "Check the log of this node.",
     };

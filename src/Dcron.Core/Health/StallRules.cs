@@ -42,7 +42,7 @@ internal static class StallRules
 
     private static Symptom? StuckPartitions(NodeEvidence node) => node.SilentPartitions.Count == 0 ? null : new(
         StallCauses.PartitionStuck,
-        $"the scheduler plans no work for the jobs of partition {NameList.Some([.. node.SilentPartitions.Select(index => $"{index}")])}",
+        $"the scheduler is not planning the jobs of partition {NameList.Some([.. node.SilentPartitions.Select(index => $"{index}")])}",
         []);
 
     private static Symptom? Unresponsive(NodeEvidence node)

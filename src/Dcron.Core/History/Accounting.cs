@@ -123,9 +123,9 @@ public static class Accounting
     {
         if (job.Pause is { } pause && due > pause.At) return new(due, "Pending", "the job is paused", null, null);
         if (due > now) return new(due, "Pending", "", null, null);
-        if (due > job.Cursor) return new(due, "Pending", "it waits for a node or for the scheduler", null, null) { Candidates = book.At(now) };
-        if (due <= trimmed) return new(due, "Trimmed", "older than what the history keeps", null, null);
-        return new(due, "Unknown", due > now - ExecutionFacts.RecordUnderWay ? "nothing is recorded; a record may be on its way" : "nothing is recorded", null, null);
+        if (due > job.Cursor) return new(due, "Pending", "waiting for a node or for the scheduler", null, null) { Candidates = book.At(now) };
+        if (due <= trimmed) return new(due, "Trimmed", "removed by history retention", null, null);
+        return new(due, "Unknown", due > now - ExecutionFacts.RecordUnderWay ? "no record yet; it may still be written" : "no record", null, null);
     }
 
     private static string? Nodes(IEnumerable<string> nodes)
@@ -158,7 +158,7 @@ public static class Accounting
 public sealed class TooManyDueTimesException(string message) : Exception(message)
 {
     public TooManyDueTimesException(JobId job, DateTimeOffset from, DateTimeOffset to)
-        : this($"{job} has more than {Accounting.MaxEntries} due times from {from:u} to {to:u}: ask for a shorter time.")
+        : this($"{job} has more than {Accounting.MaxEntries} due times from {from:u} to {to:u}. Choose a shorter time range.")
     {
     }
 }

@@ -30,7 +30,8 @@ public sealed class CandidateHistory(JobView job, Roster roster, ImmutableArray<
         if (last.PlannedAt is not { } at) return null;
         if (last.Id.Number == 1 || !job.Definition.Retry.OtherNode) return At(at);
         var before = execution.Attempts.Where(a => a.Id.Number < last.Id.Number).ToLookup(a => a.Id.Node, StringComparer.Ordinal);
-        return at < job.UpdatedAt ? null : Compute(at, node => before.Contains(node) ? $"attempt {before[node].Max(a => a.Id.Number)} ran there, and a retry goes to another node" : null);
+        if (at < job.UpdatedAt) return null;
+        return Compute(at, node => before.Contains(node) ? $"attempt {before[node].Max(a => a.Id.Number)} ran there, and retries use another node" : null);
     }
 
     /// <summary>The tags that no executor of the present has.</summary>

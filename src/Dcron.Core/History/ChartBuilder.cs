@@ -16,7 +16,8 @@ public sealed class ChartBuilder
     /// <exception cref="ArgumentException">There would be no step, or more than <see cref="HistoryChart.MaxSteps"/>.</exception>
     public ChartBuilder(DateTimeOffset from, DateTimeOffset to, TimeSpan step)
     {
-        if (step < TimeSpan.FromSeconds(1) || step.Ticks % TimeSpan.TicksPerSecond != 0) throw new ArgumentException($"A step of {step} is not one second or more, in whole seconds.", nameof(step));
+        if (step < TimeSpan.FromSeconds(1) || step.Ticks % TimeSpan.TicksPerSecond != 0)
+            throw new ArgumentException($"The step must be a whole number of seconds, at least one, but is {step}.", nameof(step));
         var count = to > from ? (to - from - TimeSpan.FromTicks(1)).Ticks / step.Ticks + 1 : 0;
         if (count is < 1 or > HistoryChart.MaxSteps) throw new ArgumentException($"From {from:u} to {to:u} there are {count} steps of {step}: expected 1 to {HistoryChart.MaxSteps}.", nameof(to));
         (this.from, this.step) = (from, step);

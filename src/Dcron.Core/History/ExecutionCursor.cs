@@ -24,7 +24,8 @@ public readonly record struct ExecutionCursor(DateTimeOffset Due, string Suffix)
 
     /// <exception cref="FormatException">The text is no cursor.</exception>
     public static ExecutionCursor Parse(string text) =>
-        TryParse(text, out var cursor) ? cursor : throw new FormatException($"'{text}' is not a cursor: hand back the 'next' of the page before, or leave it out.");
+        TryParse(text, out var cursor) ? cursor
+        : throw new FormatException($"'{text}' is not a valid cursor. Pass the 'next' value of the previous page, or omit it.");
 
     /// <summary>Whether an execution of the job comes after this place in the list.</summary>
     public bool Precedes(ExecutionId id) =>

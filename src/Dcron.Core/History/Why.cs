@@ -35,14 +35,15 @@ public static class Why
         params ImmutableArray<JobId> lost)
     {
         var said = ImmutableArray.CreateBuilder<string>();
-        if (job.Fault is { } fault) said.Add($"It is quarantined, and nothing of it is planned: {fault}. Correct the job and put it again.");
+        if (job.Fault is { } fault) said.Add($"The job is quarantined: {StoredReason.Display(fault)}. Fix the job and save it again.");
         if (job.Pause is { } pause) said.Add(Paused(job, pause));
-        if (job.Definition.StartsAt is { } starts && starts > now) said.Add($"Its startsAt is {Text(starts)}: no due time before that counts.");
-        if (job.Definition.ExpiresAt is { } expires && expires <= now) said.Add($"It expired at {Text(expires)} (expiresAt): no due time from then on counts.");
+        if (job.Definition.StartsAt is { } starts && starts > now) said.Add(NotActiveYet(starts));
+        if (job.Definition.ExpiresAt is { } expires && expires <= now) said.Add(Expired(expires));
         else if (NoDueTimes(job) is { } none) said.Add(none);
         if (!lost.IsEmpty) said.Add(Lost(job, lost));
-        if (job.Definition.ExclusionAt(now).Reason is { } excluded) said.Add($"What is due now is skipped: {excluded}.");
-        if (!job.NextExcluded.IsEmpty) said.Add($"Its due time {Text(job.NextExcluded[0].Due)} will be skipped: {job.NextExcluded[0].Reason}.");
+        if (job.Definition.ExclusionAt(now).Reason is { } excluded) said.Add($"Runs due now are skipped: {StoredReason.Display(excluded)}.");
+        if (!job.NextExcluded.IsEmpty)
+            said.Add($"The run due at {Text(job.NextExcluded[0].Due)} will be skipped: {StoredReason.Display(job.NextExcluded[0].Reason)}.");
         var due = job.Open.Where(o => o.Id.Due <= now).ToLookup(SlotWait);
         foreach (var open in due[null]) AddOpen(said, job, open, placeOf);
         // A backlog may hold a thousand executions that all wait for the same reason.
@@ -61,11 +62,13 @@ public static class Why
     {
         if (entries.Any(e => Second(e.Due) == Second(at))) return [];
         var said = ImmutableArray.CreateBuilder<string>();
-        if (at < job.CreatedAt) said.Add($"The job did not exist: it was created at {Text(job.CreatedAt)}. A job of the same name before it is known by its records only.");
-        else if (at < job.UpdatedAt) said.Add($"The job was last changed at {Text(job.UpdatedAt)}. How it was before is not kept: its due times of then are known by their records, and there is none for this instant.");
+        if (at < job.CreatedAt)
+            said.Add($"The job did not exist yet: it was created at {Text(job.CreatedAt)}. An earlier job with this name shows up only in the history.");
+        else if (at < job.UpdatedAt)
+            said.Add($"The job was last changed at {Text(job.UpdatedAt)}. Earlier due times are known only from the history, which has none at this time.");
         else said.Add(BySchedule(job.Definition, at));
         if (job.Pause is { } pause && pause.At <= at && (pause.Until is not { } until || at < until)) said.Add(Paused(job, pause));
-        if (job.Definition.ExclusionAt(at).Reason is { } excluded) said.Add($"And nothing of the job runs then: {excluded}.");
+        if (job.Definition.ExclusionAt(at).Reason is { } excluded) said.Add($"That time is also excluded: {StoredReason.Display(excluded)}.");
         return said.ToImmutable();
     }
 
@@ -78,31 +81,32 @@ public static class Why
 
     private static string BySchedule(JobDefinition job, DateTimeOffset at)
     {
-        if (job.StartsAt is { } starts && at < starts) return $"Its startsAt is {Text(starts)}: no due time before that counts.";
-        if (job.ExpiresAt is { } expires && at >= expires) return $"It expired at {Text(expires)} (expiresAt): no due time from then on counts.";
+        if (job.StartsAt is { } starts && at < starts) return NotActiveYet(starts);
+        if (job.ExpiresAt is { } expires && at >= expires) return Expired(expires);
         return job.Schedule switch
         {
-            AfterSchedule after => $"It has no due times of its own: it runs {after.Text}. Ask for the due time of the job before it.",
-            ManualSchedule => "It has no schedule: it runs only when somebody asks for it.",
-            _ => $"Its schedule '{job.Schedule.Text}' ({job.Schedule.TimeZone ?? "UTC"}) is not due at {Text(at)}.",
+            AfterSchedule after => $"The job has no schedule of its own: it runs {after.Text}. Use a due time of its upstream job.",
+            ManualSchedule => "The job has no schedule: it only runs manually.",
+            _ => $"The schedule '{job.Schedule.Text}' ({job.Schedule.TimeZone ?? "UTC"}) is not due at {Text(at)}.",
         };
     }
 
     private static string? NoDueTimes(JobView job) => job switch
     {
         { Definition.Schedule: AfterSchedule after } => job.Waiting.Select(w => w.Missing).FirstOrDefault(m => !m.IsDefaultOrEmpty) is { IsDefaultOrEmpty: false } missing
-            ? $"It runs {after.Text}, and waits for {string.Join(", ", missing)} to end."
-            : $"It has no due times of its own: it runs {after.Text}.",
-        { Definition.Schedule: ManualSchedule } => "It has no schedule: it runs only when somebody asks for it.",
-        { Pause: null, Fault: null, Next.IsEmpty: true } => $"Its schedule '{job.Definition.Schedule.Text}' yields no due time any more that runs.",
+            ? $"The job runs {after.Text} and is waiting for {string.Join(", ", missing)} to finish."
+            : $"The job has no schedule of its own: it runs {after.Text}.",
+        { Definition.Schedule: ManualSchedule } => "The job has no schedule: it only runs manually.",
+        { Pause: null, Fault: null, Next.IsEmpty: true } => $"The schedule '{job.Definition.Schedule.Text}' has no upcoming runs.",
         _ => null,
     };
 
     private static string Lost(JobView job, ImmutableArray<JobId> lost)
     {
-        var names = string.Join(" and no job ", lost.Select(parent => $"'{parent}'"));
-        var stops = LostParents.Stop(job.Definition, lost) ? "so it does not run" : "so it runs after the others only";
-        return $"There is no job {names}, which it runs after, {stops}: create what is missing, or change its `after`.";
+        var names = string.Join(" and ", lost.Select(parent => $"'{parent}'"));
+        var stops = LostParents.Stop(job.Definition, lost) ? "does not run" : "runs after its other upstream jobs only";
+        var missing = lost.Length == 1 ? $"job {names} does" : $"jobs {names} do";
+        return $"The upstream {missing} not exist, so this job {stops}. Create {(lost.Length == 1 ? "it" : "them")}, or change `after`.";
     }
 
     private static string? SlotWait(ExecutionView open) =>
@@ -111,25 +115,32 @@ public static class Why
     private static void AddOpen(ImmutableArray<string>.Builder said, JobView job, ExecutionView open, Func<ExecutionId, int?> placeOf)
     {
         var waits = open.Attempts.Where(a => a.Reason.Length > 0 && a.Result is null).Select(a => a.Reason).Distinct().ToList();
-        var place = placeOf(open.Id) is { } number ? $"; it is number {number} in the queue" : "";
+        var place = placeOf(open.Id) is { } number ? $"; position {number} in the queue" : "";
         if (waits.Count > 0) said.Add($"{open.Id} has not started: {string.Join("; ", waits)}{place}.");
         else if (job.Definition.Overlap == OverlapPolicy.Skip && open.Attempts.FirstOrDefault(a => a.State == AttemptState.Running) is { } running)
-            said.Add($"{open.Id} still runs on {running.Id.Node}, since {Text(running.Since)}: with overlap 'skip', what is due meanwhile is skipped.");
+            said.Add($"{open.Id} has been running on {running.Id.Node} since {Text(running.Since)}. The overlap policy 'skip' skips runs until it finishes.");
     }
 
     private static void AddNodes(ImmutableArray<string>.Builder said, JobView job, CandidateHistory book, DateTimeOffset now)
     {
         if (book.At(now > job.UpdatedAt ? now : job.UpdatedAt) is not { Count: 0 } none) return;
         var nobody = book.TagsNobodyHas(now);
-        var why = nobody.Length > 0 ? $"no node has the tag {string.Join(", none has ", nobody)}"
-            : none.OtherCount == 0 ? "no node with role executor is known"
+        var why = nobody.Length > 0 ? $"no node has the tag {string.Join(" or ", nobody)}"
+            : none.OtherCount == 0 ? "the cluster has no executor node"
             : string.Join("; ", none.Others.Select(o => $"{o.Node}: {o.Reason}")) + (none.OtherCount > none.Others.Length ? $"; and {none.OtherCount - none.Others.Length} more" : "");
-        said.Add($"No node can run it: {why}.");
+        said.Add($"No node can run the job: {why}.");
     }
 
+    private static string NotActiveYet(DateTimeOffset starts) => $"The job is not active before {Text(starts)} (startsAt).";
+
+    private static string Expired(DateTimeOffset expires) => $"The job expired at {Text(expires)} (expiresAt) and is no longer scheduled.";
+
     private static string Paused(JobView job, Pause pause) =>
-        $"It is paused since {Text(pause.At)}{(pause.By.Length > 0 ? $" by {pause.By}" : "")}{(pause.Reason.Length > 0 ? $" ({pause.Reason})" : "")}, "
-        + (pause.Until is { } until ? $"until {Text(until)}." : pause.Rule is { } rule ? $"with others, by the pause '{rule}': it lasts until that is lifted." : $"until it is resumed: dcron job resume {job.Definition.Name}.");
+        $"The job was paused at {Text(pause.At)}{(pause.By.Length > 0 ? $" by {pause.By}" : "")}"
+        + (pause.Reason.Length > 0 ? $" ({StoredReason.Display(pause.Reason)}). " : ". ")
+        + (pause.Until is { } until ? $"It resumes at {Text(until)}."
+            : pause.Rule is { } rule ? $"It stays paused until the group pause '{rule}' is removed."
+            : $"To resume it, run 'dcron job resume {job.Definition.Name}'.");
 
     // Just before the due time that is the n-th from the end; where there are fewer, as far back as the job goes.
     private static DateTimeOffset AfterLatest(JobView job, DateTimeOffset through, int count)

@@ -29,8 +29,6 @@ public enum Fate
 /// <summary>One due time of one job, judged.</summary>
 public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
 {
-    internal const string After = "after: ";
-
     public DateTimeOffset Due => Entry.Due;
 
     /// <summary>The execution in whose place a run for this due time goes.</summary>
@@ -42,13 +40,13 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     public bool IsRerun => Entry is { Suffix: "", Execution.Suffix.Length: > 0 };
 
     /// <summary>It did not run because of a job before it.</summary>
-    public bool IsDownstream => Fate == Fate.NeverRan && Entry.Reason.StartsWith(After, StringComparison.Ordinal);
+    public bool IsDownstream => Fate == Fate.NeverRan && StoredReason.IsDependency(Entry.Reason);
 
     /// <summary>What is downstream would run without what it depends on, and what is unknown may have run.</summary>
     public bool CanRunAgain => IsBad && !IsDownstream;
 
     /// <summary>The job that the reason names, as <see cref="Cause.Text"/> has it.</summary>
-    public JobId? Blamed => IsDownstream && Entry.Reason.Split('\'') is [After, var name, ..] && JobId.TryOf(name, out var job) ? job : null;
+    public JobId? Blamed => IsDownstream ? StoredReason.UpstreamJob(Entry.Reason) : null;
 
     /// <summary>One for each due time. What ran after a run by hand has none; what ran after a backfill stands in for what was skipped.</summary>
     public static IEnumerable<DueFate> Of(JobView job, IEnumerable<AccountingEntry> entries, DateTimeOffset now)
@@ -74,17 +72,11 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
             nameof(Outcome.Succeeded) => Fate.Ran,
             nameof(Outcome.Failed) or nameof(Outcome.TimedOut) or nameof(Outcome.Lost) => Fate.Failed,
             nameof(Outcome.Cancelled) => entry.StartedAt is null ? Fate.NeverRan : Fate.Failed,
-            nameof(Outcome.Skipped) => entry.Execution is null && IsIntended(entry.Reason) ? Fate.LeftOut : Fate.NeverRan,
+            nameof(Outcome.Skipped) => entry.Execution is null && StoredReason.IsIntendedSkip(entry.Reason) ? Fate.LeftOut : Fate.NeverRan,
             "Open" or "Pending" => Fate.Open,
             "Unknown" when entry.Due > now - ExecutionFacts.RecordUnderWay => Fate.Open,
             _ => Fate.Unknown,
         };
         return new DueFate(job.Definition.Name, fate, entry);
     }
-
-    // The history keeps only the words of a skip. Words that are not known here count as trouble, which is the safe side.
-    private static bool IsIntended(string reason) =>
-        Intended.Any(start => reason.StartsWith(start, StringComparison.Ordinal)) || reason.EndsWith("startsAt and expiresAt", StringComparison.Ordinal);
-
-    private static readonly string[] Intended = ["calendar '", "blackout '", "the job was paused", "misfire: the job was paused", After + "'"];
 }

@@ -39,7 +39,7 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
     }
 
     // A kill and an overlap say nothing of whether the job works.
-    private static bool Counts(LastOutcome last) => last.Outcome != Outcome.Cancelled && !last.Reason.StartsWith("overlap:", StringComparison.Ordinal);
+    private static bool Counts(LastOutcome last) => last.Outcome != Outcome.Cancelled && !StoredReason.IsOverlap(last.Reason);
 
     private static FailingJob Of(JobView job, LastOutcome last) => new(
         job,

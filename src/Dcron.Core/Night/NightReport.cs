@@ -21,11 +21,11 @@ public sealed record NightReport(
 
     public string Verdict => Causes switch
     {
-        0 when !IsComplete => "Not all jobs could be counted",
-        0 when Counts.Due == 0 => "Nothing was due",
-        0 => Counts[Fate.Ran] == Counts.Due ? "Everything ran" : "Nothing needs a look",
-        1 => "One thing needs a look",
-        _ => $"{Causes:N0} things need a look",
+        0 when !IsComplete => "The report is incomplete",
+        0 when Counts.Due == 0 => "No runs were scheduled",
+        0 => Counts[Fate.Ran] == Counts.Due ? "All runs succeeded" : "Nothing needs attention",
+        1 => "1 problem needs attention",
+        _ => $"{Causes:N0} problems need attention",
     };
 }
 
@@ -41,7 +41,7 @@ public sealed class NightCounts
     /// <summary>The first three always, the others where there are any.</summary>
     public IEnumerable<Fate> Told => Enum.GetValues<Fate>().Where(fate => fate <= Fate.NeverRan || this[fate] > 0);
 
-    public override string ToString() => string.Join(", ", Told.Select(fate => $"{this[fate]:N0} {fate.Word()}").Prepend($"{Due:N0} due"));
+    public override string ToString() => string.Join(", ", Told.Select(fate => $"{this[fate]:N0} {fate.Word()}").Prepend($"{Due:N0} scheduled"));
 
     internal void Add(Fate fate) => counts[(int)fate]++;
 }
@@ -85,4 +85,14 @@ public sealed record NightGroup(string Cause, ImmutableArray<DueFate> Roots, Imm
 public sealed record ChainStep(JobId Job, int Depth, DueFate? Due)
 {
     public string State => Due is null ? "not reached" : NightWords.State(Due);
+
+    /// <summary>The state in the HTTP API, which keeps its released values.</summary>
+    public string ApiState => Due?.Fate switch
+    {
+        Fate.Ran => "ran",
+        Fate.NeverRan => "never ran",
+        Fate.LeftOut => "left out",
+        Fate.Unknown => "not on record",
+        _ => State,
+    };
 }

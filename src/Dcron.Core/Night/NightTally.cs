@@ -61,7 +61,7 @@ public sealed class NightTally
     {
         Fate.Ran => due.IsRerun,
         Fate.Open => due.IsRerun || now - (due.Entry.StartedAt ?? Instants.Latest(due.Entry.DecidedAt, job.StartOf(due.Due))) > LongOpen,
-        Fate.LeftOut => !due.Entry.Reason.StartsWith(DueFate.After, StringComparison.Ordinal),
+        Fate.LeftOut => !StoredReason.IsDependency(due.Entry.Reason),
         _ => due.Entry.Outcome != "Trimmed",
     };
 

@@ -38,13 +38,15 @@ public sealed record NightWindow(string Title, DateTimeOffset From, DateTimeOffs
         (window, now) = (null, JobState.WholeSecond(now));
         if (new WindowWords(now, zone).Read(text.ToLowerInvariant()) is not var (from, to))
         {
-            problem = text.All(char.IsAsciiDigit) ? $"{text} what? Say {text}m, {text}h or {text}d" : $"'{text}' is not understood as a time; say {Examples}";
+            problem = text.All(char.IsAsciiDigit)
+                ? $"{text} has no unit; use {text}m, {text}h or {text}d"
+                : $"'{text}' is not a valid time range; try {Examples}";
             return false;
         }
 
-        problem = from > now ? $"'{text}' has not begun yet"
+        problem = from > now ? $"'{text}' is in the future"
             : to < from ? $"'{text}' ends before it begins"
-            : (Instants.Earlier(to, now) - from).TotalDays > MaxDays ? $"'{text}' is more than a year; ask for a shorter time"
+            : (Instants.Earlier(to, now) - from).TotalDays > MaxDays ? $"'{text}' is longer than a year; choose a shorter time range"
             : null;
         if (problem is not null) return false;
         window = new NightWindow(WindowWords.Title(text.ToLowerInvariant()), from, Instants.Earlier(to, now), zone);

@@ -7,12 +7,12 @@ public static class NightWords
 
     public static string Word(this Fate fate) => fate switch
     {
-        Fate.Ran => "ran",
+        Fate.Ran => "succeeded",
         Fate.Failed => "failed",
-        Fate.NeverRan => "never ran",
-        Fate.Open => "still open",
-        Fate.LeftOut => "left out",
-        _ => "not on record",
+        Fate.NeverRan => "did not run",
+        Fate.Open => "running or queued",
+        Fate.LeftOut => "skipped",
+        _ => "not recorded",
     };
 
     public static string State(DueFate due) => (due.Fate, due.Entry.Outcome) switch
@@ -31,13 +31,13 @@ public static class NightWords
         var (was, @is) = many ? ("were", "are") : ("was", "is");
         var verb = root.Fate switch
         {
-            Fate.Ran => $"{was} made up for",
-            Fate.Open => root.IsRerun ? $"{@is} being run again" : $"{@is} still {State(root)}",
+            Fate.Ran => "succeeded on rerun",
+            Fate.Open => root.IsRerun ? $"{@is} being rerun" : $"{@is} still {State(root)}",
             Fate.NeverRan => "did not run",
-            Fate.Unknown => $"{@is} not on record",
+            Fate.Unknown => $"{(many ? "have" : "has")} no recorded result",
             _ => root.Entry.Outcome is nameof(Outcome.Failed) or nameof(Outcome.TimedOut) ? State(root) : $"{was} {State(root)}",
         };
-        return $"{Names(group.Jobs)} {verb}" + (group.Roots.Length > group.Jobs.Length ? $" ({group.Roots.Length:N0} due times)" : "");
+        return $"{Names(group.Jobs)} {verb}" + (group.Roots.Length > group.Jobs.Length ? $" ({group.Roots.Length:N0} scheduled runs)" : "");
     }
 
     /// <summary>Such as <c>So `load` and `report` did not run.</c> Empty: nothing hung on it.</summary>
@@ -45,11 +45,11 @@ public static class NightWords
     {
         List<JobId> jobs = [.. group.Downstream.Select(due => due.Job).Distinct()];
         if (jobs.Count == 0) return "";
-        return group.Root.IsBad ? $"So {Names(jobs)} did not run." : $"{Names(jobs)} {(jobs.Count > 1 ? "have" : "has")} not run yet.";
+        return group.Root.IsBad ? $"As a result, {Names(jobs)} did not run." : $"{Names(jobs)} {(jobs.Count > 1 ? "have" : "has")} not run yet.";
     }
 
     public static string Sentence(this NightGroup group) =>
-        $"{group.Title()}{(group.Cause.Length > 0 ? ": " : "")}{group.Cause.TrimEnd('.')}. {group.Consequence()}".TrimEnd();
+        $"{group.Title()}{(group.Cause.Length > 0 ? ": " : "")}{StoredReason.Display(group.Cause).TrimEnd('.')}. {group.Consequence()}".TrimEnd();
 
     /// <summary>When it was due, and where and how it ended.</summary>
     public static string Circumstances(this NightGroup group, NightWindow window)
@@ -57,9 +57,11 @@ public static class NightWords
         var (first, last) = (window.Tell(group.Roots.Min(root => root.Due)), window.Tell(group.Roots.Max(root => root.Due)));
         var entry = group.Root.Entry;
         var node = entry.Node is { } name && group.Roots.All(root => root.Entry.Node == name) ? $" · on {name}" : "";
-        var reason = group.Root.Fate == Fate.Failed && entry.Reason.Length > 0 && entry.Reason != group.Cause ? $" · {entry.Reason}" : "";
+        var reason = group.Root.Fate == Fate.Failed && entry.Reason.Length > 0 && entry.Reason != group.Cause
+            ? $" · {StoredReason.Display(entry.Reason)}"
+            : "";
         // Else a second try that fails at once would look as if the button had done nothing.
-        var again = group.Root is { IsRerun: true, Entry.StartedAt: { } at } ? $" · run again {window.Tell(at)}" : "";
+        var again = group.Root is { IsRerun: true, Entry.StartedAt: { } at } ? $" · rerun {window.Tell(at)}" : "";
         return $"Due {first}{(first == last ? "" : $" to {last}")}{again}{node}{reason}";
     }
 

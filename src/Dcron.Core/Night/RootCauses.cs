@@ -37,7 +37,7 @@ public static class RootCauses
         Diagnosis Diagnose(DueFate root) => diagnose(root) ?? root.Fate switch
         {
             Fate.Ran or Fate.Open => new Diagnosis(root.Entry.StartedAt is null && !root.IsRerun ? root.Entry.Reason : "", chains.StandsAlone(root.Job)),
-            _ => new Diagnosis(root.Entry.Reason, root.Entry.Outcome != nameof(Outcome.TimedOut) && !IsOverlap(root)),
+            _ => new Diagnosis(root.Entry.Reason, root.Entry.Outcome != nameof(Outcome.TimedOut) && !StoredReason.IsOverlap(root.Entry.Reason)),
         };
 
         (string, bool, string, JobId?) KeyOf(DueFate root)
@@ -48,8 +48,6 @@ public static class RootCauses
             return (NightWords.State(root), root is { Fate: Fate.Open, IsRerun: true }, shape, isShared ? null : root.Job);
         }
     }
-
-    private static bool IsOverlap(DueFate due) => due.Entry.Reason.StartsWith("overlap:", StringComparison.Ordinal);
 
     private static int Rank(NightGroup group) =>
         group.Root.IsBad ? (group.Downstream.IsEmpty ? 0 : -1) : group.NeedsLook ? 1 : group.Root.Fate == Fate.Ran ? 2 : 3;

@@ -25,7 +25,7 @@ public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Differe
     /// <summary>When the revision of the failed run was made; null: not known, or it is that of the good one.</summary>
     public DateTimeOffset? EditedAt { get; init; }
 
-    public string Title => LastGood is null ? "No good run is recorded before it" : "Different from the last good run";
+    public string Title => LastGood is null ? "No earlier successful run is recorded" : "Changes since the last successful run";
 
     public string LinesTitle => LastGood is null ? "Last lines of output" : "First new lines of output";
 
@@ -75,7 +75,7 @@ public sealed record RunComparison(ExecutionId? LastGood, ImmutableArray<Differe
 
     private static string Given(ExecutionView run) => run.Request.Overrides is { IsEmpty: false } given
         ? string.Join(' ', given.Environment.Select(variable => $"{variable.Key}={variable.Value}").Concat(given.Arguments))
-        : "the job's own";
+        : "job defaults";
 
     private static double? Length(AttemptView attempt) => (attempt.Result?.FinishedAt - attempt.Result?.StartedAt)?.TotalSeconds;
 

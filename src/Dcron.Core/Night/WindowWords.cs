@@ -30,9 +30,9 @@ internal sealed class WindowWords(DateTimeOffset now, TimeZoneInfo zone)
 
     public static string Title(string text)
     {
-        if (char.IsAsciiDigit(text[0]) && Length(text) is not null) return "The last " + text;
+        if (char.IsAsciiDigit(text[0]) && Length(text) is not null) return "Last " + text;
         var words = text.Split(' ');
-        if (words.Any(word => Instants.HasShape(word.ToUpperInvariant()))) return "The night";
+        if (words.Any(word => Instants.HasShape(word.ToUpperInvariant()))) return "Run report";
         var title = string.Join(' ', words.Select(word => Weekday(word)?.ToString() ?? word));
         return char.ToUpperInvariant(title[0]) + title[1..];
     }

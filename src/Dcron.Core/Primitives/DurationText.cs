@@ -45,7 +45,7 @@ public static class DurationText
 
     /// <summary>What to ask of whoever wrote a number without its unit; null: the text is something else.</summary>
     public static string? AskForUnit(string? text) =>
-        uint.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var n) ? $"{n} what? {n}s, {n}m or {n}h" : null;
+        uint.TryParse(text, NumberStyles.Integer, CultureInfo.InvariantCulture, out var n) ? $"{n} has no unit; use {n}s, {n}m or {n}h" : null;
 
     /// <exception cref="FormatException">The text is no duration; the message says what is.</exception>
     public static TimeSpan Parse(string text) =>

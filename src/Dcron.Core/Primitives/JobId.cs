@@ -27,12 +27,12 @@ public readonly record struct JobId : IComparable<JobId>
     /// <summary>The rule, and what of it a text that is no name breaks, or a name that is near to it.</summary>
     public static string WhyNot(string text)
     {
-        if (text.Length > MaxLength) return string.Create(CultureInfo.InvariantCulture, $"{Rule}; this has {text.Length}");
+        if (text.Length > MaxLength) return string.Create(CultureInfo.InvariantCulture, $"{Rule}; this name has {text.Length} characters");
         // A letter and its accent can be two characters that look like one, as in names of files on a Mac.
         var letters = text.Trim().ToLowerInvariant().Where(c => !IsAccent(c));
         var near = new string([.. letters.Select(c => Allowed(c) ? c : '-')]).Trim('-');
         if (near.Length == 0 || near == text) return Rule;
-        return $"{Rule}; '{near}' would be one{(text.Any(IsAccent) ? ", without the accents that are characters of their own" : "")}";
+        return $"{Rule}; try '{near}'{(text.Any(IsAccent) ? ", which has no combining accents" : "")}";
     }
 
     /// <summary>The partition this job belongs to, of <paramref name="partitions"/>. Never changes.</summary>

@@ -1,9 +1,73 @@
+using System.Diagnostics.CodeAnalysis;
+
 namespace Dcron.Core.Primitives;
 
-/// <summary>The reason texts in stored history.</summary>
+/// <summary>
+/// The only place that interprets the text of a reason. History keeps nothing else about why something was skipped or failed, and nodes of
+/// earlier releases still report these texts. So they never change: <see cref="Display"/> rewords them for people.
+/// </summary>
 public static class StoredReason
 {
-    /// <summary>A stored reason as it is shown to people. Unknown text is returned unchanged.</summary>
-    [return: System.Diagnostics.CodeAnalysis.NotNullIfNotNull(nameof(reason))]
-    public static string? Display(string? reason) => reason;
+    internal const string NotAllowedPrefix = "not allowed on node ";
+
+    private const string DependencyPrefix = "after: ";
+    private const string NotStartedPrefix = "not started: ";
+
+    // Real reasons nest about four deep. The limit bounds the work on text that a job or a user supplied.
+    private const int MaxDepth = 8;
+
+    private static readonly string[] IntendedPrefixes =
+        ["calendar '", "blackout '", "the job was paused", "misfire: the job was paused", DependencyPrefix + "'"];
+
+    /// <summary>In order of precedence.</summary>
+    internal static readonly ReasonTemplate[] Templates = [.. SchedulerReasons.All, .. RunnerReasons.All];
+
+    /// <summary>A reason as it is shown to people; not for JSON fields or piped output. Unknown text is returned unchanged.</summary>
+    [return: NotNullIfNotNull(nameof(reason))]
+    public static string? Display(string? reason) => string.IsNullOrEmpty(reason) ? reason : Reword(reason, MaxDepth);
+
+    /// <summary>The due time was missed, and the misfire policy skipped it.</summary>
+    public static bool IsMisfire(string reason) => Starts(reason, "misfire:");
+
+    /// <summary>The job was skipped because of an upstream job.</summary>
+    internal static bool IsDependency(string reason) => Starts(reason, DependencyPrefix);
+
+    internal static string WithoutDependencyPrefix(string reason) => IsDependency(reason) ? reason[DependencyPrefix.Length..] : reason;
+
+    /// <summary>The upstream job that a dependency skip names as its root cause, if any.</summary>
+    internal static JobId? UpstreamJob(string reason) => reason.Split('\'') is [DependencyPrefix, var name, ..] && JobId.TryOf(name, out var job) ? job : null;
+
+    internal static bool IsOverlap(string reason) => Starts(reason, "overlap:");
+
+    internal static bool IsNoNode(string reason) => Starts(reason, "no eligible node:");
+
+    /// <summary>Somebody configured or requested the skip. Unknown text counts as unintended, which is the safe side.</summary>
+    internal static bool IsIntendedSkip(string reason) =>
+        IntendedPrefixes.Any(prefix => Starts(reason, prefix)) || reason.EndsWith("startsAt and expiresAt", StringComparison.Ordinal);
+
+    /// <summary>The node's execution policy forbids the attempt.</summary>
+    internal static bool IsNotAllowed(string reason) => Starts(reason, NotAllowedPrefix);
+
+    /// <summary>The attempt failed to start because of its node, not its job.</summary>
+    internal static bool IsNodeFault(string reason) =>
+        Starts(reason, NotStartedPrefix + "the node ") || Starts(reason, NotStartedPrefix + "the limits of dcron.executor.limits ");
+
+    internal static string WithoutNotStartedPrefix(string reason) => Starts(reason, NotStartedPrefix) ? reason[NotStartedPrefix.Length..] : reason;
+
+    /// <summary>What release 0.1.0 reports for an attempt that was cut off by the shutdown of its node.</summary>
+    internal static bool IsLegacyCutOff(string reason) => reason == "the node stopped before it had ended";
+
+    private static bool Starts(string reason, string prefix) => reason.StartsWith(prefix, StringComparison.Ordinal);
+
+    // The cause of an alert is a dependency reason without its prefix, so the templates leave that out.
+    private static string Reword(string reason, int depth) =>
+        depth == 0 ? reason : (IsDependency(reason) ? ByTemplate(WithoutDependencyPrefix(reason), depth) : null) ?? ByTemplate(reason, depth) ?? reason;
+
+    private static string? ByTemplate(string reason, int depth)
+    {
+        Func<string, string> nested = inner => Reword(inner, depth - 1);
+        foreach (var template in Templates)
+            if (template.Reword(reason, nested) is { } text) return text;
+        return null;
+    }
 }

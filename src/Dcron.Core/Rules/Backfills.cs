@@ -17,20 +17,20 @@ public static class Backfills
         {
             var which = $"a backfill from {Text(running.From)} to {Text(running.To)}";
             var left = $"{running.Left.Length} of {running.Total} due times left";
-            return decision.Answer(new JobReply.Refused($"{which} is under way, with {left}; wait for it or cancel it"));
+            return decision.Answer(new JobReply.Refused($"{which} is in progress, with {left}; wait for it or cancel it"));
         }
 
-        if (job.Revision != command.Revision) return decision.Answer(new JobReply.Refused("the job was changed meanwhile; ask again"));
+        if (job.Revision != command.Revision) return decision.Answer(new JobReply.Refused("the job was changed in the meantime; try again"));
         if (command.Due.Length > Backfill.MaxDueTimes)
         {
-            var reason = $"{command.Due.Length} due times are more than the {Backfill.MaxDueTimes} of one backfill; ask for a shorter time";
+            var reason = $"{command.Due.Length} due times exceed the limit of {Backfill.MaxDueTimes} per backfill; choose a shorter time range";
             return decision.Answer(new JobReply.Refused(reason));
         }
 
         // A due time after the cursor is the schedule's, not yet missing.
         bool IsMissing(DateTimeOffset due) => due <= job.Cursor && job.Open.All(o => o.Due != due || o.Trigger == Trigger.Manual);
         var due = command.Due.Where(IsMissing).Distinct().Order().ToImmutableArray();
-        if (due.IsEmpty) return decision.Answer(new JobReply.Refused("no due time of that time is missing"));
+        if (due.IsEmpty) return decision.Answer(new JobReply.Refused("there are no missed runs in that time range"));
         var parallel = Math.Clamp(command.MaxParallel, 1, Backfill.ParallelLimit);
         var backfill = new Backfill(command.Id, command.From, command.To, parallel, decision.Now, due.Length, due);
         decision.Emit(new JobEvent.BackfillBegan(job.Name, decision.Now, backfill));
@@ -41,7 +41,7 @@ public static class Backfills
     internal static Decision Cancel(Decision decision)
     {
         var job = decision.Job;
-        if (!IsUnderWay(job)) return decision.Answer(new JobReply.Refused("no backfill is under way"));
+        if (!IsUnderWay(job)) return decision.Answer(new JobReply.Refused("no backfill is in progress"));
         var change = job.Backfill!.Left.IsEmpty ? JobChange.None : JobChange.Updated;
         if (change != JobChange.None) decision.Emit(new JobEvent.BackfillCancelled(job.Name, decision.Now));
         return decision.Answer(new JobReply.Accepted(change, job.Revision, []));

@@ -33,19 +33,20 @@ public static class CalendarRules
         if (users == 0) return null;
         var first = string.Join(", ", names.Order().Take(FewJobs));
         var (jobs, them) = users == 1 ? ("job", "it") : ("jobs", "them");
-        return $"calendar '{calendar}' is named by {users} {jobs}: {first}{(users > FewJobs ? ", ..." : "")}; take it out of {them} first";
+        return $"calendar '{calendar}' is used by {users} {jobs}: {first}{(users > FewJobs ? ", ..." : "")}; remove it from {them} first";
     }
 
     private static Decision Put(CalendarCatalogue known, CalendarDefinition? present, CalendarDefinition wanted)
     {
         if (wanted.Equals(present)) return new Decision(null, JobChange.None, null);
         if (present is null && known.All.Count >= CalendarCatalogue.MaxCalendars)
-            return Refuse($"there are {known.All.Count} calendars already, the most that a cluster keeps; delete one that is not used");
+            return Refuse($"the cluster has reached its limit of {known.All.Count} calendars; delete an unused one");
         if (wanted.Dates.Count > CalendarDefinition.MaxDates)
-            return Refuse($"calendar '{wanted.Name}' would have {wanted.Dates.Count} dates; at most {CalendarDefinition.MaxDates} fit into one");
+            return Refuse($"calendar '{wanted.Name}' would have {wanted.Dates.Count} dates; the limit is {CalendarDefinition.MaxDates} per calendar");
         var others = known.All.Values.Where(c => c.Name != wanted.Name).Sum(c => c.Dates.Count);
         if (others + wanted.Dates.Count > CalendarCatalogue.MaxDates)
-            return Refuse($"all calendars together would have {others + wanted.Dates.Count} dates; a cluster keeps at most {CalendarCatalogue.MaxDates}: take out those that are past");
+            return Refuse($"all calendars together would have {others + wanted.Dates.Count} dates; "
+                + $"the limit is {CalendarCatalogue.MaxDates} per cluster, so remove past dates");
         return new Decision(null, present is null ? JobChange.Created : JobChange.Updated, wanted);
     }
 

@@ -50,7 +50,7 @@ public static partial class JobDecisions
             if (recent.Execution.Suffix != run.Suffix) continue;
             return recent.Fingerprint == RecentRun.FingerprintOf(run.Force, run.Overrides, PlaceOf(run))
                 ? new JobReply.RunAccepted(recent.Execution)
-                : new JobReply.Refused($"the same key was used for {recent.Execution}, which asked for something else; use another key");
+                : new JobReply.Refused($"this idempotency key was already used for {recent.Execution} with a different request; use another key");
         }
 
         foreach (var open in job.Open)
@@ -70,19 +70,19 @@ public static partial class JobDecisions
         if (OverlapRules.IsFull(job)) return $"{job.Open.Length} executions of the job are open, and no more may wait; kill some, or force the run";
         if (job.Definition.Overlap != OverlapPolicy.Skip || job.Open.IsEmpty) return null;
         if (job.Open.FirstOrDefault(o => o.Due <= context.Now) is { } open)
-            return $"{open.Id} is still open and the job's overlap policy is skip; wait for it to end, or force the run";
+            return $"{open.Id} is still running or queued, and the job's overlap policy is skip; wait for it to finish, or force the run";
         // Where nobody can see both, the run and what is armed could not be kept apart.
         return OverlapRules.AtExecutor(job.Definition) && OverlapRules.DecidedWhenDue(job, context)
-            ? $"{job.Open[0].Id} is armed on a node that takes no more work now, and the job's overlap policy is skip; try again after it, or force the run"
+            ? $"{job.Open[0].Id} is armed on a node that no longer accepts work, and the job's overlap policy is skip; retry after it, or force the run"
             : null;
     }
 
     private static string? WhyNotInPlaceOf(JobState job, ExecutionId replaced, PlanningContext context)
     {
-        if (replaced.Job != job.Name) return $"{replaced} is no execution of job '{job.Name}'";
-        if (replaced.Due > context.Now) return $"{replaced} is due later; run the job without it, or wait";
+        if (replaced.Job != job.Name) return $"{replaced} is not an execution of job '{job.Name}'";
+        if (replaced.Due > context.Now) return $"{replaced} is not due yet and cannot be replaced; wait, or start a regular manual run";
         return job.Open.FirstOrDefault(o => o.Due == replaced.Due && (o.Id == replaced || o.InPlaceOf == replaced.Suffix)) is { } open
-            ? $"{open.Id} is still open; wait for it to end, or kill it"
+            ? $"{open.Id} is still running or queued; wait for it to finish, or kill it"
             : null;
     }
 

@@ -25,10 +25,10 @@ public static class JobWarnings
         if (nodes.Any(n => n.Roles.Contains(NodeRoles.Executor) && WhyIdle(n) is null && Targeting.Matches(target, n.Tags))) return null;
         var executors = nodes.Where(n => n.Roles.Contains(NodeRoles.Executor) && n.Status is not ("down" or "exiting")).ToList();
         var fitting = executors.Where(n => Targeting.Matches(target, n.Tags)).ToList();
-        if (fitting.Count == 0) return Targeting.Lacking(target, [.. executors.Select(n => new NodeInfo(n.Name, default, n.Tags))]);
+        if (fitting.Count == 0) return StoredReason.Display(Targeting.Lacking(target, [.. executors.Select(n => new NodeInfo(n.Name, default, n.Tags))]));
         return $"no node can run it now: {NameList.Some([.. fitting.Select(n => $"{n.Name} {WhyIdle(n)}")])}";
     }
 
     private static string? WhyIdle(NodeView node) =>
-        node.Drain is not null ? "is taken out of work" : node.Status is "up" or "joining" ? null : $"is {node.Status}";
+        node.Drain is not null ? "is drained" : node.Status is "up" or "joining" ? null : $"is {node.Status}";
 }

@@ -21,14 +21,15 @@ public static class LostParents
         job.Schedule is AfterSchedule after && !lost.IsEmpty && (after.Join == AfterJoin.All || lost.Length == after.Jobs.Length);
 
     /// <summary>For the answer to a request that saves or shows the job: one warning a parent.</summary>
-    public static ImmutableArray<string> Warn(ImmutableArray<JobId> lost) => [.. lost.Select(parent => $"after: no job '{parent}' yet")];
+    public static ImmutableArray<string> Warn(ImmutableArray<JobId> lost) => [.. lost.Select(parent => $"after: job '{parent}' does not exist yet")];
 
     /// <summary>For the answer to a deletion; null: no job runs after it.</summary>
     /// <param name="followers">As <see cref="JobView.Followers"/> has them before it.</param>
     public static string? WarnOfDeletion(JobId deleted, ImmutableArray<JobId> followers) => followers switch
     {
         [] => null,
-        [var one] => $"after: '{one}' runs after '{deleted}', which is gone now; change its `after`, or create '{deleted}' again",
-        _ => $"after: {string.Join(", ", followers.Select(f => $"'{f}'"))} run after '{deleted}', which is gone now; change their `after`, or create '{deleted}' again",
+        [var one] => $"after: '{one}' depends on the deleted job '{deleted}'; change its `after`, or recreate '{deleted}'",
+        _ => $"after: {string.Join(", ", followers.Select(f => $"'{f}'"))} depend on the deleted job '{deleted}'; "
+            + $"change their `after`, or recreate '{deleted}'",
     };
 }

@@ -79,7 +79,7 @@ public static class OverlapRules
         if (job.Definition.Overlap == OverlapPolicy.Allow || open.Forced || attempt.IsOver) return null;
         if (attempt.Phase != AttemptPhase.Unplaced && attempt.StartAt > now) return null;
         var before = job.Open.Where(o => o.Id != open.Id && (IsBefore(o, open) || o.Forced)).MinBy(o => o.Due);
-        return before is null ? null : $"overlap: it waits for {before.Id} to end";
+        return before is null ? null : $"overlap: waiting for {before.Id} to finish";
     }
 
     /// <summary>The node that holds everything that is open, where there is exactly one and it can take more.</summary>

@@ -107,8 +107,8 @@ public static class PendingPlacement
 
     /// <summary>What an attempt without a node waits for, for people.</summary>
     public static string Why(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) => WaitsForSlot(job, context, open, attempt)
-        ? $"it waits for a slot of {string.Join(" and ", context.Slots.LimitsOf(job.Definition))}"
-        : "it waits for a node: " + Targeting.WhyNone(job.Definition.Demand, context.Nodes);
+        ? $"waiting for a slot under the concurrency limit {string.Join(" and ", context.Slots.LimitsOf(job.Definition))}"
+        : "waiting for a node: " + Targeting.WhyNone(job.Definition.Demand, context.Nodes);
 
     /// <summary>How many attempts it becomes when it is placed; 0: no node is eligible.</summary>
     internal static int Weight(JobState job, PlanningContext context, OpenExecution open, OpenAttempt attempt) => Nodes(job, context, open, attempt).Count;

@@ -15,5 +15,5 @@ public static class PinnedJobs
 
     /// <summary>What it means for them that the node is taken out of work; null: there are none.</summary>
     public static string? Warn(string node, IReadOnlyList<string> tied) =>
-        tied.Count == 0 ? null : $"No other node can run {NameList.Some(tied)}: {(tied.Count == 1 ? "it does" : "they do")} not run until {node} is undrained.";
+        tied.Count == 0 ? null : $"No other node can run {NameList.Some(tied)}: {(tied.Count == 1 ? "it" : "they")} will not run until {node} is undrained.";
 }

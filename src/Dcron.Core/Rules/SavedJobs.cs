@@ -60,7 +60,7 @@ public static class SavedJobs
     internal static Decision Restore(Decision decision, JobState saved, bool catchesUp)
     {
         var (name, now, present) = (saved.Name, decision.Now, decision.State);
-        if (present is { Deleted: true } && !saved.Deleted) return decision.Answer(new JobReply.Refused("a deleted job of this name still runs"));
+        if (present is { Deleted: true } && !saved.Deleted) return decision.Answer(new JobReply.Refused("a deleted job with this name is still running"));
         if (present is not null) return decision.Answer(new JobReply.Accepted(JobChange.None, present.Revision, []));
 
         decision.Emit(new JobEvent.Put(name, now, saved.Definition, saved.Revision) { Saved = saved with { Deleted = false } });

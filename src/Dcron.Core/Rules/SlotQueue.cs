@@ -87,9 +87,10 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         {
             if (IsGranted(place)) continue;
             var full = Lacking(place, kept, now);
-            var reason = told.Count < partitions ? "a new scheduler gathers what runs"
-                : full.Count == 0 ? "it is being placed"
-                : "it waits for a slot of " + string.Join(" and ", full.Select(l => $"{l} ({taken[l]} of {MaxOf(l)} taken{KeptFor(l, place, kept)})"));
+            var reason = told.Count < partitions ? "the new active scheduler is still counting running attempts"
+                : full.Count == 0 ? "being assigned to a node"
+                : "waiting for a slot under the concurrency limit "
+                    + string.Join(" and ", full.Select(l => $"{l} ({taken[l]} of {MaxOf(l)} in use{KeptFor(l, place, kept)})"));
             yield return new QueuedView(++position, place.Request.Attempt.Execution, place.Priority, place.Request.From, reason);
         }
     }
@@ -118,7 +119,7 @@ public sealed class SlotQueue(SlotLimits limits, int partitions)
         !still.TryGetValue(limit, out var stands) ? now : stands.Since > place.Request.From ? stands.Since : place.Request.From;
 
     private string KeptFor(string limit, Place place, Dictionary<string, AttemptId> kept) =>
-        Fits(limit, place.Request.Weight) ? $", the rest kept for {kept[limit].Execution.Job}, which needs more" : "";
+        Fits(limit, place.Request.Weight) ? $", the rest reserved for {kept[limit].Execution.Job}, which needs more slots" : "";
 
     // One that needs more than there are takes all of them, or it would wait for ever.
     private bool Fits(string limit, int weight) => taken[limit] + Math.Min(weight, MaxOf(limit)) <= MaxOf(limit);

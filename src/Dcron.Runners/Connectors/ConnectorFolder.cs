@@ -57,6 +57,6 @@ public sealed class ConnectorFolder : AssemblyLoadContext
             throw Wrong($"cannot be loaded ({fault.Message.Trim()})");
         }
 
-        ConnectorException Wrong(string what) => new($"the folder '{folder}' {what}; {Remedy} there, or set this to off");
+        ConnectorException Wrong(string what) => new($"the directory '{folder}' {what}; {Remedy} there, or set this to off");
     }
 }

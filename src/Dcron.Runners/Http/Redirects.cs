@@ -40,7 +40,7 @@ internal static class Redirects
     private static void Redirect(HttpRequestMessage request, HttpStatusCode status, Uri next, Action<string> note)
     {
         if (!IsSameServer(request.RequestUri!, next) && LeaveSecrets(request) is { Count: > 0 } left)
-            note($"[redirected to {next.Authority}, without the headers {string.Join(", ", left)} of the job]\n");
+            note($"[redirected to {next.Authority}, without the job's headers {string.Join(", ", left)}]\n");
         request.RequestUri = next;
         var asksAnew = status is HttpStatusCode.SeeOther ? request.Method != HttpMethod.Head : (int)status < 303 && request.Method == HttpMethod.Post;
         if (!asksAnew) return;

@@ -31,9 +31,9 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
             why = $"no cgroup can be used ({fault.Message.TrimEnd('.')}; under systemd, set Delegate=yes)";
         }
 
-        warn($"Attempts are limited by rlimits, since {why}."
-            + (CpuPercent > 0 ? $" {Section}.cpu-percent has no effect; cpu-time has." : "")
-            + (Processes > 0 ? $" {Section}.processes counts all processes of a job's user, and does not hold for root." : ""));
+        warn($"Resource limits are enforced with rlimits, because {why}."
+            + (CpuPercent > 0 ? $" {Section}.cpu-percent has no effect; use cpu-time instead." : "")
+            + (Processes > 0 ? $" {Section}.processes counts all processes of a job's user and does not apply to root." : ""));
         return this;
     }
 

@@ -26,7 +26,7 @@ public sealed class Cgroups
     /// <exception cref="IOException"/>
     public static string Find(IEnumerable<string> memberships)
     {
-        var line = memberships.FirstOrDefault(line => line.StartsWith("0::/", StringComparison.Ordinal)) ?? throw new IOException("there is no cgroup v2");
+        var line = memberships.FirstOrDefault(line => line.StartsWith("0::/", StringComparison.Ordinal)) ?? throw new IOException("cgroup v2 is missing");
         var own = "/sys/fs/cgroup" + line[3..].TrimEnd('/');
         return Path.GetFileName(own) == NodesOwn ? own[..own.LastIndexOf('/')] : own;
     }
@@ -36,13 +36,13 @@ public sealed class Cgroups
     public static Cgroups Open(string folder, IReadOnlyList<string> controllers)
     {
         var offered = Path.Combine(folder, "cgroup.controllers");
-        if (!File.Exists(offered)) throw new IOException($"{folder} is no cgroup v2");
+        if (!File.Exists(offered)) throw new IOException($"{folder} is not a cgroup v2 directory");
         if (controllers.Except(File.ReadAllText(offered).Split(' ', '\n')).FirstOrDefault() is { } lacking)
             throw new IOException($"{folder} lacks the controller '{lacking}'");
 
         // A cgroup that is divided may hold no process itself. One that holds strangers, as a login's does, is not ours to divide.
         var inside = File.ReadLines(Path.Combine(folder, "cgroup.procs")).Select(line => int.Parse(line, CultureInfo.InvariantCulture)).ToList();
-        if (!inside.TrueForAll(IsOurs)) throw new IOException($"{folder} holds processes of others");
+        if (!inside.TrueForAll(IsOurs)) throw new IOException($"{folder} contains unrelated processes");
         foreach (var pid in inside) Write(Directory.CreateDirectory(Path.Combine(folder, NodesOwn)).FullName, "cgroup.procs", $"{pid}");
         var cgroups = new Cgroups(folder, controllers);
         cgroups.EnableControllers();

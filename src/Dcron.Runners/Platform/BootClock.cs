@@ -19,7 +19,7 @@ public sealed partial class BootClock : IBootClock
         OperatingSystem.IsLinux() ? Linux()
         : OperatingSystem.IsMacOS() ? (long)(clock_gettime_nsec_np(MacMonotonicRaw) / 1_000_000)
         : OperatingSystem.IsWindows() ? (long)GetTickCount64()
-        : throw new PlatformNotSupportedException("Dcron knows no clock that counts suspend on this operating system.");
+        : throw new PlatformNotSupportedException("This operating system has no supported clock that keeps counting during suspend.");
 
     private const int LinuxBootTime = 7;
     private const int MacMonotonicRaw = 4; // mach_continuous_time

@@ -29,8 +29,8 @@ public static class PortCheck
         {
             throw new StartException(NodeExitCode.Port, e.SocketErrorCode switch
             {
-                SocketError.AddressAlreadyInUse => $"The {what} port {endpoint} is in use by another process. Set {portKey} to a free one, or stop that process.",
-                SocketError.AccessDenied => $"The {what} port {endpoint} may not be opened by this user. Set {portKey} to one above 1023.",
+                SocketError.AddressAlreadyInUse => $"The {what} port {endpoint} is in use by another process. Set {portKey} to a free port, or stop that process.",
+                SocketError.AccessDenied => $"The {what} port {endpoint} requires privileges that this user lacks. Set {portKey} to a port above 1023.",
                 _ => $"The {what} address {endpoint} cannot be bound: {e.Message}. Set {hostKey} to an address of this machine.",
             }, e);
         }
@@ -46,7 +46,8 @@ public static class PortCheck
         }
         catch (SocketException e)
         {
-            throw new StartException(NodeExitCode.Port, $"The remoting host '{host}' has no address: {e.Message}. Set akka.remote.dot-netty.tcp.hostname to one of this machine.", e);
+            throw new StartException(NodeExitCode.Port, $"The remoting host '{host}' cannot be resolved: {e.Message}. "
+                + "Set akka.remote.dot-netty.tcp.hostname to a name or address of this machine.", e);
         }
     }
 }

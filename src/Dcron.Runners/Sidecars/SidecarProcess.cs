@@ -89,7 +89,7 @@ public sealed class SidecarProcess
         if (!IsAlive) return;
         if (!OperatingSystem.IsWindows())
         {
-            if (LibC.kill(Pid, signal) != 0 && IsAlive) throw new IOException($"Process {Pid} of {pidFile} is another user's. End it as that user.");
+            if (LibC.kill(Pid, signal) != 0 && IsAlive) throw new IOException($"Process {Pid} of {pidFile} belongs to another user. Stop it as that user.");
             return;
         }
 
