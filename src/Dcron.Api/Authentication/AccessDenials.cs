@@ -12,6 +12,6 @@ internal static class AccessDenials
         // Never Basic: a browser would ask for the token, and then send it with whatever a page makes it request.
         if (refusal.Kind == ProblemKind.Unauthenticated) response.Headers.WWWAuthenticate = "Bearer realm=\"dcron\"";
         if (refusal.Kind == ProblemKind.TooManyAttempts) response.Headers.RetryAfter = $"{FailedAttempts.Window.TotalSeconds:0}";
-        return new ApiProblem(refusal.Kind, refusal.Message + (refusal.CanBeForced ? " To do it all the same, add ?force=true." : ""), refusal.Fields);
+        return new ApiProblem(refusal.Kind, refusal.Message + (refusal.CanBeForced ? " To override this check, add ?force=true." : ""), refusal.Fields);
     }
 }

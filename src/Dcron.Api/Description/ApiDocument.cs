@@ -13,11 +13,11 @@ internal static class ApiDocument
 {
     private const string ProblemType = "application/problem+json";
 
-    private const string AboutTokens = "A token of `dcron token create`. A node that asks nobody who they are needs none.";
+    private const string AboutTokens = "An API token from `dcron token create`. Not required if authentication is disabled on the node.";
 
     private const string About = """
-        The native API of Dcron, a distributed cron. Nothing is ignored: an unknown field or parameter is refused by its name. Every refusal is a problem
-        (RFC 9457) whose `type` programs may rely on. Members may be added to answers: a client ignores those that it does not know.
+        The native API of Dcron, a distributed cron. Unknown fields and parameters are rejected, and the error names them. Errors are problem details
+        (RFC 9457) with a stable `type`. Later releases may add fields to responses, so clients should ignore fields that they do not recognize.
         """;
 
     /// <param name="prefix">What a proxy puts before every path; empty: nothing.</param>
@@ -42,7 +42,7 @@ internal static class ApiDocument
             {
                 ["title"] = "Dcron",
                 ["version"] = typeof(ApiDocument).Assembly.GetName().Version!.ToString(fieldCount: 3),
-                ["description"] = $"{Flow(About)}\n\n## Problems\n\n| `type` | Status | When |\n|---|---|---|\n{string.Join("\n", problems)}",
+                ["description"] = $"{Flow(About)}\n\n## Errors\n\n| `type` | Status | Meaning |\n|---|---|---|\n{string.Join("\n", problems)}",
                 ["license"] = new JsonObject { ["name"] = "Apache-2.0", ["identifier"] = "Apache-2.0" },
             },
             ["servers"] = new JsonArray(new JsonObject { ["url"] = prefix.Length > 0 ? prefix : "/" }),
@@ -63,7 +63,7 @@ internal static class ApiDocument
         {
             ["operationId"] = description.Id,
             ["summary"] = Words(description.Id),
-            ["description"] = Flow(description.Text) + (right is { } needed ? $"\n\nLeast role: {Rights.Table[needed].Least}." : ""),
+            ["description"] = Flow(description.Text) + (right is { } needed ? $"\n\nMinimum role: {Rights.Table[needed].Least}." : ""),
             ["security"] = right is null ? new JsonArray() : new JsonArray(new JsonObject { ["token"] = new JsonArray() }),
             // The noun that the path begins with.
             ["tags"] = new JsonArray(Words(path.Split('/', ':')[path.StartsWith("/api/", StringComparison.Ordinal) ? 2 : 1])),

@@ -32,7 +32,7 @@ internal static class ApiSchemas
     // A schema can only add to what another requires, so that of a document without work is made of the other's parts.
     private static JsonObject PreviewRequest(JsonObject document)
     {
-        document["description"] = "A job document of which `name` and `work` may be left out.";
+        document["description"] = "A job document in which `name` and `work` are optional.";
         document.Remove("required");
         document["examples"] = new JsonArray(new JsonObject { ["schedule"] = "0 3 * * *", ["timezone"] = "Europe/Berlin", ["jitter"] = "5m" });
         return document;

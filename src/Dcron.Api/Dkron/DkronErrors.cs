@@ -60,9 +60,9 @@ internal sealed partial class DkronErrors(ILogger<DkronErrors> log)
         }
     }
 
-    [LoggerMessage(EventId = 1, Level = LogLevel.Error, Message = "{Method} {Path} failed by a fault of Dcron; trace id {TraceId}")]
+    [LoggerMessage(EventId = 1, Level = LogLevel.Error, Message = "{Method} {Path} failed with an internal error (trace id {TraceId})")]
     private partial void Fault(Exception e, string method, string path, string traceId);
 
-    [LoggerMessage(EventId = 2, Level = LogLevel.Debug, Message = "{Method} {Path}: the client left before the answer ({Reason})")]
+    [LoggerMessage(EventId = 2, Level = LogLevel.Debug, Message = "{Method} {Path}: the client disconnected before the response ({Reason})")]
     private partial void ClientLeft(string method, string path, string reason);
 }

@@ -28,12 +28,12 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
 
     public static ApiProblem InvalidDocument(IReadOnlyList<Problem> fields) => new(ProblemKind.InvalidDocument, Problem.Summary(fields), fields);
 
-    public static ApiProblem NotFound(JobId job) => new(ProblemKind.JobNotFound, $"There is no job '{job}'.");
+    public static ApiProblem NotFound(JobId job) => new(ProblemKind.JobNotFound, $"Job '{job}' does not exist.");
 
-    public static ApiProblem NotFound(CalendarId calendar) => new(ProblemKind.CalendarNotFound, $"There is no calendar '{calendar}'.");
+    public static ApiProblem NotFound(CalendarId calendar) => new(ProblemKind.CalendarNotFound, $"Calendar '{calendar}' does not exist.");
 
     public static ApiProblem NotFound(ExecutionId id) =>
-        new(ProblemKind.ExecutionNotFound, $"Nothing is known of execution '{id}': it never was, or its history has been trimmed.");
+        new(ProblemKind.ExecutionNotFound, $"Execution '{id}' not found. It never existed, or it has been trimmed from the history.");
 
     public Task ExecuteAsync(HttpContext httpContext)
     {
@@ -46,5 +46,5 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
     }
 
     private static ApiProblem InvalidName(string name, string what, string rule, string example) =>
-        new(ProblemKind.InvalidName, $"'{Excerpt.Of(name)}' is not a {what} name: {rule}.", [new Problem("name", "must be " + rule, example)]);
+        new(ProblemKind.InvalidName, $"'{Excerpt.Of(name)}' is not a valid {what} name: {rule}.", [new Problem("name", "must be " + rule, example)]);
 }

@@ -38,7 +38,9 @@ internal sealed class BrowserGuard(ApiSettings settings)
     {
         foreach (var origin in request.Headers.Origin)
             if (!SameHost(origin, request.Host) && !IsPublic(origin))
-                return new ApiProblem(ProblemKind.CrossOrigin, $"The request was made by a page of '{Excerpt.Of(origin ?? "")}', not of this node. Where that is a proxy before it, name its address in dcron.http.public-url.");
+                return new ApiProblem(
+                    ProblemKind.CrossOrigin,
+                    $"Cross-origin request from '{Excerpt.Of(origin ?? "")}' rejected. If that is your reverse proxy, set dcron.http.public-url to its URL.");
 
         return null;
     }

@@ -29,7 +29,7 @@ internal sealed class ClusterProtector(Func<ImmutableArray<byte>> sharedKey, str
 
     public byte[] Unprotect(byte[] protectedData)
     {
-        if (protectedData.Length < HeadSize) throw new CryptographicException("It is cut short.");
+        if (protectedData.Length < HeadSize) throw new CryptographicException("The protected data is truncated.");
         var plaintext = new byte[protectedData.Length - HeadSize];
         using var cipher = Cipher();
         cipher.Decrypt(protectedData.AsSpan(..NonceSize), protectedData.AsSpan(HeadSize), protectedData.AsSpan(NonceSize..HeadSize), plaintext);
@@ -38,5 +38,5 @@ internal sealed class ClusterProtector(Func<ImmutableArray<byte>> sharedKey, str
 
     private AesGcm Cipher() => sharedKey() is { IsEmpty: false } key
         ? new AesGcm(HMACSHA256.HashData(key.AsSpan(), Encoding.UTF8.GetBytes(purposes)), TagSize)
-        : throw new CryptographicException("This node has not heard the cluster's key yet.");
+        : throw new CryptographicException("This node has not received the cluster key yet.");
 }

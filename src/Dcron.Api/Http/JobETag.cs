@@ -19,8 +19,9 @@ internal static class JobETag
     public static void Show(HttpContext http, JobView job) => http.Response.Headers.ETag = Of(JobVersion.Of(job)).ToString();
 
     public static ApiProblem Changed(JobReply.Changed changed) => new(ProblemKind.PreconditionFailed, changed.Present == JobVersion.Absent
-        ? $"There is no job '{changed.Job}' (any more). Nothing was changed."
-        : $"Job '{changed.Job}' is at revision {changed.Present.Revision} now, with ETag {Of(changed.Present)}. Nothing was changed: read it again, and then decide.");
+        ? $"Job '{changed.Job}' does not exist or has been deleted. Nothing was changed."
+        : $"Job '{changed.Job}' is now at revision {changed.Present.Revision}, with ETag {Of(changed.Present)}. Nothing was changed. Fetch the job again "
+            + "before retrying.");
 
     /// <summary>Whether the tag is one that a job may have.</summary>
     public static bool TryRead(EntityTagHeaderValue tag, out JobVersion version)

@@ -46,10 +46,12 @@ public sealed class JsonBody : IDisposable
     {
         if (request.Headers.ContentEncoding.Count > 0)
             return new ApiProblem(ProblemKind.UnsupportedMediaType,
-                $"Content-Encoding '{Excerpt.Of(request.Headers.ContentEncoding.ToString())}' is not understood; send the body as it is.");
+                $"Content-Encoding '{Excerpt.Of(request.Headers.ContentEncoding.ToString())}' is not supported; send the body uncompressed.");
         if (IsJson(request.ContentType)) return null;
         var declared = string.IsNullOrEmpty(request.ContentType) ? "no Content-Type" : $"Content-Type '{Excerpt.Of(request.ContentType)}'";
-        return new ApiProblem(ProblemKind.UnsupportedMediaType, $"The request has {declared}; send JSON in UTF-8 with the header 'Content-Type: application/json'{(or is null ? "" : $", or lines of it as {or}")}.");
+        return new ApiProblem(
+            ProblemKind.UnsupportedMediaType,
+            $"The request has {declared}; send UTF-8 JSON with 'Content-Type: application/json'{(or is null ? "" : $", or JSON lines as {or}")}.");
     }
 
     private static bool IsJson(string? contentType) =>
@@ -82,7 +84,7 @@ public sealed class JsonBody : IDisposable
         // Editors on Windows put it there; JSON readers may skip it.
         if (bytes.Span.StartsWith(ByteOrderMark)) bytes = bytes[ByteOrderMark.Length..];
         if (bytes.IsEmpty) return Invalid("The body is empty; send a JSON object.");
-        if (!Utf8.IsValid(bytes.Span)) return Invalid("The body is not text in UTF-8.");
+        if (!Utf8.IsValid(bytes.Span)) return Invalid("The body is not valid UTF-8.");
 
         try
         {
@@ -98,7 +100,7 @@ public sealed class JsonBody : IDisposable
         }
     }
 
-    internal static ApiProblem TooLarge() => new(ProblemKind.BodyTooLarge, $"The body is larger than {MaxBytes} bytes (1 MiB), the most that is accepted.");
+    internal static ApiProblem TooLarge() => new(ProblemKind.BodyTooLarge, $"The body exceeds the limit of {MaxBytes} bytes (1 MiB).");
 
     private static JsonBody Invalid(string detail) => new(new ApiProblem(ProblemKind.InvalidJson, detail));
 }

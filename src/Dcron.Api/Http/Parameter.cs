@@ -12,19 +12,19 @@ public sealed record Parameter(string Name, string In, string Text, string Schem
     public const int DefaultLimit = 100;
     public const int MaxLimit = 1000;
 
-    public static readonly Parameter Limit = Number("limit", "At most so many items.", DefaultLimit, 1, MaxLimit);
-    public static readonly Parameter Cursor = OfText("cursor", "The `next` of an earlier answer to the same list: goes on where that ended.", example: null);
+    public static readonly Parameter Limit = Number("limit", "Maximum number of items to return.", DefaultLimit, 1, MaxLimit);
+    public static readonly Parameter Cursor = OfText("cursor", "The `next` value from the previous page of the same list.", example: null);
 
     // By the part of the path that comes before.
     private static readonly Dictionary<string, Parameter> InPaths = new()
     {
         ["jobs"] = new("name", "path", $"The job's name: {JobId.Rule}.", """{"type": "string"}""", "backup"),
         ["calendars"] = new("name", "path", $"The calendar's name: {CalendarId.Rule}.", """{"type": "string"}""", "holidays"),
-        ["changes"] = new("id", "path", "The `id` of a change, or `latest` for the caller's own latest.", """{"type": "string"}""", "latest"),
-        ["executions"] = new("id", "path", "The `id` of an execution, as lists give it.", """{"type": "string"}""", "backup.20261124T070000Z"),
+        ["changes"] = new("id", "path", "The change `id`, or `latest` for the caller's most recent change.", """{"type": "string"}""", "latest"),
+        ["executions"] = new("id", "path", "The execution `id`, as shown in execution lists.", """{"type": "string"}""", "backup.20261124T070000Z"),
         ["nodes"] = new("name", "path", "The node's name.", """{"type": "string"}""", "a"),
         ["tokens"] = new("id", "path", "The `id` of a token, or the name of an API token.", """{"type": "string"}""", "dashboard"),
-        ["pauses"] = new("id", "path", "The `id` of a pause, as the list of pauses gives it.", """{"type": "string"}""", "all"),
+        ["pauses"] = new("id", "path", "The pause `id`, as shown in the list of pauses.", """{"type": "string"}""", "all"),
     };
 
     public bool Required { get; init; }
@@ -60,7 +60,7 @@ public sealed record Parameter(string Name, string In, string Text, string Schem
             if (part.StartsWith('{'))
             {
                 if (!InPaths.TryGetValue(before, out var known))
-                    throw new InvalidOperationException($"{path}: say in {nameof(Parameter)}.{nameof(InPaths)} what stands after '{before}/'.");
+                    throw new InvalidOperationException($"{path}: add the path parameter that follows '{before}/' to {nameof(Parameter)}.{nameof(InPaths)}.");
                 yield return known with { Required = true };
             }
 

@@ -14,6 +14,6 @@ internal static class PathNames
         ? null
         : new ApiProblem(
             ProblemKind.InvalidName,
-            $"'{Excerpt.Of(text)}' is not an execution id.",
-            [new Problem("id", "must be the 'id' of an execution as a list gives it", "backup.20261124T070000Z")]);
+            $"'{Excerpt.Of(text)}' is not a valid execution id.",
+            [new Problem("id", "must be an 'id' from a list of executions", "backup.20261124T070000Z")]);
 }

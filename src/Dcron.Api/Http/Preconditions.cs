@@ -12,9 +12,12 @@ namespace Dcron.Api.Http;
 /// <param name="Match">Null: it does not say; <see cref="EntityTagHeaderValue.Any"/> alone: there is such a job.</param>
 internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<EntityTagHeaderValue>? NoneMatch)
 {
-    public static readonly Parameter IfMatch = Parameter.Header("If-Match", "One or more `ETag`s of earlier answers about this job: the change is made only if the job is still one of these; `*`: only if there is such a job.", example: null);
-    public static readonly Parameter IfNoneMatch = Parameter.Header("If-None-Match", "`*`: only if there is no such job; `ETag`s: only if it is none of these.", example: null);
-    public static readonly Parameter Unless = Parameter.Header("If-None-Match", "The `ETag` of an earlier answer: the answer is 304 without a body while the job is defined as it was then.", example: null);
+    public static readonly Parameter IfMatch = Parameter.Header(
+        "If-Match", "Apply the change only if the job's current `ETag` is one of these. With `*`, only if the job exists.", example: null);
+    public static readonly Parameter IfNoneMatch = Parameter.Header(
+        "If-None-Match", "With `*`, apply the change only if the job does not exist. With `ETag`s, only if none of them matches.", example: null);
+    public static readonly Parameter Unless = Parameter.Header(
+        "If-None-Match", "An `ETag` from an earlier response. Returns 304 with no body if the job's definition is unchanged.", example: null);
 
     private const int MaxLooks = 3;
 
@@ -53,7 +56,7 @@ internal sealed record Preconditions(IList<EntityTagHeaderValue>? Match, IList<E
     {
         tags = null;
         if (values.Count == 0 || EntityTagHeaderValue.TryParseStrictList(values, out tags)) return null;
-        var message = $"it must be '*' or ETags in their quotes, separated by commas, not '{Excerpt.Of(values.ToString())}'";
-        return new ApiProblem(ProblemKind.BadRequest, $"The header {header} is not acceptable: {message}.", [new Problem(header, message)]);
+        var message = $"it must be '*' or a comma-separated list of quoted ETags, not '{Excerpt.Of(values.ToString())}'";
+        return new ApiProblem(ProblemKind.BadRequest, $"Invalid {header} header: {message}.", [new Problem(header, message)]);
     }
 }

@@ -95,7 +95,7 @@ internal sealed class QueryReader
     {
         if (Text(name) is not { } text) return null;
         if (JobId.TryOf(text, out var job)) return job;
-        Wrong(name, $"'{Excerpt.Of(text)}' is not a job name: {JobId.WhyNot(text)}", "nightly-backup");
+        Wrong(name, $"'{Excerpt.Of(text)}' is not a valid job name: {JobId.WhyNot(text)}", "nightly-backup");
         return null;
     }
 
@@ -118,7 +118,7 @@ internal sealed class QueryReader
         if (Text("cursor") is not { } text) return null;
         if (Cursor.TryRead(list, text, out var place)) return place;
         if (Cursor.Decrypt(http, list, text) is { } decrypted) return decrypted;
-        Wrong("cursor", "must be the 'next' of an earlier answer to the same list; leave it out to begin at the beginning");
+        Wrong("cursor", "must be the 'next' value from a previous page of the same list; omit it to start from the first page");
         return null;
     }
 
@@ -127,8 +127,8 @@ internal sealed class QueryReader
     private static Problem Unknown(string name, string[] known)
     {
         var remedy = NearestWord.Of(name, known) is { } near ? $"did you mean '{near}'?"
-            : known.Length == 0 ? "this request takes none"
-            : "known are " + string.Join(", ", known);
-        return new Problem(Excerpt.Of(name), "is not a parameter of this request; " + remedy);
+            : known.Length == 0 ? "this request takes no parameters"
+            : "valid parameters: " + string.Join(", ", known);
+        return new Problem(Excerpt.Of(name), "is not a known parameter; " + remedy);
     }
 }

@@ -45,17 +45,17 @@ internal sealed class TextMembers
             var name = member.Name;
             if (!known.Contains(name))
             {
-                var remedy = known.Length == 0 ? "this request takes none" : "known here: " + string.Join(", ", known);
+                var remedy = known.Length == 0 ? "this request takes no fields" : "valid fields: " + string.Join(", ", known);
                 return new Problem(Excerpt.Of(name), $"is not a known field; {remedy}");
             }
 
-            if (member.Value.ValueKind is not (JsonValueKind.String or JsonValueKind.Null)) return new Problem(name, "must be text");
-            return texts.TryAdd(name, member.Value.GetString() ?? "") ? null : new Problem(name, "is given twice; keep one");
+            if (member.Value.ValueKind is not (JsonValueKind.String or JsonValueKind.Null)) return new Problem(name, "must be a string");
+            return texts.TryAdd(name, member.Value.GetString() ?? "") ? null : new Problem(name, "is specified twice; remove one");
         }
         catch (InvalidOperationException)
         {
             // Half of a surrogate pair comes to light only when the text is asked for.
-            return new Problem("", "holds text that is not valid Unicode");
+            return new Problem("", "contains invalid Unicode");
         }
     }
 }

@@ -16,20 +16,20 @@ internal static class AlertsApi
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/alerts", ListAsync).Needs(Right.See)
-            .Describe("listAlerts", "The latest alerts with their deliveries, the newest first. A page holds at most 100.")
-            .Takes(Parameter.OfText("job", "Only those of this job.", "backup"), Parameter.Limit, Parameter.Cursor)
+            .Describe("listAlerts", "Lists recent alerts with their deliveries, newest first. A page has at most 100 items.")
+            .Takes(Parameter.OfText("job", "Filter by job.", "backup"), Parameter.Limit, Parameter.Cursor)
             .AnswersList("Alert");
         api.MapGet("/alerts/status", StatusAsync).Needs(Right.See)
-            .Describe("showAlertStatus", "The channels, and the troubles of jobs and nodes that are not over.")
+            .Describe("showAlertStatus", "Returns the notification channels and the job and node alerts that are firing.")
             .Answers(200, "AlertStatus");
         api.MapGet("/alerts/deliveries", DeliveriesAsync).Needs(Right.SeeAll)
-            .Describe("listDeliveries", "The latest messages and letters, and how far each has come.")
+            .Describe("listDeliveries", "Lists recent notifications and email digests with their delivery status.")
             .AnswersList("Delivery");
         api.MapPost("/alerts/test", TestAsync).Needs(Right.Administer)
-            .Describe("testAlerts", "Sends a test alert, or a letter, now. Answers when each has arrived or failed, or after 40 s.")
+            .Describe("testAlerts", "Sends a test alert or an email digest now. Returns when every delivery has succeeded or failed, or after 40 s.")
             .Takes(
-                Parameter.OfText("channel", "The name of a channel or a letter; all channels when left out.", "webhook"),
-                Parameter.OfText("job", "Only to those who would hear of this job, its owner included.", "backup"))
+                Parameter.OfText("channel", "The name of a notification channel or an email digest. Defaults to all channels.", "webhook"),
+                Parameter.OfText("job", "Send only to the recipients of this job's alerts, including its owner.", "backup"))
             .AnswersList("Delivery")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.ClusterRefused);
     }

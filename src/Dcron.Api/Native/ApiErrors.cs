@@ -47,10 +47,13 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
         return response.StatusCode switch
         {
             StatusCodes.Status404NotFound =>
-                new ApiProblem(ProblemKind.PathNotFound, $"There is nothing at {Excerpt.Of(request.Path)}. The API is under /api, that of Dkron under /v1, health under /health, metrics at /metrics."),
+                new ApiProblem(
+                    ProblemKind.PathNotFound,
+                    $"Path {Excerpt.Of(request.Path)} not found. The API is at /api, the Dkron API at /v1, health checks at /health and metrics at /metrics."),
             StatusCodes.Status405MethodNotAllowed =>
-                new ApiProblem(ProblemKind.MethodNotAllowed, $"{Excerpt.Of(request.Path)} does not take {request.Method}; it takes {response.Headers.Allow}."),
-            >= 400 and var status => new ApiProblem(ProblemKind.BadRequest with { Status = status }, "The request was refused by the HTTP server."),
+                new ApiProblem(ProblemKind.MethodNotAllowed,
+                    $"Method {request.Method} is not allowed for {Excerpt.Of(request.Path)}. Allowed methods: {response.Headers.Allow}."),
+            >= 400 and var status => new ApiProblem(ProblemKind.BadRequest with { Status = status }, "The HTTP server rejected the request."),
             _ => null,
         };
     }
@@ -64,22 +67,26 @@ internal sealed partial class ApiErrors(ILogger<ApiErrors> log)
             case SchedulerUnavailableException:
                 return new ApiProblem(ProblemKind.SchedulerUnavailable, e.Message);
             case OperationCanceledException:
-                return new ApiProblem(ProblemKind.SchedulerUnavailable, "The answer did not come in time, or this node is stopping. Whether a change was carried out is not known: look before repeating it.");
+                return new ApiProblem(
+                    ProblemKind.SchedulerUnavailable,
+                    "The request timed out, or this node is shutting down. A change may or may not have been applied, so check before retrying.");
             case BadHttpRequestException bad:
                 return new ApiProblem(ProblemKind.BadRequest with { Status = bad.StatusCode }, bad.Message);
             default:
                 var trace = Activity.Current?.TraceId.ToString() ?? http.TraceIdentifier;
                 Fault(e, http.Request.Method, http.Request.Path, trace);
-                return new ApiProblem(ProblemKind.Internal, $"A fault in Dcron, not in your request. The node's log tells more under trace id {trace}.", [], trace);
+                return new ApiProblem(ProblemKind.Internal,
+                    $"Internal error in Dcron, not caused by your request. Search the node's log for trace id {trace}.", [], trace);
         }
     }
 
-    [LoggerMessage(EventId = 1, Level = LogLevel.Error, Message = "{Method} {Path} failed by a fault of Dcron; trace id {TraceId}")]
+    [LoggerMessage(EventId = 1, Level = LogLevel.Error, Message = "{Method} {Path} failed with an internal error (trace id {TraceId})")]
     private partial void Fault(Exception e, string method, string path, string traceId);
 
-    [LoggerMessage(EventId = 2, Level = LogLevel.Error, Message = "{Method} {Path} failed by a fault of Dcron while its answer was being sent; the connection is cut")]
+    [LoggerMessage(EventId = 2, Level = LogLevel.Error, Message =
+        "{Method} {Path} failed with an internal error while sending the response; connection aborted")]
     private partial void FaultWhileSending(Exception e, string method, string path);
 
-    [LoggerMessage(EventId = 3, Level = LogLevel.Debug, Message = "{Method} {Path}: the client left before the answer ({Reason})")]
+    [LoggerMessage(EventId = 3, Level = LogLevel.Debug, Message = "{Method} {Path}: the client disconnected before the response ({Reason})")]
     private partial void ClientLeft(string method, string path, string reason);
 }

@@ -21,31 +21,31 @@ internal static class AuditApi
 
     private static readonly Parameter[] Filters =
     [
-        Parameter.OfText("who", "A caller's name, or the id of a token.", "deploy"),
-        Parameter.OfText("action", "Such as `job.put`; `job` is all that begin with `job.`.", "job"),
-        Parameter.OfText("thing", "Such as `job/backup` or `node/host2`.", "job/backup"),
-        Parameter.Word("outcome", "How it ended.", Enum.GetNames<AuditOutcome>()),
-        Parameter.Time("from", "Then or later.", "2026-11-23T00:00:00Z"),
-        Parameter.Time("to", "Before then.", "2026-11-25T00:00:00Z"),
+        Parameter.OfText("who", "Filter by caller name or token id.", "deploy"),
+        Parameter.OfText("action", "Filter by action, such as `job.put`. `job` matches every action that starts with `job.`.", "job"),
+        Parameter.OfText("thing", "Filter by resource, such as `job/backup` or `node/host2`.", "job/backup"),
+        Parameter.Word("outcome", "Filter by outcome.", Enum.GetNames<AuditOutcome>()),
+        Parameter.Time("from", "Start of the time range, inclusive.", "2026-11-23T00:00:00Z"),
+        Parameter.Time("to", "End of the time range, exclusive.", "2026-11-25T00:00:00Z"),
     ];
 
-    private static readonly ApiProblem Off = new(ProblemKind.ClusterRefused, "This node keeps no audit. Start it with dcron.audit.mode = on.");
+    private static readonly ApiProblem Off = new(ProblemKind.ClusterRefused, "The audit log is disabled on this node. Start it with dcron.audit.mode = on.");
 
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/audit", ListAsync).Needs(Right.Administer)
-            .Describe("listAudit", "Who did or tried what, the newest first. A page may hold fewer than `limit`: the list is over only when `next` is null.")
+            .Describe("listAudit", "Lists audit log entries, newest first. A page may have fewer than `limit` items; continue until `next` is null.")
             .Takes([.. Filters, Parameter.Limit, Parameter.Cursor])
             .AnswersList("AuditEntry")
             .Refuses(ProblemKind.ClusterRefused);
         api.MapGet("/audit:export", ExportAsync).Needs(Right.Administer)
-            .Describe("exportAudit", "All entries that match, one a line, the newest first. Should the store fail midway, the connection is cut.")
-            .Takes([.. Filters, Parameter.Word("format", "`jsonl` when left out.", Formats)])
+            .Describe("exportAudit", "Exports all matching entries, one per line, newest first. The connection is aborted if the store fails midway.")
+            .Takes([.. Filters, Parameter.Word("format", "The output format. Defaults to `jsonl`.", Formats)])
             .Answers(200, "AuditEntry", type: JobsBulkApi.LinesType)
             .Answers(200, "AuditCsv", type: CsvType)
             .Refuses(ProblemKind.ClusterRefused);
         api.MapGet("/jobs/{name}/audit", ListOfJobAsync).Needs(Right.See)
-            .Describe("listJobAudit", "Who did what to this job, the newest first. Only administrators get addresses, ids of tokens and what was denied.")
+            .Describe("listJobAudit", "Lists the job's audit log entries, newest first. Only administrators see addresses, token ids and denied requests.")
             .Takes(Parameter.Limit, Parameter.Cursor)
             .AnswersList("AuditEntry")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.ClusterRefused);

@@ -17,21 +17,23 @@ internal static class BackfillApi
     {
         api.MapPost("/jobs/{name}/backfill", BeginAsync).Needs(Right.Operate)
             .Describe("backfillJob", """
-                Runs the due times of the present schedule from `from` through `to` that have no execution. Each runs as an execution
-                of its own, with its original due time. Refused where nothing is missing or a backfill of the job is under way, for a
-                job without due times of its own (`@manually`, `@reboot`, `after`), and beyond 1,000 missing due times: the answer
-                then says up to which time one request reaches.
+                Runs the due times of the current schedule from `from` through `to` that have no execution. Each runs as a separate execution with its
+                original due time.
+
+                The request is rejected if no due times are missing, a backfill of the job is in progress, or the job has no due times of its own
+                (`@manually`, `@reboot`, `after`). It is also rejected if more than 1,000 due times are missing; the error then gives the latest time
+                that one request can cover.
                 """)
             .Body("BackfillRequest")
-            .Answers(200, "BackfillPlan", "A dry run: nothing was changed.")
+            .Answers(200, "BackfillPlan", "Dry run: nothing was changed.")
             .Answers(202, "Backfill")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
         api.MapGet("/jobs/{name}/backfill", ShowAsync).Needs(Right.See)
-            .Describe("showBackfill", "How far the job's backfill has come; the last one when none is under way.")
+            .Describe("showBackfill", "Returns the progress of the job's current backfill, or of its last one if none is in progress.")
             .Answers(200, "Backfill")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.BackfillNotFound);
         api.MapDelete("/jobs/{name}/backfill", CancelAsync).Needs(Right.Operate)
-            .Describe("cancelBackfill", "Begins nothing more of the backfill. What runs goes on.")
+            .Describe("cancelBackfill", "Cancels the backfill. No more executions start, and running ones continue.")
             .Answers(200, "Backfill")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.BackfillNotFound, ProblemKind.Refused);
     }
@@ -71,5 +73,5 @@ internal static class BackfillApi
             ? JsonAnswer.Of(backfill.ToResponse(plan), status)
             : None(job);
 
-    private static ApiProblem None(JobId job) => new(ProblemKind.BackfillNotFound, $"Job '{job}' has had no backfill.");
+    private static ApiProblem None(JobId job) => new(ProblemKind.BackfillNotFound, $"No backfill found for job '{job}'.");
 }

@@ -16,9 +16,9 @@ internal sealed record BackfillRequest(DateTimeOffset From, DateTimeOffset To, i
         Dictionary<string, JsonElement> members = [];
         foreach (var member in root.EnumerateObject())
         {
-            if (NameOf(member) is not { } name) problems.Add(new Problem("", "holds text that is not valid Unicode"));
+            if (NameOf(member) is not { } name) problems.Add(new Problem("", "contains invalid Unicode"));
             else if (!Known.Contains(name)) problems.Add(new Problem(Excerpt.Of(name), "is not a known field; " + Remedy(name)));
-            else if (!members.TryAdd(name, member.Value)) problems.Add(new Problem(name, "is given twice; keep one"));
+            else if (!members.TryAdd(name, member.Value)) problems.Add(new Problem(name, "is specified twice; remove one"));
             if (problems.Count == MaxProblems) break;
         }
 
@@ -53,7 +53,7 @@ internal sealed record BackfillRequest(DateTimeOffset From, DateTimeOffset To, i
     }
 
     private static string Remedy(string name) =>
-        NearestWord.Of(name, Known) is { } near ? $"did you mean '{near}'?" : $"known here: {string.Join(", ", Known)}";
+        NearestWord.Of(name, Known) is { } near ? $"did you mean '{near}'?" : $"valid fields: {string.Join(", ", Known)}";
 
     // Half of a surrogate pair comes to light only when the text is asked for.
     private static string TextOf(JsonElement value)

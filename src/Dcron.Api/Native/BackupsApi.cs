@@ -18,20 +18,20 @@ internal static class BackupsApi
     {
         api.MapPost("/backup:create", CreateAsync).Needs(Right.Administer)
             .Describe("createBackup", """
-                Jobs with their state, the trash, calendars, pauses, drained nodes, API tokens and open alerts, read while the cluster works.
-                Not history, audit, settings or certificates.
+                Creates an online backup of jobs and their state, the trash, calendars, pauses, drained nodes, API tokens and firing alerts. It does
+                not include the history, the audit log, settings or certificates.
                 """)
             .Answers(200, "Backup")
             .Refuses(ProblemKind.ClusterRefused);
         api.MapPost("/backup:restore", RestoreAsync).Needs(Right.Administer)
             .Describe("restoreBackup", """
-                Brings a backup of up to 1 GiB into a cluster without jobs, calendars and pauses, on any store. All of it is checked first. Until
-                it is finished all jobs are paused; a request that was not answered is repeated, and goes on from there.
+                Restores a backup of up to 1 GiB into a cluster that has no jobs, calendars or pauses, on any storage backend. The whole backup is
+                validated first. All jobs are paused until the restore finishes. If you get no response, repeat the request to resume the restore.
                 """)
             .Takes(
-                Parameter.Flag("catchUp", "What was due since the backup runs as each job's misfire policy says, though it may have run already.", "false"),
-                Parameter.Flag("paused", "All jobs stay paused afterwards."),
-                Parameter.Flag("dryRun", "Checks backup and cluster, and changes nothing."))
+                Parameter.Flag("catchUp", "Apply each job's misfire policy to the due times since the backup. They may already have run.", "false"),
+                Parameter.Flag("paused", "Leave all jobs paused after the restore."),
+                Parameter.Flag("dryRun", "Validate the backup and the cluster without changing anything."))
             .Body("Backup")
             .Answers(200, "BackupRestored")
             .Refuses(ProblemKind.ClusterRefused);

@@ -22,11 +22,12 @@ internal static class BadgeApi
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/badge", ShowAsync).Needs(Right.See)
-            .Describe("showBadge", "A picture that tells how many jobs are failing, by their latest runs.")
+            .Describe("showBadge", "Returns a status badge that shows how many jobs are failing, based on their latest runs.")
             .Takes(NightApi.Label)
             .Answers(200, "Badge", type: Svg);
         api.MapGet("/badge:public", ShowPublicAsync).Open()
-            .Describe("showPublicBadge", "The same for anybody, of the labels in `dcron.http.public-badges`. For any other the picture says \"not public\".")
+            .Describe("showPublicBadge",
+                "Returns the status badge without authentication, for labels in `dcron.http.public-badges`. Any other badge reads \"not public\".")
             .Takes(NightApi.Label)
             .Answers(200, "Badge", type: Svg);
     }

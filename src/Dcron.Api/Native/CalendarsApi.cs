@@ -21,43 +21,43 @@ internal static class CalendarsApi
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/calendars", ListAsync).Needs(Right.See)
-            .Describe("listCalendars", "All calendars in order of name, without their dates.")
+            .Describe("listCalendars", "Lists all calendars by name, without their dates.")
             .AnswersList("CalendarSummary");
         api.MapPut("/calendars/{name}", PutAsync).Needs(Right.EditAll)
             .Describe("putCalendar", """
-                Creates the calendar, or replaces it as a whole. The answer comes when every partition has recorded it and what it now
-                excludes has been taken back from the nodes. There may be 300 calendars with 50,000 dates in all.
+                Creates or replaces a calendar. Returns once every partition has stored it and newly excluded executions have been withdrawn from the
+                nodes. A cluster can have up to 300 calendars with 50,000 dates in total.
                 """)
             .Body("CalendarDocument")
             .Answers(200, "Calendar")
-            .Answers(201, "Calendar", "The calendar is new.")
+            .Answers(201, "Calendar", "The calendar was created.")
             .Refuses(ProblemKind.CalendarRefused, ProblemKind.CalendarNotFound);
         api.MapGet("/calendars/{name}", ShowAsync).Needs(Right.See)
-            .Describe("showCalendar", "The calendar's document.")
+            .Describe("showCalendar", "Returns the calendar document.")
             .Answers(200, "Calendar")
             .Refuses(ProblemKind.CalendarNotFound);
         api.MapDelete("/calendars/{name}", DeleteAsync).Needs(Right.EditAll)
-            .Describe("deleteCalendar", "Deletes the calendar, unless jobs name it.")
+            .Describe("deleteCalendar", "Deletes the calendar. Rejected if any job refers to it.")
             .Answers(200, "JobDeleted")
             .Refuses(ProblemKind.CalendarNotFound, ProblemKind.CalendarRefused);
         api.MapPost("/calendars/{name}:import", ImportAsync).Needs(Right.EditAll)
             .Describe("importCalendar", """
-                Replaces the calendar's dates by the days of an iCalendar file. Days of every year, of the week and windows stay;
-                where there is no calendar it is created. Recurring events are expanded from the first of January of this year on.
-                Events with a time of day, and cancelled ones, are left out and counted.
+                Replaces the calendar's dates with the days in an iCalendar file, and creates the calendar if it does not exist. Yearly days, weekly
+                days and windows are kept. Recurring events are expanded from 1 January of the current year. Events with a time of day and cancelled
+                events are skipped and counted.
                 """)
             .Takes(Parameter.Number(
-                "years", "For how many years from today recurring events are expanded.", CalendarImport.DefaultYears, 1, CalendarImport.MaxYears))
+                "years", "How many years ahead to expand recurring events.", CalendarImport.DefaultYears, 1, CalendarImport.MaxYears))
             .Body("Icalendar", "text/calendar")
             .Answers(200, "Calendar")
-            .Answers(201, "Calendar", "The calendar is new.")
+            .Answers(201, "Calendar", "The calendar was created.")
             .Refuses(ProblemKind.CalendarRefused, ProblemKind.CalendarNotFound);
         api.MapGet("/calendars/{name}/preview", PreviewAsync).Needs(Right.See)
-            .Describe("previewCalendar", "What the calendar excludes: days, and windows.")
+            .Describe("previewCalendar", "Lists the days and windows that the calendar excludes.")
             .Takes(
-                Parameter.Time("from", "Now when left out.", "2026-11-24T07:00:00Z"),
-                Parameter.Time("to", "A year after `from` when left out; at most 4000 days.", "2026-12-31T00:00:00Z"),
-                Parameter.OfText("timezone", "The zone of a calendar that has none; UTC when left out.", "Europe/Berlin"))
+                Parameter.Time("from", "Start of the time range. Defaults to now.", "2026-11-24T07:00:00Z"),
+                Parameter.Time("to", "End of the time range, at most 4000 days after `from`. Defaults to a year after `from`.", "2026-12-31T00:00:00Z"),
+                Parameter.OfText("timezone", "The time zone to use if the calendar has none. Defaults to UTC.", "Europe/Berlin"))
             .Answers(200, "CalendarPreview")
             .Refuses(ProblemKind.CalendarNotFound);
     }
@@ -117,7 +117,7 @@ internal static class CalendarsApi
         var from = query.Time("from") ?? clock.GetUtcNow();
         var to = query.Time("to") ?? from.AddYears(1);
         var zone = query.Text("timezone");
-        if (query.Refusal is null && to < from) query.Wrong("to", "must not be before 'from', which is now when it is left out");
+        if (query.Refusal is null && to < from) query.Wrong("to", "must not be before 'from', which defaults to now");
         if (query.Refusal is null && to - from > CalendarPreview.Longest) query.Wrong("to", $"must not be more than {CalendarPreview.Longest.TotalDays:0} days after 'from'");
         if (query.Refusal is { } refusal) return refusal;
 
@@ -135,7 +135,7 @@ internal static class CalendarsApi
     {
         if (reply is not CalendarReply.Accepted accepted) return Refusal(reply);
         if (await client.FindCalendarAsync(calendar, http.RequestAborted) is not { } found)
-            return new ApiProblem(ProblemKind.CalendarNotFound, $"The change was made, but calendar '{calendar}' has been deleted since.");
+            return new ApiProblem(ProblemKind.CalendarNotFound, $"The change was applied, but calendar '{calendar}' has since been deleted.");
 
         var created = accepted.Change == JobChange.Created;
         if (created) http.Response.Headers.Location = http.Request.PathBase + "/api/calendars/" + Uri.EscapeDataString(calendar.Value);
@@ -148,7 +148,7 @@ internal static class CalendarsApi
     {
         CalendarReply.NotFound missing => ApiProblem.NotFound(missing.Calendar),
         CalendarReply.Refused refused => new ApiProblem(ProblemKind.CalendarRefused, refused.Reason),
-        _ => throw new InvalidOperationException($"{reply.GetType().Name} does not answer this command."),
+        _ => throw new InvalidOperationException($"Unexpected reply {reply.GetType().Name} to this command."),
     };
 
     private static async Task<(byte[] File, ApiProblem? Refusal)> ReadIcalAsync(HttpRequest request)
@@ -156,7 +156,7 @@ internal static class CalendarsApi
         if (!MediaTypeHeaderValue.TryParse(request.ContentType, out var type) || !type.MediaType.Equals("text/calendar", StringComparison.OrdinalIgnoreCase))
             return ([], new ApiProblem(ProblemKind.UnsupportedMediaType, "Send an iCalendar file in UTF-8 with the header 'Content-Type: text/calendar'."));
         if (request.Headers.ContentEncoding.Count > 0)
-            return ([], new ApiProblem(ProblemKind.UnsupportedMediaType, "No Content-Encoding is understood here; send the file as it is."));
+            return ([], new ApiProblem(ProblemKind.UnsupportedMediaType, "Content-Encoding is not supported; send the file uncompressed."));
         return request.ContentLength > CalendarImport.MaxBytes || await JsonBody.ReadBytesAsync(request) is not { } bytes
             ? ([], JsonBody.TooLarge())
             : (bytes, null);

@@ -11,14 +11,15 @@ namespace Dcron.Api.Native;
 /// <summary>Changes that are foreseen, made and undone by programs.</summary>
 internal static class ChangesApi
 {
-    private static readonly Parameter DryRun = Parameter.Flag("dryRun", "Change nothing, and tell what it would do in the next 24 hours.");
+    private static readonly Parameter DryRun = Parameter.Flag("dryRun", "Preview the effect on the next 24 hours without changing anything.");
 
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapPost("/changes", MakeAsync).Needs(Right.Operate)
             .Describe("makeChange", """
-                Edits, pauses, resumes, deletes or spreads many jobs, saves a calendar or drains a node, so that it can be undone. It is
-                answered when all is done, and goes on if the connection is lost. A job that refuses holds up no other: see `state` and `refused`.
+                Makes a change that can be undone: edits, pauses, resumes, deletes or spreads many jobs, saves a calendar, or drains a node. Returns
+                when the change is complete. The change continues if the client disconnects. A failure for one job does not affect the others, so
+                check `state` and `refused`.
                 """)
             .Takes(DryRun)
             .Body("ChangeRequest")
@@ -27,12 +28,12 @@ internal static class ChangesApi
             .Refuses(ProblemKind.JobNotFound, ProblemKind.NodeNotFound, ProblemKind.ClusterRefused, ProblemKind.Refused);
         api.MapGet("/changes", List).Needs(Right.Operate)
             .Describe("listChanges", """
-                The changes that this node can undo, the latest first. They are those made by `POST /api/changes` and in the web UI since it
-                started, by callers who may do no more than this one.
+                Lists the changes that this node can undo, newest first. These were made through `POST /api/changes` or the web UI since the node
+                started, by callers with no more permissions than the current caller.
                 """)
             .AnswersList("MadeChange");
         api.MapPost("/changes/{id}/undo", UndoAsync).Needs(Right.Operate)
-            .Describe("undoChange", "Takes a change back, but for what somebody has changed since. Asked again, it tries what was left.")
+            .Describe("undoChange", "Reverts a change, except for items that have been modified since. Repeat the request to retry the remaining items.")
             .Takes(DryRun)
             .Answers(200, "Forecast", "With `dryRun`.")
             .Answers(201, "MadeChange")

@@ -11,7 +11,7 @@ internal static class ClusterApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
         api.MapGet("/cluster", ShowAsync).Needs(Right.See)
-            .Describe("showCluster", "Who schedules, since when, and who is a member.")
+            .Describe("showCluster", "Returns the active scheduler, the start of its term, and the cluster members.")
             .Answers(200, "Cluster");
 
     private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client)

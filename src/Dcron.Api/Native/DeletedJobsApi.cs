@@ -19,18 +19,18 @@ internal static class DeletedJobsApi
     {
         api.MapGet("/jobs:deleted", ListAsync).Needs(Right.See)
             .Describe("listDeletedJobs", """
-                Jobs that lie in the trash and can be restored, by name. They do for `dcron.trash.max-age`, 30 days unless it is set. Of a name that
-                was deleted more than once it is the last one. Ephemeral jobs are not kept, and where very many are deleted (over 16 MiB of
-                definitions in one partition) the oldest go earlier.
+                Lists the jobs in the trash by name. A deleted job can be restored for `dcron.trash.max-age` (30 days by default). If a name was
+                deleted more than once, only the last job is kept. Ephemeral jobs are not kept. If deleted definitions exceed 16 MiB in one partition,
+                the oldest are purged early.
                 """)
             .Takes(Parameter.Limit, Parameter.Cursor)
             .AnswersList("DeletedJob");
         api.MapPost("/jobs/{name}/restore", RestoreAsync).Needs(Right.Edit)
             .Describe("restoreJob", """
-                Brings a deleted job back: its definition, its own pause, its last outcomes and its revisions. Due times that passed meanwhile are not
-                made up for. Refused where somebody has put another job of that name meanwhile.
+                Restores a deleted job with its definition, its own pause, its last outcomes and its revisions. Due times that passed while it was
+                deleted are not run. Rejected if another job has since been created with the same name.
                 """)
-            .Answers(200, "Job", "The job is there already.")
+            .Answers(200, "Job", "The job already exists.")
             .Answers(201, "Job")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
     }
@@ -55,9 +55,10 @@ internal static class DeletedJobsApi
         {
             JobReply.NotFound => new ApiProblem(
                 ProblemKind.JobNotFound,
-                $"No job '{job}' is in the trash; GET /api/jobs:deleted lists those that can be restored."),
+                $"Job '{job}' is not in the trash. GET /api/jobs:deleted lists the jobs that can be restored."),
             JobReply.Changed => new ApiProblem(
-                ProblemKind.Refused, $"There is another job '{job}' by now. GET /api/jobs:deleted has the definition of the deleted one, which can be put in its place."),
+                ProblemKind.Refused,
+                $"Another job named '{job}' now exists. To replace it, get the deleted job's definition from GET /api/jobs:deleted and PUT it."),
             var reply => await JobsApi.AnswerAsync(http, client, warner, job, reply),
         };
     }

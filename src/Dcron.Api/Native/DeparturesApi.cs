@@ -12,15 +12,15 @@ namespace Dcron.Api.Native;
 /// <summary>Nodes that leave the cluster or count as dead, and a scheduler that moves. What would do harm is refused, unless it is forced.</summary>
 internal static class DeparturesApi
 {
-    private static readonly Parameter Force = Parameter.Flag("force", "Do it although it does the harm for which it is refused.");
+    private static readonly Parameter Force = Parameter.Flag("force", "Override the safety check that would reject the request.");
 
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapPost("/cluster/leave", LeaveAsync).Needs(Right.Administer)
             .Describe("leaveCluster", """
-                Makes a node stop in order and leave the cluster, as SIGTERM does. Answers when it has begun. Its process ends with
-                exit code 0; whether it starts again is for its service manager. Refused for the last node with role scheduler that is
-                up, and for one that does not answer.
+                Shuts a node down gracefully and removes it from the cluster, like SIGTERM. Returns once the shutdown has started. The process exits
+                with code 0, and its service manager decides whether to restart it. Rejected for the last scheduler node that is up, and for an
+                unreachable node.
                 """)
             .Takes(Force)
             .Body("LeaveRequest")
@@ -28,27 +28,30 @@ internal static class DeparturesApi
             .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
         api.MapPost("/cluster/down", DownAsync).Needs(Right.Administer)
             .Describe("downNode", """
-                Lets an unreachable node count as dead at once: what it had started is `Lost`, what was planned there moves. Should it
-                live, it ends itself when it hears of it. The cluster does this by itself after a few seconds; this is for when it
-                cannot decide. Refused for a node that answers, and where half or more of the nodes with role scheduler do not: then
-                these may be the part of a split cluster that lives on.
+                Marks an unreachable node as down immediately. Attempts that it had started become `Lost`, and its planned attempts move to other
+                nodes. If the node is still alive, it exits when it learns that it was downed. The cluster normally does this automatically after a
+                few seconds; use this request when it cannot decide.
+
+                Rejected for a reachable node. Also rejected if half or more of the scheduler nodes are unreachable, because they may be the surviving
+                side of a network partition.
                 """)
             .Takes(Force)
             .Body("DownRequest")
             .Answers(200, "NodesNamed")
             .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
         api.MapPost("/cluster/down-unreachable", DownUnreachableAsync).Needs(Right.Administer)
-            .Describe("downUnreachableNodes", "Lets every unreachable node count as dead at once. Refused where that is refused for one node.")
+            .Describe("downUnreachableNodes", "Marks all unreachable nodes as down immediately. The same safety checks apply as for a single node.")
             .Takes(Force)
             .MayHaveBody("OperationReason")
             .Answers(200, "NodesNamed")
             .Refuses(ProblemKind.ClusterRefused);
         api.MapPost("/cluster/handover", HandOverAsync).Needs(Right.Administer)
             .Describe("handOverScheduler", """
-                Moves the scheduler to another node, the one that has been up longest of the others. Its own node leaves the cluster
-                for that and joins it again, in the same process: for some seconds its HTTP is away and its executor starts nothing.
-                Answers when that has begun; a higher `term` in `/api/cluster` tells that it is done. Refused where no other node with
-                role scheduler is up, and while the node runs work.
+                Moves the active scheduler to the standby node with the longest uptime. The current scheduler's node leaves and rejoins the cluster
+                without restarting its process. For a few seconds, its HTTP API is unavailable and its executor starts nothing.
+
+                Returns once the handover has started. It is complete when `/api/cluster` shows a higher `term`. Rejected if no other scheduler node
+                is up, or while the node is running jobs.
                 """)
             .Takes(Force)
             .MayHaveBody("OperationReason")
@@ -89,7 +92,7 @@ internal static class DeparturesApi
         if (query.Refusal is { } refusal) throw new RefusalException(refusal.Kind, refusal.Detail) { Fields = refusal.Fields };
         var (note, body) = await NoteBody.ReadAsync(http.Request, [.. fields, "reason", "by"]);
         if (fields.Length > 0 && body["node"] is null)
-            throw RefusalException.Invalid(new Problem("node", "is missing; it is the name of a node as GET /api/nodes lists it", "worker-3"));
+            throw RefusalException.Invalid(new Problem("node", "is missing; specify a node name from GET /api/nodes", "worker-3"));
         return (body["node"], note, force);
     }
 }

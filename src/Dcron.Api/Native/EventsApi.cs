@@ -12,11 +12,11 @@ internal static class EventsApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
         api.MapGet("/events", Watch).DisableRateLimiting().Needs(Right.See)
-            .Describe("watchEvents", "What happens, as it happens. An event may be missed: facts are read elsewhere.")
+            .Describe("watchEvents", "Streams events as they happen. Events can be missed, so read authoritative state from the other endpoints.")
             .Takes(
-                Parameter.OfText("type", $"Types separated by commas: {string.Join(", ", UpdateJson.Types)}.", "attempt-finished,node-gone"),
-                Parameter.OfText("job", "Only what is about this job.", "backup"),
-                Parameter.Header("Last-Event-ID", "Goes on after this event.", "5f0c21aa-4711"))
+                Parameter.OfText("type", $"Comma-separated event types: {string.Join(", ", UpdateJson.Types)}.", "attempt-finished,node-gone"),
+                Parameter.OfText("job", "Filter by job.", "backup"),
+                Parameter.Header("Last-Event-ID", "Resume after this event.", "5f0c21aa-4711"))
             .Answers(200, "EventStream", type: "text/event-stream");
 
     private static IResult Watch(HttpContext http, CallerContext access, UpdateRing ring, TimeProvider clock, IHostApplicationLifetime lifetime)
@@ -36,8 +36,8 @@ internal static class EventsApi
         foreach (var type in types)
         {
             if (UpdateJson.Types.Contains(type)) continue;
-            var remedy = NearestWord.Of(type, UpdateJson.Types) is { } near ? $"did you mean '{near}'?" : "known are " + string.Join(", ", UpdateJson.Types);
-            query.Wrong("type", $"must be types of events, separated by commas, not '{Excerpt.Of(type)}'; {remedy}", "attempt-started,attempt-finished");
+            var remedy = NearestWord.Of(type, UpdateJson.Types) is { } near ? $"did you mean '{near}'?" : "valid types: " + string.Join(", ", UpdateJson.Types);
+            query.Wrong("type", $"must be a comma-separated list of event types, not '{Excerpt.Of(type)}'; {remedy}", "attempt-started,attempt-finished");
         }
 
         return types;

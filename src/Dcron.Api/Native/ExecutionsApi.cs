@@ -18,68 +18,69 @@ internal static class ExecutionsApi
 
     /// <summary>What is wrong with the beginning of a time that holds too many due times.</summary>
     internal static readonly string TooMuch =
-        $"there is more to tell of the time from then to 'to' than fits into one answer ({Accounting.MaxEntries} due times, fewer where each ran on many nodes); ask for a shorter time";
+        $"the time range is too long for one response (at most {Accounting.MaxEntries} due times, fewer if each ran on many nodes); request a shorter range";
 
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/jobs/{name}/executions", ListAsync).Needs(Right.See)
             .Describe("listExecutions", """
-                The job's executions, newest due time first, open ones included, without output. Those of a deleted job stay readable
-                while they are kept.
+                Lists the job's executions without output, newest due time first, including unfinished ones. Executions of a deleted job remain
+                available until they are trimmed from the history.
                 """)
             .Takes(Parameter.Limit, Parameter.Cursor)
             .AnswersList("Execution")
             .Refuses(ProblemKind.JobNotFound);
         api.MapGet("/jobs/{name}/accounting", AccountAsync).Needs(Right.See)
             .Describe("accountForJob", """
-                What became of each due time: one entry for each, oldest first. Runs by hand have no due time and are left out. Due
-                times before the job's last change are known by what is recorded of them, later ones also by the schedule. At most
-                10,000 are accounted for at once, fewer where each ran on many nodes; a longer time that was asked for is refused.
+                Returns the outcome of each due time, oldest first. Manual runs have no due time and are not included. Due times before the job's last
+                change come from the history alone; later ones also come from the schedule. One request covers at most 10,000 due times, or fewer if
+                each ran on many nodes. A longer time range is rejected.
                 """)
             .Takes(
-                Parameter.Time("from", "Included. When left out: 24 hours before `to`, or 2 hours where 24 have too many due times.", "2026-11-23T00:00:00Z"),
-                Parameter.Time("to", "Included; now when left out.", "2035-11-25T00:00:00Z"))
+                Parameter.Time("from", "Start of the time range, inclusive. Defaults to 24 hours before `to`, or to 2 hours if 24 hours contain too "
+                    + "many due times.", "2026-11-23T00:00:00Z"),
+                Parameter.Time("to", "End of the time range, inclusive. Defaults to now.", "2035-11-25T00:00:00Z"))
             .AnswersList("AccountingEntry")
             .Refuses(ProblemKind.JobNotFound);
         api.MapGet("/jobs/{name}/why", WhyApi.ShowAsync).Needs(Right.See)
             .Describe("explainJob", """
-                Why the job ran, or did not. Of the last 20 due times, of those from `from` to `to`, or of the one at `at` and, where
-                there was none, of the nearest on either side.
+                Explains why the job did or did not run. Covers the last 20 due times by default, those between `from` and `to`, or the one at `at`.
+                If nothing was due at `at`, it covers the nearest due times before and after.
                 """)
             .Takes(
-                Parameter.Time("at", "One instant; without `from` and `to`.", "2026-11-24T03:00:00Z"),
-                Parameter.Time("from", "Included.", "2026-11-23T00:00:00Z"),
-                Parameter.Time("to", "Included; now when left out.", "2035-11-25T00:00:00Z"))
+                Parameter.Time("at", "A single point in time. Cannot be combined with `from` or `to`.", "2026-11-24T03:00:00Z"),
+                Parameter.Time("from", "Start of the time range, inclusive.", "2026-11-23T00:00:00Z"),
+                Parameter.Time("to", "End of the time range, inclusive. Defaults to now.", "2035-11-25T00:00:00Z"))
             .Answers(200, "Why")
             .Refuses(ProblemKind.JobNotFound);
         api.MapGet("/executions/{id}", ShowAsync).Needs(Right.See)
-            .Describe("showExecution", "One execution with its output as far as it is recorded.")
+            .Describe("showExecution", "Returns an execution with its recorded output.")
             .Answers(200, "Execution")
             .Refuses(ProblemKind.ExecutionNotFound);
         api.MapGet("/executions/{id}/output", OutputApi.ReadAsync).DisableRateLimiting().Needs(Right.See)
             .Describe("readOutput", """
-                What an attempt writes, as text or, with `Accept: text/event-stream`, as events that tell where to go on.
-                `X-Dcron-Attempt` tells which attempt it is, as `node/number`. While it runs the output comes from its node, and a
-                takeover of the scheduler does not disturb that; afterwards from the history. With `follow` the answer waits for an
-                attempt that has not begun.
+                Returns an attempt's output as text, or as resumable server-sent events with `Accept: text/event-stream`. `X-Dcron-Attempt` identifies
+                the attempt as `node/number`. Output of a running attempt is streamed from its node and is not interrupted by a scheduler failover.
+                Output of a finished attempt comes from the history. With `follow`, the request waits for an attempt that has not started yet.
 
-                Who goes on after a lost connection names `node` and `attempt`, or a retry may be taken for the attempt. In recorded
-                output that was no UTF-8 text, `offset` is a guess.
+                When resuming after a lost connection, specify `node` and `attempt`, or you may get the output of a retry instead. `offset` is
+                approximate for recorded output that was not valid UTF-8.
                 """)
             .Takes(
-                Parameter.Flag("follow", "While it runs, until it has ended; else what there is now."),
-                Parameter.OfText("node", "Only attempts on this node.", "a"),
-                Parameter.Number("attempt", "Only attempts with this number; left out: of those that match, the one that started last.", otherwise: null, 1, int.MaxValue),
-                Parameter.Number("offset", "Begin at this byte of what it wrote.", 0, 0, null),
-                Parameter.Header("Last-Event-ID", "The same, by the last event that was seen.", "4"))
+                Parameter.Flag("follow", "Stream the output until the attempt finishes. By default, only the output so far is returned."),
+                Parameter.OfText("node", "Filter attempts by node.", "a"),
+                Parameter.Number("attempt",
+                    "Filter by attempt number. Defaults to the most recently started matching attempt.", otherwise: null, 1, int.MaxValue),
+                Parameter.Number("offset", "Start at this byte offset in the output.", 0, 0, null),
+                Parameter.Header("Last-Event-ID", "Resume after this event. Equivalent to `offset`.", "4"))
             .Answers(200, "OutputText", type: "text/plain")
             .Answers(200, "OutputEvents", type: "text/event-stream")
             .Refuses(ProblemKind.ExecutionNotFound, ProblemKind.AttemptNotFound);
         api.MapPost("/executions/{id}/kill", RunsApi.KillAsync).Needs(Right.Operate)
             .Describe("killExecution", """
-                Ends an execution that is open, with all of its processes. What runs gets SIGTERM, and SIGKILL after the job's
-                `killGrace`; what has not started never will, and nothing is tried again. The answer comes once that is durable; the
-                outcome `Cancelled` follows when every node has stopped it. Refused when it has ended; repeating it is safe.
+                Kills an unfinished execution and all of its processes. Running attempts get SIGTERM, then SIGKILL after the job's `killGrace`.
+                Pending attempts do not start, and there are no retries. Returns once the kill is stored durably. The outcome becomes `Cancelled` when
+                every node has stopped it. Rejected if the execution has already finished. The request is safe to repeat.
                 """)
             .MayHaveBody("KillRequest")
             .Answers(202, "Killed")
@@ -116,7 +117,7 @@ internal static class ExecutionsApi
         var query = new QueryReader(http.Request, "from", "to");
         var to = query.Time("to") ?? clock.GetUtcNow();
         var asked = query.Time("from");
-        if (query.Refusal is null && asked > to) query.Wrong("from", "must not be after 'to', which is now when it is left out");
+        if (query.Refusal is null && asked > to) query.Wrong("from", "must not be after 'to', which defaults to now");
         if (query.Refusal is { } refusal) return refusal;
 
         DateTimeOffset[] beginnings = asked is { } given ? [given] : [to - DefaultWindow, to - BusyWindow];

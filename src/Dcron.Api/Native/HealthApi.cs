@@ -25,15 +25,15 @@ internal static class HealthApi
     public static void Map(IEndpointRouteBuilder app)
     {
         app.MapMethods("/health/live", Methods, Live).Open()
-            .Describe("showLive", "Answers as long as the process does.")
+            .Describe("showLive", "Liveness probe. Succeeds as long as the process responds.")
             .Answers(200, "Health");
         app.MapMethods("/health/ready", Methods, ReadyAsync).Open()
             .Describe("showReady", """
-                Whether this node sees itself in a cluster, and a scheduler answers it within 2 s and can write to the journal. What
-                only warns leaves the node ready.
+                Readiness probe. The node is ready if it is a cluster member, and the active scheduler responds within 2 s and can write to the
+                journal. Warnings do not affect readiness.
                 """)
             .Answers(200, "Health")
-            .Answers(503, "Health", "It cannot do what it is asked; `checks` says why.");
+            .Answers(503, "Health", "The node is not ready. See `checks` for the reason.");
     }
 
     private static IResult Live() => Answer([]);
@@ -65,7 +65,7 @@ internal static class HealthApi
         }
         catch (Exception e) when (e is StoreUnavailableException or TimeoutException or OperationCanceledException)
         {
-            return Say("The storage format is unknown: the store did not answer in time");
+            return Say("The storage format is unknown: the store did not respond in time");
         }
 
         static Check Say(string state) => new("format", Passed: true, state);
@@ -96,14 +96,14 @@ internal static class HealthApi
     {
         var differing = (await client.ListNodesAsync(cancel)).Where(n => n.Disagreement is not null).ToList();
         return differing.Count == 0
-            ? new Check("settings", Passed: true, "The nodes agree on what must be the same")
+            ? new Check("settings", Passed: true, "Cluster-wide settings match on all nodes")
             : new Check("settings", Passed: true, string.Join("; ", differing.Select(n => $"node {n.Name}: {n.Disagreement}"))) { Warns = true };
     }
 
     private static async Task<Check> SeeSchedulerAsync(Task<ClusterView> shown)
     {
         var cluster = await shown;
-        return new Check("scheduler", Passed: true, $"{cluster.SchedulerNode} schedules, term {cluster.Term}{Paused(cluster)}");
+        return new Check("scheduler", Passed: true, $"{cluster.SchedulerNode} is the active scheduler, term {cluster.Term}{Paused(cluster)}");
     }
 
     private static async Task<Check> SeeJournalAsync(Task<ClusterView> shown)
@@ -111,7 +111,8 @@ internal static class HealthApi
         var cluster = await shown;
         return cluster.PartitionsDown == 0
             ? new Check("journal", Passed: true, $"All {cluster.Partitions} partitions can write")
-            : new Check("journal", Passed: false, $"{cluster.PartitionsDown} of {cluster.Partitions} partitions wait for the journal: what is armed runs, nothing else happens to their jobs. Look at the store");
+            : new Check("journal", Passed: false, $"{cluster.PartitionsDown} of {cluster.Partitions} partitions cannot write to the journal. Armed attempts "
+                + "still run, but their jobs make no other progress. Check the store");
     }
 
     // Whether it takes writes, the journal's check says; here is what will stop it if nobody looks.
@@ -135,11 +136,12 @@ internal static class HealthApi
     {
         var found = await client.CheckHistoryAsync(cancel);
         if (found.FirstOrDefault(h => h.Failing is not null) is { } failing)
-            return new Check("history", Passed: true, $"Has not been written since {failing.Since:u}. {failing.Failing}") { Warns = true };
+            return new Check("history", Passed: true, $"History writes have been failing since {failing.Since:u}. {failing.Failing}") { Warns = true };
         if (found.FirstOrDefault(h => h.Refused > 0) is { } refusing)
-            return new Check("history", Passed: true, $"{found.Sum(h => h.Refused)} records were refused by the store, the latest: {refusing.LatestRefusal}") { Warns = true };
+            return new Check("history", Passed: true,
+                $"The store rejected {found.Sum(h => h.Refused)} records. Latest error: {refusing.LatestRefusal}") { Warns = true };
         if (found.FirstOrDefault(h => h.Eviction.Length > 0) is { } full) return new Check("history", Passed: true, full.Eviction) { Warns = true };
-        return new Check("history", Passed: true, found.IsEmpty ? "No node that writes it answers" : "What ends is written") { Warns = found.IsEmpty };
+        return new Check("history", Passed: true, found.IsEmpty ? "No history writer is responding" : "Results are being recorded") { Warns = found.IsEmpty };
     }
 
     // A pause was meant: it is no fault, but whoever wonders why nothing runs may look here first.
@@ -158,7 +160,7 @@ internal static class HealthApi
         }
         catch (OperationCanceledException)
         {
-            return new Check(name, Passed: false, $"No answer within {Patience.TotalSeconds} s");
+            return new Check(name, Passed: false, $"No response within {Patience.TotalSeconds} s");
         }
     }
 

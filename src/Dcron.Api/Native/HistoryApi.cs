@@ -24,30 +24,30 @@ internal static class HistoryApi
     {
         api.MapGet("/executions", ListAsync).Needs(Right.See)
             .Describe("searchExecutions", """
-                Executions of all jobs, without output: first those that are open, then those that have ended, each newest due time
-                first. A page may hold fewer than `limit`: the list is over only when `next` is null.
+                Searches the executions of all jobs, without output. Unfinished executions come first, then finished ones, each sorted by newest due
+                time. A page may have fewer than `limit` items; continue until `next` is null.
                 """)
             .Takes(
-                Parameter.Word("state", "`open`: only what is armed, runs or waits. `ended`: only what is recorded.", States),
-                Parameter.Words("outcome", "How it ended; may be given more than once.", Enum.GetNames<Outcome>()),
-                Parameter.OfText("job", "Only of this job.", "backup"),
-                Parameter.OfText("node", "Only with an attempt on this node.", "a"),
-                Parameter.Word("trigger", "Why it exists.", Triggers),
-                Parameter.Time("from", "Due then or later. A backfilled execution is due when it should have run.", "2026-11-23T00:00:00Z"),
-                Parameter.Time("to", "Due then or earlier.", "2026-11-25T00:00:00Z"),
+                Parameter.Word("state", "`open`: only armed, running or waiting executions. `ended`: only finished executions in the history.", States),
+                Parameter.Words("outcome", "Filter by outcome. Can be repeated.", Enum.GetNames<Outcome>()),
+                Parameter.OfText("job", "Filter by job.", "backup"),
+                Parameter.OfText("node", "Only executions with an attempt on this node.", "a"),
+                Parameter.Word("trigger", "Filter by trigger.", Triggers),
+                Parameter.Time("from", "Earliest due time, inclusive. A backfilled execution has its original due time.", "2026-11-23T00:00:00Z"),
+                Parameter.Time("to", "Latest due time, inclusive.", "2026-11-25T00:00:00Z"),
                 Parameter.Limit,
                 Parameter.Cursor)
             .AnswersList("Execution");
         api.MapGet("/timeline", CountAsync).Needs(Right.See)
             .Describe("showTimeline", """
-                How many executions there were, and how many due times are to come, in steps of equal length. An execution counts in
-                the step in which it was due, once it has ended.
+                Returns the number of past executions and upcoming due times in equal time steps. An execution is counted once it has finished, in the
+                step in which it was due.
                 """)
             .Takes(
-                Parameter.Time("from", "Half a day ago when left out.", "2026-11-24T00:00:00Z"),
-                Parameter.Time("to", "A day after `from` when left out.", "2026-11-25T00:00:00Z"),
-                Parameter.OfText("step", "The length of a step: a duration of whole seconds, at most `366d`; `15m` when left out. At most 2,000 steps.", "1h"),
-                Parameter.OfText("job", "Only of this job.", "backup"))
+                Parameter.Time("from", "Start of the time range. Defaults to 12 hours ago.", "2026-11-24T00:00:00Z"),
+                Parameter.Time("to", "End of the time range. Defaults to a day after `from`.", "2026-11-25T00:00:00Z"),
+                Parameter.OfText("step", "The step length in whole seconds, at most `366d`. Defaults to `15m`. The range can have up to 2,000 steps.", "1h"),
+                Parameter.OfText("job", "Filter by job.", "backup"))
             .Answers(200, "Timeline");
     }
 
@@ -65,7 +65,7 @@ internal static class HistoryApi
         };
         var state = query.Word("state", States);
         if (wanted.From > wanted.To) query.Wrong("from", "must not be after 'to'");
-        if (state == "open" && !wanted.Outcomes.IsEmpty) query.Wrong("outcome", "goes with executions that have ended, and 'state' asks for open ones");
+        if (state == "open" && !wanted.Outcomes.IsEmpty) query.Wrong("outcome", "applies only to finished executions and cannot be combined with state=open");
         var limit = query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
         // A place among those that are open says nothing in a list without them.
         var list = state == "ended" || !wanted.Outcomes.IsEmpty ? "ended " + List : List;
@@ -89,7 +89,7 @@ internal static class HistoryApi
         from = Floor(from, TimeSpan.FromSeconds(1));
         if (query.Refusal is null && from >= to) query.Wrong("from", "must be before 'to'");
         else if (query.Refusal is null && (to - from).Ticks > step.Ticks * HistoryChart.MaxSteps)
-            query.Wrong("step", $"makes more than {HistoryChart.MaxSteps} steps from 'from' to 'to'; ask for longer steps or a shorter time", "1h");
+            query.Wrong("step", $"gives more than {HistoryChart.MaxSteps} steps between 'from' and 'to'; use a longer step or a shorter range", "1h");
         if (query.Refusal is { } refusal) return refusal;
 
         var view = await timeline.ReadAsync(from, to, step, job, http.RequestAborted);

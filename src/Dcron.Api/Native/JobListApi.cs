@@ -19,15 +19,15 @@ internal static class JobListApi
     public static readonly Parameter[] Parameters =
     [
         Parameter.OfText(
-            "q", "Only with all of these words, in any case, in the name, the description, the labels or the command (of HTTP work the URL).", "backup"),
-        Parameter.OfText("label", "Only with this label, as `name=value`.", "team=payroll"),
-        Parameter.Word("state", "Only in this state.", JobView.States),
-        Parameter.Word("outcome", "Only where the latest execution ended so.", Enum.GetNames<Outcome>()),
-        Parameter.OfText("node", "Only where something of the job is armed or runs there.", "a"),
+            "q", "Search for jobs with all of these words in the name, description, labels, or command (the URL for HTTP jobs). Case-insensitive.", "backup"),
+        Parameter.OfText("label", "Filter by label, as `name=value`.", "team=payroll"),
+        Parameter.Word("state", "Filter by state.", JobView.States),
+        Parameter.Word("outcome", "Filter by the outcome of the latest execution.", Enum.GetNames<Outcome>()),
+        Parameter.OfText("node", "Only jobs with an attempt armed or running on this node.", "a"),
         Parameter.Word(
             "sort",
-            "`next`: by due time; `last`: by the end of the latest execution; `state`: what needs a look first; a `-` turns it round. " +
-            "Jobs without such a time come last either way.",
+            "`next` sorts by next due time, `last` by when the latest execution finished, and `state` puts jobs that need attention first. " +
+            "Prefix with `-` to reverse the order. Jobs without such a time always come last.",
             Sorts),
         Parameter.Limit,
         Parameter.Cursor,

@@ -21,41 +21,40 @@ internal static class JobsApi
     {
         api.MapGet("/jobs", JobListApi.ListAsync).Needs(Right.See)
             .Describe("listJobs", """
-                The jobs that fit every parameter, or all of them. Answered from what this node knows of them, also while a scheduler
-                takes over: `X-Dcron-Stale-Seconds` then says since when nobody has told it of changes. A page goes on behind the last
-                job of the one before, though jobs have come and gone meanwhile.
+                Lists the jobs that match all of the filters. The list comes from this node's read model, so it is available during a failover;
+                `X-Dcron-Stale-Seconds` then gives the age of the data. Each page continues after the last job of the previous page, even if jobs were
+                created or deleted in between.
                 """)
             .Takes(JobListApi.Parameters)
             .Answers(200, "JobList");
         api.MapPut("/jobs/{name}", PutAsync).Needs(Right.Edit)
             .Describe("putJob", """
-                Creates the job, or replaces its definition as a whole. The answer comes when that is durable, and no due time after
-                it is served by the old definition. An identical definition changes nothing: the revision stays, and nothing that is
-                armed is disturbed. A pause outlives a change.
+                Creates a job or replaces its whole definition. Returns once the change is stored durably; no later due time uses the old definition.
+                An identical definition changes nothing: the revision stays the same and armed attempts are unaffected. A paused job stays paused.
                 """)
             .Takes(Preconditions.IfMatch, Preconditions.IfNoneMatch)
             .Body("JobDocument")
             .Answers(200, "Job")
-            .Answers(201, "Job", "The job is new.")
+            .Answers(201, "Job", "The job was created.")
             .Refuses(ProblemKind.PreconditionFailed, ProblemKind.Refused, ProblemKind.JobNotFound);
         api.MapGet("/jobs/{name}", ShowAsync).Needs(Right.See)
             .Describe("showJob", """
-                The job's document, and beside it what the scheduler knows. `ETag` names the definition. Where no scheduler answers
-                within a second it is the job as this node knows it, and `X-Dcron-Stale-Seconds` says how old that is.
+                Returns the job document and its status. `ETag` identifies the definition. If the active scheduler does not respond within a second,
+                the job comes from this node's read model, and `X-Dcron-Stale-Seconds` gives the age of the data.
                 """)
             .Takes(Preconditions.Unless)
             .Answers(200, "Job")
-            .AnswersNothing(304, "It is defined as `If-None-Match` says.")
+            .AnswersNothing(304, "The definition matches `If-None-Match`.")
             .Refuses(ProblemKind.JobNotFound);
         api.MapDelete("/jobs/{name}", DeleteAsync).Needs(Right.Edit)
-            .Describe("deleteJob", "Deletes the job. What runs goes on, and its history stays until it is trimmed. `jobs:deleted`, the trash, has the job.")
+            .Describe("deleteJob", "Moves the job to the trash (`jobs:deleted`). Running executions continue, and its history is kept until it is trimmed.")
             .Takes(Preconditions.IfMatch)
             .Answers(200, "JobDeleted")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.PreconditionFailed);
         api.MapPost("/jobs/{name}/run", RunsApi.RunAsync).Needs(Right.Operate)
             .Describe("runJob", """
-                Runs the job now, whatever its schedule. `Location` is that of the execution. Without `Idempotency-Key` each request
-                is a run of its own: when one is answered by 503, or not at all, look at the job's executions before it is repeated.
+                Runs the job now, regardless of its schedule. `Location` points to the execution. Without `Idempotency-Key`, every request starts a
+                new run, so after a 503 or no response, check the job's executions before retrying.
                 """)
             .Takes(RunsApi.Key)
             .MayHaveBody("RunRequest")
@@ -63,16 +62,16 @@ internal static class JobsApi
             .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
         api.MapPost("/jobs/{name}/pause", PauseAsync).Needs(Right.Operate)
             .Describe("pauseJob", """
-                Pauses the job: its due times are skipped, with that reason in the accounting. Pausing a paused job replaces `reason`,
-                `by` and `until`; it stays paused from when it was.
+                Pauses the job. Its due times are skipped, and the due-time accounting records the pause as the reason. Pausing a paused job replaces
+                `reason`, `by` and `until`, but keeps the original start time.
                 """)
             .MayHaveBody("PauseRequest")
             .Answers(200, "Job")
             .Refuses(ProblemKind.JobNotFound);
         api.MapPost("/jobs/{name}/resume", ResumeAsync).Needs(Right.Operate)
             .Describe("resumeJob", """
-                Ends the job's pause. Due times count again; those that passed meanwhile are settled by the job's misfire policy.
-                Refused while a pause of a label, or of all jobs, holds it: the answer names the one to lift.
+                Resumes a paused job. The job's misfire policy applies to due times that passed during the pause. Rejected while a label pause or a
+                cluster-wide pause covers the job; the error names that pause.
                 """)
             .Answers(200, "Job")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.Refused);
@@ -139,7 +138,7 @@ internal static class JobsApi
     {
         if (reply is not JobReply.Accepted accepted) return Refusal(reply);
         var view = await client.FindJobAsync(job, http.RequestAborted);
-        if (view is null) return new ApiProblem(ProblemKind.JobNotFound, $"The change was made, but job '{job}' has been deleted since.");
+        if (view is null) return new ApiProblem(ProblemKind.JobNotFound, $"The change was applied, but job '{job}' has since been deleted.");
 
         JobETag.Show(http, view);
         var warnings = await warner.WarnAsync(view.Definition, http.RequestAborted);

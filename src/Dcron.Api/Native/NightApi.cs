@@ -17,7 +17,7 @@ namespace Dcron.Api.Native;
 /// <summary>The report of a window, and its repair.</summary>
 internal static class NightApi
 {
-    public static readonly Parameter Label = Parameter.OfText("label", "Only jobs that have this label, as `name=value`.", "team=billing");
+    public static readonly Parameter Label = Parameter.OfText("label", "Filter jobs by label, as `name=value`.", "team=billing");
 
     private const string Example = "backup.20261124T070000Z";
 
@@ -27,18 +27,19 @@ internal static class NightApi
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/night", ShowAsync).Needs(Right.See)
-            .Describe("showNight", "What became of all due times of a window, with what went wrong grouped by its root cause.")
+            .Describe("showNight", "Returns the run report: the outcomes of all due times in a time window, with failures grouped by root cause.")
             .Takes(
-                Parameter.OfText("when", $"Such as {NightWindow.Examples}. Left out it is last night, 18:00 to 09:00.", "since friday"),
-                Parameter.OfText("timezone", "The IANA zone in which `when` is meant; UTC if left out.", "Europe/Berlin"),
+                Parameter.OfText("when", $"The time window, such as {NightWindow.Examples}. Defaults to last night, 18:00 to 09:00.", "since friday"),
+                Parameter.OfText("timezone", "The IANA time zone for `when`. Defaults to UTC.", "Europe/Berlin"),
                 Label,
-                Parameter.OfText("owner", "Only jobs whose owner has this name or e-mail address.", "ada@example.org"),
-                Parameter.Word("format", "`text` and `html` are the two forms of the letter.", Formats))
+                Parameter.OfText("owner", "Filter jobs by the owner's name or email address.", "ada@example.org"),
+                Parameter.Word("format", "The output format. `text` and `html` are the two versions of the email digest.", Formats))
             .Answers(200, "Night")
             .Answers(200, "NightLetter", type: "text/plain")
             .Answers(200, "NightLetter", type: "text/html");
         api.MapPost("/night:rerun", RerunAsync).Needs(Right.Operate)
-            .Describe("rerunDueTimes", "Runs due times again that failed or never ran, and then what was skipped after them. Each is judged by itself.")
+            .Describe("rerunDueTimes",
+                "Reruns due times that failed or did not run, followed by their skipped dependent jobs. Each is accepted or rejected separately.")
             .Body("RerunRequest")
             .AnswersList("Rerun");
     }
@@ -95,7 +96,7 @@ internal static class NightApi
             foreach (var (i, text) in (asked?.DueTimes ?? []).Take(NightGroup.MaxReruns).Index())
             {
                 if (ExecutionId.TryParse(text, out var id)) found.Add(id);
-                else problems.Add(new Problem($"dueTimes[{i}]", "must be a job's name and a due time", Example));
+                else problems.Add(new Problem($"dueTimes[{i}]", "must be a job name and a due time", Example));
             }
 
             problems.AddRange(OperatorNote.LineProblems("by", asked?.By ?? "", OperatorNote.LongestBy, "ada@example.org"));
@@ -104,7 +105,8 @@ internal static class NightApi
         catch (Exception e) when (e is JsonException or InvalidOperationException)
         {
             var field = Excerpt.Of((e as JsonException)?.Path?.TrimStart('$', '.') ?? "");
-            problems.Add(new Problem(field, "does not fit: the body has 'dueTimes', a list of texts, and may have 'by'", $"{{\"dueTimes\": [\"{Example}\"]}}"));
+            problems.Add(new Problem(
+                field, "is not valid; the body must have 'dueTimes', a list of strings, and may have 'by'", $"{{\"dueTimes\": [\"{Example}\"]}}"));
             return ([], "");
         }
     }

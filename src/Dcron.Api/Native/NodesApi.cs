@@ -14,38 +14,37 @@ internal static class NodesApi
 {
     private static readonly Parameter[] Filters =
     [
-        Parameter.OfText("q", "Only with all of these words, in any case, in the name, the address, the version or the tags.", "eu"),
-        Parameter.OfText("tag", "Only with this tag: `name=value`, `name` for any value, `name=` for none. May be given more than once.", "dc=eu"),
-        Parameter.Word("role", "Only with this role.", NodeRoles.All),
-        Parameter.Word("status", "Only those that are so. `warned`: it has a `warning`; `busy`: something runs there.", NodeQuery.Statuses),
+        Parameter.OfText("q", "Search for nodes with all of these words in the name, address, version or tags. Case-insensitive.", "eu"),
+        Parameter.OfText("tag", "Filter by tag: `name=value`, `name` for any value, or `name=` for no value. Can be repeated.", "dc=eu"),
+        Parameter.Word("role", "Filter by role.", NodeRoles.All),
+        Parameter.Word("status", "Filter by status. `warned`: the node has a `warning`. `busy`: it has running attempts.", NodeQuery.Statuses),
     ];
 
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/nodes", ListAsync).Needs(Right.See)
-            .Describe("listNodes", "The nodes by name, as the node that is asked sees them. It answers without a scheduler.")
+            .Describe("listNodes", "Lists the nodes by name, as seen by the responding node. Works without an active scheduler.")
             .Takes(Filters)
             .AnswersList("Node");
         api.MapGet("/node-groups", GroupAsync).Needs(Right.See)
-            .Describe("groupNodes", "The nodes counted together by the values of a tag.")
-            .Takes([Parameter.OfText("by", "The name of the tag.", "dc") with { Required = true }, .. Filters])
+            .Describe("groupNodes", "Returns node totals grouped by the value of a tag.")
+            .Takes([Parameter.OfText("by", "The tag to group by.", "dc") with { Required = true }, .. Filters])
             .AnswersList("NodeGroup");
         api.MapGet("/nodes/{name}", ShowAsync).Needs(Right.See)
-            .Describe("showNode", "One node, with what it runs, has queued and has armed.")
+            .Describe("showNode", "Returns a node with its running, queued and armed attempts.")
             .Answers(200, "NodeWithAttempts")
             .Refuses(ProblemKind.NodeNotFound);
         api.MapPost("/nodes/{name}/drain", DrainsApi.DrainAsync).Needs(Right.Administer)
             .Describe("drainNode", """
-                Takes the node out of work: it gets nothing new, and what runs may end. What is armed or queued there moves to other
-                nodes. It stays drained, also when it starts again and when another node takes over as scheduler, until it is
-                undrained. Refused for a node without role executor.
+                Drains the node. It gets no new work, running attempts are allowed to finish, and armed or queued attempts move to other nodes. It
+                stays drained across restarts and scheduler failovers until it is undrained. Rejected for a node without the executor role.
                 """)
-            .Takes(Parameter.OfText("wait", "Answer when nothing is left there, or after this time; at most `24h`.", "10m"))
+            .Takes(Parameter.OfText("wait", "Wait up to this long for the node to become empty. At most `24h`.", "10m"))
             .MayHaveBody("OperationReason")
             .Answers(200, "NodeDrained")
             .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
         api.MapPost("/nodes/{name}/undrain", DrainsApi.UndrainAsync).Needs(Right.Administer)
-            .Describe("undrainNode", "Lets the node work again; it may be away.")
+            .Describe("undrainNode", "Undrains the node so that it gets work again. The node does not have to be online.")
             .Answers(200, "NodeUndrained")
             .Refuses(ProblemKind.NodeNotFound);
     }

@@ -58,7 +58,8 @@ internal static class OutputApi
     {
         var attempts = execution.Attempts.Where(a => a.Id.Node.Length > 0).Select(a => $"{a.Id.Number} on {a.Id.Node}").ToList();
         var wanted = (number is null ? "attempt" : $"attempt {number}") + (node is null ? "" : $" on node '{Excerpt.Of(node)}'");
-        var there = attempts.Count > 0 ? $"there is {string.Join(", ", attempts)}" : execution.Outcome is null ? "there is none yet" : "there was none";
+        var there = attempts.Count > 0 ? $"its attempts are {string.Join(", ", attempts)}"
+            : execution.Outcome is null ? "it has no attempts yet" : "it finished without any attempts";
         return new ApiProblem(ProblemKind.AttemptNotFound, $"Execution '{execution.Id}' has no {wanted}: {there}.");
     }
 }

@@ -20,27 +20,27 @@ internal static class PausesApi
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/pauses", ListAsync).Needs(Right.See)
-            .Describe("listPauses", "The pauses of all jobs with a label, and that of all jobs.")
+            .Describe("listPauses", "Lists label pauses and the cluster-wide pause.")
             .AnswersList("Pause");
         api.MapPost("/pauses", PauseAsync).Needs(Right.Operate)
             .Describe("pauseJobs", """
-                Pauses every job with a label, also those that get it later. There is one pause for each label: another request for it
-                replaces `reason`, `by` and `until`. A job goes on when neither such a pause nor one of its own is left.
+                Pauses every job with a label, including jobs that get the label later. There is one pause per label; another request for the same
+                label replaces `reason`, `by` and `until`. A job resumes when no pause covers it, including its own.
                 """)
             .Body("PauseOfLabel")
             .Answers(200, "Pause")
-            .Answers(201, "Pause", "The pause is new.");
+            .Answers(201, "Pause", "The pause was created.");
         api.MapDelete("/pauses/{id}", LiftAsync).Needs(Right.Operate)
-            .Describe("liftPause", "Lifts a pause and resumes what it held.")
+            .Describe("liftPause", "Removes a pause and resumes the jobs that it covered.")
             .Answers(200, "Pause")
             .Refuses(ProblemKind.PauseNotFound);
         api.MapPost("/cluster/pause", PauseAllAsync).Needs(Right.EditAll)
-            .Describe("pauseCluster", "Pauses all jobs. In the list of pauses it is `all`.")
+            .Describe("pauseCluster", "Pauses all jobs. This cluster-wide pause has the id `all`.")
             .MayHaveBody("PauseRequest")
             .Answers(200, "Pause")
-            .Answers(201, "Pause", "The pause is new.");
+            .Answers(201, "Pause", "The pause was created.");
         api.MapPost("/cluster/resume", ResumeAllAsync).Needs(Right.EditAll)
-            .Describe("resumeCluster", "Lifts the pause of all jobs.")
+            .Describe("resumeCluster", "Removes the cluster-wide pause.")
             .Answers(200, "Resumed");
     }
 
@@ -55,7 +55,7 @@ internal static class PausesApi
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         var (note, body) = await NoteBody.ReadAsync(http.Request, "reason", "by", "until", "label");
         if (body["label"] is not { } text)
-            return ApiProblem.InvalidDocument([new Problem("label", "is missing; all jobs are paused by POST /api/cluster/pause", "pool=db")]);
+            return ApiProblem.InvalidDocument([new Problem("label", "is missing; to pause all jobs, use POST /api/cluster/pause", "pool=db")]);
         RefusalException.ThrowIfAny(OperatorNote.LineProblems("label", text, LongestLabel, "pool=db"));
         if (!JobLabel.TryParse(text, out var label)) return ApiProblem.InvalidDocument([new Problem("label", "must be name=value", "pool=db")]);
         return Answer(await client.PauseJobsAsync(new SetPause(label, note.Reason, note.By, note.Until), http.RequestAborted));
@@ -73,7 +73,7 @@ internal static class PausesApi
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
         var answer = await client.LiftPauseAsync(id, http.RequestAborted);
-        return answer.Rule is null ? new ApiProblem(ProblemKind.PauseNotFound, $"There is no pause '{Excerpt.Of(id)}'; GET /api/pauses lists those there are.")
+        return answer.Rule is null ? new ApiProblem(ProblemKind.PauseNotFound, $"Pause '{Excerpt.Of(id)}' not found. GET /api/pauses lists the current pauses.")
             : Answer(answer);
     }
 

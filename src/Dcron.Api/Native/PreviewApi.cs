@@ -21,8 +21,8 @@ internal static class PreviewApi
 {
     public static void Map(IEndpointRouteBuilder api) => api.MapPost("/preview", PreviewAsync).Needs(Right.See)
         .Describe("previewJob", """
-            What a job would do, before it is saved. When it is due under the calendars and blackouts there are, and which nodes could run
-            it now. `name` and `work` may be left out.
+            Previews a job without saving it: its due times under the current calendars and blackouts, and the nodes that could run it now. `name` and
+            `work` are optional.
             """)
         .Takes(ScheduleApi.Count, ScheduleApi.From)
         .Body("PreviewRequest")
@@ -40,7 +40,7 @@ internal static class PreviewApi
 
         var calendars = await CalendarsOfAsync(client, job, http.RequestAborted);
         if (job.Calendars.Except(calendars.All.Keys).ToList() is { Count: > 0 } missing)
-            return ApiProblem.InvalidDocument([.. missing.Select(c => new Problem("calendars", $"names '{c}', which is no calendar"))]);
+            return ApiProblem.InvalidDocument([.. missing.Select(c => new Problem("calendars", $"refers to calendar '{c}', which does not exist"))]);
         var bound = job.Bind(calendars);
         var due = ScheduleApi.Take(bound.NextDue, from, count, http.RequestAborted);
         var candidates = CandidatesOf(job.Demand, await client.ListNodesAsync(http.RequestAborted), clock.GetUtcNow());

@@ -11,7 +11,7 @@ internal static class QueueApi
 {
     public static void Map(IEndpointRouteBuilder api) =>
         api.MapGet("/queue", ShowAsync).Needs(Right.See)
-            .Describe("showQueue", "The limits on what runs at once, and who waits for a slot, the next one first.")
+            .Describe("showQueue", "Returns the concurrency limits and the executions that are waiting for a slot, in queue order.")
             .Takes(Parameter.Limit)
             .Answers(200, "Queue");
 

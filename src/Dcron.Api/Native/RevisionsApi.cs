@@ -13,9 +13,9 @@ internal static class RevisionsApi
     public static void Map(IEndpointRouteBuilder api) =>
         api.MapGet("/jobs/{name}/revisions", ListAsync).Needs(Right.See)
             .Describe("listRevisions", """
-                Earlier definitions of the job, the latest first. There are the last five, or fewer where they are large, without
-                those that differed in labels, owner or description alone. To put one of them again is a change like any other. They
-                go with the job when it is deleted, and come back with it.
+                Lists earlier definitions of the job, newest first. The last five are kept, or fewer if they are large. Revisions that differ only in
+                labels, owner or description are not kept. To roll back, PUT an earlier definition like any other change. Revisions are deleted and
+                restored with the job.
                 """)
             .AnswersList("EarlierDefinition")
             .Refuses(ProblemKind.JobNotFound);

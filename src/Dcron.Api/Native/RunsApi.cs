@@ -19,8 +19,8 @@ internal static class RunsApi
 
     public static readonly Parameter Key = Parameter.Header(
         KeyHeader,
-        "Of the client's choosing, 1 to 255 visible ASCII characters, such as a UUID. A repeated request with the same key is the same run, for 24 hours " +
-        "and as long as it is among the last 100 runs of the job; with another body it is refused.",
+        "A client-chosen key of 1 to 255 visible ASCII characters, such as a UUID. Repeating a request with the same key returns the same run, for 24 " +
+        "hours and while it is among the job's last 100 runs. Reusing a key with a different body is rejected.",
         "4b1e6d1e-release-17");
 
     public static async Task<IResult> RunAsync(HttpContext http, string name, JobService jobs)
@@ -47,7 +47,8 @@ internal static class RunsApi
             // Unlike other commands this one, sent again, is another run.
             return new ApiProblem(
                 ProblemKind.SchedulerUnavailable,
-                $"No scheduler answered in time. Whether '{job}' runs now is not known, and asking again may run it twice: look at /api/jobs/{job}/executions first, or send the header {KeyHeader} next time.");
+                $"The scheduler did not respond in time. Job '{job}' may or may not have started, so retrying could run it twice. Check "
+                    + $"/api/jobs/{job}/executions first, and send the {KeyHeader} header to make retries safe.");
         }
     }
 
@@ -90,7 +91,8 @@ internal static class RunsApi
         // The standard to be has it in quotes; most clients leave them out.
         if (key is ['"', .. var inner, '"']) key = inner;
         if (key is null || (values.Count == 1 && key.Length is > 0 and <= LongestKey && key.All(c => c is >= ' ' and <= '~'))) return null;
-        return new ApiProblem(ProblemKind.BadRequest, $"The header {KeyHeader} must be given once and hold 1 to {LongestKey} visible ASCII characters, such as a UUID.");
+        return new ApiProblem(ProblemKind.BadRequest,
+            $"The {KeyHeader} header must appear once and contain 1 to {LongestKey} visible ASCII characters, such as a UUID.");
     }
 
     private static JsonAnswer Started(HttpContext http, ExecutionId execution)

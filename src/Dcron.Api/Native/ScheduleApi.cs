@@ -16,8 +16,8 @@ internal static class ScheduleApi
     internal const int DefaultCount = 10;
     internal const int MaxCount = 1000;
 
-    internal static readonly Parameter Count = Parameter.Number("count", "At most so many due times.", DefaultCount, 1, MaxCount);
-    internal static readonly Parameter From = Parameter.Time("from", "Due times after this instant; now when left out.", "2026-11-24T07:00:00Z");
+    internal static readonly Parameter Count = Parameter.Number("count", "Maximum number of due times to return.", DefaultCount, 1, MaxCount);
+    internal static readonly Parameter From = Parameter.Time("from", "Return due times after this time. Defaults to now.", "2026-11-24T07:00:00Z");
 
     // Only 'H' asks for the name; whoever leaves it out sees the slots of a job that is called so.
     internal static readonly JobId NoName = JobId.Of("preview");
@@ -25,16 +25,16 @@ internal static class ScheduleApi
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/schedule/preview", Preview).Needs(Right.See)
-            .Describe("previewSchedule", "The next due times of a schedule that need not belong to a job.")
+            .Describe("previewSchedule", "Returns the next due times of any schedule, without creating a job.")
             .Takes(
-                Parameter.OfText("schedule", "As in a job document.", "0 3 * * MON-FRI") with { Required = true },
-                Parameter.OfText("timezone", "An IANA zone; UTC when left out.", "Europe/Berlin"),
-                Parameter.OfText("name", "The job's name, on which the slot of `H` depends.", "backup"),
+                Parameter.OfText("schedule", "A schedule, in the same syntax as in a job document.", "0 3 * * MON-FRI") with { Required = true },
+                Parameter.OfText("timezone", "An IANA time zone. Defaults to UTC.", "Europe/Berlin"),
+                Parameter.OfText("name", "The job name, which determines the value of `H`.", "backup"),
                 Count,
                 From)
             .Answers(200, "SchedulePreview");
         api.MapGet("/jobs/{name}/next", NextAsync).Needs(Right.See)
-            .Describe("listDueTimes", "The next due times of a job, as its calendars leave them.")
+            .Describe("listDueTimes", "Returns the job's next due times, with its calendars applied.")
             .Takes(Count, From)
             .AnswersList("DueTime")
             .Refuses(ProblemKind.JobNotFound);

@@ -15,21 +15,22 @@ internal static class TokensApi
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/whoami", ShowCaller).Needs(Right.See)
-            .Describe("showCaller", "Who this node takes the caller for, and what they may do.")
+            .Describe("showCaller", "Returns the caller's identity and permissions.")
             .Answers(200, "Caller");
         api.MapGet("/tokens", ListAsync).Needs(Right.OwnTokens)
-            .Describe("listTokens", "The caller's tokens and sessions, for an administrator all, the oldest first. What has ended stays for a week.")
+            .Describe("listTokens",
+                "Lists the caller's tokens and sessions, oldest first. Administrators see everyone's. Expired and revoked ones are listed for a week.")
             .AnswersList("Token");
         api.MapPost("/tokens", CreateAsync).Needs(Right.OwnTokens)
             .Describe("createToken", """
-                Makes an API token that may do no more than the caller. Only this answer has the token itself: the cluster keeps a hash.
-                What another than an administrator makes with a token ends with that token.
+                Creates an API token with no more permissions than the caller. The token appears only in this response; the cluster stores a hash. If
+                a non-administrator authenticates with a token to create it, the new token stops working when that token expires or is revoked.
                 """)
             .Body("TokenRequest")
             .Answers(201, "Token")
             .Refuses(ProblemKind.TokenRefused);
         api.MapDelete("/tokens/{id}", RevokeAsync).Needs(Right.OwnTokens)
-            .Describe("revokeToken", "Revokes a token, with its sessions. The answer comes when every api node has confirmed, or names those that have not.")
+            .Describe("revokeToken", "Revokes a token and its sessions. Waits for every API node to confirm, and lists any that did not.")
             .Answers(200, "TokensRevoked")
             .Refuses(ProblemKind.TokenNotFound);
     }

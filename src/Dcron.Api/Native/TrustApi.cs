@@ -15,26 +15,27 @@ internal static class TrustApi
     {
         api.MapPost("/invitations", InviteAsync)
             .Needs(Right.Administer)
-            .Describe("inviteNode", "Makes a token that lets one machine join the cluster. It is shown this once.")
+            .Describe("inviteNode", "Creates an invitation token that lets one machine join the cluster. The token is shown only once.")
             .MayHaveBody("InvitationRequest")
             .Answers(201, "Invitation")
             .Refuses(ProblemKind.ClusterRefused);
         api.MapGet("/certificates", ListAsync)
             .Needs(Right.See)
-            .Describe("listCertificates", "Lists the nodes that have a certificate, also those that are off or revoked. An open cluster has none.")
+            .Describe("listCertificates", "Lists the nodes that have a certificate, including offline and revoked nodes. Empty for an unauthenticated cluster.")
             .Answers(200, "Certificates");
         api.MapPost("/nodes/{name}/revoke", RevokeAsync)
             .Needs(Right.Administer)
             .Describe("revokeNode", """
-                Puts a node out of the cluster for good: no node takes its certificate any more, and what it runs is `Lost`. Answers
-                when the nodes that are up have confirmed it. For a node with role scheduler a new authority is rolled in. Refused for
-                the node that is asked, and for the last one with the roles scheduler and api.
+                Permanently removes a node from the cluster. No node accepts its certificate any more, and its running attempts become `Lost`. Returns
+                when the nodes that are up have confirmed. Revoking a scheduler node also rotates the certificate authority. Rejected for the
+                responding node, and for the last node with the scheduler and api roles.
                 """)
             .Answers(200, "Revocation")
             .Refuses(ProblemKind.NodeNotFound, ProblemKind.ClusterRefused);
         api.MapPost("/authority/rotate", RotateAsync)
             .Needs(Right.Administer)
-            .Describe("rotateAuthority", "Begins to roll in a new authority, without a stop. It is done when `rotation` of `/api/certificates` is null.")
+            .Describe("rotateAuthority",
+                "Starts rotating the certificate authority (CA), without downtime. It is complete when `rotation` in `/api/certificates` is null.")
             .Answers(202, "Certificates")
             .Refuses(ProblemKind.ClusterRefused);
     }

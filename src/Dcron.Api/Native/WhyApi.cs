@@ -14,8 +14,9 @@ internal static class WhyApi
         if (PathNames.Refuse(name, out JobId job) is { } badName) return badName;
         var query = new QueryReader(http.Request, "at", "from", "to");
         var question = new WhyQuestion(query.Time("at"), query.Time("from"), query.Time("to"));
-        if (query.Refusal is null && question.At is not null && (question.From ?? question.To) is not null) query.Wrong("at", "asks about one instant; give it without 'from' and 'to'");
-        if (query.Refusal is null && question.From > (question.To ?? clock.GetUtcNow())) query.Wrong("from", "must not be after 'to', which is now when it is left out");
+        if (query.Refusal is null && question.At is not null && (question.From ?? question.To) is not null)
+            query.Wrong("at", "cannot be combined with 'from' or 'to'");
+        if (query.Refusal is null && question.From > (question.To ?? clock.GetUtcNow())) query.Wrong("from", "must not be after 'to', which defaults to now");
         if (query.Refusal is { } refusal) return refusal;
 
         try

@@ -10,15 +10,15 @@ internal static class ActorPalette
     private const int MaxAlike = 20;
 
     /// <param name="system">Null: this process has none.</param>
-    public static OpsPalette Of(ActorSystem? system) => new("actor", "the actors of this node",
-        [OpsCommand.Of("hierarchy", "all actors under /user, with what waits in their mailboxes", (_, _) => Task.FromResult(Show(system)))]);
+    public static OpsPalette Of(ActorSystem? system) => new("actor", "inspect this node's actors",
+        [OpsCommand.Of("hierarchy", "list all actors under /user with their mailbox sizes", (_, _) => Task.FromResult(Show(system)))]);
 
     private static IEnumerable<string> Show(ActorSystem? system) =>
         system is not null ? Show(ActorTree.Of(system), 0) : throw new OpsRefusedException("This process has no actor system.");
 
     private static IEnumerable<string> Show(ActorTree actor, int depth)
     {
-        var waiting = actor.PendingMessages > 0 ? $", {actor.PendingMessages} messages wait" : "";
+        var waiting = actor.PendingMessages > 0 ? $", {actor.PendingMessages} messages pending" : "";
         yield return $"{new string(' ', depth * 2)}{(depth == 0 ? "/" : "")}{actor.Name} [{actor.Type?.Name}]{waiting}";
         var children = actor.Children.OrderBy(child => child.Name, StringComparer.Ordinal).ToList();
         foreach (var child in children.Take(MaxAlike))

@@ -11,14 +11,14 @@ namespace Dcron.Api.Ops;
 /// <summary>The members of the cluster.</summary>
 internal static class ClusterPalette
 {
-    public static OpsPalette Of(IDcronClient client, NodeService nodes, UpdateRing updates) => new("cluster", "the nodes of the cluster",
+    public static OpsPalette Of(IDcronClient client, NodeService nodes, UpdateRing updates) => new("cluster", "manage cluster nodes",
     [
-        OpsCommand.Of("show", "the nodes, with status, roles and what they run", async (_, cancel) => Rows(await client.ListNodesAsync(cancel)))
+        OpsCommand.Of("show", "list nodes with their status, roles and load", async (_, cancel) => Rows(await client.ListNodesAsync(cancel)))
             .Needs(Right.See),
-        OpsCommand.Of("status", "who schedules, and whether all is well", async (_, cancel) => Status(await client.ShowClusterAsync(cancel)))
+        OpsCommand.Of("status", "show the active scheduler and cluster health", async (_, cancel) => Status(await client.ShowClusterAsync(cancel)))
             .Needs(Right.See),
         .. MemberCommands.OfCluster(nodes),
-        new OpsCommand("tail", "nodes and schedulers as they come and go", [], (_, cancel) => OpsTail.FollowAsync(updates, updates.Last, Say, cancel))
+        new OpsCommand("tail", "follow membership changes and failovers", [], (_, cancel) => OpsTail.FollowAsync(updates, updates.Last, Say, cancel))
         {
             IsEndless = true,
         }.Needs(Right.See),
@@ -37,7 +37,8 @@ internal static class ClusterPalette
 
     private static IEnumerable<string> Status(ClusterView cluster)
     {
-        yield return $"{cluster.SchedulerNode} ({cluster.SchedulerAddress}) schedules in term {cluster.Term}, since {Instants.Text(cluster.Since)}";
+        yield return $"{cluster.SchedulerNode} ({cluster.SchedulerAddress}) is the active scheduler in term {cluster.Term}, "
+            + $"since {Instants.Text(cluster.Since)}";
         var (up, writing) = (cluster.Members.Count(m => m.Status == "up"), cluster.Partitions - cluster.PartitionsDown);
         yield return $"{up} of {cluster.Members.Length} nodes are up, {writing} of {cluster.Partitions} partitions can write";
         foreach (var stall in cluster.Stalls ?? []) yield return stall.Summary;
@@ -48,7 +49,7 @@ internal static class ClusterPalette
     private static string? Say(NumberedUpdate one) => one.Update switch
     {
         Update.NodeUp up => $"{At(up)} node {up.Node} ({up.Address}) is up",
-        Update.NodeGone gone => $"{At(gone)} node {gone.Node} ({gone.Address}) is gone",
+        Update.NodeGone gone => $"{At(gone)} node {gone.Node} ({gone.Address}) left the cluster",
         Update.TermBegan began => $"{At(began)} term {began.Term} began on node {began.Node}",
         _ => null,
     };

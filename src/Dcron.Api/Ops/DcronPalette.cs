@@ -14,33 +14,33 @@ namespace Dcron.Api.Ops;
 /// <summary>The jobs, and who schedules them.</summary>
 public static class DcronPalette
 {
-    private static readonly OpsArgument Job = new("job", "-j", "the job's name");
+    private static readonly OpsArgument Job = new("job", "-j", "job name");
 
-    public static OpsPalette Of(IDcronClient client, NodeService nodes) => new("dcron", "the jobs of the cluster",
+    public static OpsPalette Of(IDcronClient client, NodeService nodes) => new("dcron", "manage jobs",
     [
-        new OpsCommand("jobs", "all jobs, with state and next due time", [], (_, cancel) => ListAsync(client, cancel)).Needs(Right.See),
-        OpsCommand.Of("run", "runs a job now", (values, cancel) => RunAsync(client, values, cancel), Job).Needs(Right.Operate),
+        new OpsCommand("jobs", "list all jobs with their state and next due time", [], (_, cancel) => ListAsync(client, cancel)).Needs(Right.See),
+        OpsCommand.Of("run", "run a job now", (values, cancel) => RunAsync(client, values, cancel), Job).Needs(Right.Operate),
         OpsCommand.Of(
             "pause",
-            "nothing more of a job starts until it is resumed",
+            "pause a job until it is resumed",
             (values, cancel) => OrderAsync(client, new JobCommand.Pause(JobOf(values), values.Find("reason") ?? "") { By = "ops" }, "paused", cancel),
             Job,
-            new OpsArgument("reason", "-r", "why", Required: false)).Needs(Right.Operate),
-        OpsCommand.Of("resume", "ends the pause of a job", (values, cancel) => OrderAsync(client, new JobCommand.Resume(JobOf(values)), "resumed", cancel), Job)
+            new OpsArgument("reason", "-r", "reason for the pause", Required: false)).Needs(Right.Operate),
+        OpsCommand.Of("resume", "resume a paused job", (values, cancel) => OrderAsync(client, new JobCommand.Resume(JobOf(values)), "resumed", cancel), Job)
             .Needs(Right.Operate),
         OpsCommand.Of(
             "why",
-            "what became of a job's last due times, and what keeps it from running",
+            "show a job's recent due times and anything that prevents it from running",
             (values, cancel) => WhyAsync(client, JobOf(values), cancel),
             Job).Needs(Right.See),
-        OpsCommand.Of("leader", "the node that schedules", async (_, cancel) => [(await client.ShowClusterAsync(cancel)).SchedulerNode]).Needs(Right.See),
+        OpsCommand.Of("leader", "show the active scheduler", async (_, cancel) => [(await client.ShowClusterAsync(cancel)).SchedulerNode]).Needs(Right.See),
         .. MemberCommands.OfWork(client, nodes),
     ]);
 
     private static JobId JobOf(OpsValues values) =>
         JobId.TryOf(values["job"], out var job)
             ? job
-            : throw new OpsRefusedException($"'{values["job"]}' is not a job name, which is {JobId.WhyNot(values["job"])}.");
+            : throw new OpsRefusedException($"'{values["job"]}' is not a valid job name: it must be {JobId.WhyNot(values["job"])}.");
 
     private static async IAsyncEnumerable<string> ListAsync(IDcronClient client, [EnumeratorCancellation] CancellationToken cancel)
     {
@@ -66,14 +66,16 @@ public static class DcronPalette
     {
         if (await client.SendAsync(command, cancel) is var reply && reply is not JobReply.Accepted accepted) throw RefusalException.Of(reply);
         string[] said = [$"{done} {command.Job}"];
-        return accepted.Unreached.Count == 0 ? said : [.. said, $"not confirmed by {string.Join(", ", accepted.Unreached)}: what was armed there may still start"];
+        return accepted.Unreached.Count == 0
+            ? said
+            : [.. said, $"not confirmed by {string.Join(", ", accepted.Unreached)}: attempts armed there may still start"];
     }
 
     private static async Task<IEnumerable<string>> WhyAsync(IDcronClient client, JobId job, CancellationToken cancel)
     {
         var answer = await client.WhyAsync(job, new WhyQuestion(null, null, null), cancel) ?? throw RefusalException.NotFound(job);
         var rows = answer.Entries.Select(e => (string[])[TimeOf(e.Due), e.Outcome, e.Node ?? "", e.Reason]);
-        var table = answer.Entries.IsEmpty ? ["nothing was due yet"] : OpsTable.Lines(["DUE", "OUTCOME", "NODE", "WHY"], rows);
+        var table = answer.Entries.IsEmpty ? ["no due times yet"] : OpsTable.Lines(["DUE", "OUTCOME", "NODE", "WHY"], rows);
         // Earlier releases stored reasons with control characters, which a terminal would obey.
         return answer.Now.Select(reason => "now: " + reason).Concat(table).Select(line => OperatorNote.Clean(line, line.Length));
     }

@@ -9,31 +9,31 @@ namespace Dcron.Api.Ops;
 /// <summary>The commands that change who is in the cluster and who works. What would do harm is refused; only <c>dcron cluster ... --force</c> does it all the same.</summary>
 internal static class MemberCommands
 {
-    private static readonly OpsArgument Node = new("node", "-n", "the node's name");
-    private static readonly OpsArgument Reason = new("reason", "-r", "why", Required: false);
+    private static readonly OpsArgument Node = new("node", "-n", "node name");
+    private static readonly OpsArgument Reason = new("reason", "-r", "reason for the action", Required: false);
 
     public static ImmutableArray<OpsCommand> OfCluster(NodeService nodes) =>
     [
         OpsCommand.Of(
             "join",
-            "makes this node join the cluster of another, when it has found none by itself",
+            "join another node's cluster, if this node has not discovered one",
             (values, cancel) => JoinAsync(nodes, values["address"], cancel),
             new OpsArgument("address", "-a", "host:port of the other node")),
-        OpsCommand.Of("leave", "makes a node stop in order and leave", (values, cancel) => LeaveAsync(nodes, values, cancel), Node, Reason),
-        OpsCommand.Of("down", "lets a node that does not answer count as dead", (values, cancel) => DownAsync(nodes, values, cancel), Node, Reason),
-        OpsCommand.Of("down-unreachable", "the same for every node that does not answer", (values, cancel) => DownAsync(nodes, values, cancel), Reason),
+        OpsCommand.Of("leave", "shut a node down gracefully and remove it", (values, cancel) => LeaveAsync(nodes, values, cancel), Node, Reason),
+        OpsCommand.Of("down", "mark an unreachable node as down", (values, cancel) => DownAsync(nodes, values, cancel), Node, Reason),
+        OpsCommand.Of("down-unreachable", "mark all unreachable nodes as down", (values, cancel) => DownAsync(nodes, values, cancel), Reason),
     ];
 
     public static ImmutableArray<OpsCommand> OfWork(IDcronClient client, NodeService nodes) =>
     [
-        OpsCommand.Of("drain", "takes a node out of work; what runs there may end", (values, cancel) => DrainAsync(nodes, values, cancel), Node, Reason),
-        OpsCommand.Of("undrain", "lets a drained node work again", (values, cancel) => UndrainAsync(client, values["node"], cancel), Node),
+        OpsCommand.Of("drain", "drain a node; running attempts will finish", (values, cancel) => DrainAsync(nodes, values, cancel), Node, Reason),
+        OpsCommand.Of("undrain", "let a drained node accept work again", (values, cancel) => UndrainAsync(client, values["node"], cancel), Node),
     ];
 
     private static async Task<IEnumerable<string>> JoinAsync(NodeService nodes, string address, CancellationToken cancel)
     {
         await nodes.JoinAsync(address, cancel);
-        return [$"joining {address}; cluster status tells whether it has"];
+        return [$"joining {address}; run 'cluster status' to check progress"];
     }
 
     // Unlike the HTTP API, this command succeeds for an unknown node, and scripts may rely on that.
@@ -47,13 +47,13 @@ internal static class MemberCommands
     }
 
     private static async Task<IEnumerable<string>> DownAsync(NodeService nodes, OpsValues values, CancellationToken cancel) =>
-        (await nodes.DownAsync(values.Find("node"), NoteOf(values), force: false, cancel)).Select(node => $"{node} counts as dead")
-            .DefaultIfEmpty("every node answers");
+        (await nodes.DownAsync(values.Find("node"), NoteOf(values), force: false, cancel)).Select(node => $"{node} is marked as down")
+            .DefaultIfEmpty("all nodes are reachable");
 
     private static async Task<IEnumerable<string>> DrainAsync(NodeService nodes, OpsValues values, CancellationToken cancel)
     {
         var (_, tied) = await nodes.DrainAsync(values["node"], NoteOf(values), cancel);
-        var said = $"drained {values["node"]}; cluster show tells what is left there";
+        var said = $"drained {values["node"]}; run 'cluster show' to see its remaining attempts";
         return PinnedJobs.Warn(values["node"], [.. (tied ?? []).Select(job => job.Value)]) is { } warning ? [said, warning] : [said];
     }
 

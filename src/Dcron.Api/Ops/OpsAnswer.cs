@@ -48,7 +48,7 @@ internal sealed class OpsAnswer : IResult
         }
         catch (SchedulerUnavailableException e)
         {
-            await response.WriteAsync($"The answer breaks off here: {e.Message}\n", ended.Token);
+            await response.WriteAsync($"Output interrupted: {e.Message}\n", ended.Token);
         }
         catch (OperationCanceledException) when (ended.IsCancellationRequested)
         {

@@ -18,10 +18,10 @@ internal static class OpsApi
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/ops", List).Needs(Right.See)
-            .Describe("listOpsCommands", "The commands for operators, in palettes, with their arguments.")
+            .Describe("listOpsCommands", "Lists the operator commands and their arguments, grouped into palettes.")
             .AnswersList("OpsPalette");
         api.MapPost("/ops", RunAsync).DisableRateLimiting().Needs(Right.See)
-            .Describe("runOpsCommand", "Runs one command for operators, and answers with lines for people, each as it comes.")
+            .Describe("runOpsCommand", "Runs an operator command and streams its human-readable output line by line.")
             .Body("OpsLine")
             .Answers(200, "OpsText", type: "text/plain")
             .Refuses(ProblemKind.OpsRefused);

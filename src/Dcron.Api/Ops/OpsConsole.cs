@@ -18,7 +18,8 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
         var words = WordsOf(line);
         if (words is [] or [Help, ..]) return (HelpOn(words.ElementAtOrDefault(1)), new OpsValues(ImmutableDictionary<string, string>.Empty));
         var palette = PaletteOf(words[0]);
-        if (words.Length == 1) throw new OpsRefusedException($"'{palette.Name}' needs one of its commands: {string.Join(", ", palette.Commands.Select(c => c.Name))}.");
+        if (words.Length == 1)
+            throw new OpsRefusedException($"'{palette.Name}' requires a command: {string.Join(", ", palette.Commands.Select(c => c.Name))}.");
         var command = palette.Commands.FirstOrDefault(c => c.Name == words[1])
             ?? throw new OpsRefusedException($"'{palette.Name}' has no command '{words[1]}'{Near(words[1], palette.Commands.Select(c => c.Name))}.");
         return (command, ValuesOf(palette, command, words.AsSpan()[2..]));
@@ -29,21 +30,22 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
         try
         {
             var words = ShellWords.Split(line, out var cutAt);
-            return cutAt is null ? words : throw new OpsRefusedException($"'{cutAt}' means nothing here; put it in quotes where it is part of a text.");
+            return cutAt is null ? words : throw new OpsRefusedException($"Unexpected '{cutAt}'. Put it in quotes if it is part of a value.");
         }
         catch (FormatException e)
         {
-            throw new OpsRefusedException($"The line cannot be read: {e.Message}.");
+            throw new OpsRefusedException($"Cannot parse the command: {e.Message}.");
         }
     }
 
     private OpsPalette PaletteOf(string name) =>
-        Palettes.FirstOrDefault(p => p.Name == name) ?? throw new OpsRefusedException($"There are no commands '{name}'{Near(name, Palettes.Select(p => p.Name))}.");
+        Palettes.FirstOrDefault(p => p.Name == name)
+            ?? throw new OpsRefusedException($"Unknown command group '{name}'{Near(name, Palettes.Select(p => p.Name))}.");
 
     private static string Near(string word, IEnumerable<string> known)
     {
         var all = known.ToList();
-        return NearestWord.Of(word, all) is { } near ? $"; did you mean '{near}'?" : $"; there are {string.Join(", ", all)}";
+        return NearestWord.Of(word, all) is { } near ? $"; did you mean '{near}'?" : $"; available: {string.Join(", ", all)}";
     }
 
     private static OpsValues ValuesOf(OpsPalette palette, OpsCommand command, ReadOnlySpan<string> words)
@@ -53,17 +55,17 @@ internal sealed class OpsConsole(ImmutableArray<OpsPalette> palettes)
         {
             var word = words[i];
             var named = command.Arguments.FirstOrDefault(a => a.Switch.Equals(word, StringComparison.OrdinalIgnoreCase) || "--" + a.Name == word);
-            if (named is not null && ++i == words.Length) throw Wrong($"{word} needs a value");
-            if (named is null && word.StartsWith('-')) throw Wrong($"{word} is not known");
-            var argument = named ?? command.Arguments.FirstOrDefault(a => !values.ContainsKey(a.Name)) ?? throw Wrong($"'{word}' is too much");
-            if (!values.TryAdd(argument.Name, words[i])) throw Wrong($"{word} is given twice");
+            if (named is not null && ++i == words.Length) throw Wrong($"Option {word} requires a value");
+            if (named is null && word.StartsWith('-')) throw Wrong($"Unknown option {word}");
+            var argument = named ?? command.Arguments.FirstOrDefault(a => !values.ContainsKey(a.Name)) ?? throw Wrong($"Unexpected argument '{word}'");
+            if (!values.TryAdd(argument.Name, words[i])) throw Wrong($"Option {word} is given twice");
         }
 
         foreach (var argument in command.Arguments)
-            if (argument.Required && !values.ContainsKey(argument.Name)) throw Wrong($"{argument.Name} is missing");
+            if (argument.Required && !values.ContainsKey(argument.Name)) throw Wrong($"Missing argument '{argument.Name}'");
         return new OpsValues(values);
 
-        OpsRefusedException Wrong(string what) => new($"{what}: {Usage(palette, command)}");
+        OpsRefusedException Wrong(string what) => new($"{what}. Usage: {Usage(palette, command)}");
     }
 
     private static string Usage(OpsPalette palette, OpsCommand command) =>

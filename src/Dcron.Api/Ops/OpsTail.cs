@@ -15,7 +15,7 @@ internal static class OpsTail
         for (var place = after; ;)
         {
             var found = ring.After(place, AtATime, out var missed, out var changed);
-            if (missed) yield return "(some were missed here)";
+            if (missed) yield return "(some lines were dropped)";
             foreach (var one in found)
             {
                 place = one.Number;

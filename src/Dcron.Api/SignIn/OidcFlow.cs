@@ -31,7 +31,7 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
     /// <param name="group">Whose role is wanted, of somebody who has several; null: not said.</param>
     public async Task<string?> BeginAsync(HttpContext http, string to, string? group)
     {
-        if (sessions.SharedKey.IsEmpty) return "This node has not heard from a scheduler yet. Try again in a moment.";
+        if (sessions.SharedKey.IsEmpty) return "This node has not connected to the active scheduler yet. Try again in a moment.";
         if (await provider.ProblemAsync(http.RequestAborted) is { } problem) return problem;
         await (await HandlerAsync(http)).ChallengeAsync(new AuthenticationProperties { RedirectUri = to, Items = { [GroupItem] = group } });
         return null;
@@ -41,7 +41,7 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
     public static async Task<OidcAnswer> FinishAsync(HttpContext http)
     {
         await (await HandlerAsync(http)).HandleRequestAsync();
-        return http.Features.Get<OidcAnswer>() ?? new OidcAnswer(null, [], $"The provider has to answer at {CallbackPath}, to the letter.");
+        return http.Features.Get<OidcAnswer>() ?? new OidcAnswer(null, [], $"The identity provider must redirect to exactly {CallbackPath}.");
     }
 
     public void Configure(OpenIdConnectOptions options)
@@ -90,12 +90,12 @@ public sealed class OidcFlow(OidcSettings settings, OidcProvider provider, Sessi
     private Task Refuse(RemoteFailureContext failed)
     {
         failed.HandleResponse();
-        log.LogWarning("A sign-in at {Provider} has failed: {Reason}", settings.Title, failed.Failure?.Message.ReplaceLineEndings(" "));
+        log.LogWarning("Sign-in with {Provider} failed: {Reason}", settings.Title, failed.Failure?.Message.ReplaceLineEndings(" "));
         // The handler tells of a missing cookie by no type of its own.
         var isOurs = failed.Properties is not null && failed.Failure?.Message != "Correlation failed.";
-        var why = !isOurs ? "This sign-in was begun in another browser, too long ago, or before another node took over the schedule. Sign in again."
-            : failed.Request.Query["error"] == "access_denied" ? $"{settings.Title} has not let you in. Sign in again, or ask who runs it."
-            : $"The sign-in at {settings.Title} has failed. Try again; if it stays so, an administrator finds the reason in this node's log.";
+        var why = !isOurs ? "This sign-in has expired, or was started in another browser or before a scheduler failover. Sign in again."
+            : failed.Request.Query["error"] == "access_denied" ? $"{settings.Title} denied access. Sign in again, or contact its administrator."
+            : $"Sign-in with {settings.Title} failed. Try again. If the problem persists, ask an administrator to check this node's log.";
         return Keep(failed.HttpContext, new OidcAnswer(isOurs ? failed.Properties?.RedirectUri : null, [], why));
     }
 

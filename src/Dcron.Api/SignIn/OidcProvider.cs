@@ -35,7 +35,7 @@ public sealed class OidcProvider : IDisposable
         }
         catch (InvalidOperationException e)
         {
-            log.LogWarning("The provider {Issuer} (dcron.auth.oidc.issuer) cannot be used: {Reason}", issuer, e.GetBaseException().Message);
+            log.LogWarning("Cannot use identity provider {Issuer} (dcron.auth.oidc.issuer): {Reason}", issuer, e.GetBaseException().Message);
             return $"This node cannot reach the provider {issuer}; its log tells why. Try again later, or use an API token.";
         }
     }

@@ -37,7 +37,7 @@ internal static class ExecutionResponses
         Trigger.Manual => "manual",
         Trigger.After => "after",
         Trigger.Backfill => "backfill",
-        _ => throw new ArgumentOutOfRangeException(nameof(trigger), trigger, "This trigger has no word in the HTTP API."),
+        _ => throw new ArgumentOutOfRangeException(nameof(trigger), trigger, "This trigger has no name in the HTTP API."),
     };
 
     private static AttemptResponse ToResponse(AttemptView attempt, bool withOutput) => new(

@@ -23,7 +23,7 @@ public sealed class ApiConnection : IDisposable
     /// <param name="translate">Makes the exception that is thrown in place of a <see cref="DcronApiException"/>.</param>
     public ApiConnection(IReadOnlyList<ApiEndpoint> endpoints, TimeSpan timeout, Func<DcronApiException, Exception>? translate = null)
     {
-        if (endpoints.Count == 0) throw new ArgumentException("Give at least one endpoint.", nameof(endpoints));
+        if (endpoints.Count == 0) throw new ArgumentException("At least one endpoint is required.", nameof(endpoints));
         (this.endpoints, this.timeout, this.translate) = (new EndpointFailover(endpoints, timeout), timeout, translate);
         http = new HttpClient(this.endpoints) { BaseAddress = EndpointFailover.Placeholder, Timeout = Timeout.InfiniteTimeSpan };
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
@@ -43,7 +43,7 @@ public sealed class ApiConnection : IDisposable
         using var response = await CallAsync(Request(method, path, body, header), cancel, untimed: untimed);
         var bytes = await response.Content.ReadAsByteArrayAsync(cancel);
         if (!response.IsSuccessStatusCode) throw Refusal((int)response.StatusCode, bytes);
-        var json = Parse(bytes) ?? throw Unavailable("answered something other than JSON; it does not seem to be a Dcron node.");
+        var json = Parse(bytes) ?? throw Unavailable("returned a response that is not JSON; it does not seem to be a Dcron node.");
         return new Response<T>(this, json) { ETag = response.Headers.ETag?.ToString() };
     }
 
@@ -53,7 +53,7 @@ public sealed class ApiConnection : IDisposable
         using var response = await CallAsync(Request(HttpMethod.Post, path, RequestBody.Json(body)), cancel);
         var status = (int)response.StatusCode;
         return IsAway(status)
-            ? throw Unavailable($"has no scheduler just now, or does not answer the proxy before it ({status}). Try again in some seconds.")
+            ? throw Unavailable($"has no active scheduler, or its reverse proxy cannot reach it ({status}). Try again in a few seconds.")
             : new PlainAnswer(status, await response.Content.ReadAsStringAsync(cancel), [.. NotesOf(response)]);
     }
 
@@ -65,7 +65,7 @@ public sealed class ApiConnection : IDisposable
         using var response = await CallAsync(Request(HttpMethod.Get, "health/ready", null), cancel);
         return Parse(await response.Content.ReadAsByteArrayAsync(cancel)) is { } health && health.Member("checks") is not null
             ? new Response<HealthResponse>(this, health)
-            : throw Unavailable("answered, but not as a Dcron node does.");
+            : throw Unavailable("returned an unexpected response; it does not seem to be a Dcron node.");
     }
 
     /// <summary>The items of a list, page after page.</summary>
@@ -145,7 +145,7 @@ public sealed class ApiConnection : IDisposable
         }
         catch (JsonException e)
         {
-            throw Unavailable($"answered with JSON that does not fit the API ({e.Message.TrimEnd('.')}); it does not seem to be a Dcron node.");
+            throw Unavailable($"returned JSON that does not match the API ({e.Message.TrimEnd('.')}); it does not seem to be a Dcron node.");
         }
     }
 
@@ -174,7 +174,7 @@ public sealed class ApiConnection : IDisposable
         }
         catch (HttpRequestException e) when (e.HttpRequestError == HttpRequestError.SecureConnectionError && endpoints.Current.Trust?.Refusal is { } refusal)
         {
-            throw Unavailable($"is not trusted, and nothing was sent to it: {refusal}.{AlsoTried(e)}");
+            throw Unavailable($"is not trusted, so the request was not sent: {refusal}.{AlsoTried(e)}");
         }
         catch (HttpRequestException e)
         {
@@ -183,14 +183,14 @@ public sealed class ApiConnection : IDisposable
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
             throw Translated(
-                new(ApiError.Timeout, $"{Endpoint} did not answer within {timeout.TotalSeconds:0.###} s; whether the request was carried out is not known."));
+                new(ApiError.Timeout, $"{Endpoint} did not respond within {timeout.TotalSeconds:0.###} s; the request may or may not have been applied."));
         }
     }
 
     // An error may come from a proxy in any shape, so it is read member by member and not as a record.
     private Exception Refusal(int status, byte[] body)
     {
-        if (status < 400) return Unavailable($"answered with a redirection ({status}); it does not seem to be a Dcron node.");
+        if (status < 400) return Unavailable($"returned a redirect ({status}); it does not seem to be a Dcron node.");
         var (problem, details) = (Parse(body) ?? default, new List<string>());
         if (problem.Member("errors") is { ValueKind: JsonValueKind.Object } errors)
         {
@@ -201,7 +201,7 @@ public sealed class ApiConnection : IDisposable
 
         var said = problem.Text(details.Count > 0 ? "title" : "detail");
         if (said.Length == 0) said = problem.Text("title");
-        if (said.Length == 0) said = $"{Endpoint} refused the request without saying why; is it a Dcron node?";
+        if (said.Length == 0) said = $"{Endpoint} rejected the request without an error message; is it a Dcron node?";
         var error = IsAway(status) ? ApiError.Unavailable
             : status == 401 && endpoints.Current.Authorization is null ? ApiError.NoCredentials
             : ApiError.Refused;
@@ -232,10 +232,10 @@ public sealed class ApiConnection : IDisposable
     private string Why(HttpRequestException e) => e switch
     {
         { InnerException: SocketException { SocketErrorCode: SocketError.ConnectionRefused } } => "the connection was refused",
-        { HttpRequestError: HttpRequestError.NameResolutionError } => "the name is not known",
-        { HttpRequestError: HttpRequestError.SecureConnectionError } => "no secure connection could be made (" + Innermost(e) + ")",
+        { HttpRequestError: HttpRequestError.NameResolutionError } => "the host name could not be resolved",
+        { HttpRequestError: HttpRequestError.SecureConnectionError } => "the TLS handshake failed (" + Innermost(e) + ")",
         { HttpRequestError: HttpRequestError.ResponseEnded } when endpoints.Current.Address.Scheme == Uri.UriSchemeHttp =>
-            "it hung up without an answer (a node that was set up by init or join wants https:// and a token)",
+            "it closed the connection without responding (a node set up with init or join requires https:// and a token)",
         _ => Innermost(e),
     };
 

@@ -64,7 +64,7 @@ public sealed partial class DcronApiClient
 
     /// <summary>Runs an operator's command, and yields the lines of its answer as they come.</summary>
     public IAsyncEnumerable<string> RunOpsAsync(string line, CancellationToken cancel = default) =>
-        connection.LinesAsync("api/ops", "The connection broke before the answer was complete.", cancel, RequestBody.Of(("line", line)));
+        connection.LinesAsync("api/ops", "The connection was lost before the response was complete.", cancel, RequestBody.Of(("line", line)));
 
     private static StringContent? BodyOf(OperationReason? reason, string? node = null) =>
         RequestBody.Of(("node", node), ("reason", reason?.Reason), ("by", reason?.By));

@@ -82,7 +82,7 @@ public sealed partial class DcronApiClient
         CancellationToken cancel = default) =>
         connection.LinesAsync(
             "api/jobs:export" + Query.Of(("owner", owner), ("full", Query.Flag(full))),
-            "The connection broke before the last job came: what was written is not complete.", cancel, onNote: onNote);
+            "The connection was lost before the last job was received. The export is incomplete.", cancel, onNote: onNote);
 
     /// <summary>What the change <paramref name="request"/> (JSON) would do in the next 24 hours.</summary>
     public Task<Response<ForecastResponse>> ForecastChangeAsync(string request, CancellationToken cancel = default) =>

@@ -46,7 +46,7 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
 
     /// <summary>The lines of the audit log in the <paramref name="format"/> <c>jsonl</c> or <c>csv</c>.</summary>
     public IAsyncEnumerable<string> ExportAuditAsync(AuditFilter filter, string format, CancellationToken cancel = default) => connection.LinesAsync(
-        "api/audit:export" + QueryOf(filter, format), "The connection broke before the last entry came: what was written is not complete.", cancel);
+        "api/audit:export" + QueryOf(filter, format), "The connection was lost before the last entry was received. The export is incomplete.", cancel);
 
     public Task<Response<AlertStatusResponse>> GetAlertStatusAsync(CancellationToken cancel = default) =>
         GetAsync<AlertStatusResponse>("api/alerts/status", cancel);
@@ -64,7 +64,7 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
     public async Task<(JsonElement File, Response<BackupContentsResponse> Contents)> CreateBackupAsync(CancellationToken cancel = default)
     {
         var file = (await PostLongAsync<object>("api/backup:create", null, cancel)).Json;
-        return (file, new(connection, file.Member("contents") ?? throw connection.Unavailable("answered, but with no backup.")));
+        return (file, new(connection, file.Member("contents") ?? throw connection.Unavailable("returned a response that is not a backup.")));
     }
 
     public Task<Response<BackupRestoredResponse>> RestoreBackupAsync(Stream file, bool catchUp, bool paused, bool dryRun, CancellationToken cancel = default) =>
@@ -80,7 +80,7 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
     // Escaping leaves dots as they are, and such a segment would address another resource.
     private static string PathOf(string collection, string name) => name.Trim('.').Length > 0
         ? $"api/{collection}/{Uri.EscapeDataString(name)}"
-        : throw new ArgumentException($"'{name}' is not a name or an id.", nameof(name));
+        : throw new ArgumentException($"'{name}' is not a valid name or id.", nameof(name));
 
     private Task<Response<T>> GetAsync<T>(string path, CancellationToken cancel) where T : class => connection.SendAsync<T>(HttpMethod.Get, path, null, cancel);
 

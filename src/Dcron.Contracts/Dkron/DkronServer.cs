@@ -45,17 +45,17 @@ public sealed class DkronServer
         }
         catch (JsonException)
         {
-            throw Failed("the response is not a list of jobs, so it does not seem to be a Dkron");
+            throw Failed("the response is not a list of jobs, so it does not seem to be a Dkron server");
         }
         catch (HttpRequestException e)
         {
-            throw Failed(e.StatusCode is { } status ? $"it answers with status {(int)status}" : e.GetBaseException().Message.TrimEnd('.'), e.StatusCode);
+            throw Failed(e.StatusCode is { } status ? $"the server returned status {(int)status}" : e.GetBaseException().Message.TrimEnd('.'), e.StatusCode);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            throw Failed($"there was no answer within {timeout.TotalSeconds:0.###} s");
+            throw Failed($"there was no response within {timeout.TotalSeconds:0.###} s");
         }
     }
 
-    private HttpRequestException Failed(string why, HttpStatusCode? status = null) => new($"The jobs cannot be read from {JobsUrl}: {why}.", null, status);
+    private HttpRequestException Failed(string why, HttpStatusCode? status = null) => new($"Cannot read jobs from {JobsUrl}: {why}.", null, status);
 }

@@ -3,21 +3,21 @@ using System.ComponentModel.DataAnnotations;
 
 namespace Dcron.Contracts.Responses;
 
-[Schema("CalendarDocument"), Description("A calendar's document and, after a change, what the change was.")]
+[Schema("CalendarDocument"), Description("A calendar document. After a change, it also describes the change.")]
 public sealed record CalendarResponse(
     [OmitEmpty, AllowedValues("none", "created", "updated")] string? Change,
     [OmitEmpty, Schema("Unreached")] IReadOnlyList<string> Unreached,
-    [OmitEmpty, Description("What an import took: days from `from` and before `before`.")] ImportedDates? Imported) : DocumentResponse;
+    [OmitEmpty, Description("The result of an import, covering `from` (inclusive) to `before` (exclusive).")] ImportedDates? Imported) : DocumentResponse;
 
 public sealed record ImportedDates(
-    int Dates, DateOnly From, DateOnly Before, [Description("Events with a time of day.")] int TimedLeftOut, int CancelledLeftOut);
+    int Dates, DateOnly From, DateOnly Before, [Description("Skipped events that have a time of day.")] int TimedLeftOut, int CancelledLeftOut);
 
 public sealed record CalendarSummaryResponse(
     string Name,
     string Description,
     string? Timezone,
     int Dates,
-    [Description("Days of every year.")] int Yearly,
+    [Description("The number of days that recur every year.")] int Yearly,
     IReadOnlyList<string> Weekly,
     int Windows,
     bool Blackout);

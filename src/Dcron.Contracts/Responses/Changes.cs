@@ -3,14 +3,14 @@ using System.ComponentModel.DataAnnotations;
 
 namespace Dcron.Contracts.Responses;
 
-[Description("What a change would do in the next 24 hours.")]
+[Description("The predicted effect of a change on the next 24 hours.")]
 public sealed record ForecastResponse(
     string Title,
-    [Description("How many things it would change.")] int Steps,
+    [Description("The number of items that would change.")] int Steps,
     [OmitEmpty, Description("The jobs, calendar or node that would change, sorted by name.")] IReadOnlyList<string>? Names,
     [OmitEmpty] string? Fingerprint,
-    [OmitEmpty, Description("For an undo: the `id` of its change.")] string? Undoes,
-    [Description("The most severe first.")] IReadOnlyList<ForecastImpact> Impacts,
+    [OmitEmpty, Description("For an undo: the `id` of the change that it reverts.")] string? Undoes,
+    [Description("Sorted by severity, most severe first.")] IReadOnlyList<ForecastImpact> Impacts,
     [Schema("Remarks")] IReadOnlyList<ChangeRemark> LeftOut,
     [OmitEmpty, Description("For `spread`: running jobs in each of 120 minutes from `hour`.")] IReadOnlyList<int>? CurveBefore,
     [OmitEmpty] IReadOnlyList<int>? CurveAfter);
@@ -21,10 +21,10 @@ public sealed record ForecastImpact(
         "uncounted")]
     string Kind,
     string Text,
-    [Description("Work is left undone, or done twice.")] bool Harm,
+    [Description("True if runs would be missed or duplicated.")] bool Harm,
     int Jobs,
     long Runs,
-    [Description("The first 100 jobs, each with the first run that is affected.")] IReadOnlyList<ForecastJob> Named);
+    [Description("The first 100 jobs, each with its first affected run.")] IReadOnlyList<ForecastJob> Named);
 
 public sealed record ForecastJob(string Name, DateTimeOffset? Before, DateTimeOffset? After);
 

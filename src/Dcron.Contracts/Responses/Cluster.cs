@@ -13,55 +13,56 @@ public sealed record ClusterResponse(
     IReadOnlyList<ClusterStall>? Stalls,
     [Description("The last 20, oldest first. A term begins at a failover, and when the scheduler restarts after a journal failure.")]
     IReadOnlyList<ClusterTerm> Terms,
-    [Description("What the scheduler and each of its partitions have in the journal.")] IReadOnlyList<ClusterJournal> Journals,
-    [Description("The members as each node with role scheduler sees them. They should agree.")] IReadOnlyList<ClusterObserver> Seen,
-    [Description("The store's table of the nodes with role scheduler. Null: it keeps none, as with a journal in a file, where one node alone schedules.")]
+    [Description("Journal statistics for the scheduler and each of its partitions.")] IReadOnlyList<ClusterJournal> Journals,
+    [Description("The cluster members as seen by each scheduler node. The views should agree.")] IReadOnlyList<ClusterObserver> Seen,
+    [Description("The membership table of scheduler nodes. Null if the store has none, as with a file journal, which supports a single scheduler node.")]
     ClusterMembership? Membership);
 
-public sealed record ClusterScheduler(string Node, string Address, [Description("The number of its term.")] long Term, DateTimeOffset Since);
+public sealed record ClusterScheduler(string Node, string Address, [Description("The current term number.")] long Term, DateTimeOffset Since);
 
 public sealed record ClusterStall(
     string Node,
     [Description("Such as `slots-full` or `unresponsive`. Later releases may add causes.")] string Cause,
     [Description("When the symptom was first observed.")] DateTimeOffset Since,
     string Detail,
-    [Description("Up to ten jobs that are responsible or affected, without those that the caller may not see.")] IReadOnlyList<string> Jobs,
+    [Description("Up to ten responsible or affected jobs, omitting any that the caller cannot view.")] IReadOnlyList<string> Jobs,
     string Remedy);
 
 public sealed record ClusterTerm(long Term, string Node, DateTimeOffset Since);
 
 public sealed record ClusterJournal(
     string Id,
-    [Description("The number of the last entry.")] long SequenceNr,
-    [Description("The last entry that the last snapshot covers.")] long Snapshot,
+    [Description("The sequence number of the last entry.")] long SequenceNr,
+    [Description("The last entry covered by the latest snapshot.")] long Snapshot,
     [Description("How long the last write took, such as `3ms`.")] string? LastWrite);
 
-public sealed record ClusterObserver(string By, [Description("Null: it does not respond.")] IReadOnlyDictionary<string, string>? Members);
+public sealed record ClusterObserver(string By, [Description("Null if the node did not respond.")] IReadOnlyDictionary<string, string>? Members);
 
 public sealed record ClusterMembership(
-    [Description("Grows by one with every change.")] long Number,
+    [Description("Incremented on every change.")] long Number,
     IReadOnlyList<string> Schedulers,
     [Description("The last 20, oldest first.")] IReadOnlyList<ClusterMembershipChange> Changes);
 
 public sealed record ClusterMembershipChange(
     long Number,
     DateTimeOffset At,
-    [Description("`founded`: the cluster was formed, or formed again when none of its scheduler nodes was left.")]
+    [Description("`founded`: the cluster was formed, or re-formed after all of its scheduler nodes were gone.")]
     [AllowedValues("founded", "joined", "left", "taken-out")] string Change,
     IReadOnlyList<string> Nodes,
-    [Description("The node that decided it.")] string By,
+    [Description("The node that made the change.")] string By,
     string Reason);
 
-public sealed record HandedOverResponse([Description("The node that still schedules.")] string From, [Description("The term that ends.")] long Term);
+public sealed record HandedOverResponse(
+    [Description("The outgoing active scheduler.")] string From, [Description("The term that is ending.")] long Term);
 
 [Description("A pause of every job with a label, or of all jobs.")]
 public sealed record PauseResponse(
-    [Description("`all` for that of all jobs.")] string Id,
-    [Description("As `name=value`; null: all jobs.")] string? Label,
+    [Description("`all` for the cluster-wide pause.")] string Id,
+    [Description("As `name=value`; null for the cluster-wide pause.")] string? Label,
     DateTimeOffset At,
     string Reason,
     string By,
-    [Description("When it ends by itself.")] DateTimeOffset? Until,
+    [Description("When the pause expires.")] DateTimeOffset? Until,
     [OmitEmpty, AllowedValues("none", "created", "updated", "deleted"), Description("Only after a change.")] string? Change,
     [OmitEmpty, Schema("Unreached")] IReadOnlyList<string> Unreached);
 
@@ -70,33 +71,33 @@ public sealed record NotPaused(string Change = "none");
 
 public sealed record HealthResponse(
     [AllowedValues("ok", "failed")] string Status,
-    [Description("`cluster`, `scheduler` and `journal` decide readiness. `settings` (that differ between nodes), `history` (that is not written), `work` (a "
-        + "stall) and `store` (an etcd that needs attention) only warn. `format` says whether an upgrade can be rolled back.")]
+    [Description("`cluster`, `scheduler` and `journal` decide readiness. `settings` (mismatch between nodes), `history` (failing writes), `work` (a "
+        + "stall) and `store` (etcd needs attention) only warn. `format` says whether an upgrade can be rolled back.")]
     IReadOnlyDictionary<string, HealthCheckItem> Checks);
 
 public sealed record HealthCheckItem(
     [AllowedValues("ok", "warning", "failed")] string Status,
     string Detail,
-    [OmitEmpty, Description("True on a warning which means that jobs are not running.")] bool Critical);
+    [OmitEmpty, Description("True if the warning means that jobs are not running.")] bool Critical);
 
-[Description("A group of commands for operators.")]
+[Description("A group of operator commands.")]
 public sealed record OpsPaletteResponse(string Name, string Description, IReadOnlyList<OpsCommandItem> Commands);
 
 public sealed record OpsCommandItem(
-    string Name, string Description, [Description("It runs until the client disconnects.")] bool Endless, IReadOnlyList<OpsArgumentItem> Arguments);
+    string Name, string Description, [Description("Runs until the client disconnects.")] bool Endless, IReadOnlyList<OpsArgumentItem> Arguments);
 
 public sealed record OpsArgumentItem(
-    string Name, [Description("Precedes the value; without it, values are positional.")] string Switch, string Description, bool Required);
+    string Name, [Description("The option that precedes the value. Without it, values are positional.")] string Switch, string Description, bool Required);
 
 [Description("The number of items of each kind in a backup.")]
 public sealed record BackupContentsResponse(
     int Jobs,
     int DeletedJobs,
     int Calendars,
-    [Description("Of a label's jobs or of all. A job's own pause is part of the job.")] int Pauses,
+    [Description("Label and cluster-wide pauses. A job's own pause is part of the job.")] int Pauses,
     int DrainedNodes,
     int Tokens,
     int OpenAlerts);
 
 public sealed record BackupRestoredResponse(
-    bool DryRun, BackupContentsResponse Contents, [Description("What the operator needs to know.")] IReadOnlyList<string> Notes);
+    bool DryRun, BackupContentsResponse Contents, [Description("Notes for the operator.")] IReadOnlyList<string> Notes);

@@ -9,15 +9,15 @@ namespace Dcron.Contracts.Responses;
 /// <param name="Next">The <c>cursor</c> of the next page; null on the last one.</param>
 public sealed record ListResponse<T>(IReadOnlyList<T> Items, string? Next);
 
-[Description("Why a request was refused or failed (RFC 9457). Nothing is changed after any 4xx.")]
+[Description("Problem details (RFC 9457) for a rejected or failed request. A 4xx response means that nothing was changed.")]
 public sealed record ProblemResponse(
-    [Schema(Json = """{"type": "string", "format": "uri"}"""), Description("The kind of problem. Stable, and meant for programs.")] string Type,
-    [Description("The kind in a few words.")] string Title,
+    [Schema(Json = """{"type": "string", "format": "uri"}"""), Description("A stable, machine-readable identifier of the problem type.")] string Type,
+    [Description("A short summary of the problem type.")] string Title,
     [Description("The HTTP status.")] int Status,
-    [Description("What happened, to what, and what to do; for people.")] string Detail,
-    [OmitEmpty, Description("Finds the error in the node's log. Only for internal errors.")] string? TraceId,
+    [Description("A human-readable explanation of the error and how to fix it.")] string Detail,
+    [OmitEmpty, Description("Identifies the error in the node's log. Only for internal errors.")] string? TraceId,
     [Schema(Json = """{"type": "object", "additionalProperties": {"type": "array", "items": {"type": "string"}, "minItems": 1}}""")]
-    [OmitEmpty, Description("Errors by field or parameter; those of the body as a whole are under `body`. Only where the problem is about fields.")]
+    [OmitEmpty, Description("Validation errors by field or parameter, if any. Errors about the whole body are under `body`.")]
     IReadOnlyDictionary<string, IReadOnlyList<string>> Errors);
 
 /// <summary>A response that starts with the members of a job or calendar document. The document's fields are not declared again here.</summary>

@@ -3,22 +3,22 @@ using System.ComponentModel.DataAnnotations;
 
 namespace Dcron.Contracts.Responses;
 
-[Description("The handling of one due time, or of one request to run.")]
+[Description("One run of a job, for a due time or a manual request.")]
 public sealed record ExecutionResponse(
-    [Description("The job and its due time, with a suffix for a manual run, a backfill and what runs after them. Known before it starts, and never reused.")]
+    [Description("The job name and due time, with a suffix for manual runs, backfills and their dependent jobs. Known in advance and never reused.")]
     string Id,
     string Job,
     [Description("For a manual run, when it was requested.")] DateTimeOffset Due,
     [Schema("Trigger")] string Trigger,
-    [Description("Of the definition that it runs.")] long Revision,
-    [Schema("Outcome"), Description("Null until the scheduler has closed the execution: a reported outcome is final.")] string? Outcome,
+    [Description("The revision of the job definition that it runs.")] long Revision,
+    [Schema("Outcome"), Description("Null until the scheduler has finalized the execution. Once set, the outcome never changes.")] string? Outcome,
     [Description("One sentence; empty for a plain success.")] string Reason,
-    [OmitEmpty, Description("The execution that it replaces, for what runs after the job.")] string? InPlaceOf,
+    [OmitEmpty, Description("For a rerun: the execution that it replaces for the purposes of dependent jobs.")] string? InPlaceOf,
     [OmitEmpty, Description("Who requested a manual run.")] string By,
     [OmitEmpty] bool Forced,
     [OmitEmpty, Schema("RunVariables")] IReadOnlyDictionary<string, string> Environment,
-    [OmitEmpty, Description("Of a manual run.")] IReadOnlyList<string> Arguments,
-    [Description("By node, then number.")] IReadOnlyList<AttemptResponse> Attempts);
+    [OmitEmpty, Description("The arguments of a manual run.")] IReadOnlyList<string> Arguments,
+    [Description("Sorted by node, then by attempt number.")] IReadOnlyList<AttemptResponse> Attempts);
 
 public sealed record OpenExecutionResponse(
     string Id,
@@ -32,51 +32,52 @@ public sealed record OpenExecutionResponse(
 
 public sealed record AttemptResponse(
     string Node,
-    [Description("From 1 on each node.")] int Number,
-    [Description("`waiting`: for another execution of the job; `queued`: it should have started, and waits for capacity on its node; `unplaced`: it has no "
-        + "node yet; `revoking`: it is being withdrawn. `reason` says what it waits for.")]
+    [Description("Starts at 1 on each node.")] int Number,
+    [Description("`waiting`: blocked by another execution of the job; `queued`: due, but waiting for capacity on its node; `unplaced`: not assigned to a "
+        + "node yet; `revoking`: being withdrawn. `reason` says what it is waiting for.")]
     [AllowedValues("armed", "queued", "running", "waiting", "revoking", "unplaced", "ended")] string State,
-    [Description("When it is to start.")] DateTimeOffset? StartAt,
+    [Description("The planned start time.")] DateTimeOffset? StartAt,
     DateTimeOffset? StartedAt,
     DateTimeOffset? FinishedAt,
     [Schema("Outcome")] string? Outcome,
-    [Description("Of the process; the status code for http work.")] int? ExitCode,
+    [Description("The process exit code, or the status code for HTTP jobs.")] int? ExitCode,
     string Reason,
-    [OmitEmpty, Description("User and system time of its processes. Only for shell work that has ended, and not on Windows.")] long? CpuMs,
-    [OmitEmpty, Description("The highest memory use that was observed. Usually absent where it took less than a second.")] long? PeakMemoryBytes,
-    [OmitEmpty(With = nameof(AttemptResponse.OutputCut)), Description("Head and tail where it exceeded the limit. Only where one execution is shown.")]
+    [OmitEmpty, Description("User and system CPU time of its processes. Only for finished shell attempts, and not on Windows.")] long? CpuMs,
+    [OmitEmpty, Description("The highest observed memory usage. Usually absent for attempts shorter than a second.")] long? PeakMemoryBytes,
+    [OmitEmpty(With = nameof(AttemptResponse.OutputCut)), Description("Truncated to head and tail if over the limit. Only returned for a single execution.")]
     string? Output,
-    [OmitEmpty, Description("Bytes left out between head and tail.")] long? OutputCut);
+    [OmitEmpty, Description("The number of bytes omitted between head and tail.")] long? OutputCut);
 
 /// <summary>The <c>data</c> of an event of an attempt's output. <c>Skipped</c> counts the bytes left out before it.</summary>
 public sealed record OutputEvent(long Offset, long Skipped, string Text);
 
-public sealed record KilledResponse(string ExecutionId, [Description("Nodes that have something to stop.")] IReadOnlyList<string> Nodes);
+public sealed record KilledResponse(string ExecutionId, [Description("Nodes with attempts to stop.")] IReadOnlyList<string> Nodes);
 
-[Description("What became of one due time.")]
+[Description("The outcome of one due time.")]
 public sealed record AccountingEntryResponse(
     DateTimeOffset Due,
-    [Description("That of the execution's id. Distinguishes dependent executions that are due in the same second; empty for scheduled ones.")] string Suffix,
-    [Description("That of its execution, or `Open` (armed or running), `Pending` (not yet settled), `Trimmed` (older than the history), `Unknown` (nothing "
+    [Description("The suffix of the execution id. Distinguishes dependent executions that are due in the same second; empty for scheduled ones.")]
+    string Suffix,
+    [Description("The execution's outcome, or `Open` (armed or running), `Pending` (not decided yet), `Trimmed` (older than the history), `Unknown` (nothing "
         + "is recorded; a bug worth reporting unless it was due less than a minute ago).")]
     [AllowedValues("Succeeded", "Failed", "TimedOut", "Cancelled", "Lost", "Skipped", "Open", "Pending", "Trimmed", "Unknown")] string Outcome,
     string Reason,
-    [Description("Several are separated by commas.")] string? Node,
+    [Description("Comma-separated if there are several.")] string? Node,
     string? ExecutionId,
     DateTimeOffset? StartedAt,
-    [Description("From the planned to the actual start of the first attempt, such as `4ms`. Waiting for a jitter, parents, another execution or a limit "
-        + "does not count. Negative where the node's clock is ahead.")]
+    [Description("The delay between the planned and actual start of the first attempt, such as `4ms`. Excludes jitter and waiting for upstream jobs, "
+        + "another execution or a concurrency limit. Negative if the node's clock is ahead.")]
     string? Late,
     [Description("When the scheduler chose the node, or skipped the due time.")] DateTimeOffset? DecidedAt,
-    [Description("At the time of the decision, or now if there is none yet. Null before the job's last change, and longer ago than nodes are remembered.")]
+    [Description("As of the scheduling decision, or now if there is none yet. Null before the job's last change, or beyond the retained node history.")]
     CandidatesResponse? Candidates);
 
-[Description("The nodes that the scheduler could choose from, and those that it could not. The first ten of each are named.")]
+[Description("The eligible and ineligible nodes. The first ten of each are listed.")]
 public sealed record CandidatesResponse(
     int Count,
     IReadOnlyList<string> Nodes,
     int OtherCount,
-    [Description("Each with the reason: it lacked a tag or the role executor (as of now), did not respond, was drained, or had an earlier attempt.")]
+    [Description("Ineligible nodes with the reason: a missing tag or executor role (as of now), unreachable, drained, or used by an earlier attempt.")]
     IReadOnlyList<IneligibleNode> Others);
 
 public sealed record IneligibleNode(string Node, string Reason);
@@ -89,29 +90,30 @@ public sealed record TimelineResponse(
 
 public sealed record TimelineBucket(
     DateTimeOffset From,
-    [Description("Executions that were due then, by outcome.")] IReadOnlyDictionary<string, int> Outcomes,
-    [Description("From their planned to their actual start: exact below a second, above it in three digits. Waiting for a jitter, parents, another "
-        + "execution or a slot does not count, nor do backfills.")]
+    [Description("Executions due in this step, counted by outcome.")] IReadOnlyDictionary<string, int> Outcomes,
+    [Description("The delay between planned and actual start: exact below a second, to three significant digits above. Excludes backfills, jitter and "
+        + "waiting for upstream jobs, another execution or a slot.")]
     StartDelays? Late,
-    [Description("Future due times by the current schedules, calendars and pauses. Jobs that run after others have none.")] int Planned);
+    [Description("Future due times under the current schedules, calendars and pauses. Dependent jobs have none.")] int Planned);
 
 public sealed record StartDelays(string Median, string P99, string Worst);
 
-[Description("The sentences are for people, and may be worded differently in another release.")]
+[Description("Explains why a job did or did not run. The wording is human-readable and may change between releases.")]
 public sealed record WhyResponse(
     string Job,
     string Schedule,
     string Timezone,
     DateTimeOffset? Next,
-    [Description("What would keep the job from running if it were due now: a pause, a quarantine, `startsAt`, `expiresAt`, a calendar, an execution that "
-        + "waits for another, a slot or a node, or tags that no node has.")]
+    [Description("What would prevent the job from running if it were due now: a pause, a quarantine, `startsAt`, `expiresAt`, a calendar, an execution "
+        + "waiting for another execution, a slot or a node, or tags that no node has.")]
     IReadOnlyList<string> NotNow,
-    [Description("The instant that was asked about.")] DateTimeOffset? At,
-    [Description("Why nothing was due then.")] IReadOnlyList<string> NothingDue,
+    [Description("The requested point in time.")] DateTimeOffset? At,
+    [Description("Why nothing was due at that time.")] IReadOnlyList<string> NothingDue,
     IReadOnlyList<AccountingEntryResponse> Items);
 
 public sealed record QueueResponse(IReadOnlyList<QueueLimit> Limits, IReadOnlyList<QueueItem> Items, [Schema("Next")] string? Next);
 
-public sealed record QueueLimit(string Limit, int Most, [Description("Attempts that are on a node; a retry keeps its slot.")] int Taken, int Waiting);
+public sealed record QueueLimit(
+    string Limit, int Most, [Description("Slots held by attempts assigned to a node. A retry keeps its slot.")] int Taken, int Waiting);
 
 public sealed record QueueItem(int Position, string ExecutionId, string Job, int Priority, DateTimeOffset Since, string Reason);

@@ -4,23 +4,23 @@ using System.Text.Json.Serialization;
 
 namespace Dcron.Contracts.Responses;
 
-[Description("A node, as the responding node sees it. Counts are null where it is no executor or has not reported yet.")]
+[Description("A node, as seen by the responding node. Counts are null if it is not an executor or has not reported yet.")]
 public record NodeResponse(
     string Name,
     string Address,
     IReadOnlyList<string> Roles,
     IReadOnlyDictionary<string, string> Tags,
     [AllowedValues("joining", "up", "leaving", "exiting", "down", "removed", "unreachable")] string Status,
-    [Description("Attempts that it will start by itself.")] int? Armed,
+    [Description("Armed attempts, which the node will start on its own.")] int? Armed,
     int? Running,
     int? Queued,
-    [Description("How many may run there at once.")] int? MaxRunning,
-    [Description("Its clock minus the active scheduler's, such as `-12ms`; null where it is not measured.")] string? ClockOffset,
-    [Description("Its release.")] string? Version,
-    [Description("What is wrong with it, for people: a clock that is more than 500 ms off, say, or a setting that differs from other nodes.")] string? Warning,
-    [Description("Null: it is not drained.")] DrainedResponse? Drained)
+    [Description("The maximum number of concurrent attempts on the node.")] int? MaxRunning,
+    [Description("The node's clock minus the active scheduler's, such as `-12ms`; null if not measured.")] string? ClockOffset,
+    [Description("The node's Dcron version.")] string? Version,
+    [Description("A human-readable warning, such as clock skew over 500 ms or a setting that differs from other nodes.")] string? Warning,
+    [Description("Null if the node is not drained.")] DrainedResponse? Drained)
 {
-    [OmitEmpty, Description("True for an executor that dials in; absent for a member.")]
+    [OmitEmpty, Description("True for an executor that connects through a gateway; absent for a cluster member.")]
     public bool Linked { get; init; }
 
     [OmitEmpty, Description("True for an executor whose jobs inherit its environment without restriction; otherwise absent.")]
@@ -39,15 +39,15 @@ public sealed record NodeWithAttemptsResponse : NodeResponse
     public NodeWithAttemptsResponse(NodeResponse node, IReadOnlyList<NodeAttempt>? attempts)
         : base(node) => Attempts = attempts;
 
-    [JsonPropertyOrder(1), Description("The first thousand running, queued and armed attempts that it reports; null without an executor or a response.")]
+    [JsonPropertyOrder(1), Description("The first 1,000 running, queued and armed attempts; null if the node is not an executor or did not respond.")]
     public IReadOnlyList<NodeAttempt>? Attempts { get; init; }
 }
 
 public sealed record NodeAttempt(string ExecutionId, string Job, int Attempt, string State, DateTimeOffset? StartAt, DateTimeOffset? StartedAt);
 
-[Description("Totals of the nodes that have one value of a tag.")]
+[Description("Totals for the nodes that share a tag value.")]
 public sealed record NodeGroupResponse(
-    [Description("Null: they lack the tag.")] string? Value, int Nodes, int Up, int Drained, long Armed, long Running, long Queued);
+    [Description("Null for nodes without the tag.")] string? Value, int Nodes, int Up, int Drained, long Armed, long Running, long Queued);
 
 public sealed record DrainedResponse(DateTimeOffset At, string Reason, string By);
 
@@ -55,41 +55,41 @@ public sealed record NodeDrainedResponse(
     string Node,
     [AllowedValues("created", "updated", "none"), Description("`updated`: the reason changed.")] string Change,
     DrainedResponse? Drained,
-    [Description("What is left there; null when the node does not respond.")] int? Running,
+    [Description("Attempts still running on the node; null if it did not respond.")] int? Running,
     int? Queued,
     int? Armed,
-    [Description("Nothing is left there.")] bool Empty,
-    [Description("Jobs that no other working node can run: they wait until it is undrained. Null: the responding node does not know all jobs yet.")]
+    [Description("True if no attempts remain on the node.")] bool Empty,
+    [Description("Jobs that no other available node can run; they wait until the node is undrained. Null if the responding node has not loaded all jobs.")]
     IReadOnlyList<string>? TiedJobs);
 
 public sealed record NodeUndrainedResponse(string Node, [AllowedValues("deleted", "none")] string Change);
 
 public sealed record NodesNamedResponse(IReadOnlyList<string> Nodes);
 
-[Description("Lets one machine join.")]
+[Description("An invitation that lets one machine join the cluster.")]
 public sealed record InvitationResponse(
     [Description("The command to run on that machine.")] string Command,
-    [Description("Of a node that accepts joins, as host:port.")] string Address,
+    [Description("The address of a node that accepts joins, as host:port.")] string Address,
     string Token,
     IReadOnlyList<string> Roles,
     DateTimeOffset ExpiresAt,
-    [Description("For people.")] IReadOnlyList<string> Notes);
+    [Description("Human-readable notes.")] IReadOnlyList<string> Notes);
 
 [Description("A node whose certificate is revoked.")]
 public sealed record RevocationResponse(
     string Name,
-    [Description("Nodes that may not know of it yet.")] IReadOnlyList<string> Unconfirmed,
-    [Description("What is left to do, for people.")] IReadOnlyList<string> Notes);
+    [Description("Nodes that may not know of the revocation yet.")] IReadOnlyList<string> Unconfirmed,
+    [Description("Remaining steps for the operator.")] IReadOnlyList<string> Notes);
 
 [Description("The cluster's certificate authority, and the certificate that each node last reported.")]
 public sealed record CertificatesResponse(
-    [Description("Its fingerprint; null: the cluster has none of its own.")] string? Authority,
-    [Description("What the rotation of the authority waits for; null: none is in progress.")] string? Rotation,
+    [Description("The CA's fingerprint; null if the cluster has no CA of its own.")] string? Authority,
+    [Description("What the CA rotation is waiting for; null if none is in progress.")] string? Rotation,
     IReadOnlyList<CertificateItem> Items);
 
 public sealed record CertificateItem(
     string Name,
-    [AllowedValues("valid", "unused", "expired", "revoked"), Description("`unused`: it has joined, and never started.")] string State,
+    [AllowedValues("valid", "unused", "expired", "revoked"), Description("`unused`: the node joined, but never started.")] string State,
     IReadOnlyList<string> Roles,
     string Address,
     string? Serial,

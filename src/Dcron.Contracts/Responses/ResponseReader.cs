@@ -59,7 +59,7 @@ public static class ResponseReader
         : type == typeof(DateTime) ? json.GetDateTime()
         : type == typeof(DateOnly) ? DateOnly.ParseExact(json.ToString(), "O", CultureInfo.InvariantCulture)
         : type == typeof(JsonElement) ? (object)json
-        : throw new NotSupportedException($"A member of a response cannot be of type {type}. Add that type here.");
+        : throw new NotSupportedException($"A response field cannot be of type {type}. Add support for that type here.");
 
     private static object ReadRecord(JsonElement json, Type type)
     {

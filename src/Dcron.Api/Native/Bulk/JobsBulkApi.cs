@@ -26,29 +26,32 @@ internal static class JobsBulkApi
     {
         api.MapPost("/jobs:apply", ApplyAsync).Needs(Right.Edit)
             .Describe("applyJobs", """
-                Puts many jobs in one request. They are put as they arrive, and each has a result of its own: one that is refused
-                keeps no other from being put, and the status is 200 all the same, so look at `summary`. The document of each needs
-                its `name`. Applying the same again changes nothing, which is also how a request is repeated that was not answered.
+                Creates or updates many jobs in one request. Each document must have a `name`. Documents are applied as they arrive, and each has its
+                own result. A rejected document does not affect the others and the status is still 200, so check `summary`. The request is idempotent,
+                so it is safe to retry.
 
-                While there is no scheduler the request waits up to 30 s for the next one. After 10,000 problems the rest is not read,
-                and the answer is 400 `invalid-document`; what was applied before stands.
+                If there is no active scheduler, the request waits up to 30 s for one. After 10,000 validation errors the rest of the body is not
+                read, and the response is 400 `invalid-document`. Documents that were already applied are not rolled back.
                 """)
             .Takes(
-                Parameter.OfText("owner", "Every job of the request gets the label `owner` with this value; a job of another owner, or of none, is refused.", "team-a"),
-                Parameter.Flag("prune", "Deletes the owner's jobs that are not in the request, unless something in it was refused. Needs `owner`.", example: "false"),
-                Parameter.Flag("dryRun", "Changes nothing, and tells what would become of each."),
-                Parameter.Flag("paused", "Pauses every job of the request that is not paused yet, new ones before they can run."))
+                Parameter.OfText("owner",
+                    "Sets the `owner` label of every job in the request. Existing jobs with a different owner, or with none, are rejected.", "team-a"),
+                Parameter.Flag("prune",
+                    "Delete the owner's jobs that are not in the request, unless a document was rejected. Requires `owner`.", example: "false"),
+                Parameter.Flag("dryRun", "Report the result for each document without changing anything."),
+                Parameter.Flag("paused", "Pause every job in the request that is not already paused. New jobs are paused before they can run."))
             .Body("NamedJob", many: true)
             .Body("NamedJob", LinesType)
             .Answers(200, "Applied");
         api.MapGet("/jobs:export", ExportAsync).Needs(Right.See)
             .Describe("exportJobs", """
-                All jobs as documents, one a line, in order of name. What it gives can be applied as it is. `X-Dcron-Note` tells what
-                is not in it: pauses, calendars, drained nodes.
+                Exports all jobs as documents, one per line, sorted by name. The output can be applied unchanged. `X-Dcron-Note` headers report what
+                the export omits: pauses, calendars and drained nodes.
                 """)
             .Takes(
-                Parameter.OfText("owner", "Only jobs with this value of the label `owner`.", "team-a"),
-                Parameter.Flag("full", "Also the calendars, each as the member `calendar` of a line before the jobs, and `paused` in the documents of paused jobs. An earlier release refuses these lines."))
+                Parameter.OfText("owner", "Filter by the value of the `owner` label.", "team-a"),
+                Parameter.Flag("full", "Also export calendars and pauses. Calendars come first, each on a line with a `calendar` field, and paused jobs have a "
+                    + "`paused` field. Earlier releases reject these lines."))
             .Answers(200, "ExportedLine", type: LinesType);
     }
 
@@ -57,7 +60,7 @@ internal static class JobsBulkApi
         var query = new QueryReader(http.Request, "owner", "prune", "dryRun", "paused");
         var owner = OwnerOf(query);
         var (prune, dryRun, paused) = (query.Flag("prune"), query.Flag("dryRun"), query.Flag("paused"));
-        if (prune && owner is null) query.Wrong("prune", "needs 'owner', which says whose jobs may be deleted", "true");
+        if (prune && owner is null) query.Wrong("prune", "requires 'owner', which selects the jobs that may be deleted", "true");
         if (query.Refusal is { } refusal) return refusal;
         if (RefuseType(http.Request, out var asLines) is { } badType) return badType;
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBytes;

@@ -22,14 +22,15 @@ internal static class JobsExport
     {
         var paused = jobs.Count(j => j.Pause is not null);
         var calendars = jobs.SelectMany(j => j.Definition.Calendars).Distinct().Count();
-        const string fuller = "A full export (--full, full=true) carries";
+        const string fuller = "Use a full export (--full, full=true) to include";
         if (!full && paused > 0)
-            yield return $"{Count(paused, "job is", "jobs are")} paused, which this export does not say: where it is applied {(paused == 1 ? "it runs" : "they run")}. {fuller} pauses along.";
+            yield return $"{Count(paused, "job is", "jobs are")} paused, but this export omits pauses, so {(paused == 1 ? "it" : "they")} will run "
+                + $"wherever the export is applied. {fuller} pauses.";
         if (!full && calendars > 0)
-            yield return $"Jobs name {Count(calendars, "calendar", "calendars")}, not in this export. {fuller} calendars along.";
+            yield return $"Jobs refer to {Count(calendars, "calendar", "calendars")} that this export omits. {fuller} calendars.";
         if (full && jobs.Any(j => j.Pause is { Rule: not null }))
-            yield return "Pauses of a label's jobs and of all are not in this export; each job that they hold is in it as paused.";
-        if (drained.Count > 0) yield return $"Taken out of work, which is not in this export: {string.Join(", ", drained)}.";
+            yield return "Label and cluster-wide pauses are not exported. Each job that they cover is exported as paused.";
+        if (drained.Count > 0) yield return $"This export does not record that these nodes are drained: {string.Join(", ", drained)}.";
     }
 
     private static string Count(int count, string one, string many) => $"{count} {(count == 1 ? one : many)}";
