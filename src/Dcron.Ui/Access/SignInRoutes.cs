@@ -21,7 +21,7 @@ internal sealed class SignInRoutes(
 {
     private const int MaxFormBytes = 64 << 10;
     private const string SignInAction = AuditTally.SignIn;
-    private const string NotOurForm = "This request was not sent by a form of this node. Use the one on this page.";
+    private const string NotOurForm = "The request did not come from a form served by this node. Use the form on this page.";
 
     // Not the API's count: a script with an old token is not to keep the people at its address out.
     private readonly FailedAttempts failed = new(clock);
@@ -55,7 +55,7 @@ internal sealed class SignInRoutes(
         {
             // A session that was made of another would outlive its sign-out.
             var proof = Token.TryParse(text, out var token, out _) && token.Kind != TokenFactory.KindOf(TokenUse.Api)
-                ? AuthenticationResult.Refused("This is no API token. Take one that 'dcron token create' or 'dcrond init' has printed.")
+                ? AuthenticationResult.Refused("This is not an API token. Use a token printed by 'dcron token create' or 'dcrond init'.")
                 : await authentication.CheckTokenAsync(http, text);
             return proof.Caller is { } caller ? await BeginAsync(http, caller, to) : Refuse(http, to, proof.Refusal!);
         });
@@ -82,7 +82,7 @@ internal sealed class SignInRoutes(
         }
         catch (SchedulerUnavailableException)
         {
-            const string Half = "This browser has forgotten your session, but no scheduler answered to end it. Close your other tabs, and revoke it later.";
+            const string Half = "You are signed out here, but no scheduler was reachable to end the session. Close your other tabs and revoke it later.";
             return Problem(http, Status503ServiceUnavailable, null, Half);
         }
     }
@@ -108,7 +108,7 @@ internal sealed class SignInRoutes(
     {
         if (!failed.IsBlocked(http)) return await OrLaterAsync(http, to, attempt);
         http.Response.Headers.RetryAfter = $"{FailedAttempts.Window.TotalSeconds:0}";
-        return Refuse(http, to, $"{FailedAttempts.Most} sign-ins from your address have failed. Wait for a minute.", Status429TooManyRequests);
+        return Refuse(http, to, $"{FailedAttempts.Most} sign-ins from your address have failed. Wait a minute.", Status429TooManyRequests);
     }
 
     private async Task<IResult> OrLaterAsync(HttpContext http, string? to, Func<Task<IResult>> step)
@@ -119,7 +119,7 @@ internal sealed class SignInRoutes(
         }
         catch (SchedulerUnavailableException)
         {
-            return Problem(http, Status503ServiceUnavailable, to, "No scheduler answers, and without one nobody can sign in. Try again in a moment.");
+            return Problem(http, Status503ServiceUnavailable, to, "Sign-in is unavailable because no scheduler is reachable. Try again in a moment.");
         }
         catch (RefusalException e)
         {

@@ -61,8 +61,8 @@ public sealed class CalendarDraft
         var (labels, wrong) = (new JsonObject(), new List<Problem>());
         foreach (var line in Split(IsBlackout ? Labels : "", '\n'))
         {
-            if (!JobLabel.TryParse(line, out var label)) wrong.Add(new Problem("appliesTo", $"'{line}' is no label", "team=billing"));
-            else if (!labels.TryAdd(label.Name, label.Value)) wrong.Add(new Problem("appliesTo", $"a job has one value for '{label.Name}'; keep one line"));
+            if (!JobLabel.TryParse(line, out var label)) wrong.Add(new Problem("appliesTo", $"'{line}' is not a valid label", "team=billing"));
+            else if (!labels.TryAdd(label.Name, label.Value)) wrong.Add(new Problem("appliesTo", $"label '{label.Name}' is repeated; keep only one line"));
         }
 
         var document = new JsonObject

@@ -103,7 +103,7 @@ public sealed partial class CalendarPage
         if (id.Value == Name) return;
         (stored, shown) = (null, null);
         if (CalendarId.TryOf(Name, out id)) await request.RunAsync(async () => Begin(await FindAsync()));
-        else request.Problem = $"This is not the name of a calendar, which is {CalendarId.WhyNot(Name)}.";
+        else request.Problem = $"Invalid calendar name: expected {CalendarId.WhyNot(Name)}.";
     }
 
     protected override async Task OnAfterRenderAsync(bool firstRender)
@@ -146,16 +146,16 @@ public sealed partial class CalendarPage
         stored = await FindAsync();
         var (wanted, present) = (shown!, CalendarDocument.ToJson(Begun));
         if (problems.Count > 0)
-            request.Problem = $"The calendar is not saved: {problems[0]}";
+            request.Problem = $"Calendar not saved: {problems[0]}";
         else if (present != draft.BegunAs)
-            (draft.BegunAs, request.Problem) = (present, "Somebody has changed this calendar meanwhile. Save again to replace their version.");
-        else if (await ChangePrompt.ConfirmAsync(Proposal.EditCalendar(stored, wanted), $"Calendar {id} is saved"))
+            (draft.BegunAs, request.Problem) = (present, "Someone else changed this calendar. Save again to overwrite their version.");
+        else if (await ChangePrompt.ConfirmAsync(Proposal.EditCalendar(stored, wanted), $"Calendar {id} saved"))
             Begin(wanted);
     }
 
     private async Task DeleteAsync()
     {
-        if (!await ChangePrompt.ConfirmAsync(Proposal.DeleteCalendar(id), $"Calendar {id} is deleted")) return;
+        if (!await ChangePrompt.ConfirmAsync(Proposal.DeleteCalendar(id), $"Calendar {id} deleted")) return;
         Begin(null);
         Navigation.NavigateTo("calendars");
     }
@@ -176,19 +176,19 @@ public sealed partial class CalendarPage
             var days = CalendarImport.Read(bytes, CalendarImport.DefaultYears, Clock).Days;
             draft.Dates = days.Dates.ToHashSet();
             Check();
-            var left = $" Left out: {Wording.Count(days.Timed, "event")} with a time of day, {days.Cancelled} cancelled.";
-            import = ($"Took {Wording.Count(days.Dates.Count, "day")}, the last {days.Dates.Max:O}.{(days.Timed + days.Cancelled == 0 ? "" : left)}", false);
+            var left = $" Skipped: {Wording.Count(days.Timed, "event")} with a time of day, {days.Cancelled} cancelled.";
+            import = ($"Imported {Wording.Count(days.Dates.Count, "day")}, ending {days.Dates.Max:O}.{(days.Timed + days.Cancelled == 0 ? "" : left)}", false);
         }
         catch (RefusalException refusal)
         {
-            import = (refusal.Fields.Count == 0 ? refusal.Message : $"Nothing is taken from the file: {refusal.Message}", true);
+            import = (refusal.Fields.Count == 0 ? refusal.Message : $"Import failed: {refusal.Message}", true);
         }
     }
 
     private async Task AskAsync(LocationChangingContext change)
     {
         if (!IsDirty || Navigation.ToAbsoluteUri(change.TargetLocation).AbsolutePath == new Uri(Navigation.Uri).AbsolutePath) return;
-        var leave = await Dialogs.ShowMessageBoxAsync("Leave without saving?", "Your changes would be lost.", yesText: "Leave", cancelText: "Stay");
+        var leave = await Dialogs.ShowMessageBoxAsync("Leave without saving?", "Your changes will be lost.", yesText: "Leave", cancelText: "Stay");
         if (leave != true) change.PreventNavigation();
     }
 }

@@ -37,7 +37,7 @@ internal sealed class ChangePrompt(ChangeService service, IDialogService dialogs
     {
         var request = new PendingRequest();
         await request.RunAsync(async () => request.Problem = await EndAsync(await service.UndoAsync(change)));
-        if (request.Problem is { } why) snackbar.Add($"It is not undone: {why.TrimEnd('.')}.", Severity.Warning, note => note.RequireInteraction = true);
+        if (request.Problem is { } why) snackbar.Add($"Undo failed: {why.TrimEnd('.')}.", Severity.Warning, note => note.RequireInteraction = true);
         else Tell($"Undone: {change.Proposal.Title}", change.Latest, undo: null);
     }
 

@@ -11,12 +11,13 @@ internal static class ChangeWords
     public static string Summary(ChangeRun run, MadeChange? change)
     {
         if (change?.Proposal.Steps is [not (ChangeStep.Job or ChangeStep.JobPause)]) return change.State.Capital();
-        return $"{BulkWords.Jobs(run.Done)} {(change?.Undoing is null ? "done" : "as before")}"
-            + (run.Answered > run.Done ? $", {run.Answered - run.Done:N0} not" : "")
-            + (run.Count > run.Answered ? $"; it was stopped before the other {run.Count - run.Answered:N0}" : "");
+        var verb = change?.Undoing is null ? "done" : "reverted";
+        return $"{BulkWords.Jobs(run.Done)} {verb}"
+            + (run.Answered > run.Done ? $", {run.Answered - run.Done:N0} not {verb}" : "")
+            + (run.Count > run.Answered ? $"; stopped with {run.Count - run.Answered:N0} remaining" : "");
     }
 
     /// <summary>Null: all have confirmed.</summary>
     public static string? Unreached(ChangeRun run) =>
-        run.Unreached is { Count: > 0 } nodes ? $"{NameList.Some(nodes)} did not confirm in time, and may still start what was handed out before" : null;
+        run.Unreached is { Count: > 0 } nodes ? $"{NameList.Some(nodes)} did not confirm in time and may still start attempts already dispatched" : null;
 }

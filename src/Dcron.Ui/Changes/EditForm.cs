@@ -10,12 +10,12 @@ internal sealed class EditForm
 {
     public static readonly (string Member, string Name, string Hint)[] Fields =
     [
-        ("tags", "Tags of the node", "dc=eu sets one, -dc takes it off"),
+        ("tags", "Node tags", "dc=eu sets a tag, -dc removes it"),
         ("labels", "Labels", "team=billing, -old"),
-        ("timezone", "Time zone", "Such as Europe/Berlin"),
-        ("minute", "Minute", "0 to 59, or H for one by each name"),
-        ("timeout", "Timeout", "Such as 10m, or none"),
-        ("jitter", "Jitter", "Such as 5m, or none"),
+        ("timezone", "Time zone", "For example Europe/Berlin"),
+        ("minute", "Minute", "0 to 59, or H to hash the job name"),
+        ("timeout", "Timeout", "For example 10m, or none"),
+        ("jitter", "Jitter", "For example 5m, or none"),
         ("retries", "Retries", "After the first attempt: 0 to 99"),
         ("owner", "Owner", "Ops <ops@example.org>, or none"),
     ];
@@ -60,7 +60,7 @@ internal sealed class EditForm
         {
             if (part is ['-', _, ..] && !part.Contains('=')) removed.Add((JsonNode)part[1..]);
             else if (part[0] != '-' && part.Split('=', StringSplitOptions.TrimEntries) is [{ Length: > 0 } name, var value]) set[name] = value;
-            else problems.Add(new Problem(member, $"'{part}' is neither name=value nor -name; put commas between several"));
+            else problems.Add(new Problem(member, $"'{part}' must be name=value or -name; separate entries with commas"));
         }
 
         return (set, removed);

@@ -17,7 +17,7 @@ internal static class StepWords
     {
         var words = step.Past.Outcomes.Select(o => $"{o.Value} {OutcomeWords.Name(o.Key).ToLowerInvariant()}").ToList();
         if (step.Planned > 0) words.Add($"{step.Planned} planned");
-        return words.Count == 0 ? "nothing" : string.Join(", ", words);
+        return words.Count == 0 ? "no runs" : string.Join(", ", words);
     }
 
     /// <summary>Every <paramref name="many"/> steps as one. Of their lateness the worst stays.</summary>

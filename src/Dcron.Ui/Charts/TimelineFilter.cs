@@ -20,9 +20,9 @@ public sealed record TimelineFilter(JobId? Job = null, JobLabel? Label = null, O
             JobId.TryOf(job, out var name) ? name : null,
             JobLabel.TryParse(label ?? "", out var pair) ? pair : null,
             Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var end) && Enum.IsDefined(end) ? end : null);
-        wrong = job is { Length: > 0 } && read.Job is null ? $"'{job}' is not a job name"
-            : label is { Length: > 0 } && read.Label is null ? $"'{label}' is no label, such as team=billing"
-            : outcome is { Length: > 0 } && read.Outcome is null ? $"'{outcome}' is no outcome"
+        wrong = job is { Length: > 0 } && read.Job is null ? $"'{job}' is not a valid job name"
+            : label is { Length: > 0 } && read.Label is null ? $"'{label}' is not a valid label (example: team=billing)"
+            : outcome is { Length: > 0 } && read.Outcome is null ? $"'{outcome}' is not a valid outcome"
             : null;
         return read;
     }

@@ -11,12 +11,13 @@ namespace Dcron.Ui.Editor;
 /// <summary>The form beside the YAML.</summary>
 public sealed partial class DraftForm
 {
-    private static readonly (string Kind, string Words)[] Works = [("shell", "Run a command"), ("http", "Call an address"), ("noop", "Nothing")];
+    private static readonly (string Kind, string Words)[] Works = [("shell", "Command"), ("http", "HTTP request"), ("noop", "No-op")];
 
     private static readonly (string Text, string Words)[] Schedules =
     [
-        ("*/5 * * * *", "every 5 minutes"), ("0 * * * *", "every hour"), ("0 3 * * *", "every night at 3"), ("0 9 * * 1-5", "weekdays at 9"), ("0 6 1 * *", "the first of the month at 6"),
-        ("H H * * *", "once a day, spread"), ("@every 90s", "every 90 seconds"), ("@manually", "only by hand"),
+        ("*/5 * * * *", "every 5 minutes"), ("0 * * * *", "every hour"), ("0 3 * * *", "daily at 03:00"),
+        ("0 9 * * 1-5", "weekdays at 09:00"), ("0 6 1 * *", "monthly on the 1st at 06:00"),
+        ("H H * * *", "daily at a hashed time"), ("@every 90s", "every 90 seconds"), ("@manually", "manual runs only"),
     ];
 
     private static readonly string[] Times = ["schedule", "timezone"];
@@ -51,7 +52,7 @@ public sealed partial class DraftForm
     private IEnumerable<string> OtherJobs => Jobs.Current.Jobs.Select(job => job.Definition.Name.Value).Except([Draft.Text("name")]);
 
     private string? Missing => Jobs.Current is { Complete: true } picture && Draft.MissingParents(job => picture.Find(job) is not null) is { Count: > 0 } missing
-        ? $"There is no job {string.Join(", ", missing)}: until there is, nothing starts this one"
+        ? $"Upstream job not found: {string.Join(", ", missing)}. This job is not triggered until it exists"
         : null;
 
     private bool IsAfter => Draft.Has("after");

@@ -155,14 +155,14 @@ public sealed class JobDraft
         try
         {
             var documents = YamlDocuments.Parse(yaml, maxCopiedBytes: 2 << 20);
-            Unreadable = documents.Count > 1 ? "There are several documents; a job is one."
-                : documents is not [{ ValueKind: JsonValueKind.Object }] ? "A job is a list of fields, such as schedule: 0 3 * * *"
+            Unreadable = documents.Count > 1 ? "The YAML contains multiple documents. A job must be a single document."
+                : documents is not [{ ValueKind: JsonValueKind.Object }] ? "A job must be a YAML mapping, with fields such as schedule: 0 3 * * *"
                 : null;
             if (Unreadable is null) document = (JsonObject)JsonNode.Parse(documents[0].GetRawText())!;
         }
         catch (UnreadableYamlException e)
         {
-            Unreadable = $"This is not YAML yet: {e.Message}";
+            Unreadable = $"Invalid YAML: {e.Message}";
         }
 
         Check();
@@ -274,7 +274,7 @@ public sealed class JobDraft
         if (Unreadable is not null) return;
         JobDocument.TryRead(Element(), fixedName, out var definition, out var problems);
         (Definition, Problems) = (definition, problems);
-        if (isTaken is not null && JobId.TryOf(Text("name"), out var name) && isTaken(name)) Problems = [new Problem("name", "is the name of another job already"), .. problems];
+        if (isTaken is not null && JobId.TryOf(Text("name"), out var name) && isTaken(name)) Problems = [new Problem("name", "is already used by another job"), .. problems];
     }
 
     private JsonElement Element() => JsonElement.Parse(document.ToJsonString(JsonText));

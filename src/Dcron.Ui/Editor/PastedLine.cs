@@ -23,11 +23,11 @@ public sealed record PastedLine(JobDefinition? Job, int Lines, string? Note, str
         var unclear = read.Format == CrontabFormat.Unclear;
         if (unclear) read = CrontabReader.Read(text, options with { System = true });
         if (read.Jobs is not [{ Definition: var job }])
-            return new PastedLine(null, lines, read.Notes.FirstOrDefault(note => note.Severity == CrontabSeverity.Error)?.Message ?? "This sets something for the lines below it, and runs nothing");
+            return new PastedLine(null, lines, read.Notes.FirstOrDefault(note => note.Severity == CrontabSeverity.Error)?.Message ?? "This line only sets a variable or option; it has no command");
 
         var account = (job.Work as ShellWork)?.User;
         if (unclear) return new PastedLine(job with { Work = new ShellWork() }, lines, null, account);
         var warnings = read.Notes.Where(note => note.Severity == CrontabSeverity.Warning).Select(note => note.Message);
-        return new PastedLine(job, lines, string.Join(". ", [.. warnings, account is null ? "Runs as the account of the node" : $"Runs as {account}, the account that the line names"]));
+        return new PastedLine(job, lines, string.Join(". ", [.. warnings, account is null ? "Runs as the node's user" : $"Runs as {account}, the user named in the line"]));
     }
 }

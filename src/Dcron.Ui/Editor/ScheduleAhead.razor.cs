@@ -86,8 +86,8 @@ public sealed partial class ScheduleAhead
         var noon = TimeZoneInfo.ConvertTime(at, zone).Date.AddHours(12);
         return (zone.GetUtcOffset(noon) - zone.GetUtcOffset(noon.AddDays(-1))).Ticks switch
         {
-            > 0 => "clocks are set forward that day",
-            < 0 => "clocks are set back that day",
+            > 0 => "DST: clocks go forward that day",
+            < 0 => "DST: clocks go back that day",
             _ => null,
         };
     }

@@ -71,7 +71,7 @@ public sealed partial class CrontabImport
         }
         catch (ArgumentException)
         {
-            (read, wrongZone) = (null, "Nobody knows this zone; Europe/Berlin is one");
+            (read, wrongZone) = (null, "Unknown time zone. Use an IANA name such as Europe/Berlin");
         }
     }
 
@@ -100,7 +100,7 @@ public sealed partial class CrontabImport
     {
         var run = Jobs.ImportAll([.. read!.Jobs.Select(job => job.Definition)]);
         // The dialog stays when the page below it has turned into a list of jobs.
-        var dialog = await Dialogs.ShowAsync<ImportDialog>("Import the crontab", new DialogParameters<ImportDialog> { { d => d.Run, run } });
+        var dialog = await Dialogs.ShowAsync<ImportDialog>("Import crontab", new DialogParameters<ImportDialog> { { d => d.Run, run } });
         await dialog.Result;
         Navigation.NavigateTo("jobs");
     }

@@ -47,7 +47,7 @@ public sealed partial class DkronImport
     private async Task CopyAsync()
     {
         var run = Dkron.CopyAll(Acceptable, disabled);
-        var dialog = await Dialogs.ShowAsync<ImportDialog>("Copy the jobs", new DialogParameters<ImportDialog> { { d => d.Run, run } });
+        var dialog = await Dialogs.ShowAsync<ImportDialog>("Copy jobs", new DialogParameters<ImportDialog> { { d => d.Run, run } });
         await dialog.Result;
         Navigation.NavigateTo("jobs");
     }

@@ -9,7 +9,7 @@ namespace Dcron.Ui.Jobs;
 /// <summary>Says what will happen to how many jobs, does it, and tells what became of each.</summary>
 public sealed partial class BulkDialog
 {
-    private static readonly (int Hours, string Words)[] Lengths = [(0, "Until somebody resumes them"), (1, "1 hour"), (4, "4 hours"), (24, "1 day"), (168, "1 week")];
+    private static readonly (int Hours, string Words)[] Lengths = [(0, "Until resumed"), (1, "1 hour"), (4, "4 hours"), (24, "1 day"), (168, "1 week")];
 
     private string reason = "";
     private int length;

@@ -22,9 +22,9 @@ internal sealed class JobBlockers(IReadOnlyCollection<NodeView> nodes, Func<JobI
     public string? Why(JobView job)
     {
         if (job.Pause is not null || job.Fault is not null) return null;
-        if (nodes.Count > 0 && WhyNobody(job.Definition.Demand) is { } why) return why;
+        if (nodes.Count > 0 && WhyNobody(job.Definition.Demand) is { } why) return StoredReason.Display(why);
         var lost = LostParents.Of(job.Definition, exists);
-        return LostParents.Stop(job.Definition, lost) ? $"there is no job {string.Join(", ", lost)} that could start it" : null;
+        return LostParents.Stop(job.Definition, lost) ? $"upstream job not found: {string.Join(", ", lost)}" : null;
     }
 
     private string? WhyNobody(Target target)

@@ -41,11 +41,11 @@ public sealed partial class JobFilters
             if (Query.Outcome is { } outcome)
             {
                 var word = Enum.TryParse<Outcome>(outcome, ignoreCase: true, out var known) ? OutcomeWords.Name(known).ToLowerInvariant() : outcome;
-                yield return ($"Last {word}", Query with { Outcome = null });
+                yield return ($"Last outcome: {word}", Query with { Outcome = null });
             }
 
             if (Query.Label is { } label) yield return (label.ToString(), Query with { Label = null });
-            if (Query.Node is { } node) yield return ($"On node {node}", Query with { Node = null });
+            if (Query.Node is { } node) yield return ($"Node: {node}", Query with { Node = null });
         }
     }
 

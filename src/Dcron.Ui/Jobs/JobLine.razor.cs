@@ -67,10 +67,10 @@ public sealed partial class JobLine
 
     private string WithoutNext => Job.Definition.Schedule switch
     {
-        AfterSchedule => "after others",
-        ManualSchedule => "by hand",
-        ClusterStartSchedule => "when the cluster starts",
-        _ => "never again",
+        AfterSchedule => "after upstream jobs",
+        ManualSchedule => "manual",
+        ClusterStartSchedule => "at cluster start",
+        _ => "no future runs",
     };
 
     // Many look at long lists: a row is drawn again only when it would say something else.

@@ -10,7 +10,7 @@ namespace Dcron.Ui.Layout;
 /// <summary>What surrounds every page: search, the way to the other pages, colours, the zone of times, keys.</summary>
 public sealed partial class MainLayout : IDisposable
 {
-    private static readonly (string Choice, string Words)[] Themes = [("system", "As the system"), ("light", "Light"), ("dark", "Dark")];
+    private static readonly (string Choice, string Words)[] Themes = [("system", "System"), ("light", "Light"), ("dark", "Dark")];
 
     private DotNetObjectReference<MainLayout>? self;
     private ErrorBoundary? boundary;
@@ -35,7 +35,7 @@ public sealed partial class MainLayout : IDisposable
 
     private string ZoneWord => Viewer.Zone == "UTC" ? "UTC" : Viewer.Zone[(Viewer.Zone.LastIndexOf('/') + 1)..].Replace('_', ' ');
 
-    private string OtherZone => Viewer.Zone == "UTC" ? "this browser's zone" : "UTC";
+    private string OtherZone => Viewer.Zone == "UTC" ? "your browser's time zone" : "UTC";
 
     protected override void OnInitialized() => (theme, dark) = (Viewer.Theme, Viewer.Dark);
 
@@ -80,11 +80,11 @@ public sealed partial class MainLayout : IDisposable
     {
         if (helping) return;
         helping = true;
-        await (await Dialogs.ShowAsync<KeysDialog>("Keys")).Result;
+        await (await Dialogs.ShowAsync<KeysDialog>("Keyboard shortcuts")).Result;
         helping = false;
     }
 
-    private Task NameAsync() => Dialogs.ShowAsync<NameDialog>("Who you are");
+    private Task NameAsync() => Dialogs.ShowAsync<NameDialog>("Identify yourself");
 
     private void Recover() => boundary?.Recover();
 

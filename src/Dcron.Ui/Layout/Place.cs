@@ -10,19 +10,19 @@ internal sealed record Place(string Name, string Address, string Icon, char Key,
 {
     private static readonly IReadOnlyList<Place> All =
     [
-        new("Now", "", Icons.Material.Rounded.Bolt, 'n'),
-        new("Night", "night", Icons.Material.Rounded.NightsStay, 'i'),
+        new("Overview", "", Icons.Material.Rounded.Bolt, 'n'),
+        new("Run report", "night", Icons.Material.Rounded.NightsStay, 'i'),
         new("Jobs", "jobs", Icons.Material.Rounded.Checklist, 'j'),
         new("Timeline", "timeline", Icons.Material.Rounded.CalendarViewWeek, 't'),
         .. Under(
-            "Hold back",
+            "Scheduling",
             new("Calendars", "calendars", Icons.Material.Rounded.CalendarMonth, 'd'),
             new("Pauses", "pauses", Icons.Material.Rounded.PauseCircleOutline, 'p'),
             new("Queue", "queue", Icons.Material.Rounded.HourglassEmpty, 'q')),
         .. Under(
-            "Keep track",
+            "Monitoring",
             new("Alerts", "alerts", Icons.Material.Rounded.NotificationsNone, 'l'),
-            new("Wall", "wall", Icons.Material.Rounded.Tv, 'w'),
+            new("Wallboard", "wall", Icons.Material.Rounded.Tv, 'w'),
             new("Changes", "changes", Icons.Material.Rounded.History, 'h', Right.Operate),
             new("Trash", "deleted", Icons.Material.Rounded.DeleteOutline, 'r')),
         .. Under(

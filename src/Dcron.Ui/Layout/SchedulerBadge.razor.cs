@@ -15,7 +15,7 @@ public sealed partial class SchedulerBadge
     private string Words => Cluster.Problem is not null ? "No scheduler" : Cluster.Current?.SchedulerNode ?? "…";
 
     private string Title => Cluster.Problem
-        ?? (Cluster.Current is { } c ? $"Node {c.SchedulerNode} schedules, in term {c.Term} since {Times.Full(c.Since, Viewer)}" : "Asking who schedules");
+        ?? (Cluster.Current is { } c ? $"Active scheduler: {c.SchedulerNode} (term {c.Term}, since {Times.Full(c.Since, Viewer)})" : "Loading…");
 
     protected override IDisposable? Subscribe() => Cluster.Watch(ShowAsync);
 }

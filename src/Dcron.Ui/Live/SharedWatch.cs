@@ -52,7 +52,7 @@ internal abstract class SharedWatch(TimeProvider clock, ILogger log)
             catch (Exception e)
             {
                 // Else open pages would show what they have for ever, as if it were so.
-                log.LogError(e, "{Watch}, which keeps open pages up to date, has failed by a fault of Dcron; it begins anew in {Seconds} s", GetType().Name, AfterFault.TotalSeconds);
+                log.LogError(e, "Live page updates ({Watch}) failed with an internal error. Restarting in {Seconds} s", GetType().Name, AfterFault.TotalSeconds);
                 await Task.Delay(AfterFault, clock, ended).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             }
         }

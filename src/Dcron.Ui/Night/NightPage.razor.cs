@@ -71,7 +71,7 @@ public sealed partial class NightPage
         places.Clear();
         JobLabel? label = JobLabel.TryParse(AskedLabel ?? "", out var read) ? read : null;
         if (!NightWindow.TryParse(AskedWhen ?? "", Clock.GetUtcNow(), Viewer.TimeZone, out var window, out var wrong)) problem = wrong + ".";
-        else if (label is null && AskedLabel is { Length: > 0 }) problem = $"'{AskedLabel}' is half a label; say name=value, such as team=billing.";
+        else if (label is null && AskedLabel is { Length: > 0 }) problem = $"'{AskedLabel}' is not a valid label. Use name=value, such as team=billing.";
         else question = new NightQuestion(window) { Label = label, Owner = AskedOwner is { Length: > 0 } ? AskedOwner : null };
         if (question is null && !choosing) Toggle();
         // The first picture would read it all a second time.

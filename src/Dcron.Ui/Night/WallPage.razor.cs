@@ -37,9 +37,9 @@ public sealed partial class WallPage
 
     // Green must never mean that nobody knows, or that nothing runs.
     private string? Doubt =>
-        Projection.Current is not { Complete: true, StaleSince: null } || Cluster.Problem is not null ? "No scheduler answers"
+        Projection.Current is not { Complete: true, StaleSince: null } || Cluster.Problem is not null ? "No scheduler is reachable"
         : !Cluster.Stalls.IsEmpty ? null
-        : health.Total == 0 ? AskedLabel is null ? "There are no jobs" : "No job has this label"
+        : health.Total == 0 ? AskedLabel is null ? "No jobs" : "No jobs have this label"
         : health.Paused == health.Total ? "All jobs are paused"
         : Cluster.Current is null && health.Failing.IsEmpty ? "Checking the cluster…"
         : null;
@@ -48,7 +48,7 @@ public sealed partial class WallPage
 
     private string Verdict => !Cluster.Stalls.IsEmpty
         ? "Jobs are stalled"
-        : health.Failing.Length switch { 0 => "All is well", 1 => "One job is failing", var many => $"{many:N0} jobs are failing" };
+        : health.Failing.Length switch { 0 => "No jobs are failing", 1 => "1 job is failing", var many => $"{many:N0} jobs are failing" };
 
     protected override IDisposable? Subscribe() => Cluster.Watch(ShowAsync).And(Ticker.Watch(ShowAsync));
 

@@ -8,13 +8,13 @@ internal static class NodeWords
     /// <summary>The class of <c>ui.css</c> that gives the colour.</summary>
     public static string Kind(NodeView node) => node.Status != "up" ? "bad" : node.Drain is not null ? "stopped" : node.Warning is not null ? "warn" : "ok";
 
-    public static string State(NodeView node) => node.Status != "up" ? node.Status : node.Drain is not null ? "out of work" : "up";
+    public static string State(NodeView node) => node.Status != "up" ? node.Status : node.Drain is not null ? "drained" : "up";
 
     /// <summary>What it does, where its being up goes without saying.</summary>
     public static string Doing(NodeView node, string? scheduler, int running) => string.Join(", ", new[]
     {
         State(node) is not "up" and var state ? state : null,
-        node.Status == "up" && node.Name == scheduler ? "schedules" : null,
+        node.Status == "up" && node.Name == scheduler ? "active scheduler" : null,
         node.Status == "up" && running > 0 ? $"{running} running" : null,
     }.OfType<string>());
 }

@@ -68,8 +68,8 @@ public sealed partial class ClusterPage
 
     private static string Told(ListChangeKind kind) => kind switch
     {
-        ListChangeKind.Founded => "began the cluster",
-        ListChangeKind.TakenOut => "taken out",
+        ListChangeKind.Founded => "founded the cluster",
+        ListChangeKind.TakenOut => "downed",
         _ => ListChange.TextOf(kind),
     };
 
@@ -79,11 +79,11 @@ public sealed partial class ClusterPage
         await request.RunAsync(async () =>
         {
             var node = (await Service.CheckHandOverAsync(force: false, CancellationToken.None)).SchedulerNode;
-            var effect = $"{node} leaves the cluster in order and joins again at once. What has been handed to the nodes starts on time.";
-            if (await Dialogs.ShowMessageBoxAsync("Let another node schedule?", effect, "Hand over", cancelText: "Cancel") != true) return;
+            var effect = $"{node} will leave the cluster gracefully and rejoin immediately. Attempts that were already dispatched still start on time.";
+            if (await Dialogs.ShowMessageBoxAsync("Hand over to a standby scheduler?", effect, "Hand over", cancelText: "Cancel") != true) return;
             var before = await Service.HandOverAsync(new OperatorNote("handed over in the web UI", ""), force: false, CancellationToken.None);
-            Snackbar.Add($"{before.SchedulerNode} hands over", Severity.Success);
+            Snackbar.Add($"{before.SchedulerNode} is handing over", Severity.Success);
         });
-        if (request.Problem is { } why) await Dialogs.ShowMessageBoxAsync("Not now", why, "All right");
+        if (request.Problem is { } why) await Dialogs.ShowMessageBoxAsync("Cannot hand over", why, "OK");
     }
 }

@@ -86,7 +86,7 @@ public sealed partial class EditorPage
         {
             if (present is null || draft!.Unreadable is not null) return "";
             var count = DocumentChanges.Between(JobDraft.Parse(present.Definition), draft.Document).Count;
-            return count == 0 ? "Nothing changed yet" : count == 1 ? "1 change" : $"{count} changes";
+            return count == 0 ? "No changes yet" : count == 1 ? "1 change" : $"{count} changes";
         }
     }
 
@@ -114,7 +114,7 @@ public sealed partial class EditorPage
         if (await Script.InvokeAsync<KeptDraft?>("dcron.kept", "dcron-draft") is not { } kept || kept.Text == draft.Yaml) return;
         if (present is { } now && kept.Revision < now.Revision) await BeginFromAsync(now, kept.Revision.Value);
         draft.Write(kept.Text);
-        Snackbar.Add("What you had written is here again.", MudBlazor.Severity.Info);
+        Snackbar.Add("Your unsaved draft was restored.", MudBlazor.Severity.Info);
         StateHasChanged();
     }
 
@@ -126,7 +126,7 @@ public sealed partial class EditorPage
         if (document is not null && JobDocument.TryRead(document.RootElement, now.Definition.Name, out var definition, out _))
             (present, theirs) = (now with { Definition = definition, Revision = revision }, now);
         else
-            Snackbar.Add("Somebody has changed this job meanwhile: compare before you save.", MudBlazor.Severity.Warning);
+            Snackbar.Add("Someone else changed this job. Compare the versions before you save.", MudBlazor.Severity.Warning);
     }
 
     /// <param name="Revision">Of the job that was edited; null: it was a new one.</param>
@@ -153,7 +153,7 @@ public sealed partial class EditorPage
         Begin(view);
         if (Revision is null) return;
         var earlier = (await Client.ListEarlierAsync(view.Definition.Name, CancellationToken.None) ?? []).FirstOrDefault(one => one.Revision == Revision);
-        if (earlier is null) Snackbar.Add($"Revision {Revision} is not kept any more: this is the job as it is.", MudBlazor.Severity.Warning);
+        if (earlier is null) Snackbar.Add($"Revision {Revision} is no longer stored. Showing the current one.", MudBlazor.Severity.Warning);
         else draft = new JobDraft((JsonObject)JsonNode.Parse(earlier.Document.AsSpan())!, view.Definition.Name);
     }
 
@@ -179,13 +179,13 @@ public sealed partial class EditorPage
         refusal = null;
         if (draft.Definition is not { } job)
         {
-            Refuse(draft.Unreadable ?? "Something is missing or wrong: see what is marked.");
+            Refuse(draft.Unreadable ?? "Correct the highlighted fields.");
             return;
         }
 
         saving = true;
         if (present is null) await CreateAsync(job);
-        else if (await ChangePrompt.MakeAsync(Proposal.Edit(present, job), $"{job.Name} is saved") is { } whyNot) Refuse($"{whyNot.TrimEnd('.')}.");
+        else if (await ChangePrompt.MakeAsync(Proposal.Edit(present, job), $"{job.Name} saved") is { } whyNot) Refuse($"{whyNot.TrimEnd('.')}.");
         else Leave(job);
         saving = false;
     }
@@ -196,7 +196,7 @@ public sealed partial class EditorPage
         {
             var reply = await Client.SendAsync(new JobCommand.Put(job) { Expected = JobVersion.Absent }, CancellationToken.None);
             if (reply is JobReply.Accepted) Leave(job, reply);
-            else Refuse(reply is JobReply.Changed ? $"There is a job {job.Name} already. Give this one another name, or edit that one."
+            else Refuse(reply is JobReply.Changed ? $"Job {job.Name} already exists. Choose another name or edit the existing job."
                 : $"{JobReplies.WhyNot(reply)}.");
         }
         catch (RefusalException e)
@@ -205,7 +205,7 @@ public sealed partial class EditorPage
         }
         catch (SchedulerUnavailableException e)
         {
-            Refuse($"No scheduler answered, so it may be saved or not; to save it again does no harm. {e.Message}");
+            Refuse($"No scheduler responded, so the job may or may not have been saved. It is safe to save again. {e.Message}");
         }
     }
 
@@ -214,7 +214,7 @@ public sealed partial class EditorPage
     private void Leave(JobDefinition job, JobReply reply)
     {
         var note = JobReplies.Note(reply);
-        Snackbar.Add($"{job.Name} is saved{(note.Length > 0 ? ", but " + note : "")}.", note.Length > 0 ? MudBlazor.Severity.Warning : MudBlazor.Severity.Success);
+        Snackbar.Add($"{job.Name} saved{(note.Length > 0 ? ", but " + note : "")}.", note.Length > 0 ? MudBlazor.Severity.Warning : MudBlazor.Severity.Success);
         Leave(job);
     }
 
@@ -228,7 +228,7 @@ public sealed partial class EditorPage
     {
         draft?.Finish();
         if (!IsDirty) return;
-        var leave = await Dialogs.ShowMessageBoxAsync("Leave without saving?", "What you have written here would be lost.", yesText: "Leave", cancelText: "Stay");
+        var leave = await Dialogs.ShowMessageBoxAsync("Leave without saving?", "Your changes will be lost.", yesText: "Leave", cancelText: "Stay");
         if (leave != true) change.PreventNavigation();
     }
 

@@ -110,7 +110,7 @@ public sealed partial class ExecutionPage
 
     private string AttemptAddress(AttemptId attempt) => $"executions/{Uri.EscapeDataString(Name)}?attempt={Uri.EscapeDataString($"{attempt.Node}/{attempt.Number}")}";
 
-    private Task KillAsync() => Dialogs.ShowAsync<KillDialog>("End this execution", new DialogParameters<KillDialog> { { d => d.Execution, run!.Id } });
+    private Task KillAsync() => Dialogs.ShowAsync<KillDialog>("Kill execution", new DialogParameters<KillDialog> { { d => d.Execution, run!.Id } });
 
     private Task RunAgainAsync() =>
         Dialogs.ShowAsync<RunDialog>($"Run {run!.Id.Job}", new DialogParameters<RunDialog> { { d => d.Job, job! }, { d => d.Given, run.Request.Overrides.Masked() }, { d => d.Again, run.InPlaceOf ?? run.Id } });

@@ -102,5 +102,5 @@ public sealed partial class NodesPage
     private string Counted(int found) => $"{(found == Nodes.Count ? "" : $"{found:#,0} of ")}{Nodes.Count:#,0} {(Nodes.Count == 1 ? "node" : "nodes")}";
 
     private Task TurnAsync(NodeView node) => Dialogs.ShowAsync<DrainDialog>(
-        node.Drain is null ? $"Take {node.Name} out of work" : $"Let {node.Name} work again", new DialogParameters<DrainDialog> { { d => d.Node, node } });
+        node.Drain is null ? $"Drain {node.Name}" : $"Undrain {node.Name}", new DialogParameters<DrainDialog> { { d => d.Node, node } });
 }

@@ -28,15 +28,15 @@ public sealed partial class NowPage
 
     private string Summary(NowView jobs)
     {
-        var failed = Watch.Failures.Length switch { 0 => "nothing has", 1 => "one job has", var many => $"{many} jobs have" };
+        var failed = Watch.Failures.Length switch { 0 => "no jobs have", 1 => "1 job has", var many => $"{many} jobs have" };
         // Before the history has answered nobody knows.
         var known = Watch is { Minutes: not null, Problem: null } ? $"; {failed} failed since yesterday" : "";
-        return $"{jobs.RunningTotal} running{(jobs.WaitingTotal > 0 ? $", {jobs.WaitingTotal} waiting" : "")}, {BulkWords.Jobs(jobs.NextTotal)} due within the hour{known}.";
+        return $"{jobs.RunningTotal} running{(jobs.WaitingTotal > 0 ? $", {jobs.WaitingTotal} waiting" : "")}, {BulkWords.Jobs(jobs.NextTotal)} due in the next hour{known}.";
     }
 
     private static string HourInWords(TimelineView minutes)
     {
         var ran = minutes.Steps.SelectMany(s => s.Past.Outcomes).GroupBy(o => o.Key, o => o.Value).Select(g => $"{g.Sum()} {OutcomeWords.Name(g.Key).ToLowerInvariant()}").ToList();
-        return $"In the last hour {(ran.Count == 0 ? "nothing ended" : string.Join(", ", ran))}; in the next {minutes.Steps.Sum(s => s.Planned)} due times.";
+        return $"Last hour: {(ran.Count == 0 ? "no finished runs" : string.Join(", ", ran))}. Next hour: {minutes.Steps.Sum(s => s.Planned)} planned.";
     }
 }

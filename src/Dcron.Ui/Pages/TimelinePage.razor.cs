@@ -88,8 +88,8 @@ public sealed partial class TimelinePage
         filter = TimelineFilter.Read(JobText, LabelText, OutcomeText, out wrong);
         jobs = filter.JobsIn(Jobs.Current);
         if (jobs.Count > TimelineFilter.MaxJobs)
-            (wrong, filter, jobs) = ($"{filter.Label} is on more than {TimelineFilter.MaxJobs} jobs, too many to count", filter with { Label = null }, [null]);
-        if (window is null) wrong = $"'{MinuteText ?? HourText ?? DayText}' is no time of the timeline";
+            (wrong, filter, jobs) = ($"{filter.Label} matches over {TimelineFilter.MaxJobs} jobs, too many to count", filter with { Label = null }, [null]);
+        if (window is null) wrong = $"'{MinuteText ?? HourText ?? DayText}' is not a valid date or time";
         return ReadAsync();
     }
 

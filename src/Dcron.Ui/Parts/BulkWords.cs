@@ -29,14 +29,14 @@ internal static class BulkWords
 
     public static string Consequence(BulkKind kind, int count) => (kind, count) switch
     {
-        (BulkKind.Run, 1) => "It runs once, beside its schedule. What its overlap policy forbids waits or is skipped.",
-        (BulkKind.Run, _) => "Each runs once, beside its schedule. What an overlap policy forbids waits or is skipped.",
-        (BulkKind.Pause, 1) => "It is not started until it is resumed. What runs now goes on.",
-        (BulkKind.Pause, _) => "None of them is started until it is resumed. What runs now goes on.",
-        (BulkKind.Resume, _) => "What fell due meanwhile is settled by the misfire policy of each job: by default the latest of the last hour runs now.",
-        (BulkKind.Delete, 1) => "It goes to the trash, from where it can be restored. What runs now goes on, and its history stays.",
-        (BulkKind.Delete, _) => "They go to the trash, from where they can be restored. What runs now goes on, and their history stays.",
-        _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "This has no words."),
+        (BulkKind.Run, 1) => "The job runs once, in addition to its schedule. Its overlap policy may queue or skip the run.",
+        (BulkKind.Run, _) => "Each job runs once, in addition to its schedule. Its overlap policy may queue or skip the run.",
+        (BulkKind.Pause, 1) => "The job is not scheduled until you resume it. Running executions continue.",
+        (BulkKind.Pause, _) => "These jobs are not scheduled until you resume them. Running executions continue.",
+        (BulkKind.Resume, _) => "Missed runs follow each job's misfire policy. By default, the latest one missed in the last hour starts now.",
+        (BulkKind.Delete, 1) => "The job moves to the trash, where you can restore it. Running executions continue, and its history is kept.",
+        (BulkKind.Delete, _) => "The jobs move to the trash, where you can restore them. Running executions continue, and their history is kept.",
+        _ => throw new ArgumentOutOfRangeException(nameof(kind), kind, "No description is defined for this action."),
     };
 
     public static string Jobs(int count) => count == 1 ? "1 job" : count.ToString("N0", CultureInfo.InvariantCulture) + " jobs";

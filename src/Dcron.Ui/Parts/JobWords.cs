@@ -30,15 +30,17 @@ internal static class JobWords
     // What was skipped or ended on purpose needs no look.
     private static bool Failed(JobView job) => job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
 
-    public static string Why(JobView job) => job.Fault ?? (job.Pause is { } pause ? Paused(pause) : job.Last is [var last, ..] ? last.Reason : "");
+    public static string Why(JobView job) =>
+        job.Fault ?? (job.Pause is { } pause ? Paused(pause) : job.Last is [var last, ..] ? StoredReason.Display(last.Reason) : "");
 
-    public static string Paused(Pause pause) => (pause.By.Length > 0 ? $"Paused by {pause.By}" : "Paused") + (pause.Reason.Length > 0 ? $": {pause.Reason}" : "");
+    public static string Paused(Pause pause) =>
+        (pause.By.Length > 0 ? $"Paused by {pause.By}" : "Paused") + (pause.Reason.Length > 0 ? $": {StoredReason.Display(pause.Reason)}" : "");
 
     public static string Misfires(MisfirePolicy misfire) => misfire.Policy switch
     {
-        CatchUp.Skip => "it is skipped",
-        CatchUp.Latest => "the latest of it runs",
-        CatchUp.All => "all of it runs",
+        CatchUp.Skip => "missed runs are skipped",
+        CatchUp.Latest => "the latest missed run is caught up",
+        CatchUp.All => "all missed runs are caught up",
         _ => misfire.Policy.ToString(),
     };
 }

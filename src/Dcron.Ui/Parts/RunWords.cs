@@ -11,11 +11,11 @@ internal static class RunWords
 
     public static string Trigger(Trigger trigger) => trigger switch
     {
-        Core.Primitives.Trigger.Schedule => "its schedule",
-        Core.Primitives.Trigger.CatchUp => "its schedule, caught up",
-        Core.Primitives.Trigger.Manual => "a request",
-        Core.Primitives.Trigger.After => "a job before it",
-        Core.Primitives.Trigger.Backfill => "a backfill",
+        Core.Primitives.Trigger.Schedule => "schedule",
+        Core.Primitives.Trigger.CatchUp => "schedule (catch-up)",
+        Core.Primitives.Trigger.Manual => "manual",
+        Core.Primitives.Trigger.After => "upstream job",
+        Core.Primitives.Trigger.Backfill => "backfill",
         _ => trigger.ToString(),
     };
 
@@ -24,7 +24,7 @@ internal static class RunWords
         null => "",
         { PeakMemory: >= 1 << 30 and { } bytes } => FormattableString.Invariant($"{bytes / (double)(1 << 30):0.#} GiB"),
         { PeakMemory: { } bytes } => FormattableString.Invariant($"{bytes / (double)(1 << 20):0.#} MiB"),
-        _ => "not seen",
+        _ => "not measured",
     };
 
     /// <summary>From the first start to the last end, or until now; null: it has not started.</summary>

@@ -9,5 +9,5 @@ internal static class Wording
     public static string Count(int count, string thing) => FormattableString.Invariant($"{count:N0} {thing}{(count == 1 ? "" : "s")}");
 
     /// <summary>As it stands below the field that it is about.</summary>
-    public static string Sentence(this Problem problem) => problem.Message.Capital() + (problem.Example is null ? "" : $", for example {problem.Example}");
+    public static string Sentence(this Problem problem) => problem.Message.Capital() + (problem.Example is null ? "" : $" (example: {problem.Example})");
 }

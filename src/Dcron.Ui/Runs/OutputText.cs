@@ -41,7 +41,7 @@ internal sealed class OutputText
 
     private void AddGap(long bytes)
     {
-        text.Add($"{(isMidLine ? "\n" : "")}\e[2m… {Size(bytes)} are not kept …\e[0m\n");
+        text.Add($"{(isMidLine ? "\n" : "")}\e[2m… {Size(bytes)} truncated …\e[0m\n");
         firstGap = Math.Min(firstGap, text.Dropped + text.Lines.Count - 1);
         gaps++;
         cutBytes += bytes;

@@ -82,7 +82,7 @@ public sealed partial class RunDialog
             var at = line.IndexOf('=', StringComparison.Ordinal);
             if (at <= 0)
             {
-                problem = $"'{line}' is no variable: write NAME=VALUE.";
+                problem = $"'{line}' is not a valid variable. Use NAME=VALUE.";
                 return;
             }
 
