@@ -13,19 +13,19 @@ public sealed class EditorPageSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("new");
 
-        await page.Named(AriaRole.Button, "Create the job").ClickAsync();
-        await Assertions.Expect(page.Page.GetByText("The job is not saved")).ToBeVisibleAsync();
+        await page.Named(AriaRole.Button, "Create job").ClickAsync();
+        await Assertions.Expect(page.Page.GetByText("Job not saved")).ToBeVisibleAsync();
         await Field(page, "Name").FillAsync("by-form");
-        await Assertions.Expect(page.Page.GetByText("The job is not saved")).ToBeHiddenAsync();
+        await Assertions.Expect(page.Page.GetByText("Job not saved")).ToBeHiddenAsync();
         await Field(page, "Schedule").FillAsync("30 2 * * 1-5");
         await Field(page, "Command").FillAsync("echo <b>\"hello\"</b> & goodbye");
         await Field(page, "Labels").FillAsync("team=ops\ncost=low");
-        await Field(page, "Tries in all").FillAsync("3");
+        await Field(page, "Max attempts").FillAsync("3");
         await Assertions.Expect(Yaml(page)).ToHaveValueAsync(
             "name: by-form\nlabels:\n  team: ops\n  cost: low\nschedule: 30 2 * * 1-5\ntimezone: Europe/Berlin\nwork:\n  kind: shell\n  command: echo <b>\"hello\"</b> & goodbye\nretry:\n  attempts: 3\n");
         await Assertions.Expect(page.Page.GetByText("One of these 3 nodes:")).ToBeVisibleAsync();
         await page.ShootAsync("editor-filled");
-        await page.Named(AriaRole.Button, "Create the job").ClickAsync();
+        await page.Named(AriaRole.Button, "Create job").ClickAsync();
         await page.UntilAtAsync("jobs/by-form");
 
         var job = await JobAsync("by-form");
@@ -39,9 +39,9 @@ public sealed class EditorPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("new");
 
         await Yaml(page).FillAsync("name: by-yaml\nschedule: '@every 90s'\npriority: 7\nwork: {kind: http, url: 'http://127.0.0.1:1/'}\n");
-        await Assertions.Expect(Field(page, "Address")).ToHaveValueAsync("http://127.0.0.1:1/");
+        await Assertions.Expect(Field(page, "URL")).ToHaveValueAsync("http://127.0.0.1:1/");
         await Field(page, "Description").FillAsync("Written as YAML");
-        await page.Named(AriaRole.Button, "Create the job").ClickAsync();
+        await page.Named(AriaRole.Button, "Create job").ClickAsync();
         await page.UntilAtAsync("jobs/by-yaml");
 
         var job = await JobAsync("by-yaml");
@@ -72,7 +72,7 @@ public sealed class EditorPageSpec(UiCluster ui)
 
         await page.GoAsync("jobs/half-edited/edit");
 
-        await Assertions.Expect(page.Page.GetByText("Somebody has changed this job meanwhile")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Page.GetByText("Someone else changed this job")).ToBeVisibleAsync();
         Assert.Contains("priority: 5", await Yaml(page).InputValueAsync());
     }
 
@@ -81,12 +81,12 @@ public sealed class EditorPageSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("new");
 
-        await page.Page.GetByLabel("Have it in a crontab? Paste the line").FillAsync("1 1 * * * /usr/bin/one\n2 2 * * * /usr/bin/two\n");
+        await page.Page.GetByLabel("Paste a crontab line").FillAsync("1 1 * * * /usr/bin/one\n2 2 * * * /usr/bin/two\n");
         await page.Named(AriaRole.Button, "import them").ClickAsync();
-        var crontab = page.Named(AriaRole.Textbox, "The crontab");
+        var crontab = page.Named(AriaRole.Textbox, "Crontab (output of crontab -l)");
         await Assertions.Expect(crontab).ToHaveValueAsync("1 1 * * * /usr/bin/one\n2 2 * * * /usr/bin/two\n");
         await crontab.FillAsync("# dcron:name=by-crontab\n*/5 1 * * * /usr/bin/true --once\n61 * * * * never\n");
-        var preview = page.Named(AriaRole.Region, "What the crontab becomes");
+        var preview = page.Named(AriaRole.Region, "Import preview");
         await Assertions.Expect(preview.GetByText("by-crontab")).ToBeVisibleAsync();
         await Assertions.Expect(preview.GetByText("61 * * * * never")).ToBeVisibleAsync();
         await page.ReloadAsync();
@@ -94,7 +94,7 @@ public sealed class EditorPageSpec(UiCluster ui)
         await page.ShootAsync("import-preview");
         await page.Named(AriaRole.Button, "Import 1 job").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("1 job done")).ToBeVisibleAsync();
-        await page.Named(AriaRole.Button, "Show the jobs").ClickAsync();
+        await page.Named(AriaRole.Button, "View jobs").ClickAsync();
         await page.UntilAtAsync("jobs");
 
         Assert.Equal("/usr/bin/true --once", (await JobAsync("by-crontab")).GetProperty("work").GetProperty("command").GetString());
@@ -105,12 +105,12 @@ public sealed class EditorPageSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("new");
 
-        await page.Page.GetByLabel("Have it in a crontab? Paste the line").FillAsync("0 3 * * * joe /srv/run.sh");
-        await page.Named(AriaRole.Button, "The account that runs the rest").ClickAsync();
+        await page.Page.GetByLabel("Paste a crontab line").FillAsync("0 3 * * * joe /srv/run.sh");
+        await page.Named(AriaRole.Button, "the user to run as").ClickAsync();
 
         await Assertions.Expect(Field(page, "Command")).ToHaveValueAsync("/srv/run.sh");
-        await Assertions.Expect(Field(page, "As the user")).ToHaveValueAsync("joe");
-        await Assertions.Expect(page.Page.GetByText("Runs as joe, the account that the line names")).ToBeVisibleAsync();
+        await Assertions.Expect(Field(page, "Run as")).ToHaveValueAsync("joe");
+        await Assertions.Expect(page.Page.GetByText("Runs as joe, the user named in the line")).ToBeVisibleAsync();
     }
 
     [Fact]
@@ -121,10 +121,10 @@ public sealed class EditorPageSpec(UiCluster ui)
         await Field(page, "Description").FillAsync("Mine");
 
         await PutAsync("0 5 * * *");
-        await Assertions.Expect(page.Page.GetByText("Somebody has changed this job meanwhile")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Page.GetByText("Someone else changed this job")).ToBeVisibleAsync();
         await Assertions.Expect(page.Page.Locator("ins")).ToHaveTextAsync("0 5 * * *");
         await page.ShootAsync("editor-overtaken");
-        await page.Named(AriaRole.Button, "Put my changes on top of theirs").ClickAsync();
+        await page.Named(AriaRole.Button, "Apply my changes to their version").ClickAsync();
         await Assertions.Expect(Field(page, "Schedule")).ToHaveValueAsync("0 5 * * *");
         await page.Named(AriaRole.Button, "Save").ClickAsync();
         await page.UntilAtAsync("jobs/by-two");

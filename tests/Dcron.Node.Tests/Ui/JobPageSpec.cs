@@ -21,17 +21,17 @@ public sealed class JobPageSpec(UiCluster ui)
         var output = page.Page.GetByRole(AriaRole.Log);
         await Assertions.Expect(output).ToContainTextAsync("line 20");
         Assert.True(await output.EvaluateAsync<bool>("screen => screen.getBoundingClientRect().bottom <= innerHeight"), "The last line is below the window.");
-        await page.Page.GetByLabel("Only lines with").FillAsync("for ada");
+        await page.Page.GetByLabel("Filter lines").FillAsync("for ada");
         await Assertions.Expect(output).ToContainTextAsync("for Ada: <b>&</b>");
-        await page.Page.GetByLabel("Only lines with").FillAsync("red");
+        await page.Page.GetByLabel("Filter lines").FillAsync("red");
         await Assertions.Expect(output.Locator(".ansi-red")).ToHaveTextAsync("red");
-        await page.Page.GetByLabel("Only lines with").FillAsync("");
+        await page.Page.GetByLabel("Filter lines").FillAsync("");
         await page.ShootAsync("execution-1440-light");
         await page.AssertAccessibleAsync();
 
-        await page.Named(AriaRole.Button, "End it").ClickAsync();
-        await page.Page.GetByLabel("Why").FillAsync("seen enough");
-        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "End it" }).ClickAsync();
+        await page.Named(AriaRole.Button, "Kill").ClickAsync();
+        await page.Page.GetByLabel("Reason").FillAsync("seen enough");
+        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Kill" }).ClickAsync();
         await Assertions.Expect(page.Page.GetByText("Cancelled").First).ToBeVisibleAsync(new LocatorAssertionsToBeVisibleOptions { Timeout = 30_000 });
         await Assertions.Expect(page.Page.GetByText("seen enough").First).ToBeVisibleAsync();
     }
@@ -42,16 +42,16 @@ public sealed class JobPageSpec(UiCluster ui)
         await ui.Cluster.Nodes[0].PutJobAsync("by-whom", new { schedule = "@manually", work = new { kind = "noop" } });
         await using var page = await ui.OpenAsync("jobs/by-whom");
 
-        await page.Named(AriaRole.Button, "Who you are").ClickAsync();
+        await page.Named(AriaRole.Button, "Identify yourself").ClickAsync();
         await page.Page.GetByLabel("Your name").FillAsync("Grace Höpper");
-        await page.Named(AriaRole.Button, "Keep").ClickAsync();
+        await page.Named(AriaRole.Button, "Save").ClickAsync();
         // The page begins anew, and then the dialog is gone.
         await Assertions.Expect(page.Page.GetByRole(AriaRole.Dialog)).ToHaveCountAsync(0);
         await page.UntilLiveAsync();
         await page.Named(AriaRole.Button, "Run now").ClickAsync();
         await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Run", Exact = true }).ClickAsync();
 
-        await Assertions.Expect(page.Page.GetByText("because of a request by Grace Höpper")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Page.GetByText("Trigger: manual, by Grace Höpper")).ToBeVisibleAsync();
     }
 
     [Fact]
@@ -105,7 +105,7 @@ public sealed class JobPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs/asked?tab=why");
 
         await page.Page.GetByLabel("At", new PageGetByLabelOptions { Exact = true }).FillAsync("2020-02-03T04:05");
-        await page.Named(AriaRole.Button, "Ask").ClickAsync();
+        await page.Named(AriaRole.Button, "Explain").ClickAsync();
 
         await Assertions.Expect(page.Page.GetByText("Nothing was due at 2020-02-03 04:05:00 UTC+01:00")).ToBeVisibleAsync();
     }
@@ -126,7 +126,7 @@ public sealed class JobPageSpec(UiCluster ui)
         await Assertions.Expect(page.Named(AriaRole.Link, "not-wanted")).ToBeVisibleAsync();
         await page.AssertAccessibleAsync();
         await page.GoAsync("jobs/not-wanted");
-        await page.Named(AriaRole.Button, "Restore it").ClickAsync();
+        await page.Named(AriaRole.Button, "Restore job").ClickAsync();
         await Assertions.Expect(page.Named(AriaRole.Button, "Run now")).ToBeVisibleAsync();
     }
 
@@ -137,7 +137,7 @@ public sealed class JobPageSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync(address);
 
-        await Assertions.Expect(page.Page.GetByText("There is no such job")).ToBeVisibleAsync();
-        await Assertions.Expect(page.Page.GetByText("Reading the history")).ToHaveCountAsync(0);
+        await Assertions.Expect(page.Page.GetByText("Job not found")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Page.GetByText("Loading history")).ToHaveCountAsync(0);
     }
 }

@@ -16,7 +16,7 @@ public sealed class JobsPageSpec(UiCluster ui)
         foreach (var name in new[] { "many-one", "many-two", "many-three" }) await page.Page.GetByLabel("Select " + name, new PageGetByLabelOptions { Exact = true }).CheckAsync();
         await Assertions.Expect(page.Page.GetByText("3 selected")).ToBeVisibleAsync();
         await page.Named(AriaRole.Button, "Pause").ClickAsync();
-        await page.Page.GetByLabel("Why").FillAsync("The tape is full");
+        await page.Page.GetByLabel("Reason").FillAsync("The tape is full");
         await page.ShootAsync("jobs-pause");
         await page.Named(AriaRole.Button, "Pause 3 jobs").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("3 jobs done")).ToBeVisibleAsync();
@@ -32,7 +32,7 @@ public sealed class JobsPageSpec(UiCluster ui)
         await PutAsync("kept-one", "kept-two", "kept-three");
         await using var page = await ui.OpenAsync("jobs");
 
-        await page.Page.GetByLabel("Find in name, description, label or command").FillAsync("kept-t");
+        await page.Page.GetByLabel("Search by name, description, label or command").FillAsync("kept-t");
         await page.Named(AriaRole.Button, "Label").ClickAsync();
         await page.Page.Locator(".mud-popover-open").GetByText("team=night").ClickAsync();
         await page.Named(AriaRole.Button, "Job").ClickAsync();
@@ -43,7 +43,7 @@ public sealed class JobsPageSpec(UiCluster ui)
         await page.UntilLiveAsync();
 
         await Assertions.Expect(rows).ToHaveTextAsync(["kept-two", "kept-three"]);
-        await page.Named(AriaRole.Button, "Without team=night").ClickAsync();
+        await page.Named(AriaRole.Button, "Remove filter team=night").ClickAsync();
         await Assertions.Expect(page.Page).ToHaveURLAsync(new System.Text.RegularExpressions.Regex(@"jobs\?q=kept-t&order=desc$", System.Text.RegularExpressions.RegexOptions.None, TimeSpan.FromSeconds(1)));
     }
 

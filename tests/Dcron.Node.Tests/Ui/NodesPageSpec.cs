@@ -24,13 +24,13 @@ public sealed class NodesPageSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("nodes");
         var row = page.Page.Locator("tr", new PageLocatorOptions { HasText = "n3" });
 
-        await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Take out of work" }).ClickAsync();
-        await page.Page.GetByLabel("Why").FillAsync("new disk");
-        await page.Named(AriaRole.Button, "Take it out of work").ClickAsync();
+        await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Drain" }).ClickAsync();
+        await page.Page.GetByLabel("Reason").FillAsync("new disk");
+        await page.Named(AriaRole.Button, "Drain node").ClickAsync();
         await Assertions.Expect(row).ToContainTextAsync("new disk", new LocatorAssertionsToContainTextOptions { Timeout = 20_000 });
 
-        await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Back to work" }).ClickAsync();
-        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Back to work" }).ClickAsync();
+        await row.GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Undrain" }).ClickAsync();
+        await page.Page.GetByRole(AriaRole.Dialog).GetByRole(AriaRole.Button, new LocatorGetByRoleOptions { Name = "Undrain node" }).ClickAsync();
         await Assertions.Expect(row).Not.ToContainTextAsync("new disk", new LocatorAssertionsToContainTextOptions { Timeout = 20_000 });
     }
 }

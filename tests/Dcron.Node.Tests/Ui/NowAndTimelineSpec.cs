@@ -48,7 +48,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
 
         await page.GoAsync("jobs/now-held");
         await Assertions.Expect(notice).ToBeVisibleAsync(Soon);
-        await page.Named(AriaRole.Button, "Lift this pause").ClickAsync();
+        await page.Named(AriaRole.Button, "Resume").ClickAsync();
 
         await Assertions.Expect(notice).ToBeHiddenAsync();
         await Assertions.Expect(page.Page.GetByText("Scheduled", new PageGetByTextOptions { Exact = true })).ToBeVisibleAsync();
@@ -70,8 +70,8 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
 
         await page.GoAsync("timeline?minute=2030-12-31T14:07Z");
         await Assertions.Expect(page.Named(AriaRole.Region, "Due").GetByText("timeline-yearly")).ToBeVisibleAsync(Soon);
-        await page.Page.GetByText("The whole hour").ClickAsync();
-        await page.Page.GetByText("The whole day").ClickAsync();
+        await page.Page.GetByText("Full hour").ClickAsync();
+        await page.Page.GetByText("Full day").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("Tuesday 31 December 2030")).ToBeVisibleAsync(Soon);
     }
 
@@ -80,7 +80,7 @@ public sealed class NowAndTimelineSpec(UiCluster ui)
     {
         await using var page = await ui.OpenAsync("timeline?day=tomorrow");
 
-        await Assertions.Expect(page.Page.GetByText("'tomorrow' is no time of the timeline")).ToBeVisibleAsync(Soon);
-        await Assertions.Expect(page.Named(AriaRole.Region, "By the minute")).ToBeVisibleAsync(Soon);
+        await Assertions.Expect(page.Page.GetByText("'tomorrow' is not a valid date or time")).ToBeVisibleAsync(Soon);
+        await Assertions.Expect(page.Named(AriaRole.Region, "Runs per minute")).ToBeVisibleAsync(Soon);
     }
 }

@@ -19,11 +19,11 @@ public sealed class TakeoverSpec(UiCluster ui)
 
         await old.KillAsync();
         await Assertions.Expect(badge).Not.ToContainTextAsync(old.Name, new LocatorAssertionsToContainTextOptions { Timeout = 30_000 });
-        await Assertions.Expect(onOld.Page.GetByText("This node does not answer")).ToBeVisibleAsync(new LocatorAssertionsToBeVisibleOptions { Timeout = 30_000 });
+        await Assertions.Expect(onOld.Page.GetByText("Reconnecting…")).ToBeVisibleAsync(new LocatorAssertionsToBeVisibleOptions { Timeout = 30_000 });
 
         old.Restart();
         await old.UntilReadyAsync();
-        await Assertions.Expect(onOld.Page.GetByText("This node does not answer")).ToBeHiddenAsync(new LocatorAssertionsToBeHiddenOptions { Timeout = 60_000 });
+        await Assertions.Expect(onOld.Page.GetByText("Reconnecting…")).ToBeHiddenAsync(new LocatorAssertionsToBeHiddenOptions { Timeout = 60_000 });
         await onOld.UntilLiveAsync();
         await Assertions.Expect(onOld.Named(AriaRole.Heading, "Nodes")).ToBeVisibleAsync();
         await ui.Cluster.UntilAllUpAsync();

@@ -34,12 +34,12 @@ public sealed class AlertsPageSpec(UiCluster ui)
         await Assertions.Expect(page.Named(AriaRole.Region, "Deliveries")).ToContainTextAsync("the mail server said 550");
         await page.Named(AriaRole.Button, "Send now: morning").ClickAsync();
         await ui.Mail.ReadAsync("lead@example.org", "team=wages");
-        await Assertions.Expect(page.Named(AriaRole.Region, "Channels")).ToContainTextAsync("the mail server took it");
+        await Assertions.Expect(page.Named(AriaRole.Region, "Notification channels")).ToContainTextAsync("the mail server took it");
         await page.AssertEveryLookAsync("alerts");
         await FollowAsync(page, failed);
 
         await page.GoAsync("jobs/wages-pay/edit");
-        await page.Page.GetByLabel("Runs at least").FillAsync("10m");
+        await page.Page.GetByLabel("Min duration").FillAsync("10m");
         await page.Named(AriaRole.Button, "Save").ClickAsync();
         await page.UntilAtAsync("jobs/wages-pay");
         await PutAsync("wages-sum", "true", after: null);
@@ -48,7 +48,7 @@ public sealed class AlertsPageSpec(UiCluster ui)
         Assert.Contains("paid nobody", (await ui.Mail.ReadAsync(Owner, "expected is at least 10m")).TextBody);
         await page.GoAsync("alerts");
         await page.UntilSaysAsync("wages-sum works again");
-        await Assertions.Expect(page.Named(AriaRole.Region, "Not over yet")).Not.ToContainTextAsync("wages-sum");
+        await Assertions.Expect(page.Named(AriaRole.Region, "Firing")).Not.ToContainTextAsync("wages-sum");
         foreach (var job in new[] { "wages-pay", "wages-sum" }) (await ui.Cluster.Nodes[0].Http.DeleteAsync($"/api/jobs/{job}")).EnsureSuccessStatusCode();
     }
 

@@ -24,7 +24,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await Assertions.Expect(page.Page.Locator("tr.job")).ToHaveCountAsync(6);
         await Assertions.Expect(page.Named(AriaRole.Link, "story=ledger")).ToBeInViewportAsync(new() { Ratio = 1 });
 
-        await PressAsync(page, "Select all found");
+        await PressAsync(page, "Select all matches");
         await page.UntilSaysAsync("6 selected");
         await page.AssertEveryLookAsync("change-list");
         await PressAsync(page, "Edit");
@@ -40,11 +40,11 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         Assert.Equal("2" + Schedule, await ScheduleAsync("tally-0"));
 
         await PutAsync("tally-1", "ledger", "@yearly");
-        await page.MoveAsync("changes", "An undo leaves alone");
+        await page.MoveAsync("changes", "Undo skips anything");
         await PressAsync(page, "Undo: Edit minute of 5 jobs");
         await page.UntilSaysAsync("4 runs of 4 jobs move to another time");
-        await PressAsync(page, "Undo it");
-        await page.UntilSaysAsync("4 jobs as before, 1 not");
+        await PressAsync(page, "Undo change");
+        await page.UntilSaysAsync("4 jobs reverted, 1 not reverted");
         await PressAsync(page, "Done");
         await Assertions.Expect(page.Page.GetByRole(AriaRole.Dialog)).ToBeHiddenAsync();
         await page.UntilSaysAsync("Partly undone");
@@ -70,9 +70,9 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await PressAsync(page, "Pause");
         await page.UntilSaysAsync("1 run of 1 job is left out");
         await PressAsync(page, "Pause 1 job");
-        await page.UntilSaysAsync("It can also be undone later");
+        await page.UntilSaysAsync("You can also undo this later");
         await PressAsync(page, "Undo");
-        await page.UntilSaysAsync("1 job as before");
+        await page.UntilSaysAsync("1 job reverted");
         await PressAsync(page, "Done");
         Assert.Equal("active", (await JobAsync("vat-return")).GetProperty("state").GetString());
 
@@ -96,13 +96,13 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         Assert.Equal(2, (await Node.GetAsync("/api/jobs/vat-return/revisions")).GetProperty("items").GetArrayLength());
 
         await page.GoAsync("nodes");
-        await page.Named(AriaRole.Button, "Take out of work").PressAsync("Enter");
+        await page.Named(AriaRole.Button, "Drain").PressAsync("Enter");
         await page.UntilSaysAsync("move to another node");
         await page.AssertEveryLookAsync("change-drain");
-        await PressAsync(page, "Take it out of work");
-        await page.UntilSaysAsync("Back to work");
+        await PressAsync(page, "Drain node");
+        await page.UntilSaysAsync("Undrain");
         await PressAsync(page, "Undo");
-        await Assertions.Expect(page.Named(AriaRole.Button, "Back to work")).ToBeHiddenAsync();
+        await Assertions.Expect(page.Named(AriaRole.Button, "Undrain")).ToBeHiddenAsync();
     }
 
     [Fact]
@@ -121,7 +121,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await page.UntilSaysAsync("10 jobs done");
         Assert.NotEqual(Schedule, await ScheduleAsync("crowd-9"));
         await PressAsync(page, "Undo");
-        await page.UntilSaysAsync("10 jobs as before");
+        await page.UntilSaysAsync("10 jobs reverted");
         Assert.Equal(Schedule, await ScheduleAsync("crowd-9"));
 
         // Other stories look for their jobs among the first of the list.

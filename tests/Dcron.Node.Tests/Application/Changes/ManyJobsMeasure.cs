@@ -24,8 +24,8 @@ public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)
         {
             await TimeAsync("the list, until its rows are there", () => page.Page.GotoAsync("jobs", new() { WaitUntil = WaitUntilState.Commit }), "mass-00000");
             await TimeAsync("from then until it answers to clicks", page.UntilLiveAsync, "mass-00000");
-            await TimeAsync("a search", () => page.Page.GetByLabel("Find in name").FillAsync("mass-1777"), "mass-17779");
-            await TimeAsync("an empty page, until it answers to clicks", () => page.GoAsync("not-found"), "No page has this address");
+            await TimeAsync("a search", () => page.Page.GetByLabel("Search by name").FillAsync("mass-1777"), "mass-17779");
+            await TimeAsync("an empty page, until it answers to clicks", () => page.GoAsync("not-found"), "There is no page at this URL");
             await TimeAsync("the list, from another page", () => page.Page.EvaluateAsync("Blazor.navigateTo('jobs')"), "mass-00000");
         }
 
@@ -33,7 +33,7 @@ public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)
         foreach (var (order, found, after) in new[] { ("Edit", "label=new%3D1", Count), ("Delete", "q=mass-", 0) })
         {
             await page.GoAsync("jobs?q=mass-");
-            await ClickAsync("Select all found");
+            await ClickAsync("Select all matches");
             await ClickAsync(order);
             if (order == "Edit")
             {
@@ -43,7 +43,7 @@ public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)
 
             await TimeAsync(order, () => ClickAsync($"{order} 20,000 jobs"), "20,000 jobs done", pace: 250);
             Assert.Equal(after, await TotalAsync(found));
-            await TimeAsync("its undo", () => ClickAsync("Undo"), "20,000 jobs as before", pace: 250);
+            await TimeAsync("its undo", () => ClickAsync("Undo"), "20,000 jobs reverted", pace: 250);
             Assert.Equal(Count - after, await TotalAsync(found));
         }
 

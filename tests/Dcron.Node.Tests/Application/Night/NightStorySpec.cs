@@ -54,13 +54,13 @@ public sealed class NightStorySpec(UiCluster ui)
         await page.AssertEveryLookAsync("night");
 
         await PutTransformAsync("net", "n2");
-        await page.Named(AriaRole.Button, "Run the rest from here").PressAsync("Enter");
+        await page.Named(AriaRole.Button, "Rerun from here").PressAsync("Enter");
         await page.UntilSaysAsync("Everything ran");
         await Expect(card.Locator(".chain-step.ok")).ToHaveCountAsync(4);
         await Expect(card).ToBeFocusedAsync();
         await page.ShootAsync("night-mended");
         Assert.Equal([$"warehouse-extract {due}", $"warehouse-load {due}", $"report-sales {due}"], (await File.ReadAllLinesAsync(Ledger)).Skip(3));
-        await page.MoveAsync("wall?" + Label, "All is well");
+        await page.MoveAsync("wall?" + Label, "No jobs are failing");
     }
 
     private static async Task SearchAsync(UiPage page)

@@ -12,27 +12,27 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
     private static readonly Dictionary<string, (string Says, (string Words, Right Right)[] Offers)> Pages = new()
     {
         ["/"] = ("failed since yesterday", [("Audit", Right.Administer), ("Tokens", Right.OwnTokens)]),
-        ["/alerts"] = ("Nobody is told yet", []),
+        ["/alerts"] = ("No channels configured", []),
         ["/audit"] = ("token.create", []),
-        ["/changes"] = ("An undo leaves alone", []),
-        ["/calendars"] = ("Days and hours", [("New calendar", Right.EditAll)]),
-        ["/calendars/{Name}"] = ("There is no such calendar", [("Save", Right.EditAll)]),
-        ["/cluster"] = ("In term", []),
+        ["/changes"] = ("Undo skips anything", []),
+        ["/calendars"] = ("Days and time windows", [("New calendar", Right.EditAll)]),
+        ["/calendars/{Name}"] = ("This calendar does not exist", [("Save", Right.EditAll)]),
+        ["/cluster"] = ("Term history", []),
         ["/deleted"] = ("web-old", [("Restore", Right.Edit)]),
         ["/executions/{Name}"] = ("web-output", [("Run again", Right.Operate)]),
         ["/import"] = ("Import jobs", []),
-        ["/jobs"] = ("Last runs", [("New job", Right.Edit), ("Import", Right.Edit), ("Select web-shop", Right.Operate)]),
+        ["/jobs"] = ("Recent runs", [("New job", Right.Edit), ("Import", Right.Edit), ("Select web-shop", Right.Operate)]),
         ["/jobs/{Name}"] = ("job.put", [("Run now", Right.Operate), ("Pause", Right.Operate), ("Edit", Right.Edit), ("More", Right.Edit)]),
-        ["/jobs/{Name}/edit"] = ("Nothing changed yet", []),
-        ["/me"] = ("On the command line", [("Sign out", Right.See)]),
-        ["/new"] = ("Create the job", []),
-        ["/night"] = ("Each due time is counted once", []),
-        ["/nodes"] = ("Valid until", [("Take out of work", Right.Administer), ("Invite a node", Right.Administer), ("Revoke second", Right.Administer)]),
-        ["/not-found"] = ("No page has this address", []),
-        ["/spread"] = ("in the fullest minute", []),
-        ["/pauses"] = ("What is held back", [("Pause a label", Right.Operate), ("Pause all jobs", Right.EditAll)]),
-        ["/queue"] = ("There is no limit", []),
-        ["/search"] = ("Text that a run wrote", []),
+        ["/jobs/{Name}/edit"] = ("No changes yet", []),
+        ["/me"] = ("Command-line login", [("Sign out", Right.See)]),
+        ["/new"] = ("Create job", []),
+        ["/night"] = ("Each scheduled run is counted once", []),
+        ["/nodes"] = ("Valid until", [("Drain", Right.Administer), ("Invite a node", Right.Administer), ("Revoke second", Right.Administer)]),
+        ["/not-found"] = ("There is no page at this URL", []),
+        ["/spread"] = ("in the busiest minute", []),
+        ["/pauses"] = ("Which jobs are paused", [("Pause by label", Right.Operate), ("Pause all jobs", Right.EditAll)]),
+        ["/queue"] = ("No concurrency limits", []),
+        ["/search"] = ("Text to find", []),
         ["/timeline"] = ("web-shop", []),
         ["/tokens"] = ("this browser", [("New token", Right.OwnTokens)]),
         ["/wall"] = ("nodes up", []),
@@ -57,8 +57,8 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
                 foreach (var (route, right) in PageRightsSpec.Rows) await VisitAsync(page, caller, route, right!.Value);
                 foreach (var other in new[] { "db-payroll", "db-old" }) WasSent(other, !caller.IsLimited);
 
-                await page.MoveAsync("jobs/db-payroll?tab=definition", caller.IsLimited ? "There is no such job" : "job.put");
-                await page.MoveAsync("executions/" + cluster.Runs["db"], caller.IsLimited ? "Nothing is known" : "db-output");
+                await page.MoveAsync("jobs/db-payroll?tab=definition", caller.IsLimited ? "Job not found" : "job.put");
+                await page.MoveAsync("executions/" + cluster.Runs["db"], caller.IsLimited ? "Execution not found" : "db-output");
                 WasSent("db-output", !caller.IsLimited);
                 WasSent("web-value", role >= Role.Editor);
                 WasSent("db-value", role >= Role.Editor && !caller.IsLimited);

@@ -25,7 +25,7 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
         await InviteAndRevokeANodeAsync(page);
         await ReadTheAuditAsync(page);
 
-        await page.Named(AriaRole.Link, "You are ada").ClickAsync();
+        await page.Named(AriaRole.Link, "Signed in as ada").ClickAsync();
         await ClickAsync(page, "Show a login token");
         await LogInAndOutAsync(await page.Page.Locator("code:has-text('dcron_cli_')").InnerTextAsync());
         await LookAsync(page, "me");
@@ -42,15 +42,15 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
         const string Draft = "name: drafted\nlabels: {team: db}\nschedule: '@yearly'\nwork: {kind: shell, command: 'true'}\n";
         await yaml.FillAsync(Draft);
         await Expect(page.Page.GetByLabel("Name").First).ToHaveValueAsync("drafted");
-        await ClickAsync(page, "Create the job");
+        await ClickAsync(page, "Create job");
         await page.UntilSaysAsync("'drafter' is editor of jobs with team=web");
 
         (await cluster.Admin.SendAsync(HttpMethod.Delete, cluster.Second + "/api/tokens/drafter")).Is(200);
         await page.UntilAtAsync("sign-in?to=%2Fnew&session=ended");
         await page.Page.GetByLabel("API token").FillAsync(await cluster.TokenAsync("db-drafter", "editor", "db"));
-        await ClickAsync(page, "Sign in with the token");
+        await ClickAsync(page, "Sign in with token");
         await Expect(yaml).ToHaveValueAsync(Draft);
-        await ClickAsync(page, "Create the job");
+        await ClickAsync(page, "Create job");
         await page.UntilAtAsync("jobs/drafted");
 
         await page.MoveAsync("jobs/drafted?tab=definition", "revision 1");
@@ -92,19 +92,19 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
     private async Task MakeAndRevokeATokenAsync(UiPage page)
     {
         await ClickAsync(page, "New token");
-        await ClickAsync(page, "Make the token");
+        await ClickAsync(page, "Create token");
         await page.UntilSaysAsync("The name must be");
         await page.Named(AriaRole.Textbox, "Name").FillAsync("deploy");
-        await page.Named(AriaRole.Textbox, "Only jobs").FillAsync("team=web");
+        await page.Named(AriaRole.Textbox, "Restrict to jobs").FillAsync("team=web");
         await page.Named(AriaRole.Combobox, "Role").SelectOptionAsync("Editor");
         await LookAsync(page, "new-token");
-        await ClickAsync(page, "Make the token");
+        await ClickAsync(page, "Create token");
         using var program = cluster.Visitor(bearer: await page.Page.Locator(".once code").InnerTextAsync());
         Assert.Equal("token deploy editor team=web", await program.WhoAsync());
         await ClickAsync(page, "Done");
 
         await ClickAsync(page, "Revoke deploy");
-        await ClickAsync(page, "Revoke it");
+        await ClickAsync(page, "Yes, revoke");
         await Expect(page.Page.Locator("tr:has-text('deploy')")).ToContainTextAsync("Revoked");
         (await program.GetAsync("/api/whoami")).Is(401, "was revoked");
         await LookAsync(page, "tokens");
@@ -115,16 +115,16 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
         await page.Named(AriaRole.Link, "Nodes").ClickAsync();
         await ClickAsync(page, "Invite a node");
         await page.Named(AriaRole.Checkbox, "scheduler").CheckAsync();
-        await ClickAsync(page, "Make the invitation");
+        await ClickAsync(page, "Create invitation");
         await page.UntilSaysAsync("SQLite");
         await LookAsync(page, "invite", dark: true);
         await page.Named(AriaRole.Checkbox, "scheduler").UncheckAsync();
-        await ClickAsync(page, "Make the invitation");
+        await ClickAsync(page, "Create invitation");
         await cluster.JoinAsync("third", await page.Page.Locator(".once code").InnerTextAsync());
         await ClickAsync(page, "Done");
 
         await ClickAsync(page, "Revoke third");
-        await ClickAsync(page, "Revoke it");
+        await ClickAsync(page, "Yes, revoke");
         await Expect(page.Page.Locator("tr:has-text('third')")).ToContainTextAsync("Revoked");
         await LookAsync(page, "certificates", dark: true);
     }
@@ -133,7 +133,7 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
     {
         await page.MoveAsync("audit", "node.revoke");
         await LookAsync(page, "audit", dark: true);
-        await page.Named(AriaRole.Textbox, "Who").FillAsync("ada");
+        await page.Named(AriaRole.Textbox, "User").FillAsync("ada");
         await page.Named(AriaRole.Textbox, "Action").FillAsync("token.create");
         await page.Page.GetByLabel("From").FillAsync("2020-01-01");
         await ClickAsync(page, "Show");

@@ -21,7 +21,7 @@ public sealed class CalendarPageSpec(UiCluster ui)
         Assert.Equal("""["sun"]""", saved.GetProperty("weekly").GetRawText());
 
         await node.PutJobAsync("transfers", new { schedule = "0 9 * * *", work = new { kind = "noop" } });
-        await page.MoveAsync("jobs/transfers/edit", "Nothing changed yet");
+        await page.MoveAsync("jobs/transfers/edit", "No changes yet");
         await page.Named(AriaRole.Button, "+ bank-holidays").PressAsync("Enter");
         await page.Page.GetByLabel("Labels").FillAsync("team=bill");
         await page.UntilSaysAsync("2 changes");
@@ -48,13 +48,13 @@ public sealed class CalendarPageSpec(UiCluster ui)
 
     private async Task MakeAsync(UiPage page)
     {
-        await page.EnterAsync("Name of a new calendar", "bank-holidays");
-        await page.Named(AriaRole.Button, "The year after").PressAsync("Enter");
+        await page.EnterAsync("New calendar name", "bank-holidays");
+        await page.Named(AriaRole.Button, "Next year").PressAsync("Enter");
         await page.UntilSaysAsync($"{year}: 0 days excluded");
-        await ImportAsync(page, "day;name", "Nothing is taken from the file");
+        await ImportAsync(page, "day;name", "Import failed:");
         var ascension = $"BEGIN:VEVENT\r\nUID:1\r\nDTSTART;VALUE=DATE:{year}0506\r\nEND:VEVENT";
-        await ImportAsync(page, $"BEGIN:VCALENDAR\r\nVERSION:2.0\r\n{ascension}\r\nEND:VCALENDAR\r\n", "Took 1 day");
-        await page.Named(AriaRole.Button, "The year after").FocusAsync();
+        await ImportAsync(page, $"BEGIN:VCALENDAR\r\nVERSION:2.0\r\n{ascension}\r\nEND:VCALENDAR\r\n", "Imported 1 day");
+        await page.Named(AriaRole.Button, "Next year").FocusAsync();
         foreach (var key in new[] { "Tab", "ArrowDown", "ArrowLeft", "Space" }) await page.Page.Keyboard.PressAsync(key);
         await page.EnterAsync("Month and day", "01-01, 12-25");
         await page.UntilSaysAsync("4 days excluded");
@@ -62,18 +62,18 @@ public sealed class CalendarPageSpec(UiCluster ui)
         await page.UntilSaysAsync("4 days excluded");
 
         await page.Page.GetByTitle("Every Sunday").PressAsync("Space");
-        await page.Named(AriaRole.Button, "Add a window").PressAsync("Enter");
-        await page.EnterAsync("Lasting", "2");
-        await page.UntilSaysAsync("2 what? 2s, 2m or 2h");
-        await page.EnterAsync("Lasting", "2h");
         await page.EnterAsync("Time zone", "Europe/Berlin");
+        await page.Named(AriaRole.Button, "Add a time window").PressAsync("Enter");
+        await page.EnterAsync("Duration", "2");
+        await page.UntilSaysAsync("2 what? 2s, 2m or 2h");
+        await page.EnterAsync("Duration", "2h");
         await page.EnterAsync("Description", "When the bank takes no transfers");
         using var theirs = await ui.Cluster.Nodes[0].Http.PutAsJsonAsync("/api/calendars/bank-holidays", new { dates = new[] { "05-01" } });
         await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
-        await page.UntilSaysAsync("Somebody has changed this calendar meanwhile");
+        await page.UntilSaysAsync("Someone else changed this calendar");
         await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
         await page.Named(AriaRole.Button, "Save calendar").PressAsync("Enter");
-        await Expect(page.Page.GetByText("Not saved yet")).ToBeHiddenAsync();
+        await Expect(page.Page.GetByText("Unsaved changes")).ToBeHiddenAsync();
         await page.MoveAsync("calendars", "Sundays, 2 yearly days, 2 single days, 1 window");
         await page.ShootAsync("calendars");
     }

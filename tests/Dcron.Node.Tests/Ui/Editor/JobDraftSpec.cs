@@ -139,10 +139,10 @@ public sealed class JobDraftSpec
     }
 
     [Theory]
-    [InlineData("name: [", "This is not YAML yet: line")]
-    [InlineData("", "A job is a list of fields")]
-    [InlineData("- name: a", "A job is a list of fields")]
-    [InlineData("name: a\n---\nname: b", "There are several documents")]
+    [InlineData("name: [", "Invalid YAML: line")]
+    [InlineData("", "A job must be a YAML mapping")]
+    [InlineData("- name: a", "A job must be a YAML mapping")]
+    [InlineData("name: a\n---\nname: b", "The YAML contains multiple documents")]
     public void Goes_on_showing_the_last_document_while_the_yaml_cannot_be_read(string yaml, string why)
     {
         var draft = JobDraft.New();
@@ -226,7 +226,7 @@ public sealed class JobDraftSpec
         var draft = JobDraft.New(isTaken: name => name.Value == "backup");
 
         draft.Set("name", "backup");
-        Assert.Equal("is the name of another job already", draft.ProblemOf("name")!.Message);
+        Assert.Equal("is already used by another job", draft.ProblemOf("name")!.Message);
 
         draft.Set("name", "backup-2");
         Assert.Null(draft.ProblemOf("name"));

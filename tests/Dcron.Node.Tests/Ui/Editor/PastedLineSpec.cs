@@ -6,9 +6,9 @@ namespace Dcron.Node.Tests.Ui.Editor;
 public sealed class PastedLineSpec
 {
     [Theory]
-    [InlineData("0 3 * * * root /srv/run.sh", "root", "/srv/run.sh", "Runs as root, the account that the line names")]
-    [InlineData("0 3 * * * /srv/run.sh -x", null, "/srv/run.sh -x", "Runs as the account of the node")]
-    [InlineData("SHELL=/bin/bash\n0 3 * * * bash -c date", null, "bash -c date", "Runs as the account of the node")]
+    [InlineData("0 3 * * * root /srv/run.sh", "root", "/srv/run.sh", "Runs as root, the user named in the line")]
+    [InlineData("0 3 * * * /srv/run.sh -x", null, "/srv/run.sh -x", "Runs as the node's user")]
+    [InlineData("SHELL=/bin/bash\n0 3 * * * bash -c date", null, "bash -c date", "Runs as the node's user")]
     public void Finds_out_who_runs_the_command_and_says_so(string line, string? user, string command, string note)
     {
         var pasted = PastedLine.Read(line, "Europe/Berlin");
@@ -35,7 +35,7 @@ public sealed class PastedLineSpec
     [InlineData("61 3 * * * date", "'61' is no minute")]
     [InlineData("61 3 * * * joe /srv/run.sh", "'61' is no minute")]
     [InlineData("0 0 3 * * * root date", "write '0 3 * * * root date'")]
-    [InlineData("MAILTO=joe", "runs nothing")]
+    [InlineData("MAILTO=joe", "it has no command")]
     public void Says_why_a_line_makes_no_job(string line, string note)
     {
         var pasted = PastedLine.Read(line, "UTC");

@@ -24,7 +24,7 @@ public sealed class StuckJobsSpec
 
         var stuck = StuckJobs.Of(jobs, new JobBlockers(Nodes, name => jobs.Any(j => j.Definition.Name == name)));
 
-        Assert.Equal([("report", "there is no job load that could start it"), ("train", "none of 1 executors has gpu=a100")], stuck.First.Select(j => (j.Job.Value, j.Why)));
+        Assert.Equal([("report", "upstream job not found: load"), ("train", "none of 1 executors has gpu=a100")], stuck.First.Select(j => (j.Job.Value, j.Why)));
     }
 
     [Fact]

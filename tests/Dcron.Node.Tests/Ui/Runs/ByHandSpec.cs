@@ -18,10 +18,10 @@ public sealed class ByHandSpec(UiCluster ui)
         object[] inputs = [new { name = "region", choices = new[] { "eu", "us" }, @default = "eu" }, new { name = "note", @default = "" }];
         await Node.PutJobAsync("resend", new { schedule = "@manually", work = new { kind = "shell", command }, inputs });
         await using var page = await ui.OpenAsync("jobs/resend/edit");
-        await page.Page.GetByLabel("Mark lines of standard error").PressAsync("Space");
+        await page.Page.GetByLabel("Mark stderr lines").PressAsync("Space");
         await page.Named(AriaRole.Button, "Add an input").PressAsync("Enter");
         await page.Named(AriaRole.Group, "Input 3").GetByLabel("Kind").SelectOptionAsync("date");
-        await page.EnterAsync("Called", "day");
+        await page.EnterAsync("Input name", "day");
         await page.EnterAsync("Hint", "Invoices written on this day");
         await page.ShootAsync("editor-inputs");
         await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
@@ -78,27 +78,27 @@ public sealed class ByHandSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs/stock?tab=backfill");
 
         await page.EnterAsync("From", day + "T00:00");
-        await page.UntilSaysAsync("5 missing, 0 ran.");
+        await page.UntilSaysAsync("5 missing, 0 already executed.");
         await page.AssertEveryLookAsync("backfill");
-        await page.EnterAsync("At once", "3");
-        await page.Named(AriaRole.Button, "Begin no more").PressAsync("Enter");
+        await page.EnterAsync("Max parallel", "3");
+        await page.Named(AriaRole.Button, "Cancel remaining runs").PressAsync("Enter");
         await page.UntilSaysAsync("2 cancelled");
         await page.ShootAsync("backfill-under-way");
-        await page.MoveAsync("queue", "1 of 1 taken, 3 waiting");
+        await page.MoveAsync("queue", "1 of 1 slots used, 3 waiting");
         await page.AssertEveryLookAsync("queue");
         using var killed = await Node.Http.PostAsync(holding.Headers.Location + "/kill", null);
         killed.EnsureSuccessStatusCode();
-        await page.UntilSaysAsync("0 of 1 taken");
-        await page.MoveAsync("jobs/stock", "2 succeeded, 1 did not");
+        await page.UntilSaysAsync("0 of 1 slots used");
+        await page.MoveAsync("jobs/stock", "2 succeeded, 1 unsuccessful");
         await Expect(page.Page.Locator(".lengths rect")).ToHaveCountAsync(3);
         await page.UntilSaysAsync("Due in Europe/Berlin");
         await page.ShootAsync("job-three-runs");
 
-        await page.MoveAsync($"timeline?day={day}&label=pool%3Dnone", "0 in all");
-        await page.EnterAsync("Only the label", "pool=warehouse");
-        await page.UntilSaysAsync("3 in all");
+        await page.MoveAsync($"timeline?day={day}&label=pool%3Dnone", "0 total");
+        await page.EnterAsync("Filter by label", "pool=warehouse");
+        await page.UntilSaysAsync("3 total");
         await page.Page.Locator(".tallies").GetByText("1 failed").PressAsync("Enter");
-        await page.Named(AriaRole.Region, "Ran").GetByRole(AriaRole.Link).PressAsync("Enter");
+        await page.Named(AriaRole.Region, "Run history").GetByRole(AriaRole.Link).PressAsync("Enter");
         await page.UntilSaysAsync("(10:00 in UTC)");
     }
 
@@ -112,24 +112,24 @@ public sealed class ByHandSpec(UiCluster ui)
         foreach (var key in new[] { "Tab", "Tab", "Enter" }) await page.Page.Keyboard.PressAsync(key);
         await Expect(page.Page.Locator("#places")).ToBeHiddenAsync();
 
-        await page.Named(AriaRole.Button, "Pause a label").PressAsync("Enter");
-        await page.EnterAsync("Such as team", "archive");
-        await page.UntilSaysAsync("'archive' is no label");
-        await page.Page.GetByLabel("Such as team").FillAsync("pool=archive");
+        await page.Named(AriaRole.Button, "Pause by label").PressAsync("Enter");
+        await page.EnterAsync("For example team", "archive");
+        await page.UntilSaysAsync("'archive' is not a valid label");
+        await page.Page.GetByLabel("For example team").FillAsync("pool=archive");
         await page.Page.GetByLabel("Until").FillAsync("2099-01-01T12:00");
         await Expect(page.Named(AriaRole.Region, "In the next 24 hours")).ToContainTextAsync("to-archive");
         await page.AssertEveryLookAsync("pause");
-        await page.EnterAsync("Why", "It is being moved");
+        await page.EnterAsync("Reason", "It is being moved");
         await page.UntilSaysAsync("until 2099-01-01 12:00:00 UTC+01:00");
         await page.ShootAsync("pauses");
         await page.Named(AriaRole.Button, "Undo").PressAsync("Enter");
         await Expect(page.Page.GetByText("It is being moved")).ToBeHiddenAsync();
 
         await page.Named(AriaRole.Button, "Pause all jobs").PressAsync("Enter");
-        await page.EnterAsync("Why", "Power is cut");
+        await page.EnterAsync("Reason", "Power is cut");
         await page.UntilSaysAsync("All jobs are paused: Power is cut");
-        await page.Named(AriaRole.Button, "Lift this pause").PressAsync("Enter");
-        await page.UntilSaysAsync("The pause of all jobs is lifted");
+        await page.Named(AriaRole.Button, "Resume").PressAsync("Enter");
+        await page.UntilSaysAsync("Removed the pause on all jobs");
         Assert.Empty((await Node.GetAsync("/api/pauses")).GetProperty("items").EnumerateArray());
     }
 }

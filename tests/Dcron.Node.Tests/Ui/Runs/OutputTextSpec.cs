@@ -38,7 +38,7 @@ public sealed class OutputTextSpec
         Write("one\ntw");
         Write("last\n", skipped: 4_200_000);
 
-        Assert.Equal([("one", 1), ("tw", 2), ("… 4.2 MB are not kept …", null), ("last", null)], text.Select("").Select(l => (Text(l), l.Number)));
+        Assert.Equal([("one", 1), ("tw", 2), ("… 4.2 MB truncated …", null), ("last", null)], text.Select("").Select(l => (Text(l), l.Number)));
         Assert.Equal("last", Text(Assert.Single(text.Select("LAST"))));
     }
 
