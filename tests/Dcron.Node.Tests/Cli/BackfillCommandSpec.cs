@@ -26,7 +26,7 @@ public sealed class BackfillCommandSpec
         var run = await server.RunAsync(["job", "backfill", "backup", .. Range, "--dry-run"]);
 
         Assert.Equal("2026-11-20T00:00:00Z\n2026-11-21T00:00:00Z\n", run.Out);
-        Assert.Contains("2 due times would run; 3 have an execution", run.Error);
+        Assert.Contains("2 due times would run; 3 already have an execution", run.Error);
     }
 
     [Fact]

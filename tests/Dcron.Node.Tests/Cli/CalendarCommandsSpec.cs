@@ -17,10 +17,10 @@ public sealed class CalendarCommandsSpec
     }
 
     [Theory]
-    [InlineData("weekly: [sat]", "has no 'name'")]
-    [InlineData("name: Holidays", "is not a calendar name")]
-    [InlineData("name: a\n---\nname: a", "is also in")]
-    [InlineData("", "holds no calendar document")]
+    [InlineData("weekly: [sat]", "'name' is required")]
+    [InlineData("name: Holidays", "is not a valid calendar name")]
+    [InlineData("name: a\n---\nname: a", "is already defined in")]
+    [InlineData("", "contains no calendar document")]
     public async Task Sends_nothing_unless_every_document_has_a_name_of_its_own(string file, string problem)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
@@ -41,7 +41,7 @@ public sealed class CalendarCommandsSpec
         var run = await server.RunAsync("BEGIN:VCALENDAR", ["calendar", "import", "h", "-", "--years", "3"]);
 
         Assert.Equal((0, "updated h: 7 dates from 2026-01-01 and before 2031-11-24\n"), (run.ExitCode, run.Out));
-        Assert.Contains("2 events have a time of day", run.Error);
+        Assert.Contains("Skipped 2 events that are not all-day events", run.Error);
         Assert.Equal(("POST /api/calendars/h:import?years=3", "BEGIN:VCALENDAR"), Assert.Single(server.Requests));
     }
 

@@ -15,8 +15,8 @@ public sealed class ContextCommandsSpec : IDisposable
     {
         await using var production = await FakeServer.StartAsync(_ => (200, Empty));
         await using var staging = await FakeServer.StartAsync(_ => (200, Empty));
-        Assert.Equal("added production, which is in use\n", (await RunAsync("context", "add", "production", production.Url)).Out);
-        Assert.Equal("added staging; dcron context use staging\n", (await RunAsync("context", "add", "staging", staging.Url)).Out);
+        Assert.Equal("added production (current context)\n", (await RunAsync("context", "add", "production", production.Url)).Out);
+        Assert.Equal("added staging; switch to it with 'dcron context use staging'\n", (await RunAsync("context", "add", "staging", staging.Url)).Out);
 
         await RunAsync("job", "list");
         await RunAsync("job", "list", "--context", "staging");
@@ -59,11 +59,11 @@ public sealed class ContextCommandsSpec : IDisposable
     }
 
     [Theory]
-    [InlineData("context use gone", "There is no context 'gone'. 'dcron context add gone URL' makes it.")]
-    [InlineData("context add a localhost:8080", "the address 'localhost:8080' is not the address of a node")]
-    [InlineData("context add a/b http://h:1", "'a/b' cannot be the name of a context")]
-    [InlineData("job list --context gone", "There is no context 'gone'")]
-    [InlineData("job list --context gone --endpoint http://127.0.0.1:1", "There is no context 'gone'")]
+    [InlineData("context use gone", "Context 'gone' not found. Add it with 'dcron context add gone URL'.")]
+    [InlineData("context add a localhost:8080", "the address 'localhost:8080' is not a valid node URL")]
+    [InlineData("context add a/b http://h:1", "'a/b' is not a valid context name")]
+    [InlineData("job list --context gone", "Context 'gone' not found")]
+    [InlineData("job list --context gone --endpoint http://127.0.0.1:1", "Context 'gone' not found")]
     public async Task Refuses_what_cannot_be(string call, string why)
     {
         var run = await RunAsync(call.Split(' '));
@@ -78,7 +78,7 @@ public sealed class ContextCommandsSpec : IDisposable
         Directory.CreateDirectory(Path.GetDirectoryName(File)!);
         await System.IO.File.WriteAllTextAsync(File, "{");
 
-        Assert.Contains("is damaged; mend or delete it, or give --endpoint.", (await RunAsync("job", "list")).Error);
+        Assert.Contains("is corrupt. Fix or delete it, or use --endpoint.", (await RunAsync("job", "list")).Error);
     }
 
     private Task<CliRun> RunAsync(params string[] args) => CliRun.OfAsync(args, change: CliRun.With(("XDG_CONFIG_HOME", folder)));

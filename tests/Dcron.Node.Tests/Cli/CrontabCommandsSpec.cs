@@ -15,7 +15,7 @@ public sealed class CrontabCommandsSpec
         var run = await server.RunAsync(Good, ["crontab", "import", "--system", "-", "--prefix", "etc-", "--timezone", "Europe/Berlin"]);
 
         Assert.Equal((0, "2 created, 0 updated, 0 unchanged\n"), (run.ExitCode, run.Out));
-        Assert.Equal("If cron has this crontab, it goes on to run the lines as well: remove them there.", Assert.Single(run.ErrorLines));
+        Assert.Equal("If this crontab is still installed, remove the imported lines from it, or cron will run them too.", Assert.Single(run.ErrorLines));
         Assert.All(server.Requests, request => Assert.StartsWith("PUT /api/jobs/etc-", request.Request));
         var job = JsonElement.Parse(server.Requests.Single(request => request.Body.Contains("run-parts")).Body);
         Assert.Equal("17 * * * *", job.GetProperty("schedule").GetString());
@@ -46,7 +46,8 @@ public sealed class CrontabCommandsSpec
         var run = await server.RunAsync(Bad, ["crontab", "import", "--system", "-"]);
 
         Assert.Equal((2, ""), (run.ExitCode, run.Out));
-        Assert.Equal("dcron: standard input: 2 lines cannot be imported, so nothing was. --keep-going imports the others.", run.ErrorLines[0]);
+        Assert.Equal(
+            "dcron: standard input: 2 lines cannot be imported. No jobs were imported. Use --keep-going to import the valid lines.", run.ErrorLines[0]);
         Assert.Contains(run.ErrorLines, line => line.StartsWith("  line 2: ", StringComparison.Ordinal));
         Assert.Contains(run.ErrorLines, line => line.StartsWith("  line 3: ", StringComparison.Ordinal));
         Assert.Empty(server.Requests);
@@ -85,7 +86,7 @@ public sealed class CrontabCommandsSpec
     {
         var run = await CliRun.OfAsync(["crontab", "import", "-", "--timezone", "UTC"], text, "http://127.0.0.1:1");
 
-        Assert.Equal((2, "dcron: standard input has no line to import, so nothing was.\n"), (run.ExitCode, run.Error));
+        Assert.Equal((2, "dcron: standard input contains no jobs to import.\n"), (run.ExitCode, run.Error));
     }
 
     [Fact]
@@ -95,7 +96,7 @@ public sealed class CrontabCommandsSpec
 
         var run = await server.RunAsync(Good, ["crontab", "import", "-"]);
 
-        Assert.Contains("Read as a system crontab: each command runs as the account that its line names.", run.ErrorLines);
+        Assert.Contains("Read as a system crontab: each command runs as the user specified on its line.", run.ErrorLines);
         Assert.Contains(server.Requests, request => request.Body.Contains("\"user\":\"www-data\"", StringComparison.Ordinal));
     }
 
@@ -104,12 +105,12 @@ public sealed class CrontabCommandsSpec
     {
         var run = await CliRun.OfAsync(["crontab", "import", "-"], "0 4 * * * myapp /srv/run.sh\n");
         Assert.Equal(2, run.ExitCode);
-        Assert.Contains("--system=false that none does", run.Error);
+        Assert.Contains("--system=false if none does", run.Error);
 
         var told = await CliRun.OfAsync(["crontab", "import", "-", "--dry-run", "--system=false"], "0 4 * * * myapp /srv/run.sh\n");
         Assert.Equal(0, told.ExitCode);
         Assert.Contains("myapp /srv/run.sh", told.Out);
-        Assert.Contains("run as the account of the node that runs them, from its home folder", told.Error);
+        Assert.Contains("run as the executor node's user, in that user's home directory", told.Error);
     }
 
     [Theory]
@@ -120,8 +121,8 @@ public sealed class CrontabCommandsSpec
         var run = await CliRun.OfAsync(["crontab", "import", "-", option], "0 0 3 * * * root /usr/bin/backup\n17 * * * * root date\n");
 
         Assert.Equal((2, ""), (run.ExitCode, run.Out));
-        Assert.Contains("line 1: '*' stands where a system crontab names the account", run.Error);
-        Assert.DoesNotContain("is due at", run.Error);
+        Assert.Contains("line 1: '*' is in the user column", run.Error);
+        Assert.DoesNotContain("has the schedule", run.Error);
     }
 
     [Fact]
@@ -194,9 +195,9 @@ public sealed class CrontabCommandsSpec
 
         Assert.Equal(0, run.ExitCode);
         Assert.Contains("\n0 3 * * * root backup\n", run.Out);
-        Assert.Contains("# b is not here", run.Out);
-        Assert.Contains("error: b stands there as a comment only", run.Error);
-        Assert.Contains("error: c is left out", run.Error);
+        Assert.Contains("# b was not exported", run.Out);
+        Assert.Contains("error: b appears only as a comment", run.Error);
+        Assert.Contains("error: c was skipped", run.Error);
         Assert.Contains("\n#@daily root late\n", run.Out);
     }
 

@@ -17,7 +17,7 @@ public sealed class DoctorSpec
 
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
         Assert.DoesNotMatch("warning|fail", run.Out);
-        Assert.Matches("targets +ok +every job has a node with its tags", run.Out);
+        Assert.Matches("targets +ok +every job has a matching node", run.Out);
     }
 
     [Fact]
@@ -31,10 +31,10 @@ public sealed class DoctorSpec
         var run = await RunAsync(200, Healthy, nodes, """{"name":"j","target":{"tags":{"gpu":"a100","dc":"eu"}}},{"name":"k","target":{"tags":{"dc":"eu"}}}""");
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Matches(@"nodes +warning +b cannot be reached\. Start", run.Out);
-        Assert.Matches(@"clocks +warning +c is off by 900ms\. Have the clocks set by NTP", run.Out);
+        Assert.Matches(@"nodes +warning +b cannot be reached\. Restart", run.Out);
+        Assert.Matches(@"clocks +warning +c is off by 900ms\. Synchronize the clocks with NTP", run.Out);
         Assert.Matches(@"versions +warning +0\.1\.0 on a; 0\.2\.0 on b, c\.", run.Out);
-        Assert.Matches(@"targets +warning +no node has the tags of j \(gpu=a100 dc=eu\)\.", run.Out);
+        Assert.Matches(@"targets +warning +no node has the tags required by j \(gpu=a100 dc=eu\)\.", run.Out);
     }
 
     [Fact]
@@ -53,7 +53,9 @@ public sealed class DoctorSpec
     {
         const string jobs = """{"name":"load","after":{"jobs":["extract"]}},{"name":"report","after":{"jobs":["load","gone"],"join":"any"}}""";
 
-        Assert.Matches(@"parents +warning +these run after jobs that do not exist: load \(after extract\), report \(after gone\)\. Create", (await RunAsync(200, Healthy, Node("a", Own), jobs)).Out);
+        Assert.Matches(
+            @"parents +warning +these jobs depend on jobs that do not exist: load \(after extract\), report \(after gone\)\. Create",
+            (await RunAsync(200, Healthy, Node("a", Own), jobs)).Out);
         Assert.Matches("parents +ok", (await RunAsync(200, Healthy, Node("a", Own), jobs + """,{"name":"extract"},{"name":"gone"}""")).Out);
     }
 
@@ -64,7 +66,7 @@ public sealed class DoctorSpec
 
         var run = await RunAsync(200, Healthy, $"{Node("a", Own)},{drained}", """{"name":"j","target":{"tags":{"gpu":"a100"}}}""");
 
-        Assert.Matches(@"targets +warning +j: no node can run it now: b is taken out of work\.", run.Out);
+        Assert.Matches(@"targets +warning +j: no node can run it now: b is drained\.", run.Out);
     }
 
     [Fact]
@@ -82,10 +84,10 @@ public sealed class DoctorSpec
 
         var run = await RunAsync(503, health, Node("a", Own, roles: "\"api\""), "");
 
-        Assert.Equal((1, "dcron: 3 checks fail\n"), (run.ExitCode, run.Error));
-        Assert.Matches(@"scheduler +fail +No answer within 2 s\. Start a node with role scheduler", run.Out);
-        Assert.Matches(@"settings +warning +they differ\. Give", run.Out);
-        Assert.Matches(@"nodes +fail +none has the role executor", run.Out);
+        Assert.Equal((1, "dcron: 3 checks failed\n"), (run.ExitCode, run.Error));
+        Assert.Matches(@"scheduler +fail +No answer within 2 s\. Start a node with the scheduler role", run.Out);
+        Assert.Matches(@"settings +warning +they differ\. Use the same values", run.Out);
+        Assert.Matches(@"nodes +fail +no node has the executor role", run.Out);
     }
 
     [Fact]
@@ -96,8 +98,8 @@ public sealed class DoctorSpec
         var run = await RunAsync(200, Healthy.Replace("{\"cluster\"", bad + "\"cluster\"", StringComparison.Ordinal), Node("a", Own), "");
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Matches(@"store +warning +etcd is 95 % full\. See the page on operations", run.Out);
-        Assert.Matches(@"history +warning +12 records were refused\. Look at the store of the history", run.Out);
+        Assert.Matches(@"store +warning +etcd is 95 % full\. See docs/operate/etcd\.md", run.Out);
+        Assert.Matches(@"history +warning +12 records were refused\. Check the history store", run.Out);
     }
 
     [Fact]
@@ -145,9 +147,9 @@ public sealed class DoctorSpec
 
         var run = await RunAsync(503, JsonSerializer.Serialize(new { status = "failed", checks }), nodes, "");
 
-        Assert.StartsWith("Cause      The store does not answer: it needs 2 of a, b, c\nNext step  Start dcrond there", run.Out);
+        Assert.StartsWith("Cause      The store has no quorum: it needs 2 of a, b, c\nNext step  Start dcrond on these nodes", run.Out);
         Assert.Matches(@"cluster +warning +1 of 3(?s:.*)store +fail ", run.Out);
-        Assert.DoesNotMatch(@"\.\.|On etcd|by itself|Endpoint errors", run.Out);
+        Assert.DoesNotMatch(@"\.\.|etcd\.md|by itself|Endpoint errors", run.Out);
     }
 
     [Fact]

@@ -57,14 +57,14 @@ public sealed class EventsCommandsSpec
     [InlineData("""{"type":"attempt-started","at":"2026-11-24T07:00:00Z","executionId":"a.1","node":"n1","attempt":1}""",
         "2026-11-24T07:00:00Z  a.1 on n1 started")]
     [InlineData("""{"type":"due-times-skipped","at":"2026-11-24T07:00:00Z","job":"a","through":"2026-11-24T06:00:00.250Z","reason":"paused"}""",
-        "2026-11-24T07:00:00Z  job a: due times up to 2026-11-24T06:00:00.250Z are skipped: paused")]
+        "2026-11-24T07:00:00Z  job a: due times up to 2026-11-24T06:00:00.250Z were skipped: paused")]
     [InlineData("""{"type":"node-up","at":"2026-11-24T07:00:00Z","node":"n1","address":"h:1"}""",
         "2026-11-24T07:00:00Z  node n1 (h:1) is up")]
     [InlineData("""{"type":"node-gone","at":"2026-11-24T07:00:00Z","node":"n1","address":"h:1"}""",
-        "2026-11-24T07:00:00Z  node n1 (h:1) is gone")]
+        "2026-11-24T07:00:00Z  node n1 (h:1) left the cluster")]
     [InlineData("""{"type":"scheduler-silent","at":"2026-11-24T07:00:00Z","term":4,"node":"n2","what":"the scheduler","dueMeanwhile":12}""",
-        "2026-11-24T07:00:00Z  ALARM: the scheduler on node n2 (term 4) is silent; at least 12 due times have passed since")]
-    [InlineData("""{"type":"missed"}""", "(some events were missed here)")]
+        "2026-11-24T07:00:00Z  ALARM: the scheduler on node n2 (term 4) is not responding; at least 12 due times have passed")]
+    [InlineData("""{"type":"missed"}""", "(some events were missed)")]
     [InlineData("""{"type":"new","x":1}""", """{"type":"new","x":1}""")]
     public void Says_each_in_words(string told, string line) => Assert.Equal(line, EventsCommands.Line(JsonElement.Parse(told)));
 }

@@ -21,7 +21,7 @@ public sealed class ExportImportSpec
             var run = await CliRun.OfAsync(["import", file]);
 
             Assert.Equal(2, run.ExitCode);
-            Assert.Contains("is not text in UTF-8; line 1 would be", run.Error, StringComparison.Ordinal);
+            Assert.Contains("is not valid UTF-8; in windows-1252, line 1 reads", run.Error, StringComparison.Ordinal);
         }
         finally
         {
@@ -118,10 +118,10 @@ public sealed class ExportImportSpec
     }
 
     [Theory]
-    [InlineData("import - --prune", "--prune needs --owner")]
-    [InlineData("import - --owner x --prune", "add --yes")]
+    [InlineData("import - --prune", "--prune requires --owner")]
+    [InlineData("import - --owner x --prune", "Use --yes to confirm")]
     [InlineData("import /no/such/file", "does not exist")]
-    [InlineData("import -", "holds no job document")]
+    [InlineData("import -", "contains no job document")]
     public async Task Sends_nothing_when_the_call_is_wrong(string call, string why)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, Applied));

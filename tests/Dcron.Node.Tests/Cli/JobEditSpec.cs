@@ -64,7 +64,7 @@ public sealed class JobEditSpec
         var run = await server.RunAsync("", ["job", "edit", "backup"], CliRun.With(("EDITOR", "sed -i s/backup/other/")));
 
         Assert.Equal(2, run.ExitCode);
-        Assert.StartsWith("dcron: The name must stay 'backup'", run.Error);
+        Assert.StartsWith("dcron: Job 'backup' cannot be renamed", run.Error);
         Directory.Delete(Path.GetDirectoryName(run.ErrorLines[1].Split(" -f ")[1])!, recursive: true);
     }
 }

@@ -19,7 +19,7 @@ public sealed class MembersCommandsSpec
 
         Assert.Equal("GET /api/nodes/n1", Assert.Single(server.Requests).Request);
         Assert.Matches("drained +since 2026-11-24T07:00:00Z by ada: a new disk\n", run.Out);
-        Assert.Matches("holds +1 running of 8 at most, 0 queued, 1 armed\n", run.Out);
+        Assert.Matches("load +1 running \\(limit 8\\), 0 queued, 1 armed\n", run.Out);
         Assert.Matches(@"backup\.20261124T020000Z +1 +running", run.Out);
     }
 
@@ -35,12 +35,12 @@ public sealed class MembersCommandsSpec
 
         var run = await server.RunAsync("cluster", "status");
 
-        Assert.Matches("taken out +b, c by a at 2026-11-24T07:00:00Z: it has crashed\n", run.Out);
+        Assert.Matches("downed +b, c by a at 2026-11-24T07:00:00Z: it has crashed\n", run.Out);
     }
 
     [Theory]
-    [InlineData("drain n1 --reason disk --by ada", "POST /api/nodes/n1/drain", """{"reason":"disk","by":"ada"}""", "drained n1, nothing is left there\n")]
-    [InlineData("drain n1 --wait 10m", "POST /api/nodes/n1/drain?wait=10m", "", "drained n1, nothing is left there\n")]
+    [InlineData("drain n1 --reason disk --by ada", "POST /api/nodes/n1/drain", """{"reason":"disk","by":"ada"}""", "drained n1; no attempts remain\n")]
+    [InlineData("drain n1 --wait 10m", "POST /api/nodes/n1/drain?wait=10m", "", "drained n1; no attempts remain\n")]
     [InlineData("undrain n1", "POST /api/nodes/n1/undrain", "", "undrained n1\n")]
     public async Task Takes_a_node_out_of_work_and_gives_it_back(string call, string request, string body, string said)
     {
@@ -59,7 +59,7 @@ public sealed class MembersCommandsSpec
 
         var run = await server.RunAsync("node", "drain", "n1");
 
-        Assert.Equal((0, "No other node can run a, b, c, d, e and 1 more: they do not run until n1 is undrained.\n"), (run.ExitCode, run.Error));
+        Assert.Equal((0, "No other node can run a, b, c, d, e and 1 more: they will not run until n1 is undrained.\n"), (run.ExitCode, run.Error));
     }
 
     [Fact]
@@ -69,14 +69,14 @@ public sealed class MembersCommandsSpec
 
         var run = await server.RunAsync("node", "drain", "n1", "--wait", "1s");
 
-        Assert.Equal((1, "drained n1; 2 running, 0 queued and 0 armed are left\n"), (run.ExitCode, run.Out));
+        Assert.Equal((1, "drained n1; 2 running, 0 queued and 0 armed attempts remain\n"), (run.ExitCode, run.Out));
     }
 
     [Theory]
     [InlineData("leave n3 --reason old --by ada", "POST /api/cluster/leave", """{"node":"n3","reason":"old","by":"ada"}""", "n3 is leaving\n")]
-    [InlineData("down n3 --force", "POST /api/cluster/down?force=true", """{"node":"n3"}""", "n3 counts as dead\n")]
-    [InlineData("down-unreachable --yes", "POST /api/cluster/down-unreachable", "", "dead now: n3, n4\n")]
-    [InlineData("handover", "POST /api/cluster/handover", "", "a hands over, and term 7 ends; dcron cluster status tells the next\n")]
+    [InlineData("down n3 --force", "POST /api/cluster/down?force=true", """{"node":"n3"}""", "n3 is marked as down\n")]
+    [InlineData("down-unreachable --yes", "POST /api/cluster/down-unreachable", "", "marked as down: n3, n4\n")]
+    [InlineData("handover", "POST /api/cluster/handover", "", "a is handing over, ending term 7. Run 'dcron cluster status' to see the new scheduler.\n")]
     public async Task Changes_who_is_in_the_cluster_and_who_schedules(string call, string request, string body, string said)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, """{"nodes":["n3","n4"],"from":"a","term":7}"""));
@@ -96,7 +96,7 @@ public sealed class MembersCommandsSpec
         var script = await server.RunAsync("cluster", "down-unreachable");
 
         Assert.Equal((1, 2, 0), (person.ExitCode, script.ExitCode, server.Requests.Count));
-        Assert.StartsWith("Let n3 count as dead? [y/N]", person.Error);
+        Assert.StartsWith("Mark n3 as down? [y/N]", person.Error);
     }
 
     [Fact]
@@ -124,12 +124,12 @@ public sealed class MembersCommandsSpec
         Assert.Equal(
             """
             scheduler  a, term 7 since 2026-11-24T07:00:00Z
-            before     b (term 6)
+            previous   b (term 6)
             nodes      1 of 2 up
-            away       b is unreachable
+            not up     b is unreachable
             drained    b
             journal    the last writes took 3ms
-            disagree   a sees b as unreachable
+            mismatch   a sees b as unreachable
                        b does not answer
 
             """,

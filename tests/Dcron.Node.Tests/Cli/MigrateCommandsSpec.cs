@@ -79,7 +79,7 @@ public sealed class MigrateCommandsSpec : IAsyncLifetime
         var run = await CliRun.OfAsync(["migrate", "dkron", "--from", both.Url, "--endpoint", both.Url]);
 
         Assert.Equal(3, run.ExitCode);
-        Assert.Contains("has no scheduler just now", Assert.Single(run.ErrorLines));
+        Assert.Contains("has no active scheduler", Assert.Single(run.ErrorLines));
     }
 
     [Theory]

@@ -6,8 +6,8 @@ public sealed class TimeTextSpec
     [InlineData("2026-11-23T08:00:00+01:00", "2026-11-23T08:00:00+01:00", "")]
     [InlineData("2026-11-23 08:00:00+01:00", "2026-11-23T08:00:00+01:00", "")]
     [InlineData("2h", "2026-11-24T05:00:00Z", "")]
-    [InlineData("2026-11-23", "2026-11-23T00:00:00Z", "--from 2026-11-23 is 2026-11-23T00:00:00Z, by the zone of this machine (UTC).\n")]
-    [InlineData("2026-11-23 08:00", "2026-11-23T08:00:00Z", "--from 2026-11-23 08:00 is 2026-11-23T08:00:00Z, by the zone of this machine (UTC).\n")]
+    [InlineData("2026-11-23", "2026-11-23T00:00:00Z", "--from 2026-11-23 is 2026-11-23T00:00:00Z, interpreted in the local time zone (UTC).\n")]
+    [InlineData("2026-11-23 08:00", "2026-11-23T08:00:00Z", "--from 2026-11-23 08:00 is 2026-11-23T08:00:00Z, interpreted in the local time zone (UTC).\n")]
     public async Task Takes_times_as_people_write_them(string text, string sent, string said)
     {
         await using var server = await FakeServer.StartAsync(_ => (200, """{"items":[],"next":null}"""));
@@ -24,6 +24,8 @@ public sealed class TimeTextSpec
     {
         var run = await CliRun.OfAsync(["execution", "list", "--from", "yesterday"]);
 
-        Assert.Equal((2, "dcron: --from 'yesterday' is no time, such as 2026-12-15, 2026-12-15T08:00:00+01:00, or 2h for two hours ago.\n"), (run.ExitCode, run.Error));
+        Assert.Equal(
+            (2, "dcron: --from 'yesterday' is not a valid time. Examples: 2026-12-15, 2026-12-15T08:00:00+01:00, or 2h for two hours ago.\n"),
+            (run.ExitCode, run.Error));
     }
 }

@@ -11,7 +11,7 @@ public sealed class ViewCommandsSpec
         var run = await server.RunAsync("execution", "output", "a.20261124T070000Z");
 
         Assert.Equal((0, "a\tb\nno end"), (run.ExitCode, run.Out));
-        Assert.Contains("7 bytes were left out", run.Error);
+        Assert.Contains("7 bytes were truncated", run.Error);
     }
 
     [Fact]
@@ -23,7 +23,7 @@ public sealed class ViewCommandsSpec
         var run = await server.RunAsync("execution", "output", "a.20261124T070000Z");
 
         Assert.Equal("==> n1, attempt 1 <==\na\n==> n2, attempt 1 <==\n", run.Out);
-        Assert.Contains("n2, attempt 1: no output is recorded (Lost)", run.Error);
+        Assert.Contains("n2, attempt 1: no output recorded (Lost)", run.Error);
     }
 
     [Fact]
@@ -38,7 +38,7 @@ public sealed class ViewCommandsSpec
 
         Assert.Contains("2         2026-11-24T07:00:00Z  @daily", all.Out);
         Assert.Equal("name: a\nschedule: \"@daily\"\nwork:\n  kind: noop\n", one.Out);
-        Assert.Contains("Revision 7 of 'a' is not kept. Kept are 2.", none.Error);
+        Assert.Contains("Revision 7 of 'a' not found. Available revisions: 2.", none.Error);
         Assert.NotEqual(0, none.ExitCode);
     }
 

@@ -17,7 +17,7 @@ public sealed class WhyCommandSpec
         Assert.Equal(
             [
                 "backup: 0 3 * * * (Europe/Berlin), next due 2026-11-25T03:00:00Z",
-                "What keeps it from running now:",
+                "Currently blocked by:",
                 "  It is paused since  [2J yesterday.",
                 "",
                 "DUE                   OUTCOME  NODE  LATE  CANDIDATES           WHY",
@@ -35,10 +35,10 @@ public sealed class WhyCommandSpec
         var run = await server.RunAsync("job", "why", "backup", "2026-11-24T03:00:00+01:00");
 
         Assert.Equal("GET /api/jobs/backup/why?at=2026-11-24T03%3A00%3A00%2B01%3A00", Assert.Single(server.Requests).Request);
-        Assert.StartsWith("Nothing of backup was due at 2026-11-24T02:00:00Z:\n  It is not due then.\nThe nearest due times:\n", run.Out);
-        Assert.Contains("started        2026-11-24T03:00:00.012Z, 12ms late\n", run.Out);
-        Assert.Contains("candidates     n1,n2,n3,n4 and 8 more\n", run.Out);
-        Assert.Contains("no candidates  n9: it lacks the tag gpu=yes\n               and 1 more\n", run.Out);
+        Assert.StartsWith("backup was not due at 2026-11-24T02:00:00Z:\n  It is not due then.\nNearest due times:\n", run.Out);
+        Assert.Contains("started           2026-11-24T03:00:00.012Z, 12ms late\n", run.Out);
+        Assert.Contains("candidates        n1,n2,n3,n4 and 8 more\n", run.Out);
+        Assert.Contains("ineligible nodes  n9: it lacks the tag gpu=yes\n                  and 1 more\n", run.Out);
     }
 
     [Fact]
@@ -60,7 +60,7 @@ public sealed class WhyCommandSpec
         var run = await server.RunAsync("job", "why", "backup", "2026-11-24T03:00:00Z", "--from", "2026-11-24T00:00:00Z");
 
         Assert.Equal(2, run.ExitCode);
-        Assert.Contains("one instant", run.Error);
+        Assert.Contains("TIME cannot be combined with --from or --to", run.Error);
         Assert.Empty(server.Requests);
     }
 }
