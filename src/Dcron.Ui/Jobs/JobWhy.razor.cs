@@ -66,7 +66,7 @@ public sealed partial class JobWhy
     }
 
     // Whoever reads it here has a button for that.
-    private string InWords(string sentence) => sentence.Replace($": dcron job resume {Job}", "", StringComparison.Ordinal);
+    private string InWords(string sentence) => sentence.Replace($" To resume it, run 'dcron job resume {Job}'.", "", StringComparison.Ordinal);
 
     private static string NameOf(AccountingEntry entry) =>
         Enum.TryParse<Outcome>(entry.Outcome, out var outcome) ? OutcomeWords.Name(outcome) : entry.Outcome is "Open" ? "Unfinished" : entry.Outcome;

@@ -79,7 +79,7 @@ public sealed partial class ClusterPage
         await request.RunAsync(async () =>
         {
             var node = (await Service.CheckHandOverAsync(force: false, CancellationToken.None)).SchedulerNode;
-            var effect = $"{node} will leave the cluster gracefully and rejoin immediately. Attempts that were already dispatched still start on time.";
+            var effect = $"{node} will leave the cluster gracefully and rejoin immediately. Attempts that were already assigned still start on time.";
             if (await Dialogs.ShowMessageBoxAsync("Hand over to a standby scheduler?", effect, "Hand over", cancelText: "Cancel") != true) return;
             var before = await Service.HandOverAsync(new OperatorNote("handed over in the web UI", ""), force: false, CancellationToken.None);
             Snackbar.Add($"{before.SchedulerNode} is handing over", Severity.Success);

@@ -31,7 +31,7 @@ internal static class JobWords
     private static bool Failed(JobView job) => job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
 
     public static string Why(JobView job) =>
-        job.Fault ?? (job.Pause is { } pause ? Paused(pause) : job.Last is [var last, ..] ? StoredReason.Display(last.Reason) : "");
+        StoredReason.Display(job.Fault) ?? (job.Pause is { } pause ? Paused(pause) : job.Last is [var last, ..] ? StoredReason.Display(last.Reason) : "");
 
     public static string Paused(Pause pause) =>
         (pause.By.Length > 0 ? $"Paused by {pause.By}" : "Paused") + (pause.Reason.Length > 0 ? $": {StoredReason.Display(pause.Reason)}" : "");

@@ -73,7 +73,7 @@ public sealed class JobPageSpec(UiCluster ui)
         pause.EnsureSuccessStatusCode();
         await using var page = await ui.OpenAsync("jobs/at-rest?tab=why");
 
-        const string told = @"^It is paused since [0-9-]{10} [0-9:]{8} UTC\+0[12]:00 by Ada \(migration\), until it is resumed\.$";
+        const string told = @"^The job was paused at [0-9-]{10} [0-9:]{8} UTC\+0[12]:00 by Ada \(migration\)\.$";
         await Assertions.Expect(page.Page.GetByText(new Regex(told, RegexOptions.None, TimeSpan.FromSeconds(1)))).ToBeVisibleAsync();
     }
 

@@ -31,10 +31,10 @@ public sealed class AlertsPageSpec(UiCluster ui)
         await ui.Mail.ReadAsync(Owner, "wages-pay did not run");
 
         await using var page = await ui.OpenAsync("alerts", node: ui.Cluster.Nodes[2]);
-        await Assertions.Expect(page.Named(AriaRole.Region, "Deliveries")).ToContainTextAsync("the mail server said 550");
+        await Assertions.Expect(page.Named(AriaRole.Region, "Deliveries")).ToContainTextAsync("the mail server returned 550");
         await page.Named(AriaRole.Button, "Send now: morning").ClickAsync();
         await ui.Mail.ReadAsync("lead@example.org", "team=wages");
-        await Assertions.Expect(page.Named(AriaRole.Region, "Notification channels")).ToContainTextAsync("the mail server took it");
+        await Assertions.Expect(page.Named(AriaRole.Region, "Notification channels")).ToContainTextAsync("accepted by the mail server");
         await page.AssertEveryLookAsync("alerts");
         await FollowAsync(page, failed);
 
@@ -45,9 +45,9 @@ public sealed class AlertsPageSpec(UiCluster ui)
         await PutAsync("wages-sum", "true", after: null);
         await RunAsync();
 
-        Assert.Contains("paid nobody", (await ui.Mail.ReadAsync(Owner, "expected is at least 10m")).TextBody);
+        Assert.Contains("paid nobody", (await ui.Mail.ReadAsync(Owner, "expected at least 10m")).TextBody);
         await page.GoAsync("alerts");
-        await page.UntilSaysAsync("wages-sum works again");
+        await page.UntilSaysAsync("wages-sum recovered");
         await Assertions.Expect(page.Named(AriaRole.Region, "Firing")).Not.ToContainTextAsync("wages-sum");
         foreach (var job in new[] { "wages-pay", "wages-sum" }) (await ui.Cluster.Nodes[0].Http.DeleteAsync($"/api/jobs/{job}")).EnsureSuccessStatusCode();
     }

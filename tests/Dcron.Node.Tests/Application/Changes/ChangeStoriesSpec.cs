@@ -32,7 +32,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await page.UntilSaysAsync("Must be from 0 to 59");
         await page.Named(AriaRole.Combobox, "Minute").FillAsync("20");
         await page.UntilSaysAsync("5 runs of 5 jobs move to another time");
-        await page.UntilSaysAsync("its schedule does not name one minute");
+        await page.UntilSaysAsync("its schedule does not specify a single minute");
         await page.AssertEveryLookAsync("change-edit-many");
         await PressAsync(page, "Edit 5 jobs");
         await Assertions.Expect(page.Named(AriaRole.Button, "Done")).ToBeFocusedAsync();
@@ -59,7 +59,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await using var page = await ui.OpenAsync("jobs/vat-return/edit");
         var yaml = page.Page.GetByLabel("The job as YAML");
         await yaml.FillAsync(await yaml.InputValueAsync() + "\ntarget: {tags: {dc: moon}}");
-        await page.UntilSaysAsync("1 job loses its only node: 1 run cannot start");
+        await page.UntilSaysAsync("1 job loses its only eligible node: 1 run cannot start");
         await page.AssertEveryLookAsync("change-editor");
         await PressAsync(page, "Save");
         await page.UntilAtAsync("jobs/vat-return");
@@ -68,7 +68,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await page.UntilSaysAsync("Undone: Edit vat-return");
 
         await PressAsync(page, "Pause");
-        await page.UntilSaysAsync("1 run of 1 job is left out");
+        await page.UntilSaysAsync("1 run of 1 job is skipped");
         await PressAsync(page, "Pause 1 job");
         await page.UntilSaysAsync("You can also undo this later");
         await PressAsync(page, "Undo");
@@ -80,7 +80,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await Until.TrueAsync("it has run", TimeSpan.FromSeconds(60), async () => (await JobAsync("vat-return")).GetProperty("last").GetArrayLength() > 0);
         await page.Named(AriaRole.Button, "More").ClickAsync();
         await page.Page.Locator(".mud-popover-open").GetByText("Delete").ClickAsync();
-        await page.UntilSaysAsync("1 run of 1 job is left out");
+        await page.UntilSaysAsync("1 run of 1 job is skipped");
         await PressAsync(page, "Delete 1 job");
         await PressAsync(page, "Done");
         await page.UntilAtAsync("jobs");

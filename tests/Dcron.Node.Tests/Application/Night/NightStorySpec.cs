@@ -29,12 +29,13 @@ public sealed class NightStorySpec(UiCluster ui)
         await PutTransformAsync("net", "n1");
         await PutAsync("warehouse-load", after: "warehouse-transform");
         await PutAsync("report-sales", after: "warehouse-load");
-        await RunChainAsync("4 due, 4 ran, 0 failed, 0 never ran");
+        await RunChainAsync("4 scheduled, 4 succeeded, 0 failed, 0 did not run");
         await PutTransformAsync("vat_rate", "n2");
-        var due = await RunChainAsync("8 due, 5 ran, 1 failed, 2 never ran");
+        var due = await RunChainAsync("8 scheduled, 5 succeeded, 1 failed, 2 did not run");
 
         var told = await CliRun.OfAsync(["night", "last", "hour", "--label", "team=warehouse"], endpointVariable: Node.Http.BaseAddress!.ToString());
-        const string Sentence = "`warehouse-transform` failed: column vat_rate does not exist. So `warehouse-load` and `report-sales` did not run.";
+        const string Sentence =
+            "`warehouse-transform` failed: column vat_rate does not exist. As a result, `warehouse-load` and `report-sales` did not run.";
         Assert.Contains(Sentence, told.Out, StringComparison.Ordinal);
         Assert.Contains("3 of 4 failing", await Node.Http.GetStringAsync("/api/badge?" + Label), StringComparison.Ordinal);
 
@@ -43,11 +44,11 @@ public sealed class NightStorySpec(UiCluster ui)
         await Expect(page.Page.GetByRole(AriaRole.Button)).ToHaveCountAsync(0);
         await page.AssertEveryLookAsync("wall");
 
-        await page.MoveAsync("night?when=10", "10 what?");
+        await page.MoveAsync("night?when=10", "10 has no unit");
         await SearchAsync(page);
-        await page.MoveAsync("night?when=1h&" + Label, "One thing needs a look");
+        await page.MoveAsync("night?when=1h&" + Label, "1 problem needs attention");
         var card = page.Page.Locator(".cause");
-        await Expect(card.Locator(".chain-step")).ToContainTextAsync(["extract ran", "transform failed", "load never ran", "sales never ran"]);
+        await Expect(card.Locator(".chain-step")).ToContainTextAsync(["extract succeeded", "transform failed", "load did not run", "sales did not run"]);
         await Expect(card.Locator("dd")).ToContainTextAsync(["n1 → n2", "1 → 2"]);
         await Expect(card.Locator("ins")).ToContainTextAsync(["transform.sh vat_rate"]);
         await Expect(card.Locator(".quoted div").First).ToHaveTextAsync("joining tax_rates on country");
@@ -55,7 +56,7 @@ public sealed class NightStorySpec(UiCluster ui)
 
         await PutTransformAsync("net", "n2");
         await page.Named(AriaRole.Button, "Rerun from here").PressAsync("Enter");
-        await page.UntilSaysAsync("Everything ran");
+        await page.UntilSaysAsync("All runs succeeded");
         await Expect(card.Locator(".chain-step.ok")).ToHaveCountAsync(4);
         await Expect(card).ToBeFocusedAsync();
         await page.ShootAsync("night-mended");

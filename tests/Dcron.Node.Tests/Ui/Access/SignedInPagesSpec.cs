@@ -43,7 +43,7 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
         await yaml.FillAsync(Draft);
         await Expect(page.Page.GetByLabel("Name").First).ToHaveValueAsync("drafted");
         await ClickAsync(page, "Create job");
-        await page.UntilSaysAsync("'drafter' is editor of jobs with team=web");
+        await page.UntilSaysAsync("'drafter' has the role editor of jobs with team=web");
 
         (await cluster.Admin.SendAsync(HttpMethod.Delete, cluster.Second + "/api/tokens/drafter")).Is(200);
         await page.UntilAtAsync("sign-in?to=%2Fnew&session=ended");
@@ -147,10 +147,10 @@ public sealed class SignedInPagesSpec(ClosedCluster cluster)
     private async Task LogInAndOutAsync(string token)
     {
         await RunAsync($"context add first {cluster.First} --token-file -", cluster.AdminToken, 0, "added first");
-        await RunAsync("logout", "", 2, "has no login");
-        await RunAsync("login --context first", token, 2, "a login would replace");
-        await RunAsync("login", token[..^1], 2, "cut short");
-        await RunAsync("login", cluster.AdminToken, 2, "no login token");
+        await RunAsync("logout", "", 2, "Not signed in with this context");
+        await RunAsync("login --context first", token, 2, "Signing in would replace");
+        await RunAsync("login", token[..^1], 2, "The token is truncated");
+        await RunAsync("login", cluster.AdminToken, 2, "Not a login token");
         await RunAsync($"login {cluster.First}", token + "\n", 0, "signed in as ada, administrator, until");
         await RunAsync("whoami", "", 0, "ada");
         await RunAsync("logout", "", 0, "signed out of 127.0.0.1");

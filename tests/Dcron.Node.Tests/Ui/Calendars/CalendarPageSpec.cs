@@ -28,7 +28,7 @@ public sealed class CalendarPageSpec(UiCluster ui)
         await page.Named(AriaRole.Button, "+ team=billing").PressAsync("Enter");
         await Expect(page.Page.GetByLabel("Labels")).ToHaveValueAsync("team=billing");
         await page.Page.GetByLabel("Jitter").FillAsync("10");
-        await page.UntilSaysAsync("10 what? 10s, 10m or 10h");
+        await page.UntilSaysAsync("10 has no unit; use 10s, 10m or 10h");
         await page.Page.GetByLabel("Jitter").FillAsync("10m");
         await page.Named(AriaRole.Button, "Save").PressAsync("Enter");
         await page.UntilSaysAsync("starts up to 10 m later");
@@ -65,7 +65,7 @@ public sealed class CalendarPageSpec(UiCluster ui)
         await page.EnterAsync("Time zone", "Europe/Berlin");
         await page.Named(AriaRole.Button, "Add a time window").PressAsync("Enter");
         await page.EnterAsync("Duration", "2");
-        await page.UntilSaysAsync("2 what? 2s, 2m or 2h");
+        await page.UntilSaysAsync("2 has no unit; use 2s, 2m or 2h");
         await page.EnterAsync("Duration", "2h");
         await page.EnterAsync("Description", "When the bank takes no transfers");
         using var theirs = await ui.Cluster.Nodes[0].Http.PutAsJsonAsync("/api/calendars/bank-holidays", new { dates = new[] { "05-01" } });

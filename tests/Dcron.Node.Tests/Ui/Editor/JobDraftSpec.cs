@@ -41,7 +41,7 @@ public sealed class JobDraftSpec
         Assert.Equal("backup.sh", draft.Text("work.command"));
         Assert.Equal("3", draft.Text("retry.attempts"));
         Assert.Equal([new("team", "ops"), new("on", "1")], draft.Pairs("labels"));
-        Assert.Equal("must be text, not a number", draft.ProblemOf("labels")!.Message);
+        Assert.Equal("must be a string, not a number", draft.ProblemOf("labels")!.Message);
     }
 
     [Fact]
@@ -165,7 +165,7 @@ public sealed class JobDraftSpec
 
         edited.Write(Backup.Replace("backup\n", "restore\n", StringComparison.Ordinal));
 
-        Assert.Contains("differs from the name in the address", edited.ProblemOf("name")!.Message, StringComparison.Ordinal);
+        Assert.Contains("does not match the name in the URL", edited.ProblemOf("name")!.Message, StringComparison.Ordinal);
     }
 
     [Theory]

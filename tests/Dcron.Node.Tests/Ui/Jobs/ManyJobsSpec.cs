@@ -37,7 +37,7 @@ public sealed class ManyJobsSpec
         var commands = await MakeAsync(Proposal.Delete(jobs));
 
         Assert.Equal(["b", "c"], commands.Refused.Select(r => r.Thing));
-        Assert.Contains("has changed it meanwhile", commands.Refused[0].Text, StringComparison.Ordinal);
+        Assert.Contains("was changed by someone else in the meantime", commands.Refused[0].Text, StringComparison.Ordinal);
         Assert.Equal("it has been deleted", commands.Refused[1].Text);
         Assert.Null(await FindAsync(jobs[0]));
         Assert.NotNull(await FindAsync(jobs[1]));
@@ -72,7 +72,7 @@ public sealed class ManyJobsSpec
 
         var commands = await MakeAsync(Proposal.Resume(jobs));
 
-        Assert.Equal("no answer, so it may have been done or not: no scheduler within 10 s", Assert.Single(commands.Refused).Text);
+        Assert.Equal("no response, so the change may or may not have been applied: no scheduler within 10 s", Assert.Single(commands.Refused).Text);
     }
 
     [Fact]

@@ -23,7 +23,7 @@ public sealed class RestoringSpec
         await undo.Ended;
 
         Assert.Equal(jobs[0].Definition, (await client.FindJobAsync(JobId.Of("backup"), CancellationToken.None))!.Definition);
-        Assert.Equal([("forgotten", "it is not kept any more"), ("taken", "there is another job of this name by now")],
+        Assert.Equal([("forgotten", "the deleted job is no longer retained"), ("taken", "another job with this name now exists")],
             undo.Refused.Select(r => (r.Thing, r.Text)));
     }
 
