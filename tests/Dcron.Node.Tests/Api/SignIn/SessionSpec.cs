@@ -20,7 +20,7 @@ public sealed class SessionSpec(ClosedCluster cluster)
         Assert.Equal("token led operator team=web", await visitor.WhoAsync(cluster.Second));
 
         using var copy = cluster.Visitor(bearer: visitor.Cookies.GetAllCookies().Single().Value);
-        (await copy.SignInAsync(copy.Bearer!)).Is(403, "no API token");
+        (await copy.SignInAsync(copy.Bearer!)).Is(403, "not an API token");
         (await visitor.GetAsync((await visitor.PostAsync("/sign-out")).Location)).Is(200, "You have signed out");
         Assert.Empty(visitor.Cookies.GetAllCookies());
         Assert.Contains("was revoked", await copy.WhoAsync(cluster.Second), StringComparison.Ordinal);
@@ -72,7 +72,7 @@ public sealed class SessionSpec(ClosedCluster cluster)
         (await other.SignInAsync(Token.New("api", null).Text)).Is(403, "another cluster");
         for (var i = 0; i < 10; i++) (await visitor.SignInAsync("password")).Is(403, "no token of Dcron");
 
-        Assert.Contains("Retry-After: 60", (await visitor.SignInAsync(cluster.AdminToken)).Is(429, "Wait for a minute").Headers, StringComparison.Ordinal);
+        Assert.Contains("Retry-After: 60", (await visitor.SignInAsync(cluster.AdminToken)).Is(429, "Wait a minute").Headers, StringComparison.Ordinal);
         (await other.SignInAsync(cluster.AdminToken)).Is(302);
         await cluster.UntilAuditedAsync("action=session.sign-in&outcome=denied");
     }
