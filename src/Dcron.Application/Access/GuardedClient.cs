@@ -145,7 +145,7 @@ public sealed partial class GuardedClient(
         var name = (label ?? rule?.Label) is { } known ? $"the pause of {known}" : "that pause";
         var why = isOwn
             ? access.Restrictions.WhyNotChange(caller, rule)
-            : $"'{caller.Name}' is {caller.Standing}, and {name} may also affect other jobs. Pause and resume jobs individually.";
+            : $"'{caller.Name}' has the role {caller.Standing}, and {name} may also affect other jobs. Pause and resume jobs individually.";
         return why is null ? caller : throw access.Refuse(change, why);
     }
 
@@ -162,7 +162,7 @@ public sealed partial class GuardedClient(
     }
 
     private void AuditOutsideLabels(Caller caller, Change change) =>
-        _ = access.Refuse(change, $"'{caller.Name}' is {caller.Standing}, and the job is outside that label scope.");
+        _ = access.Refuse(change, $"'{caller.Name}' has the role {caller.Standing}, and the job is outside that label scope.");
 
     // Where nobody is asked, commands travel as nodes of every release know them.
     private JobCommand Signed(JobCommand command, Caller caller) => command switch
@@ -189,7 +189,7 @@ public sealed partial class GuardedClient(
         var before = (await FindJobAsync(job.Name, cancel))?.Definition.Schedule as AfterSchedule;
         foreach (var parent in after.Jobs.Except(before?.Jobs ?? []))
             if (await FindAnyJobAsync(parent, cancel) is { } found ? !caller.Covers(found.Definition) : await IsInTrashOfOthersAsync(caller, parent, cancel))
-                return $"'{caller.Name}' is {caller.Standing}, and '{parent}' is outside that label scope. "
+                return $"'{caller.Name}' has the role {caller.Standing}, and '{parent}' is outside that label scope. "
                     + $"Ask an editor with access to both jobs to make '{job.Name}' depend on it.";
         return null;
     }

@@ -26,7 +26,7 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
         var change = new Change("dkron.read", $"dkron/{server.JobsUrl.Authority}", server.JobsUrl.AbsoluteUri);
         // The node itself sends the request, and no executor's allow-list applies to it.
         if (access.Demand(Right.Edit, change) is { IsLimited: true } caller)
-            throw access.Refuse(change, $"'{caller.Name}' is {caller.Standing}, and cannot make this node fetch a URL. Use 'dcron migrate dkron'.");
+            throw access.Refuse(change, $"'{caller.Name}' has the role {caller.Standing} and cannot make this node fetch a URL. Use 'dcron migrate dkron'.");
         var judged = new List<Judged>();
         foreach (var job in DkronOrder.ParentsFirst(await access.ChangeAsync(Right.EditAll, change, () => ReadAsync(server, cancel), cancel)))
             judged.Add(await JudgeAsync(job, cancel));
