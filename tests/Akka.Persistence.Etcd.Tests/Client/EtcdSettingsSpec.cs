@@ -11,11 +11,11 @@ public sealed class EtcdSettingsSpec
     [Theory]
     [InlineData("prefix = x", "prefix is not a setting")]
     [InlineData("tls.ca = x", "tls.ca is not a setting")]
-    [InlineData("tls.ca-file = /none", "there is no file '/none'")]
+    [InlineData("tls.ca-file = /none", "the file '/none' does not exist")]
     [InlineData("key-prefix = \"\"", "key-prefix is empty")]
     [InlineData("username = u", "username and password")]
     [InlineData("deadline = 1s", "shorter than attempt-timeout")]
-    [InlineData("attempt-timeout = 0s", "attempt-timeout must be above zero")]
+    [InlineData("attempt-timeout = 0s", "attempt-timeout must be greater than zero")]
     public void Refuses_what_is_wrong_and_names_it(string setting, string words) =>
         Assert.Contains(words, Assert.Throws<ConfigurationException>(() => Settings.For(Local, setting)).Message);
 

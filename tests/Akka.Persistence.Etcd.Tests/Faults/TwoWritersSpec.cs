@@ -17,7 +17,7 @@ public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output) : 
         var e = Assert.IsType<EtcdException>(await WriteBadlyAsync(Atomic(Event(3, "a3", writer: "a"))));
 
         Assert.Equal(EtcdFault.Conflict, e.Fault);
-        Assert.Contains($"'{Id}' from sequence number 3 on", e.Message);
+        Assert.Contains($"'{Id}' from sequence number 3 failed", e.Message);
         Assert.Equal(["e1", "e2", "b3"], (await ReplayAsync()).Payloads);
     }
 
@@ -42,7 +42,7 @@ public sealed class TwoWritersSpec(SharedEtcd etcd, ITestOutputHelper output) : 
 
         var e = await WriteBadlyAsync(Atomic(Event(3, "a3", writer: "a")));
 
-        Assert.Contains("from sequence number 3 on failed: 2 or a later one is in the journal already", e.Message);
+        Assert.Contains("from sequence number 3 failed: 2 or later is already in the journal", e.Message);
         await WriteWellAsync(Atomic(Event(3, "b3", writer: "b")));
         Assert.Equal(["a1", "b2", "b3"], (await ReplayAsync()).Payloads);
     }

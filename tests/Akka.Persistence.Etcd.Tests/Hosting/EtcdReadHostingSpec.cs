@@ -38,14 +38,14 @@ public sealed class EtcdReadHostingSpec(SharedEtcd etcd)
         Assert.Equal(TimeSpan.FromSeconds(3), lease.Settings.TimeoutSettings.HeartbeatTimeout);
         Assert.True(await lease.Acquire());
         var health = await host.Services.GetRequiredService<HealthCheckService>().CheckHealthAsync(TestContext.Current.CancellationToken);
-        Assert.Contains("endpoints of etcd answer", health.Entries["etcd"].Description);
+        Assert.Contains("etcd endpoints are healthy", health.Entries["etcd"].Description);
         Assert.Equal(HealthStatus.Healthy, health.Entries["etcd"].Status);
 
         await host.StopAsync(TestContext.Current.CancellationToken);
     }
 
     [Theory]
-    [InlineData("akka.persistence.etcd.compaction.interval = 10ms", "akka.persistence.etcd.compaction.interval is '10ms': write off, or 1s or more.")]
+    [InlineData("akka.persistence.etcd.compaction.interval = 10ms", "akka.persistence.etcd.compaction.interval is '10ms': it must be off, or at least 1s.")]
     [InlineData("akka.persistence.etcd.compactions.interval = 1m", "compactions is not a setting")]
     [InlineData("akka.persistence.query.journal.etcd.tag-bufer = 1", "tag-bufer is not a setting")]
     public void Refuses_a_setting_that_is_wrong(string setting, string words)

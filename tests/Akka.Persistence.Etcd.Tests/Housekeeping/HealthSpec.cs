@@ -19,7 +19,7 @@ public sealed class HealthSpec
 
         var well = await EtcdHealth.CheckAsync(settings, Cancel);
         Assert.Equal(EtcdCondition.Healthy, well.Condition);
-        Assert.Contains("All 3 endpoints of etcd answer", well.Description);
+        Assert.Contains("All 3 etcd endpoints are healthy", well.Description);
         Assert.Single(well.Members, m => m.IsLeader);
         Assert.All(well.Members, m => Assert.True(m.DatabaseSize >= m.DatabaseSizeInUse && m.DatabaseSizeInUse > 0));
 
@@ -29,12 +29,12 @@ public sealed class HealthSpec
         var degraded = await EtcdHealth.CheckAsync(settings, Cancel);
         Assert.Equal(EtcdCondition.Degraded, degraded.Condition);
         Assert.Contains(dead.Endpoint, degraded.Description);
-        Assert.Contains("The others carry on.", degraded.Description);
+        Assert.Contains("The other members are still serving requests.", degraded.Description);
 
         await followers[1].KillAsync();
         var down = await EtcdHealth.CheckAsync(Settings.For(cluster.Endpoints, "deadline = 2s, attempt-timeout = 1s"), Cancel);
         Assert.Equal(EtcdCondition.Unhealthy, down.Condition);
-        Assert.Contains("Check that a majority of the etcd members runs", down.Description);
+        Assert.Contains("Check that a majority of the etcd members are running", down.Description);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class HealthSpec
         var full = await EtcdHealth.CheckAsync(settings, Cancel);
 
         Assert.Equal(EtcdCondition.Unhealthy, full.Condition);
-        Assert.Contains($"Alarm NOSPACE: the database of etcd at {server.Endpoint} is at its quota", full.Description);
+        Assert.Contains($"Alarm NOSPACE: the database of etcd at {server.Endpoint} has reached its quota", full.Description);
         Assert.Contains("etcdctl alarm disarm", full.Description);
     }
 }

@@ -38,7 +38,7 @@ public sealed class NewerReleasesSpec
         var health = await EtcdHealth.CheckAsync(settings, Cancel);
         Assert.Equal(EtcdCondition.Degraded, health.Condition);
         Assert.Contains($"etcd at {learner.Endpoint} is a learner", health.Description);
-        Assert.Contains("The others carry on.", health.Description);
+        Assert.Contains("The other members are still serving requests.", health.Description);
     }
 
     [Fact]
@@ -48,8 +48,8 @@ public sealed class NewerReleasesSpec
 
         var health = await EtcdHealth.CheckAsync(Settings.For([member.Endpoint]), Cancel);
 
-        Assert.Equal((EtcdCondition.Healthy, "All 1 endpoints of etcd answer."), (health.Condition, health.Description));
-        Assert.Contains("the role root", health.Hint);
+        Assert.Equal((EtcdCondition.Healthy, "All 1 etcd endpoints are healthy."), (health.Condition, health.Description));
+        Assert.Contains("the root role", health.Hint);
     }
 
     [Fact]
@@ -65,10 +65,10 @@ public sealed class NewerReleasesSpec
         status = Status(size: 3 * GiB, inUse: 3 * GiB, quota: 3 * GiB + (GiB / 2));
         var filled = await EtcdHealth.CheckAsync(settings, Cancel);
         Assert.Equal(EtcdCondition.Degraded, filled.Condition);
-        Assert.Contains("has filled 85 % of its quota of 3584.0 MiB", filled.Description);
+        Assert.Contains("is at 85% of its 3584.0 MiB quota", filled.Description);
 
         status = Status(size: 3 * GiB + (GiB / 2), inUse: GiB);
-        Assert.Contains("Most of the file is free: 'etcdctl defrag'", (await EtcdHealth.CheckAsync(settings, Cancel)).Description);
+        Assert.Contains("Most of the file is free space: run 'etcdctl defrag'", (await EtcdHealth.CheckAsync(settings, Cancel)).Description);
     }
 
     [Fact]

@@ -20,7 +20,7 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
 {
     // Callers who are not administrators are limited to the first.
     private const string Own = "blue", Other = "red";
-    private const string NotFound = "^404|There is no job|it has been deleted";
+    private const string NotFound = "^404|Job '[^']+' does not exist|it has been deleted";
 
     private static readonly string LongReason = new('x', OperatorNote.LongestReason + 1);
     private static readonly InterfaceCall[] Runs =
@@ -45,32 +45,33 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
         ["a pause's reason is short"] = new(Role.Operator, Own, "one line of at most 500", Pauses(LongReason)),
         ["a pause's reason has no control character"] = new(Role.Operator, Own, "one line of at most 500|control character", Pauses("a\u001b[2J")),
         ["a drain's reason is short"] = new(Role.Administrator, Own, "one line of at most 500", Drains("a", LongReason)),
-        ["only an executor is drained"] = new(Role.Administrator, Own, "has no role executor", Drains("b", "")),
-        ["only a member is drained"] = new(Role.Administrator, Own, "No node 'z' is in the cluster|it is not in the cluster", Drains("z", "")),
-        ["the last scheduler stays"] = new(Role.Administrator, Own, "node with role scheduler that is up",
+        ["only an executor is drained"] = new(Role.Administrator, Own, "does not have the executor role", Drains("b", "")),
+        ["only a member is drained"] = new(Role.Administrator, Own, "Node 'z' is not in the cluster|the node is not currently in the cluster", Drains("z", "")),
+        ["the last scheduler stays"] = new(Role.Administrator, Own, "only scheduler node that is up|No standby scheduler node is up",
         [
             Native("POST /api/cluster/leave", "{'node': 'a'}"), Native("POST /api/cluster/handover"), Pbm("cluster leave a"),
             InPage<NodeService>(async (nodes, _) => (await nodes.HandOverAsync(new("", ""), force: false, CancellationToken.None)).SchedulerNode),
         ]),
-        ["another team's name is taken"] = new(Role.Editor, Other, "is taken by a job",
+        ["another team's name is taken"] = new(Role.Editor, Other, "is used by a job",
             [.. Puts(Own), InPage<JobService>((jobs, job) => RefusalsAsync(jobs.ImportAll([job.Definition])))]),
-        ["a job stays within its editor's labels"] = new(Role.Editor, Own, "would be none of these",
+        ["a job stays within its editor's labels"] = new(Role.Editor, Own, "would not have those labels",
         [
             .. Puts(Other), .. Edits(job => job with { Labels = job.Labels.SetItem("team", Other) }),
             .. Changes($"'action': 'edit', 'jobs': ['JOB'], 'set': {{'labels': {{'team': '{Other}'}}}}"),
         ]),
-        ["a job names only calendars that exist"] = new(Role.Editor, Own, "names the calendar",
+        ["a job names only calendars that exist"] = new(Role.Editor, Own, "uses the calendar",
             [.. Applies(Own, "'schedule': '@daily', 'calendars': ['absent']"), .. Edits(job => job with { Calendars = [CalendarId.Of("absent")] })]),
         ["dependencies form no cycle"] = new(Role.Editor, Own, "would run after itself",
         [
             .. Applies(Own, "'after': {'jobs': ['JOB-child']}"), .. DkronPuts(Own, "'parent_job': 'JOB-child'"),
         ]),
-        ["a cycle through another team's job is refused"] = new(Role.Editor, Own, @"itself: [\w-]+ \S+ [\w-]+-hidden \S+ [\w-]+-last \S+ [\w-]+; take",
+        ["a cycle through another team's job is refused"] = new(
+            Role.Editor, Own, @"itself: [\w-]+ \S+ [\w-]+-hidden \S+ [\w-]+-last \S+ [\w-]+; (remove|take) one of these",
             [.. Applies(Own, "'after': {'jobs': ['JOB-last']}"), .. DkronPuts(Own, "'parent_job': 'JOB-last'")])
         {
             Setup = [("PUT /api/jobs/JOB-hidden", Child("JOB", Other)), ("PUT /api/jobs/JOB-last", Child("JOB-hidden", Own))],
         },
-        ["a calendar in use stays"] = new(Role.Administrator, Own, "is named by 1 job: rule-",
+        ["a calendar in use stays"] = new(Role.Administrator, Own, "is used by 1 job: rule-",
         [
             PageForecast(job => Proposal.DeleteCalendar(job.Definition.Calendars.Single())),
             PageChange(job => Proposal.DeleteCalendar(job.Definition.Calendars.Single())), Native("DELETE /api/calendars/JOB"),
@@ -82,7 +83,7 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
                 ("PUT /api/jobs/JOB", "{'schedule': '0 0 29 2 *', 'calendars': ['JOB'], 'work': {'kind': 'noop'}}"),
             ],
         },
-        ["a job has one backfill at a time"] = new(Role.Operator, Own, "^409 .*is under way",
+        ["a job has one backfill at a time"] = new(Role.Operator, Own, "^409 .*is in progress",
             [Native("POST /api/jobs/JOB/backfill", $"{{{Year(2020)}, 'dryRun': true}}"), Native("POST /api/jobs/JOB/backfill", $"{{{Year(2020)}}}")])
         {
             Setup = [("POST /api/jobs/JOB/pause", null), ("POST /api/jobs/JOB/backfill", $"{{{Year(2024)}}}")],
@@ -143,7 +144,7 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
 
         await AuditedAsync($"pause/{id}", "api pause.set Done label team=green");
         await AuditedAsync($"pause/{id}", "api pause.lift Done label team=green");
-        await AuditedAsync($"pause/{id}", "the pause of team=green may hold other jobs");
+        await AuditedAsync($"pause/{id}", "the pause of team=green may also affect other jobs");
     }
 
     [Fact]
@@ -157,8 +158,8 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
         var probe = await cluster.SendAsync(token, "POST /api/preview", Child("rule-parent", Own).Insert(1, "\"name\": \"rule-probe\", "));
 
         Assert.All([list.Text, one.Text], text => Assert.Contains("rule-parent", text, StringComparison.Ordinal));
-        Assert.DoesNotContain("no job", list.Text + one.Text, StringComparison.Ordinal);
-        Assert.Contains("no job", probe.Text, StringComparison.Ordinal);
+        Assert.DoesNotContain("does not exist yet", list.Text + one.Text, StringComparison.Ordinal);
+        Assert.Contains("does not exist yet", probe.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -169,13 +170,13 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
         var (address, thing) = (dkron.Url.Replace("://", "://me:s%40fe@", StringComparison.Ordinal) + "/v1", $"dkron/{new Uri(dkron.Url).Authority}");
         var look = InPage<DkronImporter>(async (importer, _) => $"{(await importer.LookAsync(address, CancellationToken.None)).Count} jobs");
 
-        Assert.Contains("may not have this node request", await AsAsync("rule-import-own", Own), StringComparison.Ordinal);
+        Assert.Contains("cannot make this node fetch", await AsAsync("rule-import-own", Own), StringComparison.Ordinal);
         Assert.Empty(dkron.Requests);
         var refusal = await AsAsync("rule-import-all", team: null);
 
         Assert.Equal("GET /v1/jobs", Assert.Single(dkron.Requests).Request);
         Assert.Equal("Basic " + Convert.ToBase64String("me:s@fe"u8), dkron.Headers["Authorization"]);
-        Assert.Equal($"The jobs cannot be read from {dkron.Url}/v1/jobs: it answers with status 401.", refusal);
+        Assert.Equal($"Cannot read jobs from {dkron.Url}/v1/jobs: the server returned status 401.", refusal);
         await AuditedAsync(thing, "ui dkron.read Denied");
         await AuditedAsync(thing, $"ui dkron.read Failed {dkron.Url}/v1/jobs; {refusal}");
 

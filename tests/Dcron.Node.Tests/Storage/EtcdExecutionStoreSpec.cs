@@ -112,7 +112,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
         await connection.CallAsync("Put", (e, o) => e.Kv.PutAsync(put, o), Cancel);
         await using var store = new EtcdExecutionStore(settings, 1_000_000, TimeProvider.System);
         var error = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.InitializeAsync(Cancel));
-        Assert.Contains("schema version 999, made by a newer dcrond", error.Message, StringComparison.Ordinal);
+        Assert.Contains("schema version 999, written by a newer dcrond", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -120,7 +120,7 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
     {
         await using var store = new EtcdExecutionStore(Settings("http://127.0.0.1:1", "deadline = 500ms, attempt-timeout = 400ms"), 1_000_000, TimeProvider.System);
         var error = await Assert.ThrowsAsync<StoreUnavailableException>(() => store.InitializeAsync(Cancel));
-        Assert.Contains("The history in etcd: ", error.Message, StringComparison.Ordinal);
+        Assert.Contains("Cannot access the history in etcd: ", error.Message, StringComparison.Ordinal);
         Assert.Contains("http://127.0.0.1:1", error.Message, StringComparison.Ordinal);
         Assert.Contains("akka.persistence.etcd.endpoints", error.Message, StringComparison.Ordinal);
     }

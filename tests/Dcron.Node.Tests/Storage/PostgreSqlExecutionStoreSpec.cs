@@ -24,7 +24,7 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     {
         var server = await postgres.ServerAsync();
         var error = await FailureAsync(server.ConnectionString(password: "hunter2"));
-        Assert.Contains($"PostgreSQL at 127.0.0.1:{server.Port}, database postgres refused user 'dcron'", error.Message, StringComparison.Ordinal);
+        Assert.Contains($"PostgreSQL at 127.0.0.1:{server.Port}, database postgres rejected user 'dcron'", error.Message, StringComparison.Ordinal);
         Assert.Contains("dcron.postgresql.connection-string", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter2", error.ToString(), StringComparison.Ordinal);
     }
@@ -33,7 +33,7 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     public async Task Says_when_the_database_does_not_exist()
     {
         var error = await FailureAsync((await postgres.ServerAsync()).ConnectionString("nowhere"));
-        Assert.Contains("database nowhere cannot be opened: the server has no such database. Create it (createdb nowhere)", error.Message, StringComparison.Ordinal);
+        Assert.Contains("database nowhere cannot be opened: the database does not exist. Create it (createdb nowhere)", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class PostgreSqlExecutionStoreSpec(SharedPostgres postgres) : Exec
     public void Says_when_the_text_is_no_connection_string_without_repeating_it(string text)
     {
         var error = Assert.Throws<StoreUnavailableException>(() => SqlExecutionStore.OnPostgreSql(text));
-        Assert.Contains("dcron.postgresql.connection-string is not a PostgreSQL connection string", error.Message, StringComparison.Ordinal);
+        Assert.Contains("dcron.postgresql.connection-string is not a valid PostgreSQL connection string", error.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hunter", error.ToString(), StringComparison.Ordinal);
     }
 

@@ -33,7 +33,9 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
         var missing = Path.Combine(folder, "no", "such");
         var error = await FailureAsync(missing);
         Assert.Equal(
-            $"The history in {missing}/history.db cannot be opened: the folder {missing} does not exist. Create it, or set dcron.data-dir to one that exists.", error.Message);
+            $"The history in {missing}/history.db cannot be opened: the directory {missing} does not exist. "
+            + "Create it, or set dcron.data-dir to an existing directory.",
+            error.Message);
     }
 
     [Fact]
@@ -67,7 +69,7 @@ public sealed class SqliteExecutionStoreSpec : ExecutionStoreSpec
         }
 
         var error = await FailureAsync(folder);
-        Assert.Contains("schema version 999, made by a newer dcrond", error.Message, StringComparison.Ordinal);
+        Assert.Contains("schema version 999, written by a newer dcrond", error.Message, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -54,12 +54,12 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
             ["store", "copy", "--data-dir", old.Data, $"--set=dcron.node.name={StoredJobs.Node}", .. store.Select(s => $"--set={s}")]);
 
         Assert.True(copy.ExitCode == 0, copy.Error);
-        Assert.Contains($"has moved to etcd at https://127.0.0.1:{ports[2]}", copy.Out, StringComparison.Ordinal);
+        Assert.Contains($"was migrated to etcd at https://127.0.0.1:{ports[2]}", copy.Out, StringComparison.Ordinal);
         await using var node = TestNode.Start(StoredJobs.Node, ports[0], ports[1], old.Data, [.. StoredJobs.Settings, .. store], TestNode.Conf("single.conf"));
         await node.UntilReadyAsync();
         var stored = await StoredAnswers.ReadAsync(old.Answers);
         Assert.Empty(stored.ChangedIn(await StoredAnswers.AskAsync(node, stored.Paths)));
-        Assert.Contains("survives no loss yet", $"{await node.GetAsync("/health/ready")}", StringComparison.Ordinal);
+        Assert.Contains("cannot tolerate a failure yet", $"{await node.GetAsync("/health/ready")}", StringComparison.Ordinal);
         await RefusedAsync("Stop the node", () => CopyAsync(On(old, store)));
 
         await node.SignalAsync("KILL");
@@ -78,19 +78,19 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
 
         using var interrupt = new CancellationTokenSource();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(
-            () => new StoreCopy(to.Storage, new At("Checked the journal", interrupt.Cancel)).RunAsync(interrupt.Token));
-        await RefusedAsync("Run 'dcron store copy' there again", () => StoreCheck.RunAsync(to.Storage, default));
-        await RefusedAsync("holds an unfinished copy of", () => CopyAsync(to with { Name = "other" }));
+            () => new StoreCopy(to.Storage, new At("Verified the journal", interrupt.Cancel)).RunAsync(interrupt.Token));
+        await RefusedAsync("Run 'dcron store copy' on that node again", () => StoreCheck.RunAsync(to.Storage, default));
+        await RefusedAsync("contains an incomplete copy of", () => CopyAsync(to with { Name = "other" }));
         SqliteFolder.CheckStart(On(old).Storage);
 
-        var differs = new At("Checked the journal", () => Change("history.db", "UPDATE dcron_attempts SET output = output || '!' WHERE job = 'moved'"));
-        await RefusedAsync("The check has failed: the execution moved", () => new StoreCopy(to.Storage, differs).RunAsync(default));
+        var differs = new At("Verified the journal", () => Change("history.db", "UPDATE dcron_attempts SET output = output || '!' WHERE job = 'moved'"));
+        await RefusedAsync("Verification failed: the execution moved", () => new StoreCopy(to.Storage, differs).RunAsync(default));
 
-        Assert.Contains("begins anew", await CopyAsync(to), StringComparison.Ordinal);
+        Assert.Contains("starting over", await CopyAsync(to), StringComparison.Ordinal);
         await StoreCheck.RunAsync(to.Storage, default);
         await HoldsWhatWasAddedAsync(to);
         Assert.Contains("would run twice", Assert.Throws<StartException>(() => SqliteFolder.CheckStart(On(old).Storage)).Message, StringComparison.Ordinal);
-        Assert.StartsWith($"{StoredJobs.Node} has moved", await CopyAsync(to), StringComparison.Ordinal);
+        Assert.StartsWith($"{StoredJobs.Node} was migrated", await CopyAsync(to), StringComparison.Ordinal);
 
         File.Delete(new SqliteFolder(old.Data).Moved);
         await RefusedAsync("is not empty", () => CopyAsync(to));
@@ -103,7 +103,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
         var to = On(old, "dcron.store.etcd.run=on", "dcron.history.etcd.max-size=1MiB", $"dcron.store.etcd.program={old.Folder}/none");
         await AddAsync();
 
-        await RefusedAsync("name no store to copy to", () => CopyAsync(On(old)));
+        await RefusedAsync("do not specify a target store", () => CopyAsync(On(old)));
         await RefusedAsync("--data-dir", () => CopyAsync(to with { DataDir = old.Folder }));
         using (SqliteFolder.Hold(On(old).Storage)) await RefusedAsync("Stop the node", () => CopyAsync(to));
         await RefusedAsync("Raise dcron.history.etcd.max-size", () => CopyAsync(to));
@@ -111,7 +111,7 @@ public sealed class StoreCopySpec(SharedPostgres postgres) : IAsyncLifetime
 
         var run = await CliRun.OfAsync(["store", "copy", "--dcrond", Path.Combine(old.Folder, "none")]);
         Assert.Equal(2, run.ExitCode);
-        Assert.Contains("name its program with --dcrond", run.Error, StringComparison.Ordinal);
+        Assert.Contains("set the path with --dcrond", run.Error, StringComparison.Ordinal);
     }
 
     private static async Task<string> CopyAsync(NodeConfig to)

@@ -26,6 +26,6 @@ public sealed class AccessSettingsSpec
 
         var problems = loading.Set("dcron.auth.mode=off", "dcron.http.proxies=[\"::1\", \"10.0.0.0/8\", \"nginx\"]").Problems();
 
-        Assert.Collection(problems, mode => Assert.Contains("anonymous", mode), proxy => Assert.Contains("'nginx' is wrong", proxy));
+        Assert.Collection(problems, mode => Assert.Contains("anonymous", mode), proxy => Assert.Contains("'nginx' is invalid", proxy));
     }
 }

@@ -18,7 +18,7 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
 
         Assert.Contains("team=shop", (await DcronAsync(token.Text, "whoami")).Out);
         Assert.Matches("deploy .* valid .*Z .*Z +admin", (await DcronAsync(cluster.Admin, "token list")).Out);
-        Assert.Contains("may not make a token that is editor.", (await DcronAsync(token.Text, "token create wider --role editor")).Error);
+        Assert.Contains("may not create a token with the role editor.", (await DcronAsync(token.Text, "token create wider --role editor")).Error);
         Assert.Contains("'deploy' already", (await DcronAsync(cluster.Admin, "token create deploy --role viewer")).Error);
         Assert.Equal(2, (await DcronAsync(cluster.Admin, "token create two --role viewer --label team=a --label team=b")).ExitCode);
 
@@ -132,7 +132,8 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
         Assert.Contains("The hook", shown);
         (string, string)[] imports = [("PUT /api/jobs/hook", exported), ("POST /api/jobs:apply?dryRun=true", $"[{exported}]"), ("POST /v1/jobs", shown)];
         foreach (var (request, body) in imports)
-            Assert.Contains("has '***' for work.headers.Authorization, work.body", (await cluster.SendAsync(cluster.Admin, request, body)).Text);
+            Assert.Contains(
+                "has the masked value '***' for work.headers.Authorization, work.body", (await cluster.SendAsync(cluster.Admin, request, body)).Text);
         Assert.Contains(AskingCluster.Value, (await cluster.DoAsync("GET /api/jobs/hook")).GetRawText());
     }
 

@@ -36,15 +36,15 @@ public sealed class BadTokensSpec : IAsyncLifetime
     [Theory]
     [InlineData("good", 200, "[]")]
     [InlineData("empty", 401, "Send a token as 'Authorization: Bearer TOKEN'")]
-    [InlineData("password", 401, "no token of Dcron")]
-    [InlineData("cut", 401, "cut short")]
+    [InlineData("password", 401, "not a Dcron token")]
+    [InlineData("cut", 401, "truncated")]
     [InlineData("mistyped", 401, "checksum")]
-    [InlineData("foreign", 401, "of another cluster")]
-    [InlineData("guessed", 401, "does not know the token")]
-    [InlineData("hash", 401, "does not know the token")]
-    [InlineData("other kind", 401, "does not know the token")]
+    [InlineData("foreign", 401, "belongs to another cluster")]
+    [InlineData("guessed", 401, "Unknown token")]
+    [InlineData("hash", 401, "Unknown token")]
+    [InlineData("other kind", 401, "Unknown token")]
     [InlineData("invitation", 401, "good for 'dcrond join' alone")]
-    [InlineData("expired", 401, "'ci' expired at 2026-11-24T08:00:00Z; by this node's clock it is 2026-11-25T07:00:00Z")]
+    [InlineData("expired", 401, "'ci' expired at 2026-11-24T08:00:00Z (this node's time is 2026-11-25T07:00:00Z)")]
     [InlineData("revoked", 401, "'ci' was revoked at 2026-11-24T07:00:00Z")]
     public async Task Says_what_is_wrong_with_a_token(string how, int status, string said)
     {
@@ -139,8 +139,8 @@ public sealed class BadTokensSpec : IAsyncLifetime
     [Fact]
     public async Task Tells_details_of_its_health_only_to_a_caller()
     {
-        Assert.DoesNotContain("schedules", (await GetAsync("/health/ready")).Text);
-        Assert.Contains("schedules", (await GetAsync("/health/ready", Bearer(good.Text))).Text);
+        Assert.DoesNotContain("is the active scheduler", (await GetAsync("/health/ready")).Text);
+        Assert.Contains("is the active scheduler", (await GetAsync("/health/ready", Bearer(good.Text))).Text);
     }
 
     [Fact]

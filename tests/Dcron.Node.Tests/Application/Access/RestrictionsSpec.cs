@@ -125,7 +125,7 @@ public sealed class RestrictionsSpec
     {
         using var loading = new Loading();
 
-        Assert.Contains("is wrong", Assert.Single(loading.Set("dcron.auth.limited." + setting).Problems()));
+        Assert.Contains("is invalid", Assert.Single(loading.Set("dcron.auth.limited." + setting).Problems()));
     }
 
     private static Task RunAsync(GuardedClient client) => client.SendAsync(new JobCommand.Run(Name, "m1"), default);

@@ -20,7 +20,7 @@ public sealed class AlertSettingsSpec : IDisposable
         var config = loading.Load();
 
         Assert.Equal(["webhook", "email", "billing", "pager", "morning"], config.Alerts.Policy.Channels.Select(channel => channel.Name));
-        Assert.Equal("all alerts; with team=billing; quiet 22:00-07:00 Europe/Berlin", config.Alerts.Policy.Find("billing")!.Describe());
+        Assert.Equal("all alerts; with team=billing; quiet hours 22:00-07:00 Europe/Berlin", config.Alerts.Policy.Find("billing")!.Describe());
         Assert.DoesNotContain("SECRET", config.Printed, StringComparison.Ordinal);
     }
 

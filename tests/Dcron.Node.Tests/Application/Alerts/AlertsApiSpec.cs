@@ -23,9 +23,9 @@ public sealed class AlertsApiSpec : ApiSpec
     [InlineData("status", 0, "all alerts; jobs db-*")]
     [InlineData("list --job db-job", 0, "broken: waiting, webhook: waiting")]
     [InlineData("deliveries", 0, "2 jobs failed")]
-    [InlineData("test webhook", 0, "answered 200")]
-    [InlineData("test", 1, "broken: answered 503")]
-    [InlineData("test slak", 1, "There is no channel 'slak'. There are: webhook, broken")]
+    [InlineData("test webhook", 0, "HTTP 200")]
+    [InlineData("test", 1, "broken: HTTP 503")]
+    [InlineData("test slak", 1, "Unknown channel 'slak'. Configured channels: webhook, broken")]
     [InlineData("test --job nothing", 1, "nothing")]
     public async Task The_command_line_shows_and_tests(string call, int exitCode, string says)
     {

@@ -106,10 +106,10 @@ public sealed class ChannelsSpec : IDisposable
         await using var server = new MailServer();
         (string Settings, DeliveryState State, string Says)[] rows =
         [
-            ("", DeliveryState.Delivered, "took it, not for gone@example.org"),
+            ("", DeliveryState.Delivered, "accepted by the mail server, rejected for gone@example.org"),
             ("email.to = [\"gone@example.org\"]", DeliveryState.Failed, "550"),
-            ("smtp.password = hush", DeliveryState.Sending, "another user or password"),
-            ("smtp.ca-file = \"\"", DeliveryState.Sending, "certificate is not believed"),
+            ("smtp.password = hush", DeliveryState.Sending, "SMTP authentication failed"),
+            ("smtp.ca-file = \"\"", DeliveryState.Sending, "certificate is not trusted"),
             ("smtp.security = none", DeliveryState.Sending, "smtp.security"),
         ];
         foreach (var (settings, state, says) in rows)

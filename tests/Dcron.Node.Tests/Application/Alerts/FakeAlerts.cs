@@ -29,7 +29,7 @@ internal sealed class FakeAlerts : IAlertClient
         : AlertsShown.Of(book, Policy, (ShowAlerts)question, FakeClient.Now));
 
     private static Delivery Tried(Delivery test) => Dispatch.Settle(
-        test, test.Channel == "broken" ? new(DeliveryState.Sending, "answered 503") : new(DeliveryState.Delivered, "answered 200"), Policy, FakeClient.Now);
+        test, test.Channel == "broken" ? new(DeliveryState.Sending, "HTTP 503") : new(DeliveryState.Delivered, "HTTP 200"), Policy, FakeClient.Now);
 
     private static Alert Failed(string team) =>
         new(AlertKind.Failed, $"{team}-job", FakeClient.Now, "exit code 1") { Labels = ImmutableSortedDictionary<string, string>.Empty.Add("team", team) };

@@ -36,7 +36,7 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
         await OutageAsync(new NpgsqlConnectionStringBuilder(database).Database!);
 
         await nodes[0].StopAsync();
-        await DeliveredAsync("Node n1 is gone");
+        await DeliveredAsync("Node n1 is down");
         await RunAsync("exit 3");
 
         // The recovery is still owed when the whole cluster ends.
@@ -45,10 +45,10 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
         await nodes[1].StopAsync();
         await nodes[2].RestartAsync();
         hook.Answers.Clear();
-        await DeliveredAsync("payroll works again");
+        await DeliveredAsync("payroll recovered");
 
-        Assert.Equal(["payroll failed", "payroll works again"], Titles.Where(title => title.StartsWith("payroll", StringComparison.Ordinal)));
-        Assert.Single(Titles, "Node n1 is gone");
+        Assert.Equal(["payroll failed", "payroll recovered"], Titles.Where(title => title.StartsWith("payroll", StringComparison.Ordinal)));
+        Assert.Single(Titles, "Node n1 is down");
     }
 
     public async ValueTask DisposeAsync()
@@ -63,14 +63,14 @@ public sealed class ToldOnceSpec(SharedPostgres postgres) : IAsyncDisposable
         await using var server = NpgsqlDataSource.Create((await postgres.ServerAsync()).ConnectionString());
         await SqlAsync($"ALTER DATABASE {database} ALLOW_CONNECTIONS false");
         await SqlAsync($"SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = '{database}'");
-        await UntilAsync("the store is missed", () => Task.FromResult(Titles.Contains("The store is in trouble")));
+        await UntilAsync("the store is missed", () => Task.FromResult(Titles.Contains("The store is unhealthy")));
         heart.Taken.Clear();
         nodes[0].StrikeScheduler();
-        await UntilAsync("the scheduler is missed", () => Task.FromResult(Titles.Contains("No scheduler answers")));
+        await UntilAsync("the scheduler is missed", () => Task.FromResult(Titles.Contains("No scheduler is responding")));
         Assert.Empty(heart.Taken);
 
         await SqlAsync($"ALTER DATABASE {database} ALLOW_CONNECTIONS true");
-        foreach (var title in new[] { "The store works again", "A scheduler answers again", "The store is in trouble", "No scheduler answers" })
+        foreach (var title in new[] { "The store recovered", "The scheduler recovered", "The store is unhealthy", "No scheduler is responding" })
         {
             await DeliveredAsync(title);
             Assert.Single(Titles, title);

@@ -91,15 +91,15 @@ public sealed class ChangesApiSpec : ApiSpec
 
         Assert.Contains("2 runs of 2 jobs move to another time (j, k)", (await RunAsync(edit + " --dry-run")).Out);
         Assert.Contains("after  |▄▄ ", (await RunAsync("spread --all --hour 2026-11-25T03:00:00Z --dry-run")).Out);
-        Assert.Contains("2 jobs lose their only node", (await RunAsync("drain a --dry-run")).Out);
-        Assert.Contains("1 run of 1 job is left out", (await RunAsync("pause j --dry-run")).Out);
+        Assert.Contains("2 jobs lose their only eligible node", (await RunAsync("drain a --dry-run")).Out);
+        Assert.Contains("1 run of 1 job is skipped", (await RunAsync("pause j --dry-run")).Out);
         foreach (var wrong in new[] { edit, "delete --yes", "edit j --yes", "undo .." }) Assert.Equal(2, (await RunAsync(wrong)).ExitCode);
         Assert.Equal("done: Edit minute, labels, owner of 2 jobs\n", (await RunAsync(edit + " --yes")).Out);
         await SendAsync("PUT jobs/k", Other);
         var undo = await RunAsync("undo --yes");
 
         Assert.Equal(1, undo.ExitCode);
-        Assert.Contains("k: somebody has changed it meanwhile", undo.Error);
+        Assert.Contains("k: it was changed by someone else in the meantime", undo.Error);
         Assert.Contains("partly undone", (await RunAsync("list")).Out);
         Assert.Equal(["0 3 * * *", "@daily"], Client.Projection.Current.Jobs.Select(job => job.Definition.Schedule.Text));
     }

@@ -120,9 +120,9 @@ public sealed class EventsApiSpec : ApiSpec
 
     [Theory]
     [InlineData("type=node-upp", "did you mean 'node-up'?")]
-    [InlineData("type=", "known are job-changed, ")]
+    [InlineData("type=", "valid types: job-changed, ")]
     [InlineData("job=NO", "must be")]
-    [InlineData("from=1", "is not a parameter of this request")]
+    [InlineData("from=1", "is not a known parameter")]
     public async Task Refuses_what_it_does_not_know(string query, string remedy)
     {
         var answer = await Host.GetAsync("/api/events?" + query);

@@ -22,7 +22,7 @@ public sealed class NightAccessSpec(AskingCluster cluster)
     public async Task The_author_is_named_values_stay_hidden_and_only_an_operator_of_the_job_mends_it()
     {
         var ada = await cluster.TokenAsync("night-ada", Role.Editor, "payroll");
-        await RunAsync(cluster.Admin, "true", "old-key", "1 due, 1 ran");
+        await RunAsync(cluster.Admin, "true", "old-key", "1 scheduled, 1 succeeded");
         await RunAsync(ada, "test $DCRON_TRIGGER = backfill", "new-key", "night-ada");
 
         var (viewer, stranger) = (await cluster.TokenAsync("night-viewer", Role.Viewer), await cluster.TokenAsync("night-other", Role.Operator, "other"));
@@ -41,12 +41,12 @@ public sealed class NightAccessSpec(AskingCluster cluster)
         Assert.Matches("not public", (await cluster.SendAsync(null, $"GET {cluster.OtherEndpoint}/api/badge:public?label=team%3Dweb")).Text);
 
         var body = JsonSerializer.Serialize(new { dueTimes = whole.Json.GetProperty("groups")[0].GetProperty("rerun") });
-        Assert.Matches("no such job", (await cluster.SendAsync(stranger, "POST /api/night:rerun", body)).Text);
+        Assert.Matches("the job does not exist", (await cluster.SendAsync(stranger, "POST /api/night:rerun", body)).Text);
         var run = await CliRun.OfAsync(
             ["night", "1h", "--run-from", "salaries", "--yes", "--endpoint", cluster.Endpoint], change: CliRun.With(("DCRON_TOKEN", ada)));
         Assert.Equal((0, ""), (run.ExitCode, run.Error));
-        await UntilSaysAsync("2 due, 2 ran");
-        Assert.Matches("it has succeeded", (await cluster.SendAsync(ada, "POST /api/night:rerun", body)).Text);
+        await UntilSaysAsync("2 scheduled, 2 succeeded");
+        Assert.Matches("it already succeeded", (await cluster.SendAsync(ada, "POST /api/night:rerun", body)).Text);
     }
 
     private Task<NightDigest> WriteLetterAsync()

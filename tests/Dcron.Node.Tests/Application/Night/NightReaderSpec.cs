@@ -25,16 +25,16 @@ public sealed class NightReaderSpec
 
         var report = await night.ReadAsync();
 
-        Assert.Equal("14,406 due, 2 ran, 1 failed, 14,400 never ran, 2 left out, 1 not on record", report.Counts.ToString());
-        Assert.Equal((report.Counts.Due, "3 things need a look"), (report.Steps.Sum(step => step.Counts.Due), report.Verdict));
+        Assert.Equal("14,406 scheduled, 2 succeeded, 1 failed, 14,400 did not run, 2 skipped, 1 not recorded", report.Counts.ToString());
+        Assert.Equal((report.Counts.Due, "3 problems need attention"), (report.Steps.Sum(step => step.Counts.Due), report.Verdict));
         Assert.Equal(
             [
-                "`homeless` did not run (14,400 due times): no eligible node.", "`slow` timed out: it took 1h.",
-                "`vanished` is not on record: nothing is recorded.", "`mended` was made up for.",
-                "`holiday` was left out: calendar 'bank': a holiday.", "`resting` was left out: paused by Ada: new disk.",
+                "`homeless` did not run (14,400 scheduled runs): no eligible node.", "`slow` timed out: it took 1h.",
+                "`vanished` has no recorded result: no record.", "`mended` succeeded on rerun.",
+                "`holiday` was skipped: calendar 'bank': a holiday.", "`resting` was skipped: paused by Ada: new disk.",
             ],
             report.Groups.Select(NightWords.Sentence));
-        Assert.Equal("Due Mon 20 Oct 03:00 · run again Mon 20 Oct 04:00 · on n1", report.Groups[3].Circumstances(PastNight.All.Window));
+        Assert.Equal("Due Mon 20 Oct 03:00 · rerun Mon 20 Oct 04:00 · on n1", report.Groups[3].Circumstances(PastNight.All.Window));
         Assert.Equal([50, 1, 0, 0, 0, 0], report.Groups.Select(group => group.Reruns.Length));
     }
 
@@ -55,12 +55,12 @@ public sealed class NightReaderSpec
         night.Job("a").Job("b").Job("join", "after a b", team: "sales").Job("end", "after join", team: "sales")
             .Ended("a", Failed, "no a").Ended("b", Failed, "no b").Broken("join", by: "a").Broken("end", by: "a");
         var sales = PastNight.All with { Owner = "SALES" };
-        Assert.Equal("`a` failed: no a. So `join` and `end` did not run.", Assert.Single((await night.ReadAsync(sales)).Groups).Sentence());
+        Assert.Equal("`a` failed: no a. As a result, `join` and `end` did not run.", Assert.Single((await night.ReadAsync(sales)).Groups).Sentence());
 
         var report = await night.Ended("a", Succeeded, suffix: "r").ReadAsync(sales);
 
-        Assert.Equal("`b` failed: no b. So `join` and `end` did not run.", Assert.Single(report.Groups).Sentence());
-        Assert.Equal("2 due, 0 ran, 0 failed, 2 never ran", report.Counts.ToString());
+        Assert.Equal("`b` failed: no b. As a result, `join` and `end` did not run.", Assert.Single(report.Groups).Sentence());
+        Assert.Equal("2 scheduled, 0 succeeded, 0 failed, 2 did not run", report.Counts.ToString());
     }
 
     [Fact]
@@ -72,11 +72,11 @@ public sealed class NightReaderSpec
             for (var hour = i == 7 ? 1 : 0; hour < 8; hour++) night.Ended($"hourly{i}", Succeeded, hour: hour);
         }
 
-        Assert.Equal("2,250 due, 2,249 ran, 0 failed, 0 never ran, 1 not on record", (await night.ReadAsync()).Counts.ToString());
+        Assert.Equal("2,250 scheduled, 2,249 succeeded, 0 failed, 0 did not run, 1 not recorded", (await night.ReadAsync()).Counts.ToString());
         Assert.Equal(1, night.Accounts);
 
         var hasty = await night.ReadAsync(patience: -1);
-        Assert.Equal((false, "Not all jobs could be counted"), (hasty.IsQuiet, hasty.Verdict));
+        Assert.Equal((false, "The report is incomplete"), (hasty.IsQuiet, hasty.Verdict));
         Assert.Contains("247 more jobs", Assert.Single(hasty.Notes), StringComparison.Ordinal);
     }
 
@@ -111,7 +111,10 @@ public sealed class NightReaderSpec
         var first = await RepairAsync("a", "b", "fine", "off", "none");
 
         Assert.Equal(
-            [null, "it waits for a job before it; run the rest from there", "it has succeeded", "the job is paused; resume it first", "there is no such job"],
+            [
+                null, "it is waiting for an upstream job; rerun from that job", "it already succeeded", "the job is paused; resume it first",
+                "the job does not exist",
+            ],
             first.Select(one => one.Refusal));
         Assert.Equal(first[0].DueTime, Assert.IsType<JobCommand.Run>(Assert.Single(night.Sent)).InPlaceOf);
         Assert.Equal(first[0], (await RepairAsync("a"))[0]);
@@ -149,7 +152,7 @@ public sealed class NightReaderSpec
     {
         night.Job("a").Ended("a", Failed).Given("a", "token", "***");
 
-        Assert.Contains("values of its own", Assert.Single(await RepairAsync("a")).Refusal, StringComparison.Ordinal);
+        Assert.Contains("its last run used overrides", Assert.Single(await RepairAsync("a")).Refusal, StringComparison.Ordinal);
         Assert.Empty(night.Sent);
     }
 

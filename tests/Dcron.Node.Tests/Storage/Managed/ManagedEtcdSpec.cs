@@ -27,7 +27,7 @@ public sealed class ManagedEtcdSpec
         await StatusWaitsLongerThanANodeAsync(node);
 
         node.KillEtcd();
-        await node.UntilAsync("it is missed", () => node.Log.Contains("etcd has ended", StringComparison.Ordinal));
+        await node.UntilAsync("it is missed", () => node.Log.Contains("etcd exited", StringComparison.Ordinal));
         Assert.Equal("first", await node.GetAsync());
 
         // What a dcrond leaves that was killed.
@@ -53,7 +53,7 @@ public sealed class ManagedEtcdSpec
         await node.PutAsync("second");
         await node.StopAsync();
         node.Ahead = TimeSpan.Zero;
-        await RefusedAsync(NodeExitCode.Usage, "Nothing is changed", () => node.RecoverAsync(snapshot, agrees: false));
+        await RefusedAsync(NodeExitCode.Usage, "Nothing was changed", () => node.RecoverAsync(snapshot, agrees: false));
         await RefusedAsync(NodeExitCode.Store, "cannot restore", () => node.RecoverAsync(node.Folder.Log));
         node.MoveToOtherPorts();
         await node.StartAsync();
@@ -97,9 +97,9 @@ public sealed class ManagedEtcdSpec
     }
 
     [Theory]
-    [InlineData(null, "is not found. Install it (Debian")]
+    [InlineData(null, "was not found. Install it (Debian")]
     [InlineData("etcd Version: 3.3.25", "is etcd 3.3; Dcron needs 3.4 or later")]
-    [InlineData("hello", "does not answer as etcd does")]
+    [InlineData("hello", "does not appear to be etcd")]
     [InlineData("etcd Version: 3.4.23", "is etcd 3.4, but the cluster's store runs etcd 3.5")]
     [InlineData("etcd Version: 3.7.0", "is etcd 3.7, but the cluster's store runs etcd 3.5")]
     public async Task A_program_that_will_not_do_is_refused_before_anything_is_written(string? says, string expected)
@@ -133,13 +133,13 @@ public sealed class ManagedEtcdSpec
         await File.WriteAllTextAsync(node.Folder.Authority, "cut");
         await RefusedAsync(NodeExitCode.Store, "Copy it from another scheduler node", node.StartAsync);
         await File.WriteAllTextAsync(node.Folder.Members, "{}");
-        await RefusedAsync(NodeExitCode.Store, "members.json is damaged", node.StartAsync);
+        await RefusedAsync(NodeExitCode.Store, "members.json is corrupt", node.StartAsync);
         Directory.CreateDirectory(Path.Combine(node.Folder.Data, "member", "wal"));
-        await RefusedAsync(NodeExitCode.Store, "data of an earlier member", () => StoreSetup.CheckAsync(node.Config.Storage, joins: true, null));
+        await RefusedAsync(NodeExitCode.Store, "data from a previous member", () => StoreSetup.CheckAsync(node.Config.Storage, joins: true, null));
     }
 
     [Theory]
-    [InlineData("akka.persistence.etcd.endpoints=http://127.0.0.1:1", "is for an etcd of your own")]
+    [InlineData("akka.persistence.etcd.endpoints=http://127.0.0.1:1", "applies to an external etcd")]
     [InlineData("akka.persistence.journal.sql.provider-name=PostgreSQL.13", "the journal is in PostgreSQL")]
     [InlineData("dcron.store.etcd.peer-port=2379", "needs two ports")]
     [InlineData("dcron.store.etcd.client-port=0", "client-port")]

@@ -30,7 +30,7 @@ public sealed class MemberRulesSpec
     [InlineData("A B C-", "n", "'dcron node revoke c'")]
     [InlineData("A B N-", "n", "remove n")]
     [InlineData("A n-", "n", "remove n")]
-    [InlineData("A B N", "elsewhere", "another member named n runs")]
+    [InlineData("A B N", "elsewhere", "another member named n is running")]
     [InlineData("A B C-", "c", "dcron.store.etcd.peer-port")]
     public void A_node_without_data_enters_as_a_learner(string members, string at, string expected) =>
         Assert.Contains(expected, Said(MemberRules.Enter(Of(members), "n", at)), StringComparison.Ordinal);
@@ -41,7 +41,7 @@ public sealed class MemberRulesSpec
     [InlineData("A B- C", "may")]
     [InlineData("A b C D-", "may")]
     [InlineData("a B", "may")]
-    [InlineData("a- B", "Another scheduler node must run first")]
+    [InlineData("a- B", "Start another scheduler node first")]
     [InlineData("A B C-", "Start or revoke c first")]
     [InlineData("A B C- d", "Start or revoke c first")]
     public void A_voter_is_revoked_only_where_a_majority_stays(string members, string expected) =>

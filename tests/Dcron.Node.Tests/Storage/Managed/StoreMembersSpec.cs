@@ -11,11 +11,11 @@ public sealed class StoreMembersSpec
     public async Task Grows_to_three_starts_cold_replaces_the_dead_and_recovers_from_the_last()
     {
         await using StoreNode a = new("a"), b = new("b"), c = new("c"), d = new("d");
-        Assert.Contains("survives no loss yet", await a.JoinAsync(null), StringComparison.Ordinal);
+        Assert.Contains("cannot tolerate a failure yet", await a.JoinAsync(null), StringComparison.Ordinal);
         await a.PutAsync("of one");
 
         await b.JoinAsync(a);
-        await a.SaysAsync("1 voting member (a) and survives no loss yet: that takes three scheduler nodes. b is a learner");
+        await a.SaysAsync("1 voting member (a) and cannot tolerate a failure yet: that requires three scheduler nodes. b is a learner");
         Assert.Equal("of one", await b.GetAsync());
 
         // A learner that was updated in place would be listed as a voter, and the store would not survive the loss of a below.
@@ -31,13 +31,13 @@ public sealed class StoreMembersSpec
 
         await a.UntilAsync("has seen b again", () => a.Settings.Known.Last.Members == 2);
 
-        Assert.DoesNotContain("no loss", await c.JoinAsync(a), StringComparison.Ordinal);
-        await Task.WhenAll(new[] { a, b, c }.Select(n => n.SaysAsync("3 voting members (a, b, c) and survives the loss of 1.")));
+        Assert.DoesNotContain("cannot tolerate", await c.JoinAsync(a), StringComparison.Ordinal);
+        await Task.WhenAll(new[] { a, b, c }.Select(n => n.SaysAsync("3 voting members (a, b, c) and can tolerate 1 failure.")));
 
         // The client of b was opened when a was all there was.
         await a.StopAsync();
         await b.PutAsync("of three");
-        Assert.Contains("needs no recovery", (await Assert.ThrowsAsync<StartException>(() => a.RecoverAsync())).Message, StringComparison.Ordinal);
+        Assert.Contains("does not need recovery", (await Assert.ThrowsAsync<StartException>(() => a.RecoverAsync())).Message, StringComparison.Ordinal);
 
         await Task.WhenAll(b.StopAsync(), c.StopAsync());
         Assert.Equal(NodeExitCode.Store, (await b.RunAsync("status")).Code);
@@ -47,26 +47,26 @@ public sealed class StoreMembersSpec
         File.Copy(b.Folder.Authority, c.Folder.Authority, overwrite: true);
         await b.StartAsync();
         var waiting = b.GetAsync();
-        await b.SaysAsync("The store does not answer: it needs 2 of");
+        await b.SaysAsync("The store has no quorum: it needs 2 of");
         Assert.False(waiting.IsCompleted);
         await c.StartAsync();
         Assert.Equal("of three", await waiting);
         Assert.Equal(NodeExitCode.Store, (await a.RunAsync("status")).Code);
         await Until.TrueAsync("b tells", StoreNode.Patience, async () => (await b.RunAsync("status")).Said.Contains("no answer", StringComparison.Ordinal));
 
-        await b.SaysAsync("if it is gone for good, 'dcron node revoke a'");
+        await b.SaysAsync("If it is permanently gone, run 'dcron node revoke a'");
         await Until.TrueAsync("c cannot be spared", StoreNode.Patience, async () =>
             (await Revocations.ObjectionAsync(b.Config.Storage, "c", default))?.Contains("Start or revoke a first", StringComparison.Ordinal) == true);
         await d.JoinAsync(b);
         Assert.Equal("of three", await d.GetAsync());
         a.Revoke();
-        await d.SaysAsync("3 voting members (b, c, d) and survives the loss of 1.");
+        await d.SaysAsync("3 voting members (b, c, d) and can tolerate 1 failure.");
 
         // As after 'join --replace': the same name, and no data.
         await c.StopAsync();
         Directory.Delete(c.Folder.Data, recursive: true);
         await c.StartAsync();
-        await c.SaysAsync("3 voting members (b, c, d) and survives the loss of 1.");
+        await c.SaysAsync("3 voting members (b, c, d) and can tolerate 1 failure.");
 
         await Task.WhenAll(b.StopAsync(), c.StopAsync(), d.StopAsync());
         Assert.Equal(NodeExitCode.Ok, (await c.RunAsync("recover", "--yes")).Code);
