@@ -49,7 +49,7 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
     private static Alert WithoutOthers(Alert alert) => alert with
     {
         Downstream = [],
-        Cause = alert.Kind == AlertKind.Skipped && !alert.Cause.StartsWith("misfire:", StringComparison.Ordinal)
+        Cause = alert.Kind == AlertKind.Skipped && !StoredReason.IsMisfire(alert.Cause)
             ? "an upstream job did not meet the dependency condition"
             : alert.Cause,
     };

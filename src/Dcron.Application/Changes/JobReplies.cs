@@ -14,7 +14,7 @@ public static class JobReplies
         JobReply.NotFound => Gone,
         JobReply.Changed { Present: var present } when present == JobVersion.Absent => Gone,
         JobReply.Changed => Changed,
-        JobReply.Refused refused => refused.Reason,
+        JobReply.Refused refused => StoredReason.Display(refused.Reason),
         _ => null,
     };
 

@@ -29,7 +29,7 @@ public class RefusalException(ProblemKind kind, string message) : Exception(mess
     public static RefusalException Of(JobReply reply) => reply switch
     {
         JobReply.NotFound missing => NotFound(missing.Job),
-        JobReply.Refused refused => new RefusalException(ProblemKind.Refused, refused.Reason),
+        JobReply.Refused refused => new RefusalException(ProblemKind.Refused, StoredReason.Display(refused.Reason)),
         _ => throw new InvalidOperationException($"Unexpected reply {reply.GetType().Name} to this command."),
     };
 

@@ -12,7 +12,7 @@ internal sealed record TextRule(int MaxBytes, string? Example = null, bool Lines
     /// <summary>What is wrong with the text, or null.</summary>
     public string? Wrong(string text)
     {
-        if (text.Length == 0) return Empty ? null : "must not be empty; omit the field instead";
+        if (text.Length == 0) return Empty ? null : "must not be empty; leave the field out instead";
         if (text.Length > MaxBytes || Encoding.UTF8.GetByteCount(text) > MaxBytes) return $"must not be longer than {MaxBytes} bytes";
         foreach (var c in text)
             if (Forbidden(c)) return $"must not contain the control character U+{(int)c:X4}";
