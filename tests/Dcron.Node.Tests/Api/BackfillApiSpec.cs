@@ -72,7 +72,7 @@ public sealed class BackfillApiSpec : ApiSpec
     {
         await PlanAsync(0);
 
-        Assert.Contains("5 have run", (await Host.SendAsync(HttpMethod.Post, Path, Range)).AssertProblem(409, "refused"));
+        Assert.Contains("5 already ran", (await Host.SendAsync(HttpMethod.Post, Path, Range)).AssertProblem(409, "refused"));
     }
 
     [Theory]

@@ -122,14 +122,14 @@ public sealed class CalendarsApiSpec : ApiSpec
 
         var problem = await ImportAsync("holidays", "BEGIN:VCALENDAR\nBEGIN:VEVENT\nUID:1\nDTSTART;VALUE=DATE:20201225\nEND:VEVENT\nEND:VCALENDAR\n");
 
-        Assert.Contains("holds no whole day from 2026-01-01", problem.AssertField("body"));
+        Assert.Contains("has no all-day events on or after 2026-01-01", problem.AssertField("body"));
         Assert.Equal(sent, Client.CalendarCommands.Count);
     }
 
     [Fact]
     public async Task Refuses_to_import_what_is_no_calendar()
     {
-        Assert.Contains("no BEGIN:VCALENDAR", (await ImportAsync("a", "hello")).AssertField("body"));
+        Assert.Contains("BEGIN:VCALENDAR is missing", (await ImportAsync("a", "hello")).AssertField("body"));
         (await ImportAsync("a", "hello", "?years=11")).AssertField("years", "invalid-query");
         (await Host.SendAsync(HttpMethod.Post, "/api/calendars/a:import", "{}")).AssertProblem(415, "unsupported-media-type");
         (await ImportAsync("a", new string('x', 1_100_000))).AssertProblem(413, "body-too-large");

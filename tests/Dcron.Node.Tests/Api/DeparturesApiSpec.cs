@@ -29,7 +29,7 @@ public sealed class DeparturesApiSpec : ApiSpec
 
         Assert.Equal("""{"nodes":["b"]}""", (await PostAsync("down-unreachable?force=true")).Text);
         Assert.Equal("""{"nodes":["a"]}""", (await PostAsync("leave?force=true", """{"node": "a"}""")).Text);
-        Assert.Equal(["b downed: somebody asked for it", "a leaves: somebody asked for it"], Client.Departures);
+        Assert.Equal(["b downed: requested by an operator", "a leaves: requested by an operator"], Client.Departures);
     }
 
     [Fact]
@@ -52,7 +52,7 @@ public sealed class DeparturesApiSpec : ApiSpec
         var answer = await PostAsync("handover");
 
         Assert.Equal((202, """{"from":"a","term":7}"""), (answer.Status, answer.Text));
-        Assert.Equal(["a rejoins: somebody asked for it"], Client.Departures);
+        Assert.Equal(["a rejoins: requested by an operator"], Client.Departures);
     }
 
     [Theory]

@@ -19,7 +19,7 @@ public sealed class FollowsApiSpec : ApiSpec
 
         Assert.Equal(201, put.Status);
         foreach (var answer in new[] { put, shown })
-            Assert.Equal(["after: no job 'other' yet"], answer.Json.GetProperty("warnings").EnumerateArray().Select(w => w.GetString()!));
+            Assert.Equal(["after: job 'other' does not exist yet"], answer.Json.GetProperty("warnings").EnumerateArray().Select(w => w.GetString()!));
         Assert.Equal("""{"jobs":["backup","other"],"on":"done"}""", shown.Json.GetProperty("after").GetRawText());
         Assert.Equal("report", (await Host.GetAsync("/api/jobs/backup")).Json.GetProperty("followers")[0].GetString());
     }
@@ -32,8 +32,10 @@ public sealed class FollowsApiSpec : ApiSpec
 
         var deleted = await Host.SendAsync(HttpMethod.Delete, "/api/jobs/backup");
 
-        Assert.Equal(["after: 'report' runs after 'backup', which is gone now; change its `after`, or create 'backup' again"], Warnings(deleted.Json));
-        Assert.Equal(["after: no job 'backup' yet", "after: no job 'other' yet"], Warnings((await Host.GetAsync("/api/jobs")).Json.GetProperty("items")[0]));
+        Assert.Equal(["after: 'report' depends on the deleted job 'backup'; change its `after`, or recreate 'backup'"], Warnings(deleted.Json));
+        Assert.Equal(
+            ["after: job 'backup' does not exist yet", "after: job 'other' does not exist yet"],
+            Warnings((await Host.GetAsync("/api/jobs")).Json.GetProperty("items")[0]));
     }
 
     [Fact]

@@ -14,7 +14,7 @@ public sealed class HealthApiSpec : ApiSpec
 
         Assert.Equal(200, answer.Status);
         Assert.Equal(
-            """{"status":"ok","checks":{"cluster":{"status":"ok","detail":"1 of 2 nodes are up"},"scheduler":{"status":"ok","detail":"a schedules, term 7"},"journal":{"status":"ok","detail":"All 8 partitions can write"},"history":{"status":"ok","detail":"What ends is written"},"settings":{"status":"ok","detail":"The nodes agree on what must be the same"}}}""",
+            """{"status":"ok","checks":{"cluster":{"status":"ok","detail":"1 of 2 nodes are up"},"scheduler":{"status":"ok","detail":"a is the active scheduler, term 7"},"journal":{"status":"ok","detail":"All 8 partitions can write"},"history":{"status":"ok","detail":"Results are being recorded"},"settings":{"status":"ok","detail":"Cluster-wide settings match on all nodes"}}}""",
             answer.Text);
     }
 
@@ -35,10 +35,10 @@ public sealed class HealthApiSpec : ApiSpec
     public async Task Tells_of_a_history_that_is_not_written_and_is_ready_all_the_same()
     {
         Client.Histories = [new HistoryHealth(null, null, 0, 0), new HistoryHealth("The disk is full.", FakeClient.Now, 3, 40)];
-        Assert.Equal(("ok", "warning", "Has not been written since 2026-11-24 07:00:00Z. The disk is full."), await HistoryAsync());
+        Assert.Equal(("ok", "warning", "History writes have been failing since 2026-11-24 07:00:00Z. The disk is full."), await HistoryAsync());
 
         Client.Histories = [new HistoryHealth(null, null, 0, 0) { Refused = 2, LatestRefusal = "backup/1 is not in the history." }];
-        Assert.Equal(("ok", "warning", "2 records were refused by the store, the latest: backup/1 is not in the history."), await HistoryAsync());
+        Assert.Equal(("ok", "warning", "The store rejected 2 records. Latest error: backup/1 is not in the history."), await HistoryAsync());
 
         Client.Histories = [new HistoryHealth(null, null, 0, 0), new HistoryHealth(null, null, 0, 0) { Eviction = "The history reached its limit" }];
         Assert.Equal(("ok", "warning", "The history reached its limit"), await HistoryAsync());
@@ -103,7 +103,7 @@ public sealed class HealthApiSpec : ApiSpec
         Assert.Equal(503, ready.Status);
         var journal = ready.Json.GetProperty("checks").GetProperty("journal");
         Assert.Equal("failed", journal.GetProperty("status").GetString());
-        Assert.StartsWith("3 of 8 partitions wait for the journal", journal.GetProperty("detail").GetString());
+        Assert.StartsWith("3 of 8 partitions cannot write to the journal", journal.GetProperty("detail").GetString());
     }
 
     [Fact]

@@ -161,7 +161,7 @@ public sealed class HostileInputSpec : ApiSpec
     public async Task Refuses_a_name_that_is_too_long()
     {
         Assert.Equal(201, (await Host.PutJobAsync(new string('a', 128), Backup)).Status);
-        Assert.Contains("this has 129", (await Host.PutJobAsync(new string('a', 129), Backup)).AssertField("name", "invalid-name"));
+        Assert.Contains("this name has 129", (await Host.PutJobAsync(new string('a', 129), Backup)).AssertField("name", "invalid-name"));
     }
 
     [Theory]
@@ -171,7 +171,7 @@ public sealed class HostileInputSpec : ApiSpec
     [InlineData("events?job=Nightly", "job", "invalid-query")]
     [InlineData("schedule/preview?schedule=@daily&name=Nightly", "name", "invalid-query")]
     public async Task Names_the_name_that_was_probably_meant(string path, string field, string kind) =>
-        Assert.Contains("'nightly' would be one", (await Host.GetAsync("/api/" + path)).AssertField(field, kind));
+        Assert.Contains("try 'nightly'", (await Host.GetAsync("/api/" + path)).AssertField(field, kind));
 
     [Theory]
     [InlineData("limit=0", "limit")]

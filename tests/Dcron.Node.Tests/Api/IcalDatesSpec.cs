@@ -67,23 +67,23 @@ public sealed class IcalDatesSpec
     }
 
     [Theory]
-    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=SECONDLY", "line 6: 'SECONDLY' is no frequency of days")]
-    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=\n HOURLY", "line 6: 'HOURLY' is no frequency of days")]
-    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=DAILY\nRRULE:FREQ=DAILY", "line 7: the event has a second RRULE")]
-    [InlineData("DTSTART;VALUE=DATE:20261225\nEXRULE:FREQ=DAILY", "line 6: EXRULE is not read")]
-    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=DAILY;BYMONTH=2;BYMONTHDAY=30", "line 6: the RRULE names a day that never comes")]
-    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=YEARLY;BYMONTH=2;BYMONTHDAY=30", "line 6: the RRULE names a day that never comes")]
-    [InlineData("DTSTART;VALUE=DATE:00010101\nRRULE:FREQ=DAILY;COUNT=999999", "line 6: the events with this UID recur too often")]
-    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=YEARLY;INTERVAL=2147483647", "line 6: the RRULE names a day that never comes")]
-    [InlineData("DTSTART;VALUE=DATE:20261225\nDURATION:P99999999W", "line 6: 'P99999999W' is no duration")]
-    [InlineData("DTSTART;VALUE=DATE:20261399", "line 5: '20261399' after DTSTART is no day that there is")]
-    [InlineData("DTSTART;VALUE=DATE:2026-12-25", "line 5: '2026-12-25' after DTSTART is no day that there is")]
-    [InlineData("DTSTART;VALUE=DATE:20261225\nEXDATE:christmas", "line 6: 'christmas' after EXDATE")]
-    [InlineData("DTSTART;TZID=Mars:20260501T000000\nDURATION:P1D\nRRULE:FREQ=YEARLY;UNTIL=20270430T220000Z", "line 7: the day of '20270430T220000Z' cannot be told")]
-    [InlineData("SUMMARY:x", "line 4: the event has no DTSTART")]
-    [InlineData("DTSTART:20261224T230000Z\nDTEND:20261225T230000Z\nX-MICROSOFT-CDO-ALLDAYEVENT:TRUE", "line 5: the event is said to last all day")]
-    [InlineData("DTSTART;VALUE=DATE:20261225\nEND:VEVENT", "line 8: END:VEVENT ends nothing")]
-    [InlineData("nonsense", "line 5: 'nonsense' cannot be read as iCalendar")]
+    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=SECONDLY", "line 6: unsupported frequency 'SECONDLY'")]
+    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=\n HOURLY", "line 6: unsupported frequency 'HOURLY'")]
+    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=DAILY\nRRULE:FREQ=DAILY", "line 7: the event has more than one RRULE")]
+    [InlineData("DTSTART;VALUE=DATE:20261225\nEXRULE:FREQ=DAILY", "line 6: EXRULE is not supported")]
+    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=DAILY;BYMONTH=2;BYMONTHDAY=30", "line 6: the RRULE specifies a date that never occurs")]
+    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=YEARLY;BYMONTH=2;BYMONTHDAY=30", "line 6: the RRULE specifies a date that never occurs")]
+    [InlineData("DTSTART;VALUE=DATE:00010101\nRRULE:FREQ=DAILY;COUNT=999999", "line 6: the events with this UID have too many recurrences")]
+    [InlineData("DTSTART;VALUE=DATE:20261225\nRRULE:FREQ=YEARLY;INTERVAL=2147483647", "line 6: the RRULE specifies a date that never occurs")]
+    [InlineData("DTSTART;VALUE=DATE:20261225\nDURATION:P99999999W", "line 6: 'P99999999W' is not a valid duration")]
+    [InlineData("DTSTART;VALUE=DATE:20261399", "line 5: '20261399' in DTSTART is not a valid date")]
+    [InlineData("DTSTART;VALUE=DATE:2026-12-25", "line 5: '2026-12-25' in DTSTART is not a valid date")]
+    [InlineData("DTSTART;VALUE=DATE:20261225\nEXDATE:christmas", "line 6: 'christmas' in EXDATE")]
+    [InlineData("DTSTART;TZID=Mars:20260501T000000\nDURATION:P1D\nRRULE:FREQ=YEARLY;UNTIL=20270430T220000Z", "line 7: cannot determine the date of '20270430T220000Z'")]
+    [InlineData("SUMMARY:x", "line 4: the event has no start date (DTSTART)")]
+    [InlineData("DTSTART:20261224T230000Z\nDTEND:20261225T230000Z\nX-MICROSOFT-CDO-ALLDAYEVENT:TRUE", "line 5: the event is marked as all-day")]
+    [InlineData("DTSTART;VALUE=DATE:20261225\nEND:VEVENT", "line 8: END:VEVENT has no matching BEGIN")]
+    [InlineData("nonsense", "line 5: 'nonsense' is not a valid iCalendar line")]
     public void Says_what_is_wrong(string lines, string problem) => Assert.StartsWith(problem, Problem(Event(lines)), StringComparison.Ordinal);
 
     [Fact]
@@ -91,9 +91,9 @@ public sealed class IcalDatesSpec
     {
         Assert.Contains("nested more than 4 deep", Problem(string.Concat(Enumerable.Repeat("BEGIN:VEVENT\n", 60_000))));
         Assert.Contains("more than 2000 events", Problem("BEGIN:VCALENDAR\n" + string.Concat(Enumerable.Repeat("BEGIN:VEVENT\nEND:VEVENT\n", 30_000))));
-        Assert.Contains("5000 lines of RDATE", Problem(Event(string.Concat(Enumerable.Repeat("EXDATE:20261225\n", 40_000)))));
-        Assert.Contains("holds more than 5000 days", Problem(Event("DTSTART;VALUE=DATE:20200101\nRRULE:FREQ=DAILY"), new DateOnly(2126, 1, 1)));
-        Assert.Contains("recurs more than 20000 times", Problem(Event("DTSTART;VALUE=DATE:20260101\nDURATION:P1D\nRRULE:FREQ=DAILY", Many(2000, "DTSTART;VALUE=DATE:20260101\nRRULE:FREQ=DAILY;COUNT=20"))));
+        Assert.Contains("5000 RDATE and EXDATE lines", Problem(Event(string.Concat(Enumerable.Repeat("EXDATE:20261225\n", 40_000)))));
+        Assert.Contains("contains more than 5000 days", Problem(Event("DTSTART;VALUE=DATE:20200101\nRRULE:FREQ=DAILY"), new DateOnly(2126, 1, 1)));
+        Assert.Contains("has more than 20000 recurrences", Problem(Event("DTSTART;VALUE=DATE:20260101\nDURATION:P1D\nRRULE:FREQ=DAILY", Many(2000, "DTSTART;VALUE=DATE:20260101\nRRULE:FREQ=DAILY;COUNT=20"))));
     }
 
     [Fact]
@@ -102,7 +102,7 @@ public sealed class IcalDatesSpec
         const string lines = "DTSTART;VALUE=DATE:19000101\nRRULE:FREQ=DAILY;COUNT=40000";
         var series = string.Concat(Enumerable.Repeat($"BEGIN:VEVENT\nUID:1\n{lines}\nEND:VEVENT\n", 199));
 
-        Assert.StartsWith("line 6: the events with this UID recur too often", Problem(Event(lines, series)), StringComparison.Ordinal);
+        Assert.StartsWith("line 6: the events with this UID have too many recurrences", Problem(Event(lines, series)), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -185,7 +185,7 @@ public sealed class JobsApiSpec : ApiSpec
 
         var answer = await Host.PutJobAsync("backup", Backup);
 
-        Assert.Contains("deleted since", answer.AssertProblem(404, "job-not-found"));
+        Assert.Contains("has since been deleted", answer.AssertProblem(404, "job-not-found"));
     }
 
     [Fact]

@@ -25,8 +25,8 @@ public sealed class JobsBulkApiSpec : ApiSpec
         Assert.Equal(200, answer.Status);
         Assert.Equal(["1 new created", "2 same unchanged", "3 other changed", "4 bad refused", "5  refused", "6 new refused"], Told(answer));
         Assert.Equal("""{"created":1,"changed":1,"unchanged":1,"deleted":0,"refused":3}""", answer.Json.GetProperty("summary").GetRawText());
-        Assert.Equal(["is an array, and not a job document, which is an object"], Problems(answer, 4));
-        Assert.Equal(["name: is also that of item 1"], Problems(answer, 5));
+        Assert.Equal(["is an array, but a job document must be an object"], Problems(answer, 4));
+        Assert.Equal(["name: duplicates the name of item 1"], Problems(answer, 5));
         Assert.Equal(2, Problems(answer, 3).Count); // the schedule, and no work
         Assert.Equal("@hourly", (await Client.FindJobAsync(JobId.Of("other"), default))!.Definition.Schedule.Text);
     }
@@ -85,7 +85,10 @@ public sealed class JobsBulkApiSpec : ApiSpec
         var answer = await ApplyAsync($"{report}\n{Job("load")}\n{train}", query: "?owner=a&prune=true" + dryRun);
 
         Assert.Equal(
-            ["after: no job 'gone' yet", "target: none of 1 executors has gpu=a100", "after: 'theirs' runs after 'old', which is gone now; change its `after`, or create 'old' again"],
+            [
+                "after: job 'gone' does not exist yet", "target: none of 1 executors has gpu=a100",
+                "after: 'theirs' depends on the deleted job 'old'; change its `after`, or recreate 'old'",
+            ],
             answer.Json.GetProperty("items").EnumerateArray().SelectMany(i => i.TryGetProperty("warnings", out var all) ? all.EnumerateArray().Select(w => w.GetString()!) : []));
     }
 
@@ -98,9 +101,9 @@ public sealed class JobsBulkApiSpec : ApiSpec
         var answer = await ApplyAsync($"{Job("theirs")}\n{Job("nobodys")}\n{Labelled("x", "b")}", query: "?owner=a");
 
         Assert.Equal(["1 theirs refused", "2 nobodys refused", "3 x refused"], Told(answer));
-        Assert.Equal(["name: is that of a job of owner 'b'; give it the label owner=a first, or take another name"], Problems(answer, 0));
-        Assert.Equal(["name: is that of a job of no owner; give it the label owner=a first, or take another name"], Problems(answer, 1));
-        Assert.Equal(["labels.owner: is 'b', but the request is of owner 'a'"], Problems(answer, 2));
+        Assert.Equal(["name: is already used by a job with owner 'b'; add the label owner=a to that job first, or use another name"], Problems(answer, 0));
+        Assert.Equal(["name: is already used by a job with no owner; add the label owner=a to that job first, or use another name"], Problems(answer, 1));
+        Assert.Equal(["labels.owner: is 'b', but the request specifies owner 'a'"], Problems(answer, 2));
     }
 
     [Fact]
@@ -122,7 +125,11 @@ public sealed class JobsBulkApiSpec : ApiSpec
         var detail = (await ApplyAsync($"{{}}\n{good}\n{{\"name\": oops\n{Job("more")}")).AssertProblem(400, "invalid-json");
 
         Assert.Contains("at line 3002, byte 10", detail, StringComparison.Ordinal);
-        Assert.EndsWith($"Of the documents before that {Client.Commands.Count} were applied and 1 refused; apply the whole again when it is mended, which changes nothing twice.", detail, StringComparison.Ordinal);
+        Assert.EndsWith(
+            $"Of the preceding documents, {Client.Commands.Count} were applied and 1 were rejected. "
+                + "Fix the error and apply all documents again; applying is idempotent.",
+            detail,
+            StringComparison.Ordinal);
         Assert.InRange(Client.Commands.Count, 1, 3000);
     }
 
@@ -140,7 +147,7 @@ public sealed class JobsBulkApiSpec : ApiSpec
     {
         var answer = await ApplyAsync("""{"name":"new","schedule":"@daily","work":{"kind":"noop"},"\ud800":1}""");
 
-        Assert.Equal(["has a member whose name is not valid Unicode"], Problems(answer, 0));
+        Assert.Equal(["has a field whose name is not valid Unicode"], Problems(answer, 0));
     }
 
     [Fact]
@@ -219,9 +226,10 @@ public sealed class JobsBulkApiSpec : ApiSpec
 
         Assert.Equal(
             [
-                "1 job is paused, which this export does not say: where it is applied it runs. A full export (--full, full=true) carries pauses along.",
-                "Jobs name 1 calendar, not in this export. A full export (--full, full=true) carries calendars along.",
-                "Taken out of work, which is not in this export: a.",
+                "1 job is paused, but this export omits pauses, so it will run wherever the export is applied. "
+                    + "Use a full export (--full, full=true) to include pauses.",
+                "Jobs refer to 1 calendar that this export omits. Use a full export (--full, full=true) to include calendars.",
+                "This export does not record that these nodes are drained: a.",
             ],
             plain.Headers.GetValues("X-Dcron-Note"));
         Assert.DoesNotContain("paused", plain.Text, StringComparison.Ordinal);

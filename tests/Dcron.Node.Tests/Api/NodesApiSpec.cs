@@ -67,10 +67,10 @@ public sealed class NodesApiSpec : ApiSpec
     [Fact]
     public async Task Refuses_a_node_that_it_does_not_know_or_that_runs_nothing()
     {
-        Assert.Contains("lists those that are", (await Host.GetAsync("/api/nodes/worker-7")).AssertProblem(404, "node-not-found"));
+        Assert.Contains("list nodes with dcron node list", (await Host.GetAsync("/api/nodes/worker-7")).AssertProblem(404, "node-not-found"));
         (await Host.SendAsync(HttpMethod.Post, "/api/nodes/worker-7/drain")).AssertProblem(404, "node-not-found");
         (await Host.SendAsync(HttpMethod.Post, "/api/nodes/worker-7/undrain")).AssertProblem(404, "node-not-found");
-        Assert.Contains("no role executor", (await Host.SendAsync(HttpMethod.Post, "/api/nodes/b/drain")).AssertProblem(409, "cluster-refused"));
+        Assert.Contains("does not have the executor role", (await Host.SendAsync(HttpMethod.Post, "/api/nodes/b/drain")).AssertProblem(409, "cluster-refused"));
     }
 
     [Theory]

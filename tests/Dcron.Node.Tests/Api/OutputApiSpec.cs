@@ -111,9 +111,9 @@ public sealed class OutputApiSpec : ApiSpec
     {
         Keep(View("a", 1), View("b", 1));
 
-        Assert.Equal($"Execution '{Id}' has no attempt 2 on node 'b': there is 1 on a, 1 on b.", (await Host.GetAsync(Path + "?node=b&attempt=2")).AssertProblem(404, "attempt-not-found"));
+        Assert.Equal($"Execution '{Id}' has no attempt 2 on node 'b': its attempts are 1 on a, 1 on b.", (await Host.GetAsync(Path + "?node=b&attempt=2")).AssertProblem(404, "attempt-not-found"));
         Keep();
-        Assert.EndsWith("there is none yet.", (await Host.GetAsync(Path)).AssertProblem(404, "attempt-not-found"));
+        Assert.EndsWith("it has no attempts yet.", (await Host.GetAsync(Path)).AssertProblem(404, "attempt-not-found"));
     }
 
     [Fact]

@@ -42,11 +42,11 @@ public sealed class PreconditionsApiSpec : ApiSpec
         Client.Reply = new JobReply.Changed(Job, new JobVersion(7, FakeClient.Now));
 
         var detail = (await SendAsync(HttpMethod.Put, "If-Match", "\"1-1a20c5ab180\"")).AssertProblem(412, "precondition-failed");
-        Assert.Equal("Job 'backup' is at revision 7 now, with ETag \"7-1a20c5ab180\". Nothing was changed: read it again, and then decide.", detail);
+        Assert.Equal("Job 'backup' is now at revision 7, with ETag \"7-1a20c5ab180\". Nothing was changed. Fetch the job again before retrying.", detail);
 
         Client.Reply = new JobReply.Changed(Job, JobVersion.Absent);
         detail = (await SendAsync(HttpMethod.Delete, "If-Match", "\"1-1a20c5ab180\"")).AssertProblem(412, "precondition-failed");
-        Assert.Equal("There is no job 'backup' (any more). Nothing was changed.", detail);
+        Assert.Equal("Job 'backup' does not exist or has been deleted. Nothing was changed.", detail);
     }
 
     // "1-1a20c5ab180" is the job as it is.

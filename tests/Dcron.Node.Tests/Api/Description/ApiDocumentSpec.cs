@@ -80,7 +80,7 @@ public sealed class ApiDocumentSpec : ApiSpec
 
             var told = operation.Parameters.Where(p => (string?)p["in"] == "query").Select(p => (string)p["name"]!).Order(StringComparer.Ordinal);
             var message = answer.AssertField(stranger, "invalid-query");
-            var known = message.Split("known are ") is [_, var names] ? names.Split(", ") : [];
+            var known = message.Split("valid parameters: ") is [_, var names] ? names.Split(", ") : [];
             Assert.True(known.Order(StringComparer.Ordinal).SequenceEqual(told), $"{operation} is described with other parameters than it has: {message}");
         }
     }

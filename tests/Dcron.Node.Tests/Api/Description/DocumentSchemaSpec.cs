@@ -39,7 +39,7 @@ public sealed class DocumentSchemaSpec : ApiSpec
         {
             plain[Stranger] = 1;
 
-            var known = Read(operation, whole(plain)).Problems.Single(p => p.Field.EndsWith(Stranger, StringComparison.Ordinal)).Message.Split("known here: ")[1].Split(", ");
+            var known = Read(operation, whole(plain)).Problems.Single(p => p.Field.EndsWith(Stranger, StringComparison.Ordinal)).Message.Split("valid fields: ")[1].Split(", ");
             Assert.Equal(known.Order(StringComparer.Ordinal), found["properties"]!.AsObject().Select(p => p.Key).Order(StringComparer.Ordinal));
         }
     }

@@ -35,8 +35,8 @@ public sealed class DkronImporterSpec
     {
         await using var there = await ApiHost.StartAsync();
 
-        Assert.StartsWith("This is no address", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync("old:8080", CancellationToken.None))).Message, StringComparison.Ordinal);
-        Assert.Contains("answers with status 404", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync(there.Http.BaseAddress + "nothing", CancellationToken.None))).Message, StringComparison.Ordinal);
-        Assert.StartsWith("The jobs cannot be read", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync("http://127.0.0.1:1", CancellationToken.None))).Message, StringComparison.Ordinal);
+        Assert.StartsWith("Enter a valid server URL", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync("old:8080", CancellationToken.None))).Message, StringComparison.Ordinal);
+        Assert.Contains("returned status 404", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync(there.Http.BaseAddress + "nothing", CancellationToken.None))).Message, StringComparison.Ordinal);
+        Assert.StartsWith("Cannot read jobs from", (await Assert.ThrowsAsync<DkronRefusal>(() => move.LookAsync("http://127.0.0.1:1", CancellationToken.None))).Message, StringComparison.Ordinal);
     }
 }

@@ -61,7 +61,7 @@ public sealed class DkronScheduleSpec
     [InlineData("TZ=Europe/Madrid", "nothing follows the zone in 'TZ=Europe/Madrid'")]
     [InlineData("@every x", "failed to parse duration @every x")]
     [InlineData("@at tomorrow", "failed to parse date @at tomorrow: parsing time")]
-    [InlineData("0 0 0 30 2 *", "never due")]
+    [InlineData("0 0 0 30 2 *", "would never run")]
     public void Refuses_what_Dkron_refuses_and_what_is_never_due(string text, string message)
     {
         var refusal = Assert.Throws<DkronRefusal>(() => DkronSchedule.Read(text, "", Job, parent: ""));

@@ -17,7 +17,7 @@ public sealed class OpsApiSpec : ApiSpec
 
         Assert.Equal(["cluster", "dcron", "actor", "log"], palettes.Select(p => p.GetProperty("name").GetString()));
         var pause = palettes[1].GetProperty("commands").EnumerateArray().Single(c => c.GetProperty("name").GetString() == "pause");
-        Assert.Equal("""[{"name":"job","switch":"-j","description":"the job's name","required":true},{"name":"reason","switch":"-r","description":"why","required":false}]""", pause.GetProperty("arguments").GetRawText());
+        Assert.Equal("""[{"name":"job","switch":"-j","description":"job name","required":true},{"name":"reason","switch":"-r","description":"reason for the pause","required":false}]""", pause.GetProperty("arguments").GetRawText());
     }
 
     [Theory]
@@ -41,7 +41,8 @@ public sealed class OpsApiSpec : ApiSpec
 
         Assert.Equal("JOB      SCHEDULE   STATE   NEXT DUE\nnightly  0 3 * * *  active  2026-11-25T03:00:00Z\n", await RunAsync("dcron jobs"));
         Assert.Equal("a\n", await RunAsync("dcron leader"));
-        Assert.StartsWith("a (127.0.0.1:4053) schedules in term 7, since 2026-11-24T07:00:00Z\n1 of 2 nodes are up", await RunAsync("cluster status"));
+        Assert.StartsWith(
+            "a (127.0.0.1:4053) is the active scheduler in term 7, since 2026-11-24T07:00:00Z\n1 of 2 nodes are up", await RunAsync("cluster status"));
         Assert.Contains("b     127.0.0.1:4054  unreachable  scheduler", await RunAsync("cluster show"));
         Assert.StartsWith("nightly.", await RunAsync("dcron run nightly"));
         Assert.Contains("  dcron pause -j JOB [-r REASON]  ", await RunAsync("help dcron"));
@@ -49,23 +50,23 @@ public sealed class OpsApiSpec : ApiSpec
 
     [Theory]
     [InlineData("dcron pausse nightly", "'dcron' has no command 'pausse'; did you mean 'pause'?")]
-    [InlineData("clutser show", "There are no commands 'clutser'; did you mean 'cluster'?")]
-    [InlineData("dcron", "'dcron' needs one of its commands: jobs, run, pause, resume, why, leader, drain, undrain.")]
-    [InlineData("dcron pause", "job is missing: dcron pause -j JOB [-r REASON]")]
-    [InlineData("dcron pause a -x b", "-x is not known: dcron pause -j JOB [-r REASON]")]
-    [InlineData("dcron pause a -j b", "-j is given twice: dcron pause -j JOB [-r REASON]")]
-    [InlineData("dcron pause a b c", "'c' is too much: dcron pause -j JOB [-r REASON]")]
-    [InlineData("dcron run A", "'A' is not a job name, which is")]
-    [InlineData("dcron run gone", "There is no job 'gone'.")]
-    [InlineData("dcron why gone", "There is no job 'gone'.")]
-    [InlineData("dcron jobs | grep x", "'|' means nothing here")]
-    [InlineData("dcron run 'x", "The line cannot be read")]
+    [InlineData("clutser show", "Unknown command group 'clutser'; did you mean 'cluster'?")]
+    [InlineData("dcron", "'dcron' requires a command: jobs, run, pause, resume, why, leader, drain, undrain.")]
+    [InlineData("dcron pause", "Missing argument 'job'. Usage: dcron pause -j JOB [-r REASON]")]
+    [InlineData("dcron pause a -x b", "Unknown option -x. Usage: dcron pause -j JOB [-r REASON]")]
+    [InlineData("dcron pause a -j b", "Option -j is given twice. Usage: dcron pause -j JOB [-r REASON]")]
+    [InlineData("dcron pause a b c", "Unexpected argument 'c'. Usage: dcron pause -j JOB [-r REASON]")]
+    [InlineData("dcron run A", "'A' is not a valid job name: it must be")]
+    [InlineData("dcron run gone", "Job 'gone' does not exist.")]
+    [InlineData("dcron why gone", "Job 'gone' does not exist.")]
+    [InlineData("dcron jobs | grep x", "Unexpected '|'")]
+    [InlineData("dcron run 'x", "Cannot parse the command")]
     [InlineData("log peek -n many", "lines must be a number from 1 to 1000, not 'many'.")]
     [InlineData("actor hierarchy", "This process has no actor system.")]
     [InlineData("cluster join h:1", "This process has no actor system.")]
-    [InlineData("cluster leave gone", "No node 'gone' is in the cluster")]
-    [InlineData("cluster down a", "'a' answers. One that is downed ends at once")]
-    [InlineData("dcron drain b", "Node 'b' has no role executor: it runs no work that could be drained.")]
+    [InlineData("cluster leave gone", "Node 'gone' is not in the cluster")]
+    [InlineData("cluster down a", "'a' is still reachable. Downing a node stops it immediately")]
+    [InlineData("dcron drain b", "Node 'b' cannot be drained because it does not have the executor role.")]
     public async Task Says_what_is_wrong_with_a_line(string line, string why)
     {
         Assert.StartsWith(why, (await SendAsync(line)).AssertProblem(409, "ops-refused"));
@@ -74,10 +75,10 @@ public sealed class OpsApiSpec : ApiSpec
     [Fact]
     public async Task Takes_nodes_out_of_work()
     {
-        Assert.Equal("drained a; cluster show tells what is left there\n", await RunAsync("dcron drain a -r 'a new disk'"));
+        Assert.Equal("drained a; run 'cluster show' to see its remaining attempts\n", await RunAsync("dcron drain a -r 'a new disk'"));
         Assert.StartsWith("undrained a", await RunAsync("dcron undrain a"));
         await Host.PutJobAsync("nightly", """{"schedule":"@daily","work":{"kind":"noop"}}""");
-        Assert.EndsWith("\nNo other node can run nightly: it does not run until a is undrained.\n", await RunAsync("dcron drain a"));
+        Assert.EndsWith("\nNo other node can run nightly: it will not run until a is undrained.\n", await RunAsync("dcron drain a"));
         Assert.StartsWith("undrained a", await RunAsync("dcron undrain a"));
         Assert.Equal("a was not drained\n", await RunAsync("dcron undrain a"));
     }
@@ -117,7 +118,7 @@ public sealed class OpsApiSpec : ApiSpec
         Host.Services.GetRequiredService<UpdateRing>().Add(new UpdateBatch([new Update.TermBegan(FakeClient.Now, 8, "b"), new Update.DueTimesSkipped(FakeClient.Now, JobId.Of("x"), FakeClient.Now, ""), new Update.NodeGone(FakeClient.Now, "a", "h:1")]));
 
         Assert.Equal("2026-11-24T07:00:00.000Z term 8 began on node b", await lines.ReadLineAsync());
-        Assert.Equal("2026-11-24T07:00:00.000Z node a (h:1) is gone", await lines.ReadLineAsync());
+        Assert.Equal("2026-11-24T07:00:00.000Z node a (h:1) left the cluster", await lines.ReadLineAsync());
     }
 
     private async Task<string> RunAsync(string line)

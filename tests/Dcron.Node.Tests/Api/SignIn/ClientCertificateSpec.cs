@@ -26,7 +26,7 @@ public sealed class ClientCertificateSpec(ClosedCluster cluster)
     {
         (X509Certificate2, string)[] wrong =
         [
-            (new PeopleAuthority().Issue(Eve), "of another authority"),
+            (new PeopleAuthority().Issue(Eve), "issued by an untrusted CA"),
             (cluster.People.Issue(Eve, days: -1), "expired at"),
             (cluster.People.Issue(Eve, serial: 0x7a), "is revoked"),
             (cluster.People.Issue(Eve, serves: true), "as that of a node has"),

@@ -126,7 +126,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
     [InlineData("""{"groups": ["admins"]}""", null, "u1", 1)]
     [InlineData("""{"groups": ["admins"]}""", """{"sub": "u1", "preferred_username": "ada"}""", "ada", 1)]
     [InlineData("""{"preferred_username": "ada"}""", """{"sub": "u1", "groups": ["admins"]}""", "ada", 1)]
-    [InlineData("""{"preferred_username": "ada"}""", """{"sub": "another", "groups": ["admins"]}""", "The sign-in at SSO has failed", 1)]
+    [InlineData("""{"preferred_username": "ada"}""", """{"sub": "another", "groups": ["admins"]}""", "Sign-in with SSO failed", 1)]
     [InlineData("""{"preferred_username": "ada"}""", null, "'ada' has no role in this cluster: the ID token lacks the claim 'groups', and the user info", 1)]
     public async Task User_info_is_requested_only_for_a_missing_claim(string idToken, string? userInfo, string result, int requests)
     {
@@ -138,7 +138,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
 
     [Fact]
     public async Task An_ID_token_with_all_claims_still_needs_the_nonce_of_its_sign_in() =>
-        Assert.StartsWith("The sign-in at SSO has failed", await SignInAsync(Complete.Replace("{", """{"nonce": "other", """)), StringComparison.Ordinal);
+        Assert.StartsWith("Sign-in with SSO failed", await SignInAsync(Complete.Replace("{", """{"nonce": "other", """)), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("{}", Complete, "the claim 'groups' is only in the access token; have the provider add it to the ID token")]

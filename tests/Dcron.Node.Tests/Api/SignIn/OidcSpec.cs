@@ -55,7 +55,7 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
 
     [Theory]
     [InlineData("cy", "'cy' has no role in this cluster: the claim 'groups' has guests")]
-    [InlineData("stranger", "Example SSO has not let you in")]
+    [InlineData("stranger", "Example SSO denied access")]
     public async Task Who_is_refused_is_told_why(string person, string why)
     {
         (await visitor.GetAsync(await WayBackAsync(visitor, person))).Is(403, why);
@@ -68,10 +68,10 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
         using var other = cluster.Visitor();
         var (mine, theirs) = (await WayBackAsync(visitor, "di"), await WayBackAsync(other, "ada"));
 
-        (await visitor.GetAsync(theirs)).Is(403, "begun in another browser");
+        (await visitor.GetAsync(theirs)).Is(403, "started in another browser");
         (await visitor.GetAsync("/sign-in/callback")).Is(403);
         (await visitor.GetAsync(mine.Replace("state=", "state=AAAA"))).Is(403);
-        (await visitor.GetAsync(mine.Replace(Part(mine, "code"), Part(theirs, "code")))).Is(403, "has failed");
+        (await visitor.GetAsync(mine.Replace(Part(mine, "code"), Part(theirs, "code")))).Is(403, "Sign-in with Example SSO failed");
         (await visitor.GetAsync("/api/whoami")).Is(401);
     }
 

@@ -68,9 +68,9 @@ public sealed class SessionSpec(ClosedCluster cluster)
         using var other = cluster.Visitor();
 
         (await other.SignInAsync(new string('x', 70_000))).Is(413);
-        (await other.SignInAsync(cluster.AdminToken[..^3])).Is(403, "cut short");
+        (await other.SignInAsync(cluster.AdminToken[..^3])).Is(403, "is truncated");
         (await other.SignInAsync(Token.New("api", null).Text)).Is(403, "another cluster");
-        for (var i = 0; i < 10; i++) (await visitor.SignInAsync("password")).Is(403, "no token of Dcron");
+        for (var i = 0; i < 10; i++) (await visitor.SignInAsync("password")).Is(403, "not a Dcron token");
 
         Assert.Contains("Retry-After: 60", (await visitor.SignInAsync(cluster.AdminToken)).Is(429, "Wait a minute").Headers, StringComparison.Ordinal);
         (await other.SignInAsync(cluster.AdminToken)).Is(302);

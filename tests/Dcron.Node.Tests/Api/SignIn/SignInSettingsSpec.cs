@@ -26,15 +26,15 @@ public sealed class SignInSettingsSpec : IDisposable
     }
 
     [Theory]
-    [InlineData("asks nobody", "mode=anonymous")]
-    [InlineData("https address", "oidc.issuer=http://login.example.org")]
-    [InlineData("https address", "oidc.issuer=https://login.example.org/.well-known/openid-configuration")]
+    [InlineData("authentication is disabled", "mode=anonymous")]
+    [InlineData("https URL", "oidc.issuer=http://login.example.org")]
+    [InlineData("https URL", "oidc.issuer=https://login.example.org/.well-known/openid-configuration")]
     [InlineData("no effect without", "oidc.client-id=")]
     [InlineData("expected one of viewer", "oidc.roles.ops=root")]
-    [InlineData("then labels", "oidc.roles.ops=editor team")]
-    [InlineData("gives nobody a role", "oidc.machines.audience=api")]
+    [InlineData("followed by labels", "oidc.roles.ops=editor team")]
+    [InlineData("grants no roles", "oidc.machines.audience=api")]
     [InlineData("must differ", "oidc.machines.audience=dcron", "oidc.machines.max-lifetime=soon")]
-    [InlineData("needs HTTPS", "certificates.authority=none.pem")]
+    [InlineData("requires HTTPS", "certificates.authority=none.pem")]
     [InlineData("cannot be read", "certificates.authority=none.pem")]
     [InlineData("must begin with CN=", "certificates.authority=none.pem", "certificates.roles.ada=viewer")]
     public void What_is_wrong_keeps_the_node_from_starting(string problem, params string[] settings) =>
