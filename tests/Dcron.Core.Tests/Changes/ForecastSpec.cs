@@ -36,7 +36,7 @@ public sealed class ForecastSpec
 
         Assert.Equal(
             [
-                "6 jobs lose their only node: 6 runs cannot start", "1 run of 1 job is left out", "1 run of 1 job is on fewer nodes",
+                "6 jobs lose their only eligible node: 6 runs cannot start", "1 run of 1 job is skipped", "1 run of 1 job is on fewer nodes",
                 "About 12 runs of 1 job move to another node",
             ],
             Forecast.Of(present, drain, Now).Select(impact => impact.Text));

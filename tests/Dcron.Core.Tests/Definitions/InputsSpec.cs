@@ -23,15 +23,15 @@ public sealed class InputsSpec
 
     [Theory]
     [InlineData("""{}""", "inputs[0].name: is missing")]
-    [InlineData("""{"name": "dry-run"}""", "inputs[0].name: is not the name of an input")]
-    [InlineData("""{"name": "a"}, {"name": "a"}""", "inputs[1].name: is that of another input")]
-    [InlineData("""{"name": "a", "kind": "choice"}""", "inputs[0].choices: is missing")]
-    [InlineData("""{"name": "a", "kind": "date", "choices": ["x"]}""", "inputs[0].choices: is for the kind choice")]
+    [InlineData("""{"name": "dry-run"}""", "inputs[0].name: is not a valid input name")]
+    [InlineData("""{"name": "a"}, {"name": "a"}""", "inputs[1].name: is already used by another input")]
+    [InlineData("""{"name": "a", "kind": "choice"}""", "inputs[0].choices: is required when kind is choice")]
+    [InlineData("""{"name": "a", "kind": "date", "choices": ["x"]}""", "inputs[0].choices: applies only when kind is choice")]
     [InlineData("""{"name": "a", "choices": ["${secret:db}"]}""", "inputs[0].choices: must not name a secret")]
     [InlineData("""{"name": "a", "choices": ["x"], "default": "y"}""", "inputs[0].default: must be one of x")]
-    [InlineData("""{"name": "a", "kind": "secret", "default": "y"}""", "inputs[0].default: must be empty for the kind secret")]
-    [InlineData("""{"name": "a"}""", "inputs[0].default: is missing, and nobody can be asked", "@daily")]
-    [InlineData("""{"name": "a"}""", "inputs: are variables of a process", "@manually", """{"kind": "noop"}""")]
+    [InlineData("""{"name": "a", "kind": "secret", "default": "y"}""", "inputs[0].default: must be empty when kind is secret")]
+    [InlineData("""{"name": "a"}""", "inputs[0].default: is required because automatic runs cannot prompt", "@daily")]
+    [InlineData("""{"name": "a"}""", "inputs: are passed as environment variables", "@manually", """{"kind": "noop"}""")]
     public void Refuses_a_document(string inputs, string told, string schedule = "@manually", string? work = null)
     {
         JobDocument.TryRead(JsonElement.Parse(Document(inputs, schedule, work)), null, out _, out var problems);

@@ -27,7 +27,7 @@ public sealed class SecretInputSpec
 
         Assert.Equal(new JobInput("pin", InputKind.Secret), Assert.Single(JobDocumentSpec.Read(JobDocument.ToJson(job)).Inputs));
         Assert.Equal("must not be empty", job.Inputs[0].Wrong(""));
-        Assert.Equal("an input of the kind secret", JobFormats.Format3Feature(job));
+        Assert.Equal("a secret input", JobFormats.Format3Feature(job));
         Assert.Null(JobFormats.Format3Feature(job with { Inputs = [Note] }));
     }
 

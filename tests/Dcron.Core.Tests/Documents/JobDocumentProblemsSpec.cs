@@ -25,9 +25,9 @@ public sealed class JobDocumentProblemsSpec
     [InlineData("schedul", "did you mean 'schedule'?")]
     [InlineData("Timezone", "did you mean 'timezone'?")]
     [InlineData("kilGrace", "did you mean 'killGrace'?")]
-    [InlineData("zzzzzzzz", "known here: name, ")]
-    [InlineData("enabled", "paused and resumed by requests of their own")]
-    [InlineData("revision", "the server keeps it")]
+    [InlineData("zzzzzzzz", "valid fields: name, ")]
+    [InlineData("enabled", "use the pause and resume operations")]
+    [InlineData("revision", "it is read-only")]
     public void Says_what_an_unknown_field_should_have_been(string field, string remedy) =>
         Assert.Contains(remedy, Problem($$"""{"{{field}}":1}""", field).Message);
 
@@ -114,7 +114,7 @@ public sealed class JobDocumentProblemsSpec
         var problems = Problems("{" + string.Join(",", Enumerable.Range(0, 5000).Select(i => $"\"unknown{i}\":{i}")) + "}");
 
         Assert.Equal(101, problems.Count);
-        Assert.Equal("there are 4903 more problems, not listed", problems[^1].Message);
+        Assert.Equal("4903 more problems are not shown", problems[^1].Message);
     }
 
     [Fact]

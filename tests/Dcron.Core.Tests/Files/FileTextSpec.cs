@@ -27,14 +27,15 @@ public sealed class FileTextSpec
     public void Refuses_a_legacy_code_page_with_its_line_and_the_remedy()
     {
         var wrong = Assert.Throws<UnreadableTextException>(() => FileText.Decode(Encoding.Latin1.GetBytes("a = 1\n" + Text)));
-        Assert.Equal("is not text in UTF-8; line 2 would be '# Daten für den Knoten' in windows-1252. If that is right, convert the file: iconv -f WINDOWS-1252 -t UTF-8", wrong.Message);
+        Assert.Equal("is not valid UTF-8; in windows-1252, line 2 reads '# Daten für den Knoten'. "
+            + "If that is correct, convert the file: iconv -f WINDOWS-1252 -t UTF-8", wrong.Message);
     }
 
     [Fact]
     public void Names_the_line_of_a_single_broken_character()
     {
         var wrong = Assert.Throws<UnreadableTextException>(() => FileText.Decode([.. "ok\nGröße "u8, 0xFF, .. " x\n"u8]));
-        Assert.StartsWith("is not text in UTF-8 throughout: line 2 has a broken character in it, 'Größe \uFFFD x'", wrong.Message, StringComparison.Ordinal);
+        Assert.StartsWith("is not valid UTF-8: line 2 contains an invalid character, 'Größe \uFFFD x'", wrong.Message, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -48,9 +49,10 @@ public sealed class FileTextSpec
     }
 
     [Theory]
-    [InlineData(new byte[] { 0x1F, 0x8B, 8, 0, 0, 0, 0, 0 })]
-    [InlineData(new byte[] { (byte)'a', 0, 0, 0, (byte)'b', (byte)'c' })]
-    public void Refuses_what_is_no_text(byte[] bytes) => Assert.StartsWith("is not text", Assert.Throws<UnreadableTextException>(() => FileText.Decode(bytes)).Message, StringComparison.Ordinal);
+    [InlineData(new byte[] { 0x1F, 0x8B, 8, 0, 0, 0, 0, 0 }, "is not valid UTF-8 (line 1)")]
+    [InlineData(new byte[] { (byte)'a', 0, 0, 0, (byte)'b', (byte)'c' }, "is not a text file")]
+    public void Refuses_what_is_no_text(byte[] bytes, string message) =>
+        Assert.StartsWith(message, Assert.Throws<UnreadableTextException>(() => FileText.Decode(bytes)).Message, StringComparison.Ordinal);
 
     [Fact]
     public void Takes_an_empty_file_for_an_empty_text() => Assert.Equal("", FileText.Decode([]));

@@ -31,8 +31,8 @@ public sealed class InputInheritanceSpec
     {
         var job = Story.Definition("@manually") with { Inputs = [DryRun, Password] };
 
-        Assert.Contains("give input 'db_password' again", InputInheritance.ForRerun(job, Values("db_password=***"), RunOverrides.None).Refusal);
-        Assert.Contains("give input 'dry_run' explicitly", InputInheritance.ForRerun(job, null, Values("db_password=x")).Refusal);
+        Assert.Contains("specify input 'db_password' again", InputInheritance.ForRerun(job, Values("db_password=***"), RunOverrides.None).Refusal);
+        Assert.Contains("specify input 'dry_run' explicitly", InputInheritance.ForRerun(job, null, Values("db_password=x")).Refusal);
         Assert.NotNull(InputInheritance.ForRerun(job, RunOverrides.Omitted, RunOverrides.None).Refusal);
     }
 

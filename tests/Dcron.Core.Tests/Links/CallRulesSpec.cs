@@ -11,9 +11,9 @@ public sealed class CallRulesSpec
     [Theory]
     [InlineData("web", "executor", 1L << 40, "eu", "^$")]
     [InlineData("payroll", "executor", 1L << 40, "eu", "set dcron.node.name = web")]
-    [InlineData("web\n", "executor", 1L << 40, "eu", "none of a node")]
-    [InlineData("web", "api", 1L << 40, "eu", "lacks the role executor")]
-    [InlineData("web", "executor", 17, "eu", "speaks for another node")]
+    [InlineData("web\n", "executor", 1L << 40, "eu", "node name is not valid")]
+    [InlineData("web", "api", 1L << 40, "eu", "lacks the executor role")]
+    [InlineData("web", "executor", 17, "eu", "claims the identity of another node")]
     [InlineData("web", "executor", 1L << 40, "e\tu", "control characters")]
     public void Holds_a_caller_to_its_certificate(string name, string role, long process, string tag, string why)
     {

@@ -98,7 +98,7 @@ public sealed class ExecutorRegistrationSpec
         Pass("MMM", 11);
         TakeOver();
         Pass("MMM", 1, new LinkCall(admitted, 1, 0));
-        Assert.Equal("the cluster went on without it", call.Roll.Barred[Web.Process]);
+        Assert.Equal("the cluster continued without it", call.Roll.Barred[Web.Process]);
         Assert.NotEqual(admitted.Ticket, call.Roll.Nodes[Web.Process].Ticket);
     }
 

@@ -173,7 +173,7 @@ public sealed class ListKeeperSpec
         story.Gossip = story.Gossip with { Silent = self == "a" ? [C.Process] : [A.Process, B.Process] };
 
         var change = Written(story, within: after + 0.5, notBefore: after);
-        Assert.Equal("it and others did not hear each other", change.Why);
+        Assert.Equal("it lost contact with other nodes", change.Why);
     }
 
     [Fact]
@@ -205,7 +205,7 @@ public sealed class ListKeeperSpec
 
         story.List = story.List!.With(new ListChange("x", ListChangeKind.TakenOut, "b", "it has crashed", default, [A]));
 
-        Assert.Equal("node b has taken it out of the cluster: it has crashed", Assert.IsType<MembershipStep.End>(story.Until(0)?.Step).Why);
+        Assert.Equal("node b removed it from the cluster: it has crashed", Assert.IsType<MembershipStep.End>(story.Until(0)?.Step).Why);
     }
 
     [Fact]
@@ -219,7 +219,7 @@ public sealed class ListKeeperSpec
 
         story.List = older;
 
-        Assert.StartsWith("the store holds an older state than before", Assert.IsType<MembershipStep.End>(story.Until(0)?.Step).Why, StringComparison.Ordinal);
+        Assert.StartsWith("the store has reverted to an older state", Assert.IsType<MembershipStep.End>(story.Until(0)?.Step).Why, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -242,7 +242,7 @@ public sealed class ListKeeperSpec
 
         var why = Assert.IsType<MembershipStep.End>(story.Until(0)?.Step).Why;
 
-        Assert.Contains("belongs to cluster 'reports', and this node to 'payroll'", why, StringComparison.Ordinal);
+        Assert.Contains("belongs to cluster 'reports', but this node belongs to 'payroll'", why, StringComparison.Ordinal);
         Assert.Contains("key-prefix", why, StringComparison.Ordinal);
     }
 

@@ -13,8 +13,8 @@ public sealed class CandidatesSpec
     [InlineData("dc=eu", NodeStanding.Able, "it lacks the tag gpu=yes")]
     [InlineData("", NodeStanding.Unreachable, "it lacks the tag dc=eu and gpu=yes")]
     [InlineData("gpu=yes dc=eu", NodeStanding.Draining, "it was being drained")]
-    [InlineData("gpu=yes dc=eu", NodeStanding.Unreachable, "it did not answer")]
-    [InlineData("gpu=yes dc=eu", NodeStanding.Unheard, "a new scheduler had not heard from it yet")]
+    [InlineData("gpu=yes dc=eu", NodeStanding.Unreachable, "it was unreachable")]
+    [InlineData("gpu=yes dc=eu", NodeStanding.Unheard, "it had not yet reported to the new active scheduler")]
     public void Says_why_a_node_is_none(string tags, NodeStanding standing, string? reason)
     {
         var candidates = Of(Gpu, Node("n1", tags, standing));
@@ -29,7 +29,7 @@ public sealed class CandidatesSpec
         var candidates = Candidates.Of(Target.AnyOneNode, Roster(Node("n1", ""), Node("n2", "", NodeStanding.Gone)), ["s1", "n1"], _ => null);
 
         Assert.Equal(["n1"], candidates.Names);
-        Assert.Equal([new NoCandidate("s1", "it has no role executor")], candidates.Others);
+        Assert.Equal([new NoCandidate("s1", "it does not have the executor role")], candidates.Others);
     }
 
     [Fact]
@@ -65,8 +65,9 @@ public sealed class CandidatesSpec
         var found = AgreedSettings.Find([("n1", alike), ("n2", alike), ("n3", Settings("dcron.limits.cluster=20 dcron.executor.warrant=3s")), ("old", Settings(""))]);
 
         var differs = Assert.Single(found);
-        Assert.Equal("dcron.limits.cluster is 10 on n1, n2 and 20 on n3; set it alike on all of them and restart those that change", differs.Text);
-        Assert.Equal("its dcron.limits.cluster is 20, but 10 on n1, n2; set it alike on all of them", differs.OfNode("n3"));
+        Assert.Equal("dcron.limits.cluster is 10 on n1, n2 and 20 on n3; set the same value on all of these nodes and restart the ones you change",
+            differs.Text);
+        Assert.Equal("its dcron.limits.cluster is 20, but 10 on n1, n2; set the same value on all of these nodes", differs.OfNode("n3"));
         Assert.True(differs.Concerns("n1"));
         Assert.False(differs.Concerns("old"));
     }

@@ -8,25 +8,25 @@ public sealed class DeparturesSpec
     [Theory]
     [InlineData("s1 s2", "s1", null)]
     [InlineData("s1 e2", "e2", null)]
-    [InlineData("s1 e2", "s1", "'s1' is the only node with role scheduler that is up")]
-    [InlineData("s1 s2!", "s1", "'s1' is the only node with role scheduler that is up")]
+    [InlineData("s1 e2", "s1", "'s1' is the only scheduler node that is up")]
+    [InlineData("s1 s2!", "s1", "'s1' is the only scheduler node that is up")]
     public void Tells_why_a_node_should_not_leave(string cluster, string node, string? why) => Says(why, Departures.WhyNotLeave(Find(cluster, node), Nodes(cluster)));
 
     [Theory]
     [InlineData("s1 s2 s3!", "s3", null)]
     [InlineData("s1 e2! e3!", "e2 e3", null)]
-    [InlineData("s1 s2 s3", "s3", "'s3' answers")]
-    [InlineData("s1 s2! s3!", "s2", "2 of 3 nodes with role scheduler do not answer")]
-    [InlineData("s1 s2!", "s2", "1 of 2 nodes with role scheduler do not answer")]
+    [InlineData("s1 s2 s3", "s3", "'s3' is still reachable")]
+    [InlineData("s1 s2! s3!", "s2", "2 of 3 scheduler nodes are unreachable")]
+    [InlineData("s1 s2!", "s2", "1 of 2 scheduler nodes are unreachable")]
     [InlineData("s1 s2! e3!", "e3", null)]
     public void Tells_why_nodes_should_not_count_as_dead(string cluster, string down, string? why) =>
         Says(why, Departures.WhyNotDown([.. down.Split(' ').Select(n => Find(cluster, n))], Nodes(cluster)));
 
     [Theory]
     [InlineData("s1 s2", 0, null)]
-    [InlineData("s1 s2", 2, "it runs 2 attempts")]
-    [InlineData("s1 e2", 0, "no other node with role scheduler")]
-    [InlineData("s1 s2!", 0, "no other node with role scheduler")]
+    [InlineData("s1 s2", 2, "it has running attempts (2)")]
+    [InlineData("s1 e2", 0, "No standby scheduler node")]
+    [InlineData("s1 s2!", 0, "No standby scheduler node")]
     public void Tells_why_the_scheduler_should_not_move(string cluster, int running, string? why) =>
         Says(why, Departures.WhyNotHandOver(Find(cluster, "s1") with { Running = running }, Nodes(cluster)));
 

@@ -33,13 +33,14 @@ public sealed class CrontabFormatSpec
     }
 
     [Theory]
-    [InlineData("0 4 * * * myapp /srv/run.sh", null, "'myapp' can be the account")]
-    [InlineData("0 4 * * * root date\n0 5 * * * root uptime\n0 4 * * * /usr/bin/backup /srv", null, "'/usr/bin/backup' is no account")]
-    [InlineData("0 4 * * * /bin/a -x\n0 5 * * * /bin/b -x\n0 4 * * * root date", null, "'root', the name of an account")]
-    [InlineData("*/5 * * * * bash -c /srv/x.sh", true, "'bash' is no account")]
-    [InlineData("0 0 3 * * * root /usr/bin/backup", true, "looks like a sixth time field; there are five, none for seconds. If six were meant, write '0 3 * * * root /usr/bin/backup'")]
+    [InlineData("0 4 * * * myapp /srv/run.sh", null, "'myapp' could be a user name")]
+    [InlineData("0 4 * * * root date\n0 5 * * * root uptime\n0 4 * * * /usr/bin/backup /srv", null, "'/usr/bin/backup' is not a valid user name")]
+    [InlineData("0 4 * * * /bin/a -x\n0 5 * * * /bin/b -x\n0 4 * * * root date", null, "starts with the user name 'root'")]
+    [InlineData("*/5 * * * * bash -c /srv/x.sh", true, "'bash' is not a valid user name")]
+    [InlineData("0 0 3 * * * root /usr/bin/backup", true,
+        "looks like a sixth time field; a crontab has five, with no seconds field. If you meant six fields, write '0 3 * * * root /usr/bin/backup'")]
     [InlineData("0 0 3 * * * root /usr/bin/backup", null, "write '0 3 * * * root /usr/bin/backup'")]
-    [InlineData("0 4 * * * $HOME/bin/x arg", true, "'$HOME/bin/x' is no account")]
+    [InlineData("0 4 * * * $HOME/bin/x arg", true, "'$HOME/bin/x' is not a valid user name")]
     public void Refuses_a_line_that_it_would_have_to_guess(string text, bool? system, string message)
     {
         var import = CrontabReader.Read(text, new CrontabOptions(system));

@@ -59,7 +59,7 @@ public sealed class CrontabNamesSpec
     {
         var import = CrontabReader.Read("# dcron: name=a\n@daily date\n# dcron: name=a\n@daily uptime\n", new CrontabOptions());
         Assert.Single(import.Jobs);
-        Assert.Equal("line 4: error: the name a is taken by an earlier line", Assert.Single(import.Notes).ToString());
+        Assert.Equal("line 4: error: the name a is already used by an earlier line", Assert.Single(import.Notes).ToString());
     }
 
     [Fact]

@@ -129,13 +129,13 @@ public sealed class CrontabReaderSpec
     }
 
     [Theory]
-    [InlineData("@reboot date", "@reboot", "once when the cluster starts")]
-    [InlineData("-*/5 * * * * date", "*/5 * * * *", "keeps a line out of the system log")]
-    [InlineData("*/60 * * * * date", "0 * * * *", "larger than any minute; what is left is 0")]
-    [InlineData("0 8-18/24 * * * date", "0 8 * * *", "what is left is 8")]
-    [InlineData("0 22-2 * * * date", "0 22-2 * * *", "runs backwards")]
-    [InlineData("0 0 * * fri-sun date", "0 0 * * fri-sun", "runs backwards")]
-    [InlineData("* * * * * * date", "* * * * *", "none for seconds")]
+    [InlineData("@reboot date", "@reboot", "once, on one node, when the cluster starts")]
+    [InlineData("-*/5 * * * * date", "*/5 * * * *", "turns off syslog logging")]
+    [InlineData("*/60 * * * * date", "0 * * * *", "exceeds the minute range, so it matches only 0")]
+    [InlineData("0 8-18/24 * * * date", "0 8 * * *", "matches only 8")]
+    [InlineData("0 22-2 * * * date", "0 22-2 * * *", "is reversed")]
+    [InlineData("0 0 * * fri-sun date", "0 0 * * fri-sun", "is reversed")]
+    [InlineData("* * * * * * date", "* * * * *", "no seconds field")]
     [InlineData("* * * * * root date", "* * * * *", "is this a system crontab")]
     public void Warns_where_something_differs(string line, string schedule, string message)
     {
@@ -150,12 +150,12 @@ public sealed class CrontabReaderSpec
     [InlineData("0 5 4 * * 1-5 /usr/bin/backup", "'5 4 * * 1-5 /usr/bin/backup'")]
     [InlineData("0 5 4 * * MON-FRI /usr/bin/backup", "'5 4 * * MON-FRI /usr/bin/backup'")]
     [InlineData("0 5 4 * * ? /usr/bin/backup", "'5 4 * * ? /usr/bin/backup'")]
-    [InlineData("0 5 * * * mysqldump db > /b/db-$(date +%F).sql", "written \\%")]
+    [InlineData("0 5 * * * mysqldump db > /b/db-$(date +%F).sql", "Write \\% for a literal %")]
     [InlineData("25 6 * * * sleep $(( ( RANDOM % 600 ) + 1 ))m && /usr/bin/backup", "runs 'sleep $(( ( RANDOM '")]
-    [InlineData("25 6 * * * curl https://example.org/a%20b", "written \\%")]
-    [InlineData("25 6 * * * echo 'all 100% done'", "written \\%")]
-    [InlineData("0 0 30 2 1 /bin/a", "no month of '2' has a day '30'")]
-    [InlineData("0 0 31 2,4 mon /bin/b", "no month of '2,4' has a day '31'")]
+    [InlineData("25 6 * * * curl https://example.org/a%20b", "Write \\% for a literal %")]
+    [InlineData("25 6 * * * echo 'all 100% done'", "Write \\% for a literal %")]
+    [InlineData("0 0 30 2 1 /bin/a", "day '30' never occurs in month '2'")]
+    [InlineData("0 0 31 2,4 mon /bin/b", "day '31' never occurs in month '2,4'")]
     public void Names_what_was_probably_meant(string line, string message)
     {
         var import = Read(line);
@@ -199,29 +199,29 @@ public sealed class CrontabReaderSpec
     }
 
     [Theory]
-    [InlineData("61 * * * * date", "'61' is no minute")]
-    [InlineData("* * * january * date", "'january' is no month")]
+    [InlineData("61 * * * * date", "'61' is not a valid minute")]
+    [InlineData("* * * january * date", "'january' is not a valid month")]
     [InlineData("0/15 * * * * date", "write 0-59/15")]
-    [InlineData("0~70 * * * * date", "a random range runs from 0 to 59")]
-    [InlineData("*-5 * * * * date", "'*-5' is no minute")]
-    [InlineData("* * * * *", "no command after the schedule")]
-    [InlineData("* * * *", "too short for a cron line")]
-    [InlineData("@daily", "no command")]
+    [InlineData("0~70 * * * * date", "a random range must be within 0 to 59")]
+    [InlineData("*-5 * * * * date", "'*-5' is not a valid minute")]
+    [InlineData("* * * * *", "missing command after the schedule")]
+    [InlineData("* * * *", "too few fields")]
+    [InlineData("@daily", "missing command")]
     [InlineData("@dayly date", "did you mean @daily?")]
-    [InlineData("@600 date", "near to it is @every 600s")]
-    [InlineData("@every date", "no command")]
-    [InlineData("1 5 cron.daily run-parts /etc/cron.daily", "line of anacron")]
-    [InlineData("@monthly 15 cron.monthly run-parts /etc/cron.monthly", "line of anacron")]
-    [InlineData("0 0 31 2 * date", "is never due")]
-    [InlineData("A=\"b", "not closed")]
-    [InlineData("A=\"b\" c", "follows the closing quote")]
+    [InlineData("@600 date", "the closest equivalent is @every 600s")]
+    [InlineData("@every date", "missing command")]
+    [InlineData("1 5 cron.daily run-parts /etc/cron.daily", "anacron line")]
+    [InlineData("@monthly 15 cron.monthly run-parts /etc/cron.monthly", "anacron line")]
+    [InlineData("0 0 31 2 * date", "would never run")]
+    [InlineData("A=\"b", "missing closing quote")]
+    [InlineData("A=\"b\" c", "text after the closing quote")]
     [InlineData("CRON_TZ=Europe/Berlim", "did you mean Europe/Berlin?")]
-    [InlineData("export A=1", "too short for a cron line")]
-    [InlineData("This cron job will play a sound", "no line of a crontab")]
-    [InlineData("0\u00A0 3 * * * date", "only looks like a blank")]
-    [InlineData("99 99 99 99 99 date", "'99' is no minute")]
-    [InlineData("# dcron: name=Not Good", "is not a job name")]
-    [InlineData("# dcron: nmae=good", "known is name=NAME")]
+    [InlineData("export A=1", "too few fields")]
+    [InlineData("This cron job will play a sound", "not a valid crontab line")]
+    [InlineData("0\u00A0 3 * * * date", "invisible or non-standard space")]
+    [InlineData("99 99 99 99 99 date", "'99' is not a valid minute")]
+    [InlineData("# dcron: name=Not Good", "is not a valid job name")]
+    [InlineData("# dcron: nmae=good", "expected name=NAME")]
     public void Reports_a_line_that_makes_no_job(string line, string message)
     {
         var import = Read($"# first\n{line}\n@daily date");
@@ -234,12 +234,12 @@ public sealed class CrontabReaderSpec
     }
 
     [Theory]
-    [InlineData("RANDOM_DELAY=45", "write H for the minute")]
-    [InlineData("START_HOURS_RANGE=3-22", "it is for anacron")]
-    [InlineData("MAILFROM=x@y.z", "does not send")]
+    [InlineData("RANDOM_DELAY=45", "use H in the schedule's minute field")]
+    [InlineData("START_HOURS_RANGE=3-22", "it is an anacron setting")]
+    [InlineData("MAILFROM=x@y.z", "does not email")]
     [InlineData("PATH=$PATH:/opt", "expands '$'")]
-    [InlineData("SHELL=/bin/bash # marker", "SHELL is '/bin/bash # marker'")]
-    [InlineData("TZ=Europe/Berlin", "only the commands see TZ")]
+    [InlineData("SHELL=/bin/bash # marker", "SHELL is set to '/bin/bash # marker'")]
+    [InlineData("TZ=Europe/Berlin", "only passes TZ to commands")]
     public void Warns_of_variables_that_mean_something_else(string line, string message)
     {
         var import = Read($"{line}\n@daily date");
@@ -264,7 +264,7 @@ public sealed class CrontabReaderSpec
 
         Assert.Equal([1, 6], import.Jobs.Select(job => job.Line));
         Assert.Equal([2, 3, 4], import.Notes.Select(note => note.Line));
-        Assert.Contains("time zone of line 2", import.Notes[1].Message, StringComparison.Ordinal);
+        Assert.Contains("time zone on line 2", import.Notes[1].Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -272,15 +272,15 @@ public sealed class CrontabReaderSpec
     {
         var import = Read("@daily www:www date", system: true);
         Assert.Equal("www", Work(import.Jobs[0]).User);
-        Assert.Contains("not its group", Assert.Single(import.Notes).Message, StringComparison.Ordinal);
+        Assert.Contains("not the group", Assert.Single(import.Notes).Message, StringComparison.Ordinal);
     }
 
     [Fact]
     public void A_system_line_needs_a_user_and_a_command() =>
-        Assert.Contains("has a user and then a command", Assert.Single(Read("@daily date", system: true).Notes).Message, StringComparison.Ordinal);
+        Assert.Contains("needs a user and a command", Assert.Single(Read("@daily date", system: true).Notes).Message, StringComparison.Ordinal);
 
     [Theory]
-    [InlineData("17 * * * * root ", true, CrontabSeverity.Error, "no command")]
+    [InlineData("17 * * * * root ", true, CrontabSeverity.Error, "missing command")]
     [InlineData("0 0 1 13 1 date", false, CrontabSeverity.Error, "month")]
     [InlineData("0 0 1 0 1 date", false, CrontabSeverity.Error, "month")]
     [InlineData("@daily da\u0001te", false, CrontabSeverity.Warning, "control character U+0001")]

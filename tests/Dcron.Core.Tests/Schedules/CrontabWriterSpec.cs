@@ -68,7 +68,7 @@ public sealed class CrontabWriterSpec
         Assert.Equal(["30 4 * * * date"], written.Text.Split('\n').Where(line => line.Length > 0 && line[0] != '#'));
         Assert.Equal(["b", "c", "d", "e", "f", "g"], written.Notes.Select(note => note.Text));
         Assert.All(written.Notes, note => Assert.Equal(CrontabSeverity.Error, note.Severity));
-        Assert.Contains("# b is not here: a crontab cannot say the schedule '@every 5s'", written.Text, StringComparison.Ordinal);
+        Assert.Contains("# b was not exported: a crontab cannot express the schedule '@every 5s'", written.Text, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -124,7 +124,7 @@ public sealed class CrontabWriterSpec
         var written = CrontabWriter.Write([job], system: true);
 
         Assert.Equal(
-            ["a: a crontab cannot say target, retry, timeout", "a: it runs as the node's own account; the line says root"],
+            ["a: a crontab cannot express target, retry, timeout", "a: it runs as the node's own user, but the exported line uses root"],
             written.Notes.Select(note => note.Message));
         Assert.Contains("\n@daily root date\n", written.Text, StringComparison.Ordinal);
     }
@@ -145,7 +145,7 @@ public sealed class CrontabWriterSpec
         };
 
         Assert.Equal(
-            "a: a crontab cannot say calendars, onExcluded, ignoreBlackouts, jitter, priority, foreign, owner.name, work.memoryLimit, work.outputEncoding",
+            "a: a crontab cannot express calendars, onExcluded, ignoreBlackouts, jitter, priority, foreign, owner.name, work.memoryLimit, work.outputEncoding",
             Assert.Single(CrontabWriter.Write([job], system: false).Notes).Message);
     }
 
@@ -156,7 +156,7 @@ public sealed class CrontabWriterSpec
 
         Assert.Contains("\n## dcron: name=a\n#@daily date\n", written.Text, StringComparison.Ordinal);
         Assert.Contains("\n# dcron: name=b\n@hourly date\n", written.Text, StringComparison.Ordinal);
-        Assert.Equal("a: it is paused, so its line is commented out: cron would run it", Assert.Single(written.Notes).Message);
+        Assert.Equal("a: it is paused, so its line is commented out to keep cron from running it", Assert.Single(written.Notes).Message);
         Assert.Equal("b", Assert.Single(CrontabReader.Read(written.Text, new CrontabOptions()).Jobs).Definition.Name.Value);
     }
 
@@ -187,7 +187,7 @@ public sealed class CrontabWriterSpec
             Job("b", "@daily") with { Work = new ShellWork { Command = "date", Environment = new ShellWork().Environment.Add("B", "2") } },
         };
 
-        Assert.Equal("b: a crontab cannot unset A, which lines above have set", Assert.Single(CrontabWriter.Write(jobs, system: false).Notes).Message);
+        Assert.Equal("b: a crontab cannot unset A, which an earlier line sets", Assert.Single(CrontabWriter.Write(jobs, system: false).Notes).Message);
     }
 
     private static JobDefinition WithVariable(string job, string name, string value) =>

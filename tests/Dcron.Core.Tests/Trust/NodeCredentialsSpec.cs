@@ -23,11 +23,11 @@ public sealed class NodeCredentialsSpec
     public void Say_why_they_refuse_one()
     {
         Assert.Matches("no certificate", Refusal(Cluster, null));
-        Assert.Matches("another authority", Refusal(Cluster, Issue(CertificateAuthority.Create("Ours", Now), "a", "api")));
-        Assert.Matches("none of a node", Refusal(Cluster, Ours.Certificate));
+        Assert.Matches("an untrusted CA", Refusal(Cluster, Issue(CertificateAuthority.Create("Ours", Now), "a", "api")));
+        Assert.Matches("not a node certificate", Refusal(Cluster, Ours.Certificate));
         Assert.Matches("another cluster", Refusal(Cluster with { Id = "c2" }, Worker));
-        Assert.Matches("does not name host2", Refusal(Cluster, Worker, host: "host2"));
-        Assert.Matches("expired at 2027-02-22.*clock says", Refusal(Cluster, Worker, days: 91));
+        Assert.Matches("is not valid for host2", Refusal(Cluster, Worker, host: "host2"));
+        Assert.Matches("expired at 2027-02-22.*this machine's time is", Refusal(Cluster, Worker, days: 91));
         Assert.Matches("not valid before", Refusal(Cluster, Worker, days: -2));
     }
 
@@ -49,7 +49,7 @@ public sealed class NodeCredentialsSpec
 
         Assert.Null(Refusal(Cluster, unlisted));
         Assert.Null(Refusal(rolling, Worker));
-        Assert.All([unlisted, promoted], peer => Assert.Matches("not among the cluster's nodes", Refusal(rolling, peer)));
+        Assert.All([unlisted, promoted], peer => Assert.Matches("not a known node of the cluster", Refusal(rolling, peer)));
     }
 
     [Fact]
@@ -57,7 +57,7 @@ public sealed class NodeCredentialsSpec
     {
         var after = Cluster with { Authority = Pem.Of([Ours.Successor("Next", Now).Certificate]) };
 
-        Assert.Matches("another authority", Refusal(after, Worker));
+        Assert.Matches("an untrusted CA", Refusal(after, Worker));
         Assert.True(NodeCredentials.Of(Worker, after).Keeps(Worker));
         Assert.False(NodeCredentials.Of(Worker, after).Keeps(Issue(Ours, "new", "scheduler")));
     }
@@ -71,7 +71,7 @@ public sealed class NodeCredentialsSpec
 
         Assert.All(line[1..], known => Assert.Null(Chains.Problem(latest, known.Fingerprint, ["api"], Now)));
         Assert.Matches("another cluster", Chains.Problem(latest, Ours.Fingerprint, ["api"], Now));
-        Assert.Matches("without the role api", Chains.Problem(Worker, Ours.Fingerprint, ["api"], Now));
+        Assert.Matches("does not have the api role", Chains.Problem(Worker, Ours.Fingerprint, ["api"], Now));
     }
 
     [Fact]
@@ -79,7 +79,7 @@ public sealed class NodeCredentialsSpec
     {
         var stranger = CertificateAuthority.FromPem(CertificateAuthority.Create("Ours", Now).ToPem() + Pem.Of([Ours.Certificate]));
 
-        Assert.Matches("another authority", Chains.Problem(Issue(stranger, "a", "api"), Ours.Fingerprint, ["api"], Now));
+        Assert.Matches("an untrusted CA", Chains.Problem(Issue(stranger, "a", "api"), Ours.Fingerprint, ["api"], Now));
     }
 
     [Theory]

@@ -21,7 +21,7 @@ public sealed class TokenSpec
         for (var at = Token.Prefix.Length; at < text.Length; at++)
         {
             Assert.False(Token.TryParse(text[..at], out _, out var problem));
-            Assert.Contains("cut short", problem, StringComparison.Ordinal);
+            Assert.Contains("truncated", problem, StringComparison.Ordinal);
             Assert.False(Token.TryParse(text[..at] + (text[at] == 'x' ? 'y' : 'x') + text[(at + 1)..], out _, out _));
         }
     }

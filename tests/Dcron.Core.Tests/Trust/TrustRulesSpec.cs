@@ -20,12 +20,12 @@ public sealed class TrustRulesSpec
     [Fact]
     public void An_invitation_lets_one_key_in_as_often_as_it_asks_until_it_expires()
     {
-        Assert.Matches("no such invitation", Ask(new TrustCommand.Admit("id", "guessed", New, Replace: false)));
-        Assert.Matches("not for scheduler", Admit(New with { Roles = NodeRoles.All }));
+        Assert.Matches("Unknown invitation", Ask(new TrustCommand.Admit("id", "guessed", New, Replace: false)));
+        Assert.Matches("not scheduler", Admit(New with { Roles = NodeRoles.All }));
         Assert.Null(Admit(New));
         Assert.Null(Admit(New));
-        Assert.Matches("was let in as new", Admit(New with { Name = "second" }));
-        Assert.Matches("has been used, by the node new", Admit(New with { Name = "second", Key = "another" }));
+        Assert.Matches("already joined as new", Admit(New with { Name = "second" }));
+        Assert.Matches("was already used by node new", Admit(New with { Name = "second", Key = "another" }));
         context = context with { Now = Now.AddHours(1) };
         Assert.Matches("expired at", Admit(New));
         Assert.Equal([A, B, C, New], book.Cluster.Admitted());
@@ -34,8 +34,8 @@ public sealed class TrustRulesSpec
     [Fact]
     public void A_name_is_taken_over_only_on_request_from_no_member_and_within_the_invitation()
     {
-        Assert.Matches("a member now", Admit(New with { Name = "a" }, replace: true));
-        Assert.Matches("its role scheduler", Admit(New with { Name = "b" }, replace: true));
+        Assert.Matches("a current member", Admit(New with { Name = "a" }, replace: true));
+        Assert.Matches("its scheduler role", Admit(New with { Name = "b" }, replace: true));
         Assert.Matches("--replace", Admit(New with { Name = "c" }));
         Assert.Null(Admit(New with { Name = "c" }, replace: true));
         Assert.Equal((New.Key, Now), (book.Cluster.Named("c")!.Key, book.Cluster.WithKey(C.Key)!.RevokedAt!.Value));
@@ -47,7 +47,7 @@ public sealed class TrustRulesSpec
         Ask(new TrustCommand.Revoke("c"));
         Report(C, "old", "old");
 
-        Assert.Matches("was revoked", Admit(C));
+        Assert.Matches("the revoked node", Admit(C));
         Assert.Null(book.Cluster.Named("c"));
         Assert.False(book.Cluster.IsRolling());
     }
@@ -95,7 +95,7 @@ public sealed class TrustRulesSpec
     [InlineData(null, 0)]
     public void Unused_invitations_go_with_a_node_that_could_make_them_and_with_the_authority(string? revoked, int left)
     {
-        Assert.Matches("30 days at most", Ask(new TrustCommand.Invite("long", "hash", [], TimeSpan.MaxValue)));
+        Assert.Matches("at most 30 days", Ask(new TrustCommand.Invite("long", "hash", [], TimeSpan.MaxValue)));
         Ask(revoked is null ? new TrustCommand.Rotate() : new TrustCommand.Revoke(revoked));
 
         Assert.Equal(left, book.Invitations.Length);
