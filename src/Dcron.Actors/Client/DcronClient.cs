@@ -205,7 +205,8 @@ public sealed partial class DcronClient : IDcronClient
         catch (AskTimeoutException e)
         {
             throw new SchedulerUnavailableException(
-                $"No scheduler answered within {timeout.TotalSeconds:0} s. A takeover may be under way, its journal may not answer, or no node with role scheduler is up. Whether the request was carried out is not known; it is safe to repeat it.", e);
+                $"No scheduler answered within {timeout.TotalSeconds:0} s. A takeover may be under way, its journal may not answer, "
+                    + "or no node with role scheduler is up. Whether the request was carried out is not known; it is safe to repeat it.", e);
         }
     }
 

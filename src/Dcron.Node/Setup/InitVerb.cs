@@ -25,9 +25,9 @@ internal static class InitVerb
         if (draft.FindNode() is { } there)
         {
             await call.Out.WriteLineAsync($"""
-                {draft.DataDir} is the node {Chains.NameOf(there.Certificate)} of the cluster {there.Cluster.Id} already; nothing was changed.
-                  Start it:                       {draft.StartLine}
-                  Another administrator's token:  dcrond admin-token --data-dir {NodeDraft.Quoted(draft.DataDir)}
+                {draft.DataDir} already belongs to node {Chains.NameOf(there.Certificate)} of the cluster {there.Cluster.Id}; nothing was changed.
+                  Start it:                 {draft.StartLine}
+                  New administrator token:  dcrond admin-token --data-dir {NodeDraft.Quoted(draft.DataDir)}
                 """);
             return;
         }

@@ -7,10 +7,10 @@ namespace Dcron.Actors.Tests.Backups;
 public sealed class BackupFileReaderSpec
 {
     [Theory]
-    [InlineData("", ' ', "is no backup")]
-    [InlineData("", 'x', "is no backup")]
-    [InlineData("""{"dcronBackup": 1,""", ' ', "are not pages")]
-    [InlineData("{\"dcronBackup\": 1, \"pages\": [\"", 'A', "are not pages")]
+    [InlineData("", ' ', "is not a Dcron backup")]
+    [InlineData("", 'x', "is not a Dcron backup")]
+    [InlineData("""{"dcronBackup": 1,""", ' ', "is not page data")]
+    [InlineData("{\"dcronBackup\": 1, \"pages\": [\"", 'A', "is not page data")]
     public void Refuses_endless_input_after_a_bounded_part_of_it(string beginning, char filler, string cause) =>
         Assert.Contains(cause, Refusal(new BackupFileReader(long.MaxValue), beginning, new string(filler, 1 << 20)), StringComparison.Ordinal);
 

@@ -25,7 +25,7 @@ public sealed class BackupFileSpec
     {
         var bytes = Bytes(Whole);
 
-        for (var length = 14; length < bytes.Length; length++) Assert.Contains($"cut off after {length} bytes", Refusal(bytes[..length]));
+        for (var length = 14; length < bytes.Length; length++) Assert.Contains($"truncated after {length} bytes", Refusal(bytes[..length]));
     }
 
     [Fact]
@@ -43,9 +43,9 @@ public sealed class BackupFileSpec
 
     [Theory]
     [InlineData("", "is empty")]
-    [InlineData("""{"name": "job", "schedule": "@daily"}""", "is for 'dcron import'")]
+    [InlineData("""{"name": "job", "schedule": "@daily"}""", "use 'dcron import'")]
     [InlineData("""{"dcronBackup": 2, "release": "0.0.1", "other": 1}""", "newer Dcron")]
-    [InlineData("""{"dcronBackup": 1, "release": "99.0.0"}""", "newer Dcron, 99.0.0")]
+    [InlineData("""{"dcronBackup": 1, "release": "99.0.0"}""", "newer Dcron (99.0.0)")]
     [InlineData("""{"dcronBackup": 1, "release": null}""", "is damaged")]
     public void Says_what_else_is_wrong(string text, string cause) => Assert.Contains(cause, Refusal(Encoding.UTF8.GetBytes(text)));
 

@@ -251,7 +251,8 @@ public sealed class DcronClientSpec : TestKit
         Answer(elsewhere, new NodesShown([new NodeView("s1", "10.0.0.1:4053", ["scheduler"], System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty, "up", null, null, null, null)]));
         var asking = Client().WhyAsync(Name, new WhyQuestion(null, Noon.AddMinutes(-1), Noon), CancellationToken.None);
         Assert.True((await scheduler.ExpectMsgAsync<FindJob>()).WithRoster);
-        var waits = open with { Attempts = [open.Attempts[0] with { State = AttemptState.Unplaced, Reason = "it waits for a slot of pool=db" }] };
+        const string reason = "waiting for a slot under the concurrency limit pool=db";
+        var waits = open with { Attempts = [open.Attempts[0] with { State = AttemptState.Unplaced, Reason = reason }] };
         var found = new JobFound(View() with { Open = [waits] });
         scheduler.Reply(found with { Roster = Roster.None.Add([new RosterChange(Noon, "n1", NodeStanding.Able, System.Collections.Immutable.ImmutableSortedDictionary<string, string>.Empty)]) });
         await history1.ExpectMsgAsync<ReadRange>();
@@ -263,11 +264,11 @@ public sealed class DcronClientSpec : TestKit
 
         var answer = (await asking)!;
 
-        Assert.Contains("it is number 4 in the queue", Assert.Single(answer.Now, s => s.Contains("has not started")));
+        Assert.Contains("position 4 in the queue", Assert.Single(answer.Now, s => s.Contains("has not started")));
         var entry = Assert.Single(answer.Entries, e => e.Due == Noon);
-        Assert.Equal("unplaced: it waits for a slot of pool=db", entry.Reason);
+        Assert.Equal("unplaced: waiting for a slot under the concurrency limit pool=db", entry.Reason);
         Assert.Equal(["n1"], entry.Candidates!.Names);
-        Assert.Equal([new NoCandidate("s1", "it has no role executor")], entry.Candidates.Others);
+        Assert.Equal([new NoCandidate("s1", "it does not have the executor role")], entry.Candidates.Others);
     }
 
     [Fact]

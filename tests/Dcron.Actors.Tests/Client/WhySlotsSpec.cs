@@ -26,7 +26,7 @@ public sealed class WhySlotsSpec(ITestOutputHelper output) : TestKit(Patient.Set
 
     [Theory]
     [InlineData(Full, Full)]
-    [InlineData(null, "it waits for room on n1, where 200 of 200 run and 3 wait")] // an executor of release 0.2.0
+    [InlineData(null, "waiting for a free slot on n1, 200 of 200 in use, 3 queued")] // an executor of release 0.2.0
     public async Task Says_once_what_a_backlog_waits_for(string? executorSays, string expected)
     {
         var definition = new JobDefinition { Name = Name, Schedule = ScheduleParser.Parse("* * * * *", null, Name), Work = new NoopWork() };

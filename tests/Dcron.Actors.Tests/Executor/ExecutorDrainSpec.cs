@@ -112,8 +112,8 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
     }
 
     [Theory]
-    [InlineData(true, "This node is out of the cluster: its 1 running attempts are terminated now.")]
-    [InlineData(false, "Draining: 1 attempts run here and may end")]
+    [InlineData(true, "This node is no longer in the cluster: terminating its 1 running attempts.")]
+    [InlineData(false, "Draining: waiting for 1 running attempts to finish")]
     public async Task Logs_whether_running_attempts_may_finish(bool downed, string line)
     {
         var log = CreateTestProbe();
@@ -124,7 +124,7 @@ public sealed class ExecutorDrainSpec(ITestOutputHelper output) : ExecutorTest(o
 
         executor.Tell(downed ? StopWork.Unheard : StopWork.Instance, TestActor);
 
-        var logged = await log.FishForMessageAsync<Info>(info => $"{info.Message}".Contains(" attempts ", StringComparison.Ordinal));
+        var logged = await log.FishForMessageAsync<Info>(info => $"{info.Message}".Contains(" running attempts", StringComparison.Ordinal));
         Assert.StartsWith(line, $"{logged.Message}", StringComparison.Ordinal);
     }
 

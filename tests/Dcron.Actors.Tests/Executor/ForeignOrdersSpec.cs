@@ -32,7 +32,8 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(Patien
         var executor = Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, Self, new NoPeers(), RunnerSet.All(), time, boot)));
         var armed = new ArmedAttempt(Attempt, Noon, Trigger.Schedule, 1, new ShellWork { Command = "hush" }, null, TimeSpan.Zero, HistoryPolicy.Default);
 
-        await EventFilter.Info($"Orders for another process of this node (incarnation a1; this is b2) are ignored: arm {Attempt}, kill {Attempt}, disarm {Attempt} and 1 more.").ExpectOneAsync(() =>
+        await EventFilter.Info("Ignoring orders addressed to another process of this node (incarnation a1; this is b2): "
+            + $"arm {Attempt}, kill {Attempt}, disarm {Attempt} and 1 more.").ExpectOneAsync(() =>
         {
             executor.Tell(new OrderBatch(1, Old, 1, [new Order.Arm(armed), new Order.Kill(Attempt, ""), new Order.Disarm(Attempt), new Order.Acknowledge(Attempt)]), TestActor);
             return Task.CompletedTask;
@@ -50,7 +51,8 @@ public sealed class ForeignOrdersSpec(ITestOutputHelper output) : TestKit(Patien
         var link = Sys.ActorOf(Props.Create(() => new ExecutorLink(1, node, executor.Ref, partitions, time)));
         await executor.ExpectMsgAsync<Hello>();
 
-        await EventFilter.Warning($"Attempt {Attempt}: another process of node n1 (incarnation a1; now it is b2) reports that it ended as Succeeded. This changes nothing.").ExpectOneAsync(() =>
+        await EventFilter.Warning($"Ignoring a result for attempt {Attempt} from another process of node n1 (incarnation a1; "
+            + "current is b2), which reported Succeeded.").ExpectOneAsync(() =>
         {
             link.Tell(new ReportBatch(1, Old, [new Report.Finished(Attempt, new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon))]));
             return Task.CompletedTask;

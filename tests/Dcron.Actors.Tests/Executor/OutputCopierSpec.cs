@@ -96,7 +96,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
     {
         var ended = await CopyAsync(Ended("hallo", new OutputCopy(OutputPlace.File, folder, InHistory: false)), hurry: new CancellationToken(canceled: true));
 
-        Assert.EndsWith(": the node stops]\n", ended.Output.ToText(), StringComparison.Ordinal);
+        Assert.EndsWith(": the node is shutting down]\n", ended.Output.ToText(), StringComparison.Ordinal);
     }
 
     private Task<WorkEnded> CopyAsync(WorkEnded ended, ILoggingAdapter? log = null, CancellationToken hurry = default) =>

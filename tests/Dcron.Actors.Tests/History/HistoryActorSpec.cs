@@ -175,7 +175,7 @@ public sealed class HistoryActorSpec : TestKit
         Assert.Equal([("done", 0), ("", 9), ("done", 0)], written.OrderBy(a => a.Id.Execution.Due).Select(a => (a.Output, (int)a.OutputCut)));
         var health = await HealthAsync();
         Assert.Equal((null, 1L), (health.Failing, health.Refused));
-        Assert.EndsWith("is in the history without its output. No room.", health.LatestRefusal, StringComparison.Ordinal);
+        Assert.EndsWith("was recorded in the history without its output. No room.", health.LatestRefusal, StringComparison.Ordinal);
     }
 
     [Fact]

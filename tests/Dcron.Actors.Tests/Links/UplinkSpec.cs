@@ -73,7 +73,7 @@ public sealed class UplinkSpec : IAsyncDisposable
         system = ActorSystem.Create("dcron", "akka { loglevel = OFF, actor.provider = remote, remote.dot-netty.tcp { hostname = 127.0.0.1, port = 0 } }");
         var seed = $"127.0.0.1:{((ExtendedActorSystem)system).Provider.DefaultAddress.Port}";
         var why = await LinkHosting.WhyNoLinkAsync(contact with { Seeds = [seed] }, _ => { }, TimeProvider.System, patience.Token);
-        Assert.Equal("none of its seeds takes a link", why);
+        Assert.Equal("none of its seed nodes accepts links", why);
     }
 
     [Fact]

@@ -69,7 +69,7 @@ public sealed class MembershipActorSpec(ITestOutputHelper output) : TestKit(Sett
         store.RollBack();
 
         await Until.TrueAsync("the node downs itself", Patience, () => cause.Reason is not null);
-        Assert.StartsWith("the store holds an older state", cause.Reason, StringComparison.Ordinal);
+        Assert.StartsWith("the store has reverted to an older state", cause.Reason, StringComparison.Ordinal);
         Assert.True(rollback.Read() is { CatchUp: false, Paused: false });
     }
 

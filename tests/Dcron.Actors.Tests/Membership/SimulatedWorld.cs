@@ -229,7 +229,8 @@ internal sealed partial class SimulatedWorld : IBootClock
                     ReadRevocations(node);
                     break;
                 case MembershipStep.End x:
-                    Require(node.Keeper!.List is null || !x.Why.Contains("taken it out", StringComparison.Ordinal) || !Store.List!.Has(node.Self.Process), $"{node.Self.Name} ends though it is on the list");
+                    Require(node.Keeper!.List is null || !x.Why.Contains("removed it from the cluster", StringComparison.Ordinal)
+                        || !Store.List!.Has(node.Self.Process), $"{node.Self.Name} ends though it is on the list");
                     End(node, x.Why);
                     break;
                 default: throw new InvalidOperationException(step.ToString());

@@ -139,7 +139,12 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
         directory.Tell(new ClusterEvent.MemberUp(other));
 
         var nodes = (await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes;
-        Assert.Equal(["its dcron.limits.cluster is 10, but 20 on n2; set it alike on all of them", "its dcron.limits.cluster is 20, but 10 on n1; set it alike on all of them"], nodes.Select(n => n.Warning));
+        Assert.Equal(
+            [
+                "its dcron.limits.cluster is 10, but 20 on n2; set the same value on all of these nodes",
+                "its dcron.limits.cluster is 20, but 10 on n1; set the same value on all of these nodes",
+            ],
+            nodes.Select(n => n.Warning));
         Assert.Equal(["executor"], nodes[1].Roles);
 
         directory.Tell(new ClusterEvent.MemberRemoved(other.Copy(MemberStatus.Down).Copy(MemberStatus.Removed), MemberStatus.Down));

@@ -23,16 +23,16 @@ public sealed class BadPeersSpec : TlsTest
         var first = await FoundAsync();
         (NodeCredentials? Credentials, string Why)[] strangers =
         [
-            (null, "If it is a node without certificates, bring it in with dcrond join"),
-            (Issue("foreign", "scheduler", by: CertificateAuthority.Create("other", Now)), "is refused: its certificate is of another authority"),
-            (Issue("old", "scheduler", daysAgo: 100), "is refused: the certificate of old expired"),
+            (null, "If that node has no certificate, add it with dcrond join"),
+            (Issue("foreign", "scheduler", by: CertificateAuthority.Create("other", Now)), ": its certificate was issued by an untrusted CA"),
+            (Issue("old", "scheduler", daysAgo: 100), ": the certificate of old expired"),
         ];
         foreach (var (credentials, why) in strangers)
         {
             var stranger = Start(credentials);
             stranger.Cluster.Join(first.Address);
             await first.UntilRefusedAsync(why, () => stranger.Select(first).Tell(new AskNodes()));
-            await first.UntilRefusedAsync($"What listens at 127.0.0.1:{stranger.Port}", () => first.Select(stranger).Tell(new AskNodes()));
+            await first.UntilRefusedAsync($"The peer at 127.0.0.1:{stranger.Port}", () => first.Select(stranger).Tell(new AskNodes()));
             Assert.Empty(stranger.Heard);
             await stranger.System.Terminate();
         }
@@ -49,14 +49,14 @@ public sealed class BadPeersSpec : TlsTest
         var member = Issue("web", "executor").Certificate;
 
         await CallAsync(first, null, [0, 0, 0, 0]);
-        await first.UntilRefusedAsync("A caller from 127.0.0.1 is refused: it shows no certificate.");
+        await first.UntilRefusedAsync("Rejected a connection from 127.0.0.1: it presented no certificate.");
         await CallAsync(first, member, [255, 255, 255, 255]);
-        await first.UntilRefusedAsync("Node web (127.0.0.1) is refused: it sends a frame of 4294967295 bytes");
+        await first.UntilRefusedAsync("Rejected node web (127.0.0.1): it sent a frame of 4294967295 bytes");
         await CallAsync(first, member, [2, 0, 0, 0, 255, 255]);
-        await first.UntilRefusedAsync("what it sends is no frame");
+        await first.UntilRefusedAsync("it sent data that is not an Akka remoting frame");
         // A frame, its delivery, its envelope, and an empty message.
         await CallAsync(first, member, [6, 0, 0, 0, 0x0a, 4, 0x12, 2, 0x12, 0]);
-        await first.UntilRefusedAsync("it sends before it has said who it is");
+        await first.UntilRefusedAsync("it sent a message before identifying itself");
 
         await Start("second", "executor").JoinAsync(first);
     }
@@ -90,14 +90,14 @@ public sealed class BadPeersSpec : TlsTest
         {
             stranger.Start();
             using (var dying = await HearHelloAsync(stranger)) await DieAsync(dying);
-            await first.UntilRefusedAsync($"{dead.Port} does not finish a TLS handshake");
+            await first.UntilRefusedAsync($"{dead.Port} did not complete the TLS handshake");
             using var web = await HearHelloAsync(stranger);
             await web.SendAsync("HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray());
-            await first.UntilRefusedAsync($"{dead.Port} is refused: TLS failed");
+            await first.UntilRefusedAsync($"{dead.Port} was rejected: TLS failed");
         }
 
         var other = Start("web", "executor", there);
-        await first.UntilRefusedAsync("Node web (127.0.0.1) is refused: it takes the place of node second", () => first.Select(dead).Tell(new AskNodes()));
+        await first.UntilRefusedAsync("Rejected node web (127.0.0.1): it would replace node second", () => first.Select(dead).Tell(new AskNodes()));
         Assert.Empty(other.Heard);
         await other.System.Terminate();
 

@@ -15,9 +15,9 @@ namespace Dcron.Actors.Tests.Remoting;
 public sealed class ForgeriesSpec : TlsTest
 {
     [Theory]
-    [InlineData("""akka.cluster.roles = [executor, scheduler, "name:web"]""", "Join: it plays the role scheduler, which its certificate lacks")]
-    [InlineData("""akka.cluster.roles = [executor, "name:payroll"]""", "Join: it calls itself 'payroll'")]
-    [InlineData("""akka.remote.dot-netty.tcp.public-hostname = "127.0.0.2" """, "its certificate does not name its host 127.0.0.2")]
+    [InlineData("""akka.cluster.roles = [executor, scheduler, "name:web"]""", "(Join): it has the role scheduler, which its certificate does not allow")]
+    [InlineData("""akka.cluster.roles = [executor, "name:payroll"]""", "(Join): it identifies as 'payroll'")]
+    [InlineData("""akka.remote.dot-netty.tcp.public-hostname = "127.0.0.2" """, "its certificate does not include its host name 127.0.0.2")]
     public async Task Lets_nobody_join_with_a_role_a_name_or_a_host_that_is_not_in_its_certificate(string lie, string why)
     {
         var (first, liar) = (await FoundAsync(), Start("web", "executor", lie));
@@ -37,8 +37,8 @@ public sealed class ForgeriesSpec : TlsTest
 
         honest.Cluster.Join(liar.Address);
 
-        await honest.UntilRefusedAsync("Node web (127.0.0.1) is refused: it plays the role scheduler");
-        await liar.UntilRefusedAsync("hangs up without an answer", () => liar.Select(honest).Tell(new Departing()));
+        await honest.UntilRefusedAsync("Rejected node web (127.0.0.1): it has the role scheduler");
+        await liar.UntilRefusedAsync("closed the connection without responding", () => liar.Select(honest).Tell(new Departing()));
     }
 
     [Fact]
@@ -72,11 +72,11 @@ public sealed class ForgeriesSpec : TlsTest
         await web.AskAsync(proxy);
         await web.ReachAsync(first);
         Assert.Equal([report], first.Heard);
-        Assert.Single(first.Refusals, "A message of node web is refused, OrderBatch: its certificate lacks the role scheduler.");
+        Assert.Single(first.Refusals, "Rejected a message from node web (OrderBatch): its certificate lacks the role scheduler.");
         string[] told =
         [
-            "Delete: its certificate lacks the role api", "OrdersTaken: it speaks for another node", "OrdersTaken: its sender is an actor of another node",
-            "'PP' of", "'K' of", "'ID' of", "'AID' of", "'C' of", "'D' of", "'E' of", "SysMsg.Terminate", "Terminated: it speaks for another node",
+            "Delete): its certificate lacks the role api", "OrdersTaken): it impersonates another node", "OrdersTaken): its sender is an actor on another node",
+            "'PP' of", "'K' of", "'ID' of", "'AID' of", "'C' of", "'D' of", "'E' of", "SysMsg.Terminate", "Terminated): it impersonates another node",
         ];
         foreach (var words in told) await first.UntilRefusedAsync(words);
     }
@@ -89,7 +89,7 @@ public sealed class ForgeriesSpec : TlsTest
 
         web.System.ActorOf(Props.Create<Idle>().WithDeploy(new Deploy(new RemoteScope(first.Address))));
 
-        await first.UntilRefusedAsync("of serializer 3: its certificate lacks the role scheduler");
+        await first.UntilRefusedAsync("of serializer 3): its certificate lacks the role scheduler");
     }
 
     [Fact]

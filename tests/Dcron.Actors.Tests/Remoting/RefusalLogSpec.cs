@@ -16,7 +16,7 @@ public sealed class RefusalLogSpec
         refusals.Warn("peer 0");
 
         Assert.Equal(
-            [.. Enumerable.Range(0, 100).Select(i => $"peer {i}."), "Remoting refuses more than it tells: 100 lines a minute at most.", "peer 0."],
+            [.. Enumerable.Range(0, 100).Select(i => $"peer {i}."), "Suppressing further remoting rejections: at most 100 are logged per minute.", "peer 0."],
             log.Lines.Select(line => line.Text));
     }
 }

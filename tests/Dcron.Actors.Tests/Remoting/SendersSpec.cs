@@ -15,7 +15,7 @@ namespace Dcron.Actors.Tests.Remoting;
 /// <summary>Who may send which of Dcron's messages, and about whom.</summary>
 public sealed class SendersSpec
 {
-    private const string ForAnother = "it speaks for another node";
+    private const string ForAnother = "it impersonates another node";
 
     private static readonly NodeProcessId Web = new(Address.Parse("akka.tcp://dcron@host:405"), new Incarnation(1));
     private static readonly NodeProcessId Payroll = new(Address.Parse("akka.tcp://dcron@host:4053"), new Incarnation(2));

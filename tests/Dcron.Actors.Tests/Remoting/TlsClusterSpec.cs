@@ -31,7 +31,7 @@ public sealed class TlsClusterSpec : TlsTest
 
         await CoordinatedShutdown.Get(api.System).Run(CoordinatedShutdown.ClusterLeavingReason.Instance);
         await first.UntilAsync("it has left", () => first.Cluster.State.Members.Count == 2);
-        Assert.DoesNotContain(all.SelectMany(node => node.Refusals), line => line.Contains("is refused", StringComparison.Ordinal));
+        Assert.DoesNotContain(all.SelectMany(node => node.Refusals), line => line.Contains("rejected", StringComparison.OrdinalIgnoreCase));
     }
 
     [Fact]
@@ -73,9 +73,9 @@ public sealed class TlsClusterSpec : TlsTest
 
         first.Trust.Replace(before with { Cluster = before.Cluster with { Nodes = [entry] } });
 
-        await first.UntilRefusedAsync("127.0.0.1 is refused: the certificate of door was revoked", () => revoked.Select(first).Tell(new AskNodes()));
-        await first.UntilRefusedAsync($"{revoked.Port} is refused: the certificate of door was revoked", () => first.Select(revoked).Tell(new AskNodes()));
-        await revoked.UntilRefusedAsync("Node first (127.0.0.1) hangs up without an answer");
+        await first.UntilRefusedAsync("from 127.0.0.1: the certificate of door was revoked", () => revoked.Select(first).Tell(new AskNodes()));
+        await first.UntilRefusedAsync($"{revoked.Port} was rejected: the certificate of door was revoked", () => first.Select(revoked).Tell(new AskNodes()));
+        await revoked.UntilRefusedAsync("Node first (127.0.0.1) closed the connection without responding");
         await other.ReachAsync(first);
         Assert.Empty(first.Heard.Concat(revoked.Heard));
     }

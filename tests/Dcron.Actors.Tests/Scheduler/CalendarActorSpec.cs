@@ -111,7 +111,8 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
         keeper.Tell(new CalendarUsers(0, Name, 6, [.. Enumerable.Range(1, 5).Select(i => JobId.Of($"b{i}"))]));
         keeper.Tell(new CalendarUsers(1, Name, 1, [JobId.Of("a")]));
 
-        Assert.Equal("calendar 'c' is named by 7 jobs: a, b1, b2, b3, b4, ...; take it out of them first", (await asker.ExpectMsgAsync<CalendarReply.Refused>()).Reason);
+        Assert.Equal(
+            "calendar 'c' is used by 7 jobs: a, b1, b2, b3, b4, ...; remove it from them first", (await asker.ExpectMsgAsync<CalendarReply.Refused>()).Reason);
         // From here on jobs may name it again.
         await One.ExpectMsgAsync<CalendarsUpdate>();
     }
@@ -151,7 +152,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
         keeper.Tell(new CalendarUsers(1, Name, 0, []));
         keeper.Tell(new CalendarUsers(0, Name, 1, [JobId.Of("a")]));
 
-        Assert.Equal("calendar 'c' is named by 1 job: a; take it out of it first", (await asker.ExpectMsgAsync<CalendarReply.Refused>()).Reason);
+        Assert.Equal("calendar 'c' is used by 1 job: a; remove it from it first", (await asker.ExpectMsgAsync<CalendarReply.Refused>()).Reason);
     }
 
     [Fact]

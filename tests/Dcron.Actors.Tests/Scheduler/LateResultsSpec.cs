@@ -51,8 +51,8 @@ public sealed class LateResultsSpec
         Assert.Empty(events);
         Assert.Equal(Outcome.Lost, Assert.Single(partition.Jobs.Find(Job)!.Last).Outcome);
         var line = Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text;
-        Assert.StartsWith($"Attempt {Attempt}: node n1 reports at last that it ended as Succeeded", line);
-        Assert.Contains("it was recorded as Lost (node n1 left the cluster while it ran)", line);
+        Assert.StartsWith($"Ignoring a late result for attempt {Attempt}: node n1 reported Succeeded", line);
+        Assert.Contains("it was already recorded as Lost (node n1 left the cluster while it ran)", line);
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class LateResultsSpec
         round.Take(Finished(Old));
 
         Assert.Empty(round.Events);
-        Assert.Contains("it was recorded as Lost", Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text);
+        Assert.Contains("it was already recorded as Lost", Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text);
     }
 
     [Fact]
@@ -79,7 +79,8 @@ public sealed class LateResultsSpec
         Assert.Empty(Round(Due.AddSeconds(2), r => r.Take(Finished(Old))));
 
         Assert.DoesNotContain(log.Lines, l => l.Level >= LogLevel.WarningLevel);
-        Assert.Contains(log.Lines, l => l.Level == LogLevel.DebugLevel && l.Text.StartsWith($"Attempt {Attempt}: node n1 (incarnation a1)", StringComparison.Ordinal));
+        Assert.Contains(log.Lines, l => l.Level == LogLevel.DebugLevel && l.Text.StartsWith(
+            $"Ignoring a duplicate or unexpected result for attempt {Attempt}: node n1 (incarnation a1)", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -97,7 +98,8 @@ public sealed class LateResultsSpec
 
         Assert.False(partition.HasStarted(Attempt));
         var line = Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text;
-        Assert.Equal($"Attempt {Attempt}: a process of node n1 that does not have it (incarnation a1; it is with b2) reports that it ended as Succeeded. This changes nothing.", line);
+        Assert.Equal($"Ignoring a result for attempt {Attempt} from a process of node n1 that does not own it (incarnation a1; "
+            + "the owner is b2), which reported Succeeded.", line);
         Assert.Contains(Round(Due.AddSeconds(3), r => r.Take(Finished(Young))), e => e is JobEvent.ExecutionEnded { Outcome: Outcome.Succeeded });
     }
 

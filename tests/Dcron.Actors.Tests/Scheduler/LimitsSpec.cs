@@ -51,9 +51,10 @@ public sealed class LimitsSpec(ITestOutputHelper output) : OneNode(output)
         Assert.Equal(2, Runner.Count);
         var shown = await QueueAsync(scheduler);
         Assert.Equal([1, 2], shown.Waiting.Select(w => w.Position));
-        Assert.All(shown.Waiting, w => Assert.Equal("it waits for a slot of pool=db (1 of 1 taken)", w.Reason));
+        Assert.All(shown.Waiting, w => Assert.Equal("waiting for a slot under the concurrency limit pool=db (1 of 1 in use)", w.Reason));
         var waiting = shown.Waiting[0].Execution;
-        Assert.Equal("it waits for a slot of pool=db", (await FindAsync(scheduler, waiting.Job.Value))!.Open.Single(o => o.Id == waiting).Attempts.Single().Reason);
+        Assert.Equal("waiting for a slot under the concurrency limit pool=db",
+            (await FindAsync(scheduler, waiting.Job.Value))!.Open.Single(o => o.Id == waiting).Attempts.Single().Reason);
     }
 
     [Fact]

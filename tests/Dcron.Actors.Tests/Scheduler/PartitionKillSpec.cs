@@ -93,6 +93,6 @@ public sealed class PartitionKillSpec(ITestOutputHelper output) : PartitionTest(
         await ReplyAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(JobId.Of("a"), "m2"));
 
         var waiting = (await FindAsync(partition, "a"))!.Open[1].Attempts.Single();
-        Assert.Equal((AttemptState.Waiting, $"overlap: it waits for {first.Execution} to end"), (waiting.State, waiting.Reason));
+        Assert.Equal((AttemptState.Waiting, $"overlap: waiting for {first.Execution} to finish"), (waiting.State, waiting.Reason));
     }
 }

@@ -52,7 +52,7 @@ public sealed class PartitionPlacingSpec(ITestOutputHelper output) : PartitionTe
 
         var attempt = Assert.Single(Assert.Single((await FindAsync(partition, "a"))!.Open).Attempts);
 
-        Assert.Equal((AttemptState.Unplaced, "it waits for a node: no eligible node: none of 1 executors has dc=eu"), (attempt.State, attempt.Reason));
+        Assert.Equal((AttemptState.Unplaced, "waiting for a node: no eligible node: none of 1 executors has dc=eu"), (attempt.State, attempt.Reason));
     }
 
     [Theory]

@@ -56,7 +56,7 @@ public sealed class PausesSpec(ITestOutputHelper output) : OneNode(output)
 
         var refused = await scheduler.Ask<object>(new SetPause(new JobLabel("pool", "web"), reason, "", null), Patience);
 
-        Assert.Contains("Lift some of them", Assert.IsType<JobReply.Refused>(refused).Reason, StringComparison.Ordinal);
+        Assert.Contains("Resume some of them", Assert.IsType<JobReply.Refused>(refused).Reason, StringComparison.Ordinal);
         Assert.Single((await ShowAsync(scheduler)).Pauses);
         Assert.Equal(JobChange.Created, (await SetAsync(scheduler, new SetPause(null, reason, "", null))).Change);
     }

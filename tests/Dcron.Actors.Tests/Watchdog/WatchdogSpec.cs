@@ -42,7 +42,8 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
         await PassAsync(watchdog, 3);
         Assert.Empty(published);
 
-        await EventFilter.Error(contains: "has been silent for 4 s, and no other has taken over. Since then at least 4 due times have passed, of each-second.").ExpectOneAsync(() => PassAsync(watchdog, 1));
+        await EventFilter.Error(contains: "has sent no heartbeat for 4 s, and no standby has taken over. "
+            + "Since then at least 4 due times have passed for each-second.").ExpectOneAsync(() => PassAsync(watchdog, 1));
         await PassAsync(watchdog, 10);
 
         Assert.Equal([new Update.SchedulerSilent(Noon.AddSeconds(4), 3, "s1", "scheduler", 4)], published);
@@ -55,8 +56,8 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
         watchdog.Tell(Beat());
         await PassAsync(watchdog, 4);
 
-        await EventFilter.Error(contains: "has been silent for 34 s").ExpectOneAsync(() => PassAsync(watchdog, 30));
-        await EventFilter.Info(contains: "is heard again, on node s2 in term 4, after 34 s").ExpectOneAsync(async () =>
+        await EventFilter.Error(contains: "has sent no heartbeat for 34 s").ExpectOneAsync(() => PassAsync(watchdog, 30));
+        await EventFilter.Info(contains: "is responding again on node s2 (term 4) after 34 s").ExpectOneAsync(async () =>
         {
             watchdog.Tell(Beat() with { Term = 4, Node = "s2" });
             await PassAsync(watchdog, 3);
@@ -83,7 +84,7 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
     public async Task Tells_once_of_a_part_that_does_not_answer()
     {
         var watchdog = await StartAsync();
-        await EventFilter.Error(contains: "is stuck in part: partition 3 has not answered").ExpectOneAsync(async () =>
+        await EventFilter.Error(contains: "is partly stalled: partition 3 has not responded").ExpectOneAsync(async () =>
         {
             for (var i = 0; i < 5; i++)
             {
@@ -102,7 +103,7 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
         var watchdog = await StartAsync();
         watchdog.Tell(Beat());
 
-        await EventFilter.Error(contains: "has been silent").ExpectOneAsync(() => PassAsync(watchdog, 4));
+        await EventFilter.Error(contains: "has sent no heartbeat").ExpectOneAsync(() => PassAsync(watchdog, 4));
 
         Assert.Empty(published);
     }
@@ -113,7 +114,7 @@ public sealed class WatchdogSpec(ITestOutputHelper output) : TestKit(Patient.Set
         var watchdog = await StartAsync();
         await PassAsync(watchdog, 60);
 
-        await EventFilter.Error(contains: "No scheduler has been heard since this node started").ExpectOneAsync(() => PassAsync(watchdog, 1));
+        await EventFilter.Error(contains: "No scheduler heartbeat since this node started").ExpectOneAsync(() => PassAsync(watchdog, 1));
     }
 
     private static SchedulerBeat Beat(params ExpectedDue[] expected) => new(3, "s1", Noon, [], [.. expected]);

@@ -63,11 +63,11 @@ public sealed class DisasterRecoverySpec : IAsyncDisposable
         var before = await machine.LoadAsync();
         Directory.Move(machine.Data, Backup);
         string[] recover = ["store", "recover", "--data-dir", machine.Data, "--snapshot", "none.db", "--address", "127.0.0.2", "--yes"];
-        Assert.Contains("has no folder 'trust'", (await machine.DcrondAsync(recover)).Error, StringComparison.Ordinal);
+        Assert.Contains("has no 'trust' directory", (await machine.DcrondAsync(recover)).Error, StringComparison.Ordinal);
 
         Restore(kept);
 
-        Assert.Contains("There is no none.db", (await machine.DcrondAsync(recover)).Error, StringComparison.Ordinal);
+        Assert.Contains("none.db does not exist", (await machine.DcrondAsync(recover)).Error, StringComparison.Ordinal);
         var after = await machine.LoadAsync();
         Assert.Equal(
             (before.Name, before.Trust!.Identity, before.RemotingPort, before.Http.Port, "127.0.0.2", "127.0.0.2"),

@@ -20,7 +20,9 @@ public sealed class FirstRunSpec
             (runs = [.. (await node.Process.GetAsync("/api/jobs/hello/executions")).GetProperty("items").EnumerateArray().Where(e => e.GetProperty("outcome").GetString() == "Succeeded")]).Count > 0);
         // Due, and not shown: how busy the machine is does not matter here.
         Assert.Contains(runs, e => e.GetProperty("due").GetDateTimeOffset() < shownBy);
-        await node.UntilAsync("the log says what was loaded, and that the node is ready", () => node.Process.Log.Contains("loaded 9 jobs", StringComparison.Ordinal) && node.Process.Log.Contains("dcron is ready: http://127.0.0.1:", StringComparison.Ordinal));
+        await node.UntilAsync("the log says what was loaded, and that the node is ready", () =>
+            node.Process.Log.Contains("Loaded 9 jobs", StringComparison.Ordinal)
+            && node.Process.Log.Contains("dcron is ready: http://127.0.0.1:", StringComparison.Ordinal));
         Assert.Equal(9, await CountAsync(node));
 
         await node.DcronAsync("job", "delete", "hello");
@@ -28,7 +30,8 @@ public sealed class FirstRunSpec
         node.Process.Restart();
         await node.Process.UntilReadyAsync();
 
-        await node.UntilAsync("the log says that nothing was loaded", () => node.Process.Log.Contains("is not loaded: there are jobs already", StringComparison.Ordinal));
+        await node.UntilAsync(
+            "the log says that nothing was loaded", () => node.Process.Log.Contains("was not loaded: jobs already exist", StringComparison.Ordinal));
         Assert.Equal(8, await CountAsync(node));
     }
 

@@ -24,5 +24,8 @@ public sealed class JoinSpec(SharedPostgres postgres)
 
     // Not the first start of the process is looked at, but that it looks for the others.
     private static Task TriesToJoinAsync(TestNode node) => Until.TrueAsync(
-        $"{node.Name} joins", Patience, () => node.Log.Contains("This node begins a cluster", StringComparison.Ordinal) || node.Log.Contains("This node joins the cluster of", StringComparison.Ordinal), () => node.Log);
+        $"{node.Name} joins", Patience,
+        () => node.Log.Contains("Forming a new cluster", StringComparison.Ordinal)
+            || node.Log.Contains("Joining the existing cluster at", StringComparison.Ordinal),
+        () => node.Log);
 }

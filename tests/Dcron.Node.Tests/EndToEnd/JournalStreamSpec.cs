@@ -14,10 +14,10 @@ public sealed class JournalStreamSpec : IDisposable
     public void Dispose() => File.Delete(file);
 
     [Theory]
-    [InlineData(OwnOutput, "auto", "<6>dcrond ", "<2>dcrond cannot start: ")]
+    [InlineData(OwnOutput, "auto", "<6>Starting dcrond ", "<2>dcrond cannot start: ")]
     [InlineData(OwnOutput, "json", "{\"@t\":", "{\"@t\":")]
     [InlineData(OtherFile, "auto", "{\"@t\":", "{\"@t\":")]
-    [InlineData(OwnOutput, "xml", "<2>dcrond: the configuration cannot be used", "<2>  dcron.log.format")]
+    [InlineData(OwnOutput, "xml", "<2>dcrond: invalid configuration", "<2>  dcron.log.format")]
     public async Task Lines_have_priorities_when_the_variable_names_the_output_and_no_format_is_set(string stream, string format, string first, string last)
     {
         using var journal = new TcpListener(IPAddress.Loopback, 0);

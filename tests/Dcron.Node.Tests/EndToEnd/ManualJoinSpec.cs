@@ -18,7 +18,7 @@ public sealed class ManualJoinSpec
         await first.UntilReadyAsync();
         await Until.TrueAsync("b listens", patience, async () => (await lone.Http.GetAsync("/health/live")).IsSuccessStatusCode, () => lone.Log);
 
-        foreach (var wrong in new[] { "a", "1", ":1", "a:b", "a:b:1" }) Assert.Contains("is not host:port", await JoinAsync(wrong));
+        foreach (var wrong in new[] { "a", "1", ":1", "a:b", "a:b:1" }) Assert.Contains("is not a valid host:port", await JoinAsync(wrong));
         Assert.StartsWith("joining", await JoinAsync($"127.0.0.1:{ports[0]}"));
 
         await Until.TrueAsync("b has joined", patience, async () => (await lone.Http.GetAsync("/health/ready")).IsSuccessStatusCode,
@@ -27,7 +27,7 @@ public sealed class ManualJoinSpec
             (await first.GetAsync("/api/audit?action=node.join")).GetProperty("items").EnumerateArray().Any(entry =>
                 $"{entry.GetProperty("door")} {entry.GetProperty("outcome")} {entry.GetProperty("detail")}"
                     .StartsWith($"ops Unknown through 127.0.0.1:{ports[0]}", StringComparison.Ordinal)));
-        Assert.Contains("is in a cluster already", await JoinAsync($"127.0.0.1:{ports[0]}"));
+        Assert.Contains("is already in a cluster", await JoinAsync($"127.0.0.1:{ports[0]}"));
 
         async Task<string> JoinAsync(string address)
         {

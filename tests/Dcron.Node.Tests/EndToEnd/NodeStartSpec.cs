@@ -22,7 +22,7 @@ public sealed class NodeStartSpec : IAsyncDisposable
         var run = await StartAsync(setting);
 
         Assert.Equal((78, ""), (run.ExitCode, run.Out));
-        Assert.Equal("dcrond: the configuration cannot be used:", run.ErrorLines[0]);
+        Assert.Equal("dcrond: invalid configuration:", run.ErrorLines[0]);
         Assert.Contains(what, Assert.Single(run.ErrorLines[1..]));
         Assert.Contains(remedy, run.ErrorLines[1]);
     }
@@ -48,7 +48,8 @@ public sealed class NodeStartSpec : IAsyncDisposable
         var run = await StartAsync($"{key}={port}");
 
         Assert.Equal(75, run.ExitCode);
-        Assert.EndsWith($"dcrond cannot start: The {what} port 127.0.0.1:{port} is in use by another process. Set {key} to a free one, or stop that process.", run.OutLines[^1]);
+        Assert.EndsWith($"dcrond cannot start: The {what} port 127.0.0.1:{port} is in use by another process. "
+            + $"Set {key} to a free port, or stop that process.", run.OutLines[^1]);
         Assert.DoesNotContain("   at ", run.Out + run.Error);
     }
 

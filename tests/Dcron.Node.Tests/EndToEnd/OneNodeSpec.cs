@@ -62,11 +62,12 @@ public sealed partial class OneNodeSpec(OneNode node) : IClassFixture<OneNode>
         await node.UntilAsync("a due time is recorded", async () => (await node.DcronAsync("job", "why", "ticks")).OutLines.Any(l => l.Contains(" Succeeded ", StringComparison.Ordinal)));
 
         var lines = (await node.DcronAsync("job", "why", "ticks")).OutLines;
-        Assert.Contains("Nothing keeps it from running.", lines);
+        Assert.Contains("Nothing is blocking this job.", lines);
         Assert.Contains(lines, l => l.Split(' ', StringSplitOptions.RemoveEmptyEntries) is [_, "Succeeded", OneNode.Name, var late, OneNode.Name, "-"] && late.EndsWith('s'));
-        Assert.Contains("  No node can run it: no node has the tag gpu=yes.", (await node.DcronAsync("job", "why", "gpu")).OutLines);
+        Assert.Contains("  No node can run the job: no node has the tag gpu=yes.", (await node.DcronAsync("job", "why", "gpu")).OutLines);
         await node.DcronAsync("job", "pause", "ticks", "--reason", "too loud", "--by", "ada");
-        Assert.Contains((await node.DcronAsync("job", "why", "ticks")).OutLines, l => l.Contains("by ada (too loud), until it is resumed: dcron job resume ticks.", StringComparison.Ordinal));
+        Assert.Contains((await node.DcronAsync("job", "why", "ticks")).OutLines, l => l.Contains(
+            "by ada (too loud). To resume it, run 'dcron job resume ticks'.", StringComparison.Ordinal));
         Assert.Contains("The job did not exist", (await node.DcronAsync("job", "why", "gpu", "2020-01-01T00:00:00Z")).Out);
         foreach (var name in new[] { "ticks", "gpu" }) await node.DcronAsync("job", "delete", name);
     }
@@ -138,7 +139,7 @@ public sealed partial class OneNodeSpec(OneNode node) : IClassFixture<OneNode>
     public async Task Refusals_end_with_1_wrong_calls_with_2_and_no_answer_with_3()
     {
         var refused = await node.TryDcronAsync("job", "show", "there-is-none");
-        Assert.Equal((1, "", "dcron: There is no job 'there-is-none' (404)"), (refused.ExitCode, refused.Out, Assert.Single(refused.ErrorLines)));
+        Assert.Equal((1, "", "dcron: Job 'there-is-none' does not exist (404)"), (refused.ExitCode, refused.Out, Assert.Single(refused.ErrorLines)));
 
         var invalid = await node.DcronWithInputAsync("name: bad\nschedule: every tuesday\nwork: { kind: shell, comand: x }\ncolour: red\n", "job", "apply", "-f", "-");
         Assert.Equal(1, invalid.ExitCode);

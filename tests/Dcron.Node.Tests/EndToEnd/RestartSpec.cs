@@ -65,7 +65,7 @@ public sealed class RestartSpec
         Assert.Equal(0, await ending);
         Assert.True(File.Exists(done), $"The work was not let to its end.\n{node.Process.Log}");
         var log = node.Process.Log.Split('\n');
-        Assert.Single(log, l => l.Contains("Draining: 1 attempts run here", StringComparison.Ordinal));
+        Assert.Single(log, l => l.Contains("Draining: waiting for 1 running attempts", StringComparison.Ordinal));
         Assert.Contains(log, l => l.EndsWith("dcrond has stopped", StringComparison.Ordinal));
         // That its heartbeat was late says how busy the machine is.
         Assert.DoesNotContain(log, l => (l.Contains(" WRN ", StringComparison.Ordinal) && !l.Contains("heartbeat", StringComparison.Ordinal)) || l.Contains(" ERR ", StringComparison.Ordinal));

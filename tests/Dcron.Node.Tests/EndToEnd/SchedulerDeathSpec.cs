@@ -22,7 +22,7 @@ public sealed class SchedulerDeathSpec(SharedPostgres postgres)
         var survivor = cluster.Nodes.First(n => n != victim);
         await UntilTermAboveAsync(cluster, survivor, term);
         await UntilRunsPastAsync(cluster, runs, killed + EtcdClusterSpec.BeyondArmed);
-        Assert.Contains($"Node {victim.Name} is taken out of the cluster: it has crashed", cluster.AllLogs);
+        Assert.Contains($"Node {victim.Name} was downed: it has crashed", cluster.AllLogs);
 
         var unrun = await runs.UnrunAsync(survivor, () => cluster.AllLogs);
         Assert.All(unrun, e => Assert.Equal("Lost", e.GetProperty("outcome").GetString()));

@@ -59,7 +59,7 @@ public sealed class DebSpec
             printf '#!/bin/sh\nexit 101' >/usr/sbin/policy-rc.d; chmod +x /usr/sbin/policy-rc.d
             dpkg-reconfigure dcron; rm /usr/sbin/policy-rc.d
             """));
-        Assert.Matches("configuration cannot be used", await machine.FailAsync("service dcrond start"));
+        Assert.Matches("invalid configuration", await machine.FailAsync("service dcrond start"));
         Assert.Matches("(?s)127.0.0.1:8080 is in use.*dpkg-reconfigure dcron$", await machine.DoAsync("dpkg-reconfigure dcron"));
         await machine.DoAsync("echo 'dcron.http.port = 8081' >>/etc/dcron/node.conf; mount -t tmpfs -o size=4k data /var/lib/dcron");
         Assert.Matches("(?s)No space left.*dpkg-reconfigure dcron$", await machine.DoAsync("dpkg-reconfigure dcron"));
@@ -189,7 +189,8 @@ public sealed class DebSpec
 
         await machine.DoAsync("apt install -y /media/dcron.deb /media/connectors.deb; test -e /usr/lib/dcron/current/connectors/Dcron.Connectors.dll");
         await TicksAsync(machine);
-        Assert.Matches("remains stopped", await machine.DoAsync("systemctl stop dcrond; apt remove -y dcron-connectors; test ! -e /usr/lib/dcron/current/connectors"));
+        Assert.Matches("remains stopped",
+            await machine.DoAsync("systemctl stop dcrond; apt remove -y dcron-connectors; test ! -e /usr/lib/dcron/current/connectors"));
 
         await machine.DoAsync("systemd-run --unit other --socket-property ListenStream=127.0.0.1:8080 sleep infinity");
         Assert.Matches("(?s)8080 is in use.*its node is not ready", await machine.DoAsync("dpkg-reconfigure dcron; systemctl stop dcrond"));

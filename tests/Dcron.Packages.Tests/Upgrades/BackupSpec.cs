@@ -27,10 +27,10 @@ public sealed class BackupSpec : IDisposable
         await StartAsync(first, today);
         var token = await FillAsync(first);
         var before = await StateAsync(first);
-        const string all = "1203 jobs, 1 deleted job, 1 calendar, 1 pause, 1 token, 1 open alert";
+        const string all = "1203 jobs, 1 deleted job, 1 calendar, 1 pause, 1 token, 1 firing alert";
         Assert.Contains($"saved {all} in", await first.DoAsync("backup", "create", backup));
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(backup));
-        Assert.Contains("is there already", (await first.DcronAsync("backup", "create", backup)).Errors);
+        Assert.Contains("already exists", (await first.DcronAsync("backup", "create", backup)).Errors);
         Assert.Contains("The cluster is not empty: it has the job 'broken'", (await first.DcronAsync("backup", "restore", backup)).Errors);
         // It runs on for due times of which the backup does not know.
         await ticks.RunsAsync("follower", first);
@@ -53,7 +53,7 @@ public sealed class BackupSpec : IDisposable
 
         await StartAsync(third, today);
         await InterruptAsync(third, backup);
-        Assert.Contains("Repeat that one", (await third.DcronAsync("backup", "restore", backup)).Errors);
+        Assert.Contains("Repeat that restore", (await third.DcronAsync("backup", "restore", backup)).Errors);
         Assert.Contains("1 drained node", await third.DoAsync("backup", "restore", backup, "--catch-up"));
         await third.StopAsync();
 
@@ -106,7 +106,7 @@ public sealed class BackupSpec : IDisposable
         File.WriteAllBytes(files.PathOf("cut"), File.ReadAllBytes(backup)[..^100]);
         var refused = await on.DcronAsync("backup", "restore", files.PathOf("cut"));
         Assert.Equal(1, refused.ExitCode);
-        Assert.Contains("The backup is cut off", refused.Errors);
+        Assert.Contains("The backup is truncated", refused.Errors);
         Assert.StartsWith("would restore", await on.DoAsync("backup", "restore", backup, "--dry-run"));
         foreach (var list in (string[])["jobs", "calendars", "pauses", "tokens"]) Assert.Empty((await on.Api.GetAsync($"/api/{list}"))["items"]!.AsArray());
     }

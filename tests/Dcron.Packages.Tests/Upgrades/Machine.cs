@@ -6,6 +6,9 @@ namespace Dcron.Packages.Tests.Upgrades;
 /// <param name="store">Null: the node is set up by <see cref="SetUpAsync"/>, and runs its own etcd.</param>
 internal sealed class Machine(string name, Store? store) : IAsyncDisposable
 {
+    /// <summary>What doctor says once every node runs this release.</summary>
+    public static readonly string AllUpgraded = $"{typeof(Machine).Assembly.GetName().Version!.ToString(fieldCount: 3)} on all nodes";
+
     // Nothing here is about speed: no node is taken for dead, and no due time given up, on a machine that is merely busy.
     private static readonly string[] Patient =
     [

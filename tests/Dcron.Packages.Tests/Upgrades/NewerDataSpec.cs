@@ -13,7 +13,7 @@ public sealed class NewerDataSpec
         var ended = await machine.Node(await Machine.TodayAsync()).RunAsync();
 
         Assert.Equal(73, ended.ExitCode);
-        Assert.Contains("has format 2, made by a newer dcrond", ended.Said);
+        Assert.Contains("has format 2, written by a newer dcrond", ended.Said);
         Assert.Equal(files, Directory.GetFileSystemEntries(machine.Data).ToDictionary(path => Path.GetFileName(path), File.ReadAllText));
     }
 }

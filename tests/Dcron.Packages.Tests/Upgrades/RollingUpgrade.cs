@@ -49,7 +49,7 @@ public abstract class RollingUpgrade(string kind, bool withExecutor) : IAsyncLif
         await ReplaceAsync(a, today, Packs);
         await Until.SeenAsync("a list of members in the store", () => a.Api.GetAsync("/api/cluster"), cluster => cluster["membership"] is not null);
         await WriteMuchAsync(a, scheduler: c);
-        await a.DoctorSaysAsync("everywhere", "Storage format 1", "format 2 is held back by c");
+        await a.DoctorSaysAsync(Machine.AllUpgraded, "Storage format 1", "format 2 is held back by c");
 
         // Without c nothing but the old members keeps b from writing what they could not read.
         await ReplaceAsync(a, old);

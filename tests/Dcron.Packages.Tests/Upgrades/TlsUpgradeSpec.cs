@@ -29,7 +29,7 @@ public sealed class TlsUpgradeSpec : IAsyncDisposable
         await ReplaceAsync(b, today);
         await ReplaceAsync(a, today);
         await WorksAsync(scheduler: c, a);
-        await a.DoctorSaysAsync("everywhere", "rollback to 0.2.0 is possible; format 3 is held back by c");
+        await a.DoctorSaysAsync(Machine.AllUpgraded, "rollback to 0.2.0 is possible; format 3 is held back by c");
 
         await ReplaceAsync(worker, old);
         await ReplaceAsync(a, old);
@@ -87,7 +87,7 @@ public sealed class TlsUpgradeSpec : IAsyncDisposable
             "four nodes to be up", () => a.Api.GetAsync("/api/nodes"), nodes => nodes["items"]!.AsArray().Count(n => (string?)n!["status"] == "up") == 4);
         await Until.SeenAsync(
             "the store to have three voters", () => a.Api.SendAsync(HttpMethod.Get, "/health/ready"),
-            ready => ready.Contains("survives the loss of 1", StringComparison.Ordinal));
+            ready => ready.Contains("can tolerate 1 failure", StringComparison.Ordinal));
     }
 
     /// <summary>Through each of these nodes: an edit, a failing run on the linked executor, and what was stored at every earlier step.</summary>

@@ -10,7 +10,7 @@ public sealed partial class WindowsSpec
     public async Task Makes_no_open_service_unasked()
     {
         await SaysAsync(78, "Run 'dcrond init'", "install", "--service-name", "open");
-        await SaysAsync(69, "There is no service open", "status", "--service-name", "open");
+        await SaysAsync(69, "The service open does not exist", "status", "--service-name", "open");
     }
 
     [Fact]
@@ -41,14 +41,14 @@ public sealed partial class WindowsSpec
         await InterruptAsync();
 
         await SaysAsync(0, "is installed", ["install", .. node.Options]);
-        await SaysAsync(0, "runs.", "start");
+        await SaysAsync(0, "is running.", "start");
         await node.Api.ReadyAsync();
         var before = TimeProvider.System.GetUtcNow();
         await Until.SeenAsync("the job of the first life to fire", LastTickAsync, tick => tick > before);
         await StopServiceAsync();
 
-        await SaysAsync(0, "is removed", "uninstall");
-        await Until.SeenAsync("it to be gone", () => node.Wine.Dcrond("service", "status").RunAsync(), ended => ended.Said.Contains("There is no service"));
+        await SaysAsync(0, "was removed", "uninstall");
+        await Until.SeenAsync("it to be gone", () => node.Wine.Dcrond("service", "status").RunAsync(), ended => ended.Said.Contains("does not exist"));
     }
 
     private async Task<string> CrashAsync()

@@ -109,7 +109,7 @@ public sealed class StartLedgerSpec : IDisposable
 
         var e = Assert.Throws<StartsUnusableException>(() => Open(Second));
         Assert.Contains(File, e.Message);
-        Assert.Contains("running already", e.Message);
+        Assert.Contains("already running", e.Message);
     }
 
     [Fact]

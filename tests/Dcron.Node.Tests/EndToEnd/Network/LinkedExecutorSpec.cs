@@ -80,10 +80,10 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
     {
         await node.SignalAsync("STOP");
         var asleep = TimeProvider.System.GetUtcNow();
-        await UntilLoggedAsync(Asked, $"Node {node.Name} is taken out of the cluster: no scheduler node heard it");
+        await UntilLoggedAsync(Asked, $"Node {node.Name} was downed: no scheduler node received its heartbeats");
         await UntilItRunsAsync(TimeSpan.FromSeconds(5));
         await node.SignalAsync("CONT");
-        await UntilLoggedAsync(node, "the cluster went on without this node");
+        await UntilLoggedAsync(node, "this node was removed from the cluster");
         await UntilAsync("it has ended", () => Task.FromResult(node.HasExited));
         node.Restart();
         await UntilUpAsync("x y");
@@ -93,7 +93,7 @@ public sealed class LinkedExecutorSpec(SharedPostgres postgres) : IAsyncDisposab
     private async Task CrashAsync(TestNode node)
     {
         await node.KillAsync();
-        await UntilLoggedAsync(Asked, $"Node {node.Name} is taken out of the cluster: it has crashed");
+        await UntilLoggedAsync(Asked, $"Node {node.Name} was downed: it has crashed");
         // The list follows the log by a moment, and would show the dead process as the next one.
         await UntilUpAsync("x");
         node.Restart();

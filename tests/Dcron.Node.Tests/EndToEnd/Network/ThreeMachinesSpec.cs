@@ -8,6 +8,8 @@ namespace Dcron.Node.Tests.EndToEnd.Network;
 [Collection(ClustersCollection.Name)]
 public sealed class ThreeMachinesSpec : IAsyncDisposable
 {
+    private const string Rejection = "Rejected (node|a (message|link|connection) from) | was rejected";
+
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(180);
     private static readonly TimeSpan LongOff = CertificateAuthority.Lifetime + TimeSpan.FromDays(10);
 
@@ -67,7 +69,7 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
         // Only what the victim may have begun in its last moment is not run elsewhere, and the history says so.
         var unrun = await Runs.UnrunAsync(nodes[survivor], Logs);
         Assert.All(unrun, due => Assert.Equal(("Lost", victim.Name), (due.GetProperty("outcome").GetString(), due.GetProperty("node").GetString())));
-        Assert.DoesNotContain(" is refused", Logs());
+        Assert.DoesNotMatch(Rejection, Logs());
     }
 
     // etcd does not heed libfaketime. It is the nodes that would refuse its old certificates, as they would each other's.
@@ -84,7 +86,7 @@ public sealed class ThreeMachinesSpec : IAsyncDisposable
         await UntilAllUpAsync();
         await UntilAsync("the job runs again", () => Runs.Read().Count(run => run.Due > back) >= 2);
         Assert.Distinct(Runs.Read().Select(run => run.Due));
-        Assert.DoesNotContain(" is refused", Logs());
+        Assert.DoesNotMatch(Rejection, Logs());
     }
 
     private TestNode Start(Machine machine, params IEnumerable<string> variables)

@@ -92,7 +92,8 @@ public sealed class EtcdStartSpec : IDisposable
 
         var refusal = await RefusalAsync(config);
 
-        Assert.Contains("the store belongs to cluster 'payroll', and this node to 'dcron' (dcron.cluster.name)", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(
+            "the store belongs to cluster 'payroll', but this node belongs to 'dcron' (dcron.cluster.name)", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("akka.persistence.etcd.key-prefix", refusal.Message, StringComparison.Ordinal);
         await StoreCheck.RunAsync(loading.Set("dcron.cluster.name=payroll").Load().Storage, TestContext.Current.CancellationToken);
     }

@@ -31,7 +31,7 @@ public sealed class ExecutorKeysSpec : IDisposable
     [InlineData("\"team=web\" { users = web }", "lists named kinds")]
     [InlineData("\"team=web\" = [web]", "lists named kinds")]
     [InlineData("\"team=web\" { folders = [srv] }", "an absolute path")]
-    [InlineData("\"team=web\" { commands = [\"*\", df] }", "whole commands")]
+    [InlineData("\"team=web\" { commands = [\"*\", df] }", "complete commands")]
     public void Refuses_lists_of_a_label_that_would_restrict_nothing(string section, string problem) => Assert.Contains(
         problem, Assert.Single(loading.WithFile("teams.conf", $"dcron.executor.allow-by-label {{ {section} }}").Problems()), StringComparison.Ordinal);
 

@@ -38,7 +38,7 @@ public sealed class HoconFileSpec : IDisposable
     {
         var file = Path.Combine(loading.Set("dcron.cluster.alone=on").WithFile("main.conf", "").Folder, "main.conf");
         File.WriteAllBytes(file, System.Text.Encoding.Latin1.GetBytes("dcron.data-dir = \"/tmp/grün\"\n"));
-        Assert.Contains("line 1 would be 'dcron.data-dir = \"/tmp/grün\"' in windows-1252", Assert.Single(loading.Problems()), StringComparison.Ordinal);
+        Assert.Contains("in windows-1252, line 1 reads 'dcron.data-dir = \"/tmp/grün\"'", Assert.Single(loading.Problems()), StringComparison.Ordinal);
 
         File.WriteAllText(file, "dcron.data-dir = \"/tmp/grün\"\r\n", System.Text.Encoding.Unicode);
         Assert.Equal("/tmp/grün", loading.Load().DataDir);
@@ -50,16 +50,16 @@ public sealed class HoconFileSpec : IDisposable
 
     [Fact]
     public void Ends_a_circle_of_includes() =>
-        Assert.Contains("include itself", Assert.Single(loading.WithFile("main.conf", "include \"main.conf\"").Problems()), StringComparison.Ordinal);
+        Assert.Contains("includes itself", Assert.Single(loading.WithFile("main.conf", "include \"main.conf\"").Problems()), StringComparison.Ordinal);
 
     [Theory]
     [InlineData("akka.cluster.roles += api", "line 1: '+=' is not supported")]
     [InlineData("\n\ndcron.node.name = ${?HOSTNAME}", "line 3: '${?...}' is not supported")]
     [InlineData("dcron { http {\n port = 1 }", "line 1: '{' is never closed")]
-    [InlineData("dcron { } }\nakka.x = 1", "line 1: '}' closes nothing")]
-    [InlineData("a = [1, 2 }", "line 1: '}' does not close the '[' of line 1")]
-    [InlineData("a = \"no end\nb = 1", "line 1: a text in quotes has no end")]
-    [InlineData("a = \"\"\"no end\n", "line 1: a text in \"\"\" has no end")]
+    [InlineData("dcron { } }\nakka.x = 1", "line 1: unmatched '}'")]
+    [InlineData("a = [1, 2 }", "line 1: '}' does not match the '[' on line 1")]
+    [InlineData("a = \"no end\nb = 1", "line 1: unterminated quoted string")]
+    [InlineData("a = \"\"\"no end\n", "line 1: unterminated \"\"\" string")]
     [InlineData("include single.conf", "line 1: include needs a file name in quotes")]
     public void Refuses_what_akka_would_misread_without_a_word(string text, string problem) =>
         Assert.Contains(problem, Assert.Throws<ConfigException>(() => HoconFile.Read(text, "x.conf")).Message, StringComparison.Ordinal);
@@ -75,8 +75,8 @@ public sealed class HoconFileSpec : IDisposable
 
     [Theory]
     [InlineData("a = ", "has no value")]
-    [InlineData("a = ${nowhere}", "is no HOCON that Akka can read")]
-    [InlineData("a = akka.tcp://x@y:1", "is no HOCON that Akka can read")]
+    [InlineData("a = ${nowhere}", "is not valid HOCON: ")]
+    [InlineData("a = akka.tcp://x@y:1", "is not valid HOCON: ")]
     [InlineData("a = [{ b = 1 }]", "is a list of sections")]
     public void Refuses_what_has_no_meaning(string text, string problem) =>
         Assert.Contains(problem, Assert.Throws<ConfigException>(() => HoconFile.Read(text, "x.conf")).Message, StringComparison.Ordinal);

@@ -40,7 +40,7 @@ public sealed class LimitsConfigSpec : IDisposable
 
     [Fact]
     public void Says_that_an_option_sets_one_key_and_no_section() => Assert.StartsWith(
-        "dcron.limits.labels: a section cannot be set as a whole (--set); set its keys one by one",
+        "dcron.limits.labels: a section cannot be set as a whole (--set); set its keys individually",
         Assert.Single(loading.Config("single.conf").Set("dcron.limits.labels={\"pool=db\"=4}").Problems()), StringComparison.Ordinal);
 
     [Theory]

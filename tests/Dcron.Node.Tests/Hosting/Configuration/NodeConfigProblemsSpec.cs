@@ -7,10 +7,10 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     public void Dispose() => loading.Dispose();
 
     [Theory]
-    [InlineData("dcron.htpp.port=1", "dcron.htpp.port: there is no such key (--set); did you mean dcron.http.port?")]
-    [InlineData("dcron.scheduler.arm-ahed=1s", "dcron.scheduler.arm-ahed: there is no such key (--set); did you mean dcron.scheduler.arm-ahead?")]
-    [InlineData("dcron.quite.something.else.altogether=1", "dcron.quite.something.else.altogether: there is no such key (--set)")]
-    [InlineData("http.port=1", "http.port: there is no such key (--set); keys begin with dcron. or akka. (for example: dcron.http.port)")]
+    [InlineData("dcron.htpp.port=1", "dcron.htpp.port: unknown setting (--set); did you mean dcron.http.port?")]
+    [InlineData("dcron.scheduler.arm-ahed=1s", "dcron.scheduler.arm-ahed: unknown setting (--set); did you mean dcron.scheduler.arm-ahead?")]
+    [InlineData("dcron.quite.something.else.altogether=1", "dcron.quite.something.else.altogether: unknown setting (--set)")]
+    [InlineData("http.port=1", "http.port: unknown setting (--set); setting names start with dcron. or akka. (for example: dcron.http.port)")]
     [InlineData("dcron.http=1", "dcron.http: is a section, not a value (--set)")]
     public void Refuses_an_unknown_key_and_names_the_nearest(string option, string problem) =>
         Assert.Contains(problem, loading.Set(option).Problems());
@@ -31,11 +31,11 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     [InlineData("dcron.node.name=a/b", "'a/b'", "letters, digits")]
     [InlineData("dcron.node.tags.dc=", "''", "1 to 128 characters")]
     [InlineData("akka.remote.dot-netty.tcp.port=x", "'x'", "a port from 0 to 65535")]
-    [InlineData("akka.cluster.roles=[worker]", "'[worker]'", "scheduler, executor or api in place of 'worker'")]
+    [InlineData("akka.cluster.roles=[worker]", "'[worker]'", "scheduler, executor or api instead of 'worker'")]
     [InlineData("akka.cluster.roles=[]", "'[]'", "at least one of scheduler, executor, api")]
-    [InlineData("akka.cluster.seed-nodes=10.0.0.1:4053", "'[10.0.0.1:4053]'", "akka.tcp://dcron@HOST:PORT in place of '10.0.0.1:4053'")]
+    [InlineData("akka.cluster.seed-nodes=10.0.0.1:4053", "'[10.0.0.1:4053]'", "akka.tcp://dcron@HOST:PORT instead of '10.0.0.1:4053'")]
     [InlineData("akka.persistence.journal.sql.provider-name=Oracle", "'Oracle'", "SQLite.MS or PostgreSQL")]
-    [InlineData("dcron.first-start.crontab=/does/not/exist", "'/does/not/exist'", "a crontab file that exists")]
+    [InlineData("dcron.first-start.crontab=/does/not/exist", "'/does/not/exist'", "an existing crontab file")]
     public void Refuses_a_wrong_value_with_key_value_and_what_was_expected(string option, string value, string expected)
     {
         var problem = Assert.Single(loading.Set(option).Problems());
@@ -57,12 +57,12 @@ public sealed class NodeConfigProblemsSpec : IDisposable
         Assert.Contains(problems, p => p.Contains("own.conf", StringComparison.Ordinal) && p.Contains("dcron.http.prt", StringComparison.Ordinal));
         Assert.Contains(problems, p => p.Contains("own.conf", StringComparison.Ordinal) && p.Contains("'a b'", StringComparison.Ordinal));
         Assert.Contains(problems, p => p.Contains("environment variable DCRON__LOG__FORMAT", StringComparison.Ordinal));
-        Assert.Contains(problems, p => p.StartsWith("dcron.http.host: '0.0.0.0' is refused", StringComparison.Ordinal));
+        Assert.Contains(problems, p => p.StartsWith("dcron.http.host: '0.0.0.0' is not allowed", StringComparison.Ordinal));
     }
 
     [Theory]
-    [InlineData("webhook-url=ftp://127.0.0.1", "webhook-payload=x", "an address with http or https")]
-    [InlineData("webhook-url=http://127.0.0.1:9", "webhook-payload=", "what is posted to the address")]
+    [InlineData("webhook-url=ftp://127.0.0.1", "webhook-payload=x", "an http or https URL")]
+    [InlineData("webhook-url=http://127.0.0.1:9", "webhook-payload=", "a template for the request body")]
     [InlineData("webhook-url=http://127.0.0.1:9", "webhook-payload={{ .Nothing }}", "Nothing")]
     public void Refuses_a_webhook_that_could_not_be_sent(string address, string payload, string expected)
     {
@@ -112,7 +112,7 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     {
         var problem = Assert.Single(loading.Config("nowhere.conf").Problems());
 
-        Assert.StartsWith("--config nowhere.conf: there is no such file", problem, StringComparison.Ordinal);
+        Assert.StartsWith("--config nowhere.conf: file not found", problem, StringComparison.Ordinal);
         Assert.Contains(Path.Combine("hocon", "nowhere.conf"), problem, StringComparison.Ordinal);
     }
 

@@ -80,7 +80,7 @@ public sealed class StartChecksSpec(SharedPostgres postgres) : IDisposable
         var refusal = await Assert.ThrowsAsync<StartException>(() => StoreCheck.RunAsync(config.Storage, TestContext.Current.CancellationToken));
 
         Assert.Equal(NodeExitCode.Store, refusal.Code);
-        Assert.Contains("the encoding of database latin is LATIN1", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("database latin uses the encoding LATIN1", refusal.Message, StringComparison.Ordinal);
         Assert.Contains("createdb -E UTF8 -T template0 latin_utf8", refusal.Message, StringComparison.Ordinal);
 
         // A store that an earlier version has begun there goes on.

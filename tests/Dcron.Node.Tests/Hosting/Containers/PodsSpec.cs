@@ -85,7 +85,7 @@ public sealed class PodsSpec(SharedPostgres postgres) : IAsyncLifetime
         await UntilAsync("it says that none is there", () => worker.Process.Log.Contains("No running pod has the labels"));
         // With wrong labels a node finds itself, which to Akka is the sign to begin a cluster.
         kubernetes.Pods = [MockKubernetes.Pod(Scheduler, member.Remoting)];
-        await UntilAsync("the member finds itself", () => member.Process.Log.Contains($"scheduler nodes 127.0.0.1:{member.Remoting}"));
+        await UntilAsync("the member finds itself", () => member.Process.Log.Contains($"scheduler nodes through Kubernetes: 127.0.0.1:{member.Remoting}"));
         foreach (var pod in pods) Assert.Equal((true, false), (await pod.IsLiveAsync(), await pod.IsReadyAsync()));
     }
 

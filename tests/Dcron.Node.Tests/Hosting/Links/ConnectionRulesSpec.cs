@@ -7,9 +7,9 @@ namespace Dcron.Node.Tests.Hosting.Links;
 public sealed class ConnectionRulesSpec
 {
     [Theory]
-    [InlineData("akka.cluster.roles=executor,api", "another role than executor")]
-    [InlineData("akka.remote.dot-netty.tcp.port=4054", "one of the seeds")]
-    [InlineData("akka.remote.dot-netty.tcp.enable-ssl=on", "TLS of Akka's")]
+    [InlineData("akka.cluster.roles=executor,api", "a role other than executor")]
+    [InlineData("akka.remote.dot-netty.tcp.port=4054", "is a seed node")]
+    [InlineData("akka.remote.dot-netty.tcp.enable-ssl=on", "Akka's own transport or TLS")]
     public void A_node_that_has_to_be_a_member_starts_as_before_and_refuses_to_be_linked(string setting, string why)
     {
         using var loading = new Loading().Config("executor.conf").Set("akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4054", setting);

@@ -14,8 +14,8 @@ public sealed class ExitLogSpec : IDisposable
     public void Dispose() => loading.Dispose();
 
     [Theory]
-    [InlineData("the store holds an older state", "dcrond ends: the store holds an older state. Start it again")]
-    [InlineData(null, "dcrond ends: the cluster went on without this node")]
+    [InlineData("the store has reverted to an older state", "dcrond is exiting: the store has reverted to an older state. Restart it to rejoin")]
+    [InlineData(null, "dcrond is exiting: this node was removed from the cluster")]
     public void The_last_line_of_a_downed_node_names_the_recorded_cause(string? cause, string line)
     {
         var sink = new Sink();

@@ -27,7 +27,7 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
         await worker.StartAsync();
         Done(await b.DcronAsync("job apply -f -", Job));
         Done(await b.DcronAsync("job run there --follow"));
-        Assert.DoesNotContain("A message of node", a.Log + b.Log + worker.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("Rejected a message from node", a.Log + b.Log + worker.Log, StringComparison.Ordinal);
         await RevokeANodeThatDoesNotHearOfItAsync();
     }
 
@@ -51,7 +51,7 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
         await a.StopAsync();
         foreach (var machine in new[] { a, b, worker }) Expire(machine, signer: a);
         var waiting = worker.StartAsync();
-        await worker.UntilLoggedAsync("waits for a new certificate");
+        await worker.UntilLoggedAsync("Waiting for a new certificate");
         await a.StartAsync();
         await Task.WhenAll(waiting, b.StartAsync());
     }
@@ -60,11 +60,11 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
     {
         var old = CertificateAuthority.FromPem(await File.ReadAllTextAsync(a.TrustFile("authority.pem")));
         var revoked = await b.DcronAsync("node revoke a --timeout 2m");
-        Assert.Matches("(?s)a new one is rolled in.*store's password", revoked.Error);
+        Assert.Matches("(?s)the CA is being rotated.*store's password", revoked.Error);
         await b.UntilAsync("has a new authority", () => Task.FromResult(new[] { b, worker }.All(m => m.Config.Trust!.Fingerprint != old.Fingerprint)));
 
         var minted = Pem.WithKey(old.IssuePem(b.Config.Trust!.Identity, [], TimeProvider.System.GetUtcNow(), CertificateAuthority.Lifetime));
-        Assert.Matches("another authority", worker.Config.Trust!.Check(minted).Refusal);
+        Assert.Matches("an untrusted CA", worker.Config.Trust!.Check(minted).Refusal);
         // By the token of the old authority.
         Assert.Matches($"a .*revoked.*\nb .*valid.*{b.Config.Trust.Fingerprint}", Done(await b.DcronAsync("node certificates")));
         await a.UntilAsync("knows itself revoked", () => Task.FromResult(TrustAgent.RevocationOf(a.Config) is not null));
@@ -82,8 +82,8 @@ public sealed class CertificateLifeSpec(SharedPostgres postgres) : IAsyncDisposa
 
         Assert.Null(TrustAgent.RevocationOf(worker.Config));
         await worker.UntilAsync("is told when it asks", async () =>
-            (await RevocationNotice.AskIfRevokedAsync(worker.Config, patience))?.EndsWith("join by a new invitation.", StringComparison.Ordinal) == true);
-        Assert.Matches("^Unless .* revoked", RevocationNotice.AdviceTo(worker.Config));
+            (await RevocationNotice.AskIfRevokedAsync(worker.Config, patience))?.EndsWith("join with a new invitation.", StringComparison.Ordinal) == true);
+        Assert.Matches("unless .* revoked", RevocationNotice.AdviceTo(worker.Config));
     }
 
     private static void Expire(TestMachine machine, TestMachine signer)

@@ -22,11 +22,11 @@ public sealed partial class FirstNodeSpec
 
         Assert.Equal(["dcrond", "join", first.Address], line[..^1]);
         Assert.Matches("(?s)has joined.*as executor, api.*dcrond --config", Done(await second.JoinAsync(line[2], line[3])));
-        Assert.Matches("already; nothing was changed", Done(await second.JoinAsync(line[2], line[3])));
+        Assert.Matches("already belongs to node second of this cluster; nothing was changed", Done(await second.JoinAsync(line[2], line[3])));
         Assert.Equal("4s", (await second.LoadAsync()).Hocon.GetString("dcron.executor.warrant"));
         Assert.False(File.Exists(second.TrustFile("authority.pem")));
         Assert.Matches("second.*unused", Done(await first.DcronAsync("node certificates")));
-        Refused(await next.JoinAsync(line[2], line[3]), NodeExitCode.Refused, "has been used, by the node second.*dcron node invite");
+        Refused(await next.JoinAsync(line[2], line[3]), NodeExitCode.Refused, "was already used by node second.*dcron node invite");
     }
 
     [Theory]
@@ -47,16 +47,17 @@ public sealed partial class FirstNodeSpec
         closed.Bind(new IPEndPoint(IPAddress.Loopback, 0));
         var elsewhere = $"akka.remote.dot-netty.tcp.public-port={((IPEndPoint)closed.LocalEndPoint!).Port}";
 
-        Refused(await JoinAsync(good[..40]), NodeExitCode.Usage, "cut short");
-        Refused(await JoinAsync(node.Token), NodeExitCode.Usage, "no invitation");
+        Refused(await JoinAsync(good[..40]), NodeExitCode.Usage, "truncated");
+        Refused(await JoinAsync(node.Token), NodeExitCode.Usage, "not an invitation");
         Refused(await JoinAsync(Token.New(Token.Join, Fingerprints.Of("other"u8)).Text), NodeExitCode.Refused, "another cluster.*Nothing was sent");
-        Refused(await JoinAsync(Token.New(Token.Join, first.Config.Trust!.Fingerprint).Text), NodeExitCode.Refused, "no such invitation");
+        Refused(await JoinAsync(Token.New(Token.Join, first.Config.Trust!.Fingerprint).Text), NodeExitCode.Refused, "Unknown invitation");
         Refused(await next.JoinAsync("127.0.0.1", good), NodeExitCode.Usage, "such as host1:8080");
-        Refused(await next.JoinAsync(closed.LocalEndPoint.ToString()!, good), NodeExitCode.Unreachable, "cannot be reached");
-        Refused(await JoinAsync(good, "--set", elsewhere), NodeExitCode.Refused, "does not reach the new one.*--address");
+        Refused(await next.JoinAsync(closed.LocalEndPoint.ToString()!, good), NodeExitCode.Unreachable, "is unreachable");
+        Refused(await JoinAsync(good, "--set", elsewhere), NodeExitCode.Refused, "cannot reach the new node.*--address");
         Refused(await JoinAsync(good, "--set", $"dcron.http.port={first.HttpPort}"), NodeExitCode.Port, "in use.*dcron.http.port");
-        Refused(await JoinAsync(good, "--set", "akka.cluster.roles=scheduler"), NodeExitCode.Refused, "not for scheduler");
-        Refused(await next.DcrondAsync(["join", first.Address, good, "--name", "first", "--replace", .. next.Own]), NodeExitCode.Refused, "is taken.*--name");
+        Refused(await JoinAsync(good, "--set", "akka.cluster.roles=scheduler"), NodeExitCode.Refused, "not scheduler");
+        Refused(await next.DcrondAsync(["join", first.Address, good, "--name", "first", "--replace", .. next.Own]),
+            NodeExitCode.Refused, "already used.*--name");
         next.Clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(-1));
         Refused(await JoinAsync(good), NodeExitCode.Refused, "clock is .* behind");
 

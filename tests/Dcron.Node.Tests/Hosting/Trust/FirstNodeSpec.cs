@@ -17,7 +17,7 @@ public sealed partial class FirstNodeSpec(FirstNode node) : IClassFixture<FirstN
     [Fact]
     public async Task Has_all_that_it_had_when_it_was_open()
     {
-        Assert.Matches("(?s)is in use by another process.*This cluster is open", node.SaidWhileOpen);
+        Assert.Matches("(?s)is in use by another process.*This cluster is unauthenticated", node.SaidWhileOpen);
         Assert.Single((await first.JsonAsync("job list")).EnumerateArray());
         Assert.Matches("first.*dc=eu", Done(await first.DcronAsync("node list")));
     }
@@ -27,12 +27,12 @@ public sealed partial class FirstNodeSpec(FirstNode node) : IClassFixture<FirstN
     {
         Assert.Equal("", await ComplaintAsync(node.Token));
         Assert.Matches("not trusted.*Set DCRON_TOKEN", await ComplaintAsync(""));
-        Assert.Matches("nothing was sent.*another cluster", await ComplaintAsync(Token.New("api", Fingerprints.Of("other"u8)).Text));
-        Assert.Matches("cut short", await ComplaintAsync(node.Token[..^3]));
+        Assert.Matches("the request was not sent.*another cluster", await ComplaintAsync(Token.New("api", Fingerprints.Of("other"u8)).Text));
+        Assert.Matches("truncated", await ComplaintAsync(node.Token[..^3]));
         Assert.Matches("is an invitation", await ComplaintAsync(await first.InviteAsync()));
         Assert.Matches("(?s)401.*DCRON_TOKEN", await ComplaintAsync("", ("DCRON_CA_FILE", first.TrustFile("authorities.pem"))));
         next.Clock = new FakeTimeProvider(TimeProvider.System.GetUtcNow().AddDays(-2));
-        Assert.Matches("not valid before.*clock says", await ComplaintAsync(node.Token));
+        Assert.Matches("not valid before.*this machine's time is", await ComplaintAsync(node.Token));
     }
 
     [Fact]
@@ -50,7 +50,7 @@ public sealed partial class FirstNodeSpec(FirstNode node) : IClassFixture<FirstN
     [Theory]
     [InlineData("node invite --roles scheduler", "SQLite.*dcron store copy")]
     [InlineData("node invite --roles boss --for 31d", "(?s)roles: must be.*for: must be")]
-    [InlineData("node revoke first", "Ask another")]
+    [InlineData("node revoke first", "Send the request to another node")]
     [InlineData("node revoke nobody", "dcron node certificates")]
     public async Task Says_why_it_refuses(string line, string said) => Assert.Matches(said, (await first.DcronAsync(line)).Error);
 

@@ -19,7 +19,7 @@ public sealed class InitSpec : IAsyncDisposable
         Assert.True(Token.TryParse(TokenIn(await machine.InitAsync()), out var token, out _));
         var written = Written();
 
-        Assert.Matches("(?s)already; nothing was changed.*dcrond admin-token", Done(await machine.InitAsync("--store", "etcd")));
+        Assert.Matches("(?s)already belongs to node .*; nothing was changed.*dcrond admin-token", Done(await machine.InitAsync("--store", "etcd")));
         Assert.Equal(written, Written());
         Assert.DoesNotContain(token.Secret, written, StringComparison.Ordinal);
         if (OperatingSystem.IsWindows()) return;
@@ -29,14 +29,14 @@ public sealed class InitSpec : IAsyncDisposable
 
     [Theory]
     [InlineData("--address host1:8080", 64, "without a port")]
-    [InlineData("--address 0.0.0.0", 64, "no address of one machine")]
+    [InlineData("--address 0.0.0.0", 64, "not a valid address for a single machine")]
     [InlineData("--store redis", 64, "postgresql")]
     [InlineData("--store postgresql", 78, "dcron.postgresql.connection-string")]
     [InlineData("--store etcd --set dcron.store.etcd.program=/nowhere/etcd", 78, "/nowhere/etcd")]
     [InlineData("--set dcron.http.prot=1", 78, "did you mean dcron.http.port")]
     [InlineData("--set dcron.http.port=0", 78, "cannot be 0")]
     [InlineData("--set dcron.trust.lifetime=1s", 78, "1m to 825d")]
-    [InlineData("--config executor.conf", 78, "needs the role scheduler")]
+    [InlineData("--config executor.conf", 78, "must have the scheduler role")]
     public async Task Says_what_is_wrong_and_leaves_nothing(string options, int code, string said)
     {
         var run = await machine.InitAsync(options.Split(' '));
@@ -67,10 +67,10 @@ public sealed class InitSpec : IAsyncDisposable
         Done(await machine.InitAsync());
         Done(await other.InitAsync());
 
-        Assert.Matches("certificate is for a", await ProblemAsync("--data-dir", machine.Data, "--set", "dcron.node.name=b"));
-        Assert.Matches("of another cluster", await ProblemAsync("--config", Path.Combine(machine.Data, "node.conf"), "--data-dir", other.Data));
+        Assert.Matches("certificate was issued to a", await ProblemAsync("--data-dir", machine.Data, "--set", "dcron.node.name=b"));
+        Assert.Matches("belongs to another cluster", await ProblemAsync("--config", Path.Combine(machine.Data, "node.conf"), "--data-dir", other.Data));
         File.Copy(other.TrustFile("node.pem"), machine.TrustFile("node.pem"), overwrite: true);
-        Assert.Matches("node.pem.*another authority", await ProblemAsync());
+        Assert.Matches("node.pem.*an untrusted CA", await ProblemAsync());
         await File.WriteAllTextAsync(machine.TrustFile("cluster.json"), "{}");
         Assert.Matches("cluster.json cannot be used", await ProblemAsync());
         Directory.Delete(machine.TrustFile(""), recursive: true);

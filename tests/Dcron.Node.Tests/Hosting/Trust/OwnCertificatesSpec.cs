@@ -30,8 +30,8 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
         var token = TokenIn(await cron.DcrondAsync(["admin-token", .. LineOf(cron)]));
         Done(await cron.DcronAsync($"context add ours https://{cron.Address} --token-file -", token));
         var knowing = ("DCRON_CA_FILE", In(cron, "root.pem"));
-        Assert.Matches("does not know its authority.*DCRON_CA_FILE", (await cron.DcronAsync("node list")).Error);
-        Assert.Matches("no authority of its own", (await cron.DcronAsync("node invite", "", knowing)).Error);
+        Assert.Matches("does not trust its certificate authority.*DCRON_CA_FILE", (await cron.DcronAsync("node list")).Error);
+        Assert.Matches("no built-in CA", (await cron.DcronAsync("node invite", "", knowing)).Error);
 
         var second = Give(web, "web-1");
         await cron.UntilAsync("lists the renewed certificate", async () =>
@@ -39,8 +39,8 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
 
         Assert.Contains("web-1", Done(await cron.DcronAsync("node list --status linked", "", knowing)), StringComparison.Ordinal);
         Done(await cron.DcronAsync("node revoke web-1", "", knowing));
-        await cron.UntilLoggedAsync("Node web-1 is taken out of the cluster");
-        await web.UntilLoggedAsync("This node is out of the cluster: its 0 running attempts are terminated now");
+        await cron.UntilLoggedAsync("Node web-1 was downed");
+        await web.UntilLoggedAsync("This node is no longer in the cluster: terminating its 0 running attempts");
         await cron.UntilAsync("refuses both", () => Task.FromResult(new[] { first, second }.All(c => cron.Config.Trust!.Check(c).Identity is null)));
     }
 
@@ -48,20 +48,20 @@ public sealed class OwnCertificatesSpec : IAsyncDisposable
     public async Task Are_refused_at_the_start_where_other_nodes_would_refuse_them()
     {
         Give(cron, "stranger");
-        Assert.Matches("gives the name stranger no role", await ProblemAsync());
+        Assert.Matches("assigns no role to stranger", await ProblemAsync());
         Give(cron, "");
         Assert.Matches("has no common name.*commonName: cron-1", await ProblemAsync());
         Give(cron, "web-2");
-        Assert.Matches("has scheduler, which the node's certificate does not allow", await ProblemAsync());
+        Assert.Matches("includes scheduler, which the node's certificate does not allow", await ProblemAsync());
         Give(cron, "cron", new X509EnhancedKeyUsageExtension([Chains.ServerUse], critical: false));
         Assert.Matches("both server and client", await ProblemAsync());
         var own = Give(cron, "cron");
-        Assert.Matches("does not name 127.0.0.2", await ProblemAsync("akka.remote.dot-netty.tcp.hostname=127.0.0.2"));
-        Assert.Matches("does not have the key", await ProblemAsync("dcron.trust.key="));
-        Assert.Matches("protect nothing", await ProblemAsync("dcron.trust.certificate="));
-        Assert.Matches("add the root", await ProblemAsync($"dcron.trust.authorities={In(cron, "chain.pem")}"));
+        Assert.Matches("is not valid for 127.0.0.2", await ProblemAsync("akka.remote.dot-netty.tcp.hostname=127.0.0.2"));
+        Assert.Matches("does not contain the unencrypted PEM private key", await ProblemAsync("dcron.trust.key="));
+        Assert.Matches("provide no protection", await ProblemAsync("dcron.trust.certificate="));
+        Assert.Matches("add their root", await ProblemAsync($"dcron.trust.authorities={In(cron, "chain.pem")}"));
         await File.WriteAllTextAsync(In(cron, "chain.pem"), Pem.Of([own]));
-        Assert.Matches(@"another authority \(Between\)", await ProblemAsync());
+        Assert.Matches(@"an untrusted CA \(Between\)", await ProblemAsync());
     }
 
     [Fact]

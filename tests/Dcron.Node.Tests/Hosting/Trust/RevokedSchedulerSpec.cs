@@ -18,7 +18,7 @@ public sealed class RevokedSchedulerSpec(SharedPostgres postgres) : IAsyncDispos
         Done(await revoked.JoinAsync(good.Address, await good.InviteAsync()));
         var staleTrust = await File.ReadAllTextAsync(revoked.TrustFile("cluster.json"), TestContext.Current.CancellationToken);
         Done(await good.DcronAsync("node revoke revoked --timeout 2m"));
-        await good.UntilLoggedAsync("has a new authority");
+        await good.UntilLoggedAsync("has a new certificate authority");
 
         await good.StopAsync();
         await ExitsAsRevokedAsync();
@@ -41,7 +41,7 @@ public sealed class RevokedSchedulerSpec(SharedPostgres postgres) : IAsyncDispos
 
         Assert.True(await node.ExitCodeAsync() == (int)NodeExitCode.Configuration, node.Log);
         Assert.Contains("The node revoked was revoked", node.Log, StringComparison.Ordinal);
-        Assert.DoesNotContain("begins a cluster", node.Log, StringComparison.Ordinal);
-        Assert.DoesNotContain("joins the cluster", node.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("Forming a new cluster", node.Log, StringComparison.Ordinal);
+        Assert.DoesNotContain("Joining the existing cluster", node.Log, StringComparison.Ordinal);
     }
 }
