@@ -1,7 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Help;
-using System.CommandLine.Invocation;
-using System.CommandLine.Parsing;
 using Dcron.Cli.Alerts;
 using Dcron.Cli.Audit;
 using Dcron.Cli.Backups;
@@ -24,6 +22,7 @@ using Dcron.Cli.Output;
 using Dcron.Cli.Pbm;
 using Dcron.Cli.Primitives;
 using Dcron.Cli.Queue;
+using Dcron.Cli.Status;
 using Dcron.Cli.Store;
 using Dcron.Cli.Tokens;
 using Dcron.ManPages;
@@ -43,9 +42,10 @@ internal static class CommandLine
     {
         try
         {
+            // 'dcron help job' means 'dcron job --help'.
+            if (args is ["help", ..]) args = [.. args.Skip(1).TakeWhile(word => !word.StartsWith('-')), "--help"];
             var parsed = Build(terminal).Parse(args, Parsing);
-            if (parsed.Action is ParseErrorAction) throw WrongCall(parsed);
-            if (UnknownOption(parsed) is { } unknown) throw Failure.WrongCall($"Unknown option '{unknown}'. Run '{PathOf(parsed)} --help' for usage.");
+            UsageErrors.Check(parsed);
             var how = new InvocationConfiguration { EnableDefaultExceptionHandler = false, Output = terminal.Out, Error = terminal.Error };
             return await parsed.InvokeAsync(how);
         }
@@ -77,6 +77,9 @@ internal static class CommandLine
             options.Output,
             options.Timeout,
             JobCommands.Build(options),
+            JobRun.Build(options),
+            LogsVerb.Build(options),
+            StatusVerb.Build(options),
             ChangeCommands.Build(options),
             CalendarCommands.Build(options),
             CrontabCommands.Build(options),
@@ -102,7 +105,9 @@ internal static class CommandLine
             LoginCommands.Logout(options),
             ContextCommands.Build(options),
             CompletionVerb.Build(options),
+            VersionVerb.Build(options),
         };
+        Aliases.AddTo(root);
         foreach (var option in root.Options)
         {
             if (option is not HelpOption { Action: HelpAction help }) continue;
@@ -114,43 +119,6 @@ internal static class CommandLine
 
         new ManPage("dcron", 1, "command-line client for Dcron, the distributed cron", command => (command as Verb)?.Example).AddTo(root);
         return root;
-    }
-
-    private static Failure WrongCall(ParseResult parsed)
-    {
-        var command = parsed.CommandResult.Command;
-        var path = PathOf(parsed);
-        var errors = parsed.Errors.Select(error => OneLine(error.Message)).Distinct().ToList();
-        var unknown = command.Subcommands.Count > 0 ? parsed.UnmatchedTokens.FirstOrDefault(token => !token.StartsWith('-')) : null;
-        var message = unknown is not null ? $"Unknown command '{unknown}' for '{path}'. Available commands: {string.Join(", ", command.Subcommands.Select(c => c.Name))}"
-            : command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0 ? $"'{path}' requires a command: {string.Join(", ", command.Subcommands.Select(c => c.Name))}"
-            : string.Join(" ", errors);
-        return Failure.WrongCall($"{message.TrimEnd('.')}. Run '{path} --help' for usage.");
-    }
-
-    // The parser takes an unknown option for an argument, so 'job delete a --dry-run' would delete a. A job may be named '-backup', though.
-    private static string? UnknownOption(ParseResult parsed)
-    {
-        if (parsed.Action is { ClearsParseErrors: true } || !parsed.CommandResult.Command.TreatUnmatchedTokensAsErrors) return null;
-        foreach (var token in parsed.Tokens)
-        {
-            if (token.Type == TokenType.DoubleDash) break;
-            if (token is { Type: TokenType.Argument, Value: ['-', '-', _, ..] or ['-', >= 'A'] }
-                && parsed.CommandResult.Children.Any(child => child is ArgumentResult && child.Tokens.Contains(token)))
-            {
-                return token.Value;
-            }
-        }
-
-        return null;
-    }
-
-    private static string PathOf(ParseResult parsed) => string.Join(' ', Path(parsed.CommandResult).Reverse());
-
-    private static IEnumerable<string> Path(CommandResult result)
-    {
-        for (var at = result; at is not null; at = at.Parent as CommandResult)
-            yield return at.Command is RootCommand ? "dcron" : at.Command.Name;
     }
 
     private static int Report(Terminal terminal, string message, IEnumerable<string> details, int exitCode)

@@ -99,5 +99,18 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
         }
     }
 
+    /// <summary>Passes the items on, and prints the note on standard error if there are none.</summary>
+    public async IAsyncEnumerable<T> NoteIfEmpty<T>(IAsyncEnumerable<T> items, string note)
+    {
+        var isEmpty = true;
+        await foreach (var item in items)
+        {
+            isEmpty = false;
+            yield return item;
+        }
+
+        if (isEmpty) Terminal.Note(note);
+    }
+
     public void Dispose() => api?.Dispose();
 }

@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Help;
 using System.CommandLine.Invocation;
+using Dcron.Cli.Primitives;
 
 namespace Dcron.Cli.Commands;
 
@@ -16,8 +17,16 @@ internal sealed class Verb : Command
             var session = options.Open(parsed);
             // Closing connections runs code that is not precompiled, and the end of the process closes them anyway.
             using var owned = options.Terminal.IsOfProcess ? null : session;
-            await act(parsed, session, cancel);
-            return 0;
+            try
+            {
+                await act(parsed, session, cancel);
+                return 0;
+            }
+            catch (Failure failure) when (failure.Status == 404)
+            {
+                if (await JobName.FindSimilarAsync(failure, parsed, session, cancel) is not { } similar) throw;
+                throw new Failure(failure.ExitCode, failure.Message, [.. failure.Details, $"Did you mean '{similar}'?"]) { Status = failure.Status };
+            }
         });
     }
 

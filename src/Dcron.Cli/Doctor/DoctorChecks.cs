@@ -21,6 +21,9 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
 
     private static string Version => typeof(DoctorChecks).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
+    /// <summary>Omits the checks that read every job, which are slow in a large cluster.</summary>
+    public bool SkipsJobs { get; init; }
+
     public async IAsyncEnumerable<Finding> RunAsync([System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
     {
         var (answering, health) = await ReachAsync(cancel);
@@ -36,6 +39,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         if (checks.GetValueOrDefault("scheduler")?.Status != "ok") yield break;
 
         foreach (var finding in await TryAsync("work", async () => ClusterFindings.Of((await api.GetClusterAsync(cancel)).Value))) yield return finding;
+        if (SkipsJobs) yield break;
         foreach (var finding in await TryAsync("jobs", () => JobsAsync(nodes, cancel))) yield return finding;
     }
 

@@ -43,7 +43,7 @@ internal static class DoctorVerb
 
     private static int Rank(Finding finding) => Array.IndexOf(RootCauses, finding.Check) is >= 0 and var rank ? rank : RootCauses.Length;
 
-    private static void Write(Utf8JsonWriter json, List<Finding> findings)
+    public static void Write(Utf8JsonWriter json, List<Finding> findings)
     {
         json.WriteStartArray();
         foreach (var finding in findings)

@@ -45,15 +45,7 @@ internal static class ExecutionCommands
             "Prints the output of each attempt of an execution.",
             "dcron execution output nightly-backup.20261124T030000Z --follow",
             options,
-            async (parsed, session, cancel) =>
-            {
-                var wanted = Checked(parsed.GetRequiredValue(id));
-                var execution = parsed.GetValue(follow) ? await new ExecutionFollow(session, wanted).RunAsync(cancel)
-                    : await session.Api.GetExecutionAsync(wanted, cancel);
-                // It has been printed as it was written.
-                if (parsed.GetValue(follow) && session.ForPeople) return;
-                session.Print(json => WriteOutputs(json, execution.Json), [execution.Value.Id], () => PrintOutputs(session.Terminal, execution.Value.Attempts));
-            })
+            (parsed, session, cancel) => ExecutionOutput.PrintAsync(session, Checked(parsed.GetRequiredValue(id)), parsed.GetValue(follow), cancel))
         { id, follow };
     }
 
@@ -97,39 +89,4 @@ internal static class ExecutionCommands
         attempt.Reason is { Length: > 0 } reason ? reason
         : attempt is { StartedAt: null, StartAt: { } start } ? $"starts at {start.Text()}"
         : "";
-
-    // One attempt alone is printed as it is, so that its output can be piped; several need a line that tells them apart.
-    private static void PrintOutputs(Terminal terminal, IReadOnlyList<AttemptResponse> attempts)
-    {
-        if (attempts.Count == 0) terminal.Note("The execution has no attempts.");
-        foreach (var attempt in attempts)
-        {
-            var who = AttemptText.Who(attempt);
-            if (attempts.Count > 1) terminal.Out.WriteLine($"==> {who} <==");
-            var output = attempt.Output ?? "";
-            terminal.Out.Write(output);
-            if (attempts.Count > 1 && output.Length > 0 && !output.EndsWith('\n')) terminal.Out.WriteLine();
-            if (attempt.Output is null) terminal.Note($"{who}: no output recorded ({AttemptText.Outcome(attempt)}).");
-            if (attempt.OutputCut > 0) terminal.Note($"{who}: {attempt.OutputCut} bytes were truncated from the middle of the output.");
-        }
-    }
-
-    private static void WriteOutputs(Utf8JsonWriter json, JsonElement execution)
-    {
-        string[] kept =
-        [
-            nameof(AttemptResponse.Node), nameof(AttemptResponse.Number), nameof(AttemptResponse.Outcome), nameof(AttemptResponse.Output),
-            nameof(AttemptResponse.OutputCut),
-        ];
-        json.WriteStartArray();
-        foreach (var attempt in execution.Raw(nameof(ExecutionResponse.Attempts))?.EnumerateArray().ToList() ?? [])
-        {
-            json.WriteStartObject();
-            foreach (var member in attempt.EnumerateObject())
-                if (kept.Contains(member.Name, StringComparer.OrdinalIgnoreCase)) member.WriteTo(json);
-            json.WriteEndObject();
-        }
-
-        json.WriteEndArray();
-    }
 }

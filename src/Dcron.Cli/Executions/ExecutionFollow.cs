@@ -12,24 +12,49 @@ internal sealed class ExecutionFollow(Session session, string id)
 {
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(500);
 
+    // How long an execution that is known to exist may be missing from the history, as it can be right after a failover.
+    private static readonly TimeSpan HistoryLag = TimeSpan.FromSeconds(30);
+
     private readonly HashSet<string> printed = [];
     private readonly HashSet<string> said = [];
+
+    /// <summary>False: only wait for the outcome.</summary>
+    public bool PrintsOutput { get; init; } = true;
+
+    /// <summary>The server has just accepted it, so even the first request is retried.</summary>
+    public bool IsKnownToExist { get; init; }
 
     /// <summary>The execution as it ended. Where its attempts stand is said on standard error meanwhile.</summary>
     public async Task<Response<ExecutionResponse>> RunAsync(CancellationToken cancel)
     {
-        Task<Response<ExecutionResponse>> Look() => session.Api.GetExecutionAsync(ExecutionCommands.Checked(id), cancel);
-        for (var first = true; ; first = false)
+        for (var first = !IsKnownToExist; ; first = false)
         {
-            var execution = first ? await Look() : await RetryWhileUnavailable.AskAsync(session.Terminal, Look, cancel);
+            var execution = first ? await GetAsync(cancel) : await GetWithRetriesAsync(cancel);
             var attempts = execution.Value.Attempts.ToList();
             foreach (var attempt in attempts)
                 if (Where(attempt) is var state && said.Add(state)) session.Terminal.Note(state);
 
-            var next = session.ForPeople ? attempts.Find(attempt => HasBegun(attempt) && printed.Add(AttemptText.Who(attempt))) : null;
+            var next = PrintsOutput && session.ForPeople ? attempts.Find(attempt => HasBegun(attempt) && printed.Add(AttemptText.Who(attempt))) : null;
             if (next is not null) await PrintAsync(next, cancel);
             else if (execution.Value.Outcome is { Length: > 0 }) return execution;
             else await Task.Delay(BetweenLooks, session.Terminal.Clock, cancel);
+        }
+    }
+
+    private Task<Response<ExecutionResponse>> GetAsync(CancellationToken cancel) => session.Api.GetExecutionAsync(ExecutionCommands.Checked(id), cancel);
+
+    private async Task<Response<ExecutionResponse>> GetWithRetriesAsync(CancellationToken cancel)
+    {
+        for (var waited = TimeSpan.Zero; ; waited += BetweenLooks)
+        {
+            try
+            {
+                return await RetryWhileUnavailable.AskAsync(session.Terminal, () => GetAsync(cancel), cancel);
+            }
+            catch (Failure failure) when (failure.Status == 404 && waited < HistoryLag)
+            {
+                await Task.Delay(BetweenLooks, session.Terminal.Clock, cancel);
+            }
         }
     }
 
@@ -39,9 +64,24 @@ internal sealed class ExecutionFollow(Session session, string id)
     private static string Where(AttemptResponse attempt) =>
         $"{AttemptText.Who(attempt)}: {AttemptText.Outcome(attempt)}{(attempt.Reason is { Length: > 0 } reason ? $" ({StoredReason.Display(reason)})" : "")}";
 
+    // Missing output must not be mistaken for a failed execution.
     private async Task PrintAsync(AttemptResponse attempt, CancellationToken cancel)
     {
-        var feed = new EventFeed(last => session.Api.OpenOutputAsync(id, attempt.Node, attempt.Number, last, cancel), session.Terminal);
+        try
+        {
+            await StreamAsync(attempt, cancel);
+        }
+        catch (Failure failure) when (failure.Status == 404)
+        {
+            session.Terminal.Note($"{AttemptText.Who(attempt)}: cannot read the output: {failure.Message}");
+        }
+    }
+
+    private async Task StreamAsync(AttemptResponse attempt, CancellationToken cancel)
+    {
+        Task<HttpResponseMessage> Open(string? last) =>
+            RetryWhileUnavailable.AskAsync(session.Terminal, () => session.Api.OpenOutputAsync(id, attempt.Node, attempt.Number, last, cancel), cancel);
+        var feed = new EventFeed(Open, session.Terminal);
         await foreach (var json in feed.ReadAsync(cancel))
         {
             // The last event has none.

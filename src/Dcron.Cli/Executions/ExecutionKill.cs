@@ -34,10 +34,9 @@ internal static class ExecutionKill
                         session.Say(answer, answer.Value.ExecutionId, Said(answer.Value));
                         break;
                     case (null, { Length: > 0 } name):
-                        var filter = new ExecutionFilter(name, State: "open");
-                        var open = await session.Api.ListExecutionsAsync(filter, cancel: cancel).Select(item => item.Value.Id).ToListAsync(cancel);
+                        var open = await UnfinishedAsync(session, name, _ => true, cancel);
                         if (open.Count > 0) consent.Get(parsed, session.Terminal, $"Kill {Count(open.Count)} of {name}?", named: false);
-                        await KillAllAsync(session, name, open, why, cancel);
+                        await KillAllAsync(session, name, open, why, "unfinished", cancel);
                         break;
                     default:
                         throw Failure.WrongCall("Specify either an execution ID or --job NAME.");
@@ -48,7 +47,39 @@ internal static class ExecutionKill
         return verb;
     }
 
-    private static async Task KillAllAsync(Session session, string job, List<string> ids, OperationReason why, CancellationToken cancel)
+    /// <summary><c>dcron job kill</c>. Unlike <c>execution kill --job</c>, it spares executions that are armed for a future due time.</summary>
+    public static Verb BuildForJob(GlobalOptions options)
+    {
+        var (name, reason, consent) = (JobName.Argument(options, "JOB"), new ReasonOptions(), new Confirmation());
+        var verb = new Verb(
+            "kill",
+            "Kills a job's running and queued executions and cancels their retries. Future scheduled runs are not affected.",
+            "dcron job kill nightly-backup --reason 'stuck on a lock'",
+            options,
+            async (parsed, session, cancel) =>
+            {
+                var (job, now) = (JobName.Checked(parsed.GetRequiredValue(name)), session.Terminal.Clock.GetUtcNow());
+                var active = await UnfinishedAsync(session, job, execution => IsActive(execution, now), cancel);
+                // A mistyped name must not look like a job with nothing to kill.
+                if (active.Count == 0) await session.Api.GetJobAsync(job, cancel);
+                else consent.Get(parsed, session.Terminal, $"Kill {Count(active.Count)} of {job}?", named: false);
+                await KillAllAsync(session, job, active, reason.Read(parsed, session.Terminal), "running or queued", cancel);
+            })
+        { name, consent.Option };
+        reason.AddTo(verb);
+        return verb;
+    }
+
+    // The states cover a client whose clock is behind the server's.
+    private static bool IsActive(ExecutionResponse execution, DateTimeOffset now) =>
+        execution.Due <= now || execution.Trigger == "manual"
+        || execution.Attempts.Any(attempt => attempt.State is "running" or "queued" || attempt.StartedAt is not null);
+
+    private static ValueTask<List<string>> UnfinishedAsync(Session session, string job, Func<ExecutionResponse, bool> wanted, CancellationToken cancel) =>
+        session.Api.ListExecutionsAsync(new ExecutionFilter(job, State: "open"), cancel: cancel)
+            .Where(item => wanted(item.Value)).Select(item => item.Value.Id).ToListAsync(cancel);
+
+    private static async Task KillAllAsync(Session session, string job, List<string> ids, OperationReason why, string kind, CancellationToken cancel)
     {
         var killed = new ConcurrentQueue<Response<KilledResponse>>();
         await Parallel.ForEachAsync(ids, new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel },
@@ -65,7 +96,7 @@ internal static class ExecutionKill
         });
         await session.PrintListAsync(
             killed.ToAsyncEnumerable(), one => one.ExecutionId,
-            () => session.Terminal.Out.WriteLineAsync(killed.IsEmpty ? $"{job} has no unfinished executions" : $"killing {Count(killed.Count)} of {job}"));
+            () => session.Terminal.Out.WriteLineAsync(killed.IsEmpty ? $"{job} has no {kind} executions" : $"killing {Count(killed.Count)} of {job}"));
     }
 
     private static string Count(int executions) => executions == 1 ? "1 execution" : $"{executions} executions";

@@ -33,6 +33,8 @@ internal static class ExecutionList
                     parsed.GetValue(job), parsed.GetValue(node), parsed.GetValue(state), parsed.GetValue(trigger),
                     TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal), parsed.GetValue(outcome));
                 var executions = session.Api.ListExecutionsAsync(filter, most, cancel);
+                if (filter with { Outcomes = null } != new ExecutionFilter() || filter.Outcomes is { Count: > 0 })
+                    executions = session.NoteIfEmpty(executions, "No executions match the filters.");
                 await session.PrintListAsync(executions, execution => execution.Id, () => PrintAsync(session.Terminal, executions));
             })
         { job, node, state, outcome, trigger, from, to, limit };

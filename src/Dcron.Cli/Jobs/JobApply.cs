@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.Text;
 using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
@@ -15,19 +17,24 @@ internal static class JobApply
         {
             Description = "JSON or YAML file with one or more job documents, or - for standard input.", HelpName = "FILE", Required = true,
         };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Validate the file on the server and show what would change, without changing anything." };
         return new Verb(
             "apply",
             "Creates or replaces the jobs defined in a file. Applying the same file again changes nothing.",
             "dcron job apply -f jobs.yaml",
             options,
-            (parsed, session, cancel) => ApplyAsync(parsed.GetRequiredValue(file), session, cancel))
-        { file };
+            (parsed, session, cancel) =>
+            {
+                var path = parsed.GetRequiredValue(file);
+                var puts = Named(JobFile.Parse(InputFile.ReadText(path, session.Terminal), InputFile.NameOf(path)));
+                return parsed.GetValue(dryRun) ? DryRunAsync(puts, session, cancel) : ApplyAsync(puts, session, cancel);
+            })
+        { file, dryRun };
     }
 
-    private static async Task ApplyAsync(string file, Session session, CancellationToken cancel)
+    private static async Task ApplyAsync(List<JobPut> puts, Session session, CancellationToken cancel)
     {
-        var documents = JobFile.Parse(InputFile.ReadText(file, session.Terminal), InputFile.NameOf(file));
-        var results = await JobPuts.SendAsync(session, Named(documents), cancel);
+        var results = await JobPuts.SendAsync(session, puts, cancel);
         var applied = results.Where(r => r.Refusal is null).ToList();
         session.PrintAll([.. applied.Select(r => r.Answer!)], applied.Select(r => r.Put.Name.Value), _ =>
         {
@@ -36,6 +43,31 @@ internal static class JobApply
         Warn(session.Terminal, applied);
         Unreached.Note(session.Terminal, results.SelectMany(result => result.Unreached));
         JobPuts.ThrowIfRefused(results);
+    }
+
+    // Not by PUT, which has no dry run. Every release knows dryRun on the bulk route, and rejects parameters there that it does not know.
+    private static async Task DryRunAsync(List<JobPut> puts, Session session, CancellationToken cancel)
+    {
+        // The bulk route accepts this field of an export, but the real apply would not.
+        if (puts.Find(put => JsonElement.Parse(put.Json).Raw(nameof(JobResponse.Paused)) is not null) is { } exported)
+            throw Failure.Refused($"{exported.Place}: 'paused' is not a field of a job document. Use 'dcron import' for a full export.", []);
+
+        using var documents = new StringContent($"[{string.Join(',', puts.Select(put => put.Json))}]", Encoding.UTF8, "application/json");
+        var answer = await session.Api.ApplyJobsAsync(documents, dryRun: true, cancel: cancel);
+        if (!answer.Value.DryRun) throw Failure.Refused("The server did not confirm the dry run. Check the jobs with 'dcron job list'.", []);
+
+        var results = puts.Zip(answer.Value.Items, (put, item) => (Put: put, Item: item)).ToLookup(result => result.Item.Result != "refused");
+        session.Print(answer.Json, results[true].Select(result => result.Put.Name.Value), () =>
+        {
+            foreach (var (put, item) in results[true])
+                session.Terminal.Out.WriteLine($"{(item.Result == "changed" ? "updated" : item.Result)} {put.Name} (dry run)");
+        });
+        foreach (var (put, item) in results[true])
+            foreach (var warning in item.Warnings) session.Terminal.Note($"{put.Place}: job '{put.Name}': {warning}");
+        if (!results[false].Any()) return;
+        throw Failure.Refused(
+            $"{results[false].Count()} of {puts.Count} jobs would be rejected",
+            [.. results[false].SelectMany(result => result.Item.Problems.Select(problem => $"{result.Put.Place}: job '{result.Put.Name}': {problem}"))]);
     }
 
     // A job that another one of this file runs after may have been missing for a moment only.

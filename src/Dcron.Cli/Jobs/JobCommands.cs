@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Dcron.Cli.Commands;
+using Dcron.Cli.Executions;
 
 namespace Dcron.Cli.Jobs;
 
@@ -10,11 +11,13 @@ internal static class JobCommands
         "Creates, inspects, runs, pauses and deletes jobs.",
         JobList.Build(options),
         JobShow.Build(options),
+        JobCreate.Build(options),
         JobApply.Build(options),
         JobEdit.Build(options),
         JobDelete.Build(options),
         JobRestore.Build(options),
-        JobRun.Build(options),
+        JobRun.BuildLenient(options),
+        ExecutionKill.BuildForJob(options),
         JobPauses.Pause(options),
         JobPauses.Resume(options),
         JobBackfill.Build(options),

@@ -14,6 +14,7 @@ internal static class JobHistory
     {
         var name = JobName.Argument(options);
         var limit = new Option<int>("--limit", "-n") { Description = "Maximum number of executions.", HelpName = "N", DefaultValueFactory = _ => 20 };
+        var since = new Option<string?>("--since") { Description = "Only executions due since this time, or in the last 2h, 1d and so on.", HelpName = "TIME" };
         return new Verb(
             "history",
             "Lists a job's running and past executions, newest due time first, with one line per attempt.",
@@ -24,9 +25,11 @@ internal static class JobHistory
                 var wanted = parsed.GetValue(limit);
                 if (wanted < 1) throw Failure.WrongCall($"--limit must be at least 1, not {wanted}.");
                 var executions = session.Api.ListJobExecutionsAsync(JobName.Checked(parsed.GetRequiredValue(name)), wanted, HasBegun, cancel);
+                if (TimeText.InstantOf(parsed, since, session.Terminal) is { } from)
+                    executions = session.NoteIfEmpty(executions.TakeWhile(item => item.Value.Due >= from), "No executions were due since that time.");
                 await session.PrintListAsync(executions, execution => execution.Id, () => PrintAsync(session.Terminal, executions));
             })
-        { name, limit };
+        { name, limit, since };
     }
 
     // What is armed for a due time ahead would push what happened off the list; 'job show' has it.

@@ -34,16 +34,19 @@ internal static class JobList
                     return JobRestore.PrintAsync(session, cancel);
                 }
 
-                return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, cancel), cancel);
+                // A note would be repeated on every refresh.
+                var notesNoMatch = !parsed.GetValue(watching.Option) && filter with { Sort = null } != new JobFilter();
+                return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, notesNoMatch, cancel), cancel);
             })
         { search, label, state, outcome, node, sort, deleted, watching.Option };
     }
 
     private static Option<string?> Text(string name, string help, string description) => new(name) { Description = description, HelpName = help };
 
-    private static async Task<bool> PrintAsync(Session session, JobFilter filter, CancellationToken cancel)
+    private static async Task<bool> PrintAsync(Session session, JobFilter filter, bool notesNoMatch, CancellationToken cancel)
     {
         var jobs = session.Api.ListJobsAsync(filter, cancel: cancel);
+        if (notesNoMatch) jobs = session.NoteIfEmpty(jobs, "No jobs match the filters.");
         await session.PrintListAsync(jobs, job => job.Json, job => new JobOutline(job.Json).Name, () => PrintAsync(session.Terminal, jobs));
         return false;
     }

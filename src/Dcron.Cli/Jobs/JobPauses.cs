@@ -26,7 +26,8 @@ internal static class JobPauses
                 {
                     var answer = await session.Api.PauseLabelAsync(pair, pause.Read(parsed, session.Terminal), cancel);
                     Say(session, answer, pair, $"paused all jobs with label {pair}");
-                    await NoteIfUnusedAsync(session, pair, cancel);
+                    var hint = $" The pause applies to jobs that get it later. If it is mistyped, run 'dcron job resume --label {pair}'.";
+                    await NoteMatchesAsync(session, pair, hint, cancel);
                     return;
                 }
 
@@ -53,6 +54,7 @@ internal static class JobPauses
                 if (Labelled(parsed, names, label) is { } pair)
                 {
                     Say(session, await LiftAsync(session.Api, pair, cancel), pair.ToString(), $"resumed all jobs with label {pair}");
+                    await NoteMatchesAsync(session, pair.ToString(), "", cancel);
                     return;
                 }
 
@@ -78,17 +80,21 @@ internal static class JobPauses
         return JobLabel.TryParse(text, out var pair) ? pair : throw Failure.WrongCall($"--label '{text}' must have the form NAME=VALUE, such as pool=db.");
     }
 
-    // A mistyped label would otherwise look like a successful pause.
-    private static async Task NoteIfUnusedAsync(Session session, string label, CancellationToken cancel)
+    // A mistyped label would otherwise look like a successful pause. The count goes to standard error because scripts read the line above.
+    private static async Task NoteMatchesAsync(Session session, string label, string hintIfNone, CancellationToken cancel)
     {
         try
         {
-            if (!await session.Api.ListJobsAsync(new JobFilter(Label: label), 1, cancel).AnyAsync(cancel))
-                session.Terminal.Note($"No job has the label {label} yet. If it is mistyped, run 'dcron job resume --label {label}'.");
+            session.Terminal.Note(await session.Api.CountJobsAsync(new JobFilter(Label: label), cancel) switch
+            {
+                0 => $"No job has the label {label}.{hintIfNone}",
+                1 => $"1 job has the label {label}.",
+                var count => $"{count} jobs have the label {label}.",
+            });
         }
         catch (Failure)
         {
-            // The pause is stored, so the command has succeeded.
+            // The change is stored, so the command has succeeded.
         }
     }
 
@@ -102,7 +108,9 @@ internal static class JobPauses
         }
         catch (Failure failure) when (failure.Message.Contains(id, StringComparison.Ordinal))
         {
-            throw Failure.Refused($"No label pause exists for {label}. Run 'dcron cluster show' to list the active pauses.", []);
+            throw Failure.Refused(
+                $"No label pause exists for {label}. Run 'dcron cluster show' to list the active pauses.",
+                [$"To resume jobs that were paused individually or by 'dcron change pause', run 'dcron change resume --label {label}'."]);
         }
     }
 

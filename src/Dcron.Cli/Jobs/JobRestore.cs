@@ -2,6 +2,8 @@ using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
@@ -23,7 +25,7 @@ internal static class JobRestore
                 var all = parsed.GetValue(names)!.Distinct(StringComparer.Ordinal).ToList();
                 if ((all.Count == 0) == (parsed.GetValue(since) is null))
                     throw Failure.WrongCall("Specify either job names or --since TIME. Run 'dcron job list --deleted' to list deleted jobs.");
-                if (TimeText.Of(parsed, since, session.Terminal) is { } text && Instants.TryParse(text, out var from))
+                if (TimeText.InstantOf(parsed, since, session.Terminal) is { } from)
                 {
                     await foreach (var job in session.Api.ListDeletedJobsAsync(cancel))
                         if (job.Value.DeletedAt >= from) all.Add(job.Value.Name);
@@ -33,12 +35,31 @@ internal static class JobRestore
                 foreach (var name in all) JobName.Checked(name);
                 foreach (var name in all)
                 {
-                    var answer = await session.Api.RestoreJobAsync(name, cancel);
-                    session.Say(answer, name, $"restored {name}{(answer.Value.Paused is null ? "" : ", paused")}");
+                    var answer = await RestoreAsync(session, name, cancel);
+                    var said = answer.Value.Change == "none" ? $"{name} is not deleted; nothing to restore"
+                        : $"restored {name}{(answer.Value.Paused is null ? "" : ", paused")}";
+                    session.Say(answer, name, said);
                     foreach (var warning in answer.Value.Warnings) session.Terminal.Note($"job '{name}': {warning}");
                 }
             })
         { names, since };
+    }
+
+    // The server's messages point to an API route.
+    private static async Task<Response<JobResponse>> RestoreAsync(Session session, string name, CancellationToken cancel)
+    {
+        try
+        {
+            return await session.Api.RestoreJobAsync(name, cancel);
+        }
+        catch (Failure failure) when (failure.Status is 404 or 409 && failure.Message.Contains("jobs:deleted", StringComparison.Ordinal))
+        {
+            throw Failure.Refused(
+                failure.Status == 404
+                    ? $"Job '{name}' is not in the trash. Run 'dcron job list --deleted' to list the jobs that can be restored."
+                    : $"Cannot restore '{name}': another job now has that name. 'dcron job list --deleted -o yaml' prints the deleted job's definition.",
+                []);
+        }
     }
 
     public static Task PrintAsync(Session session, CancellationToken cancel)

@@ -1,85 +1,109 @@
 using System.CommandLine;
-using System.CommandLine.Parsing;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Executions;
-using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 
 namespace Dcron.Cli.Jobs;
 
-/// <summary>Runs a job now, on request with another environment and further arguments, and beside what is open.</summary>
+/// <summary>Starts a manual run: <c>dcron run</c>, and its older form <c>dcron job run</c>.</summary>
 internal static class JobRun
 {
+    private static readonly TimeSpan FailoverTimeout = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
     public static Verb Build(GlobalOptions options)
     {
-        var name = JobName.Argument(options);
-        var environment = new Option<string[]>("--env") { Description = "A variable for this run; may be given several times.", HelpName = "NAME=VALUE" };
-        var inputs = new Option<string[]>("--input") { Description = "One of the job's inputs; may be given several times.", HelpName = "NAME=VALUE" };
-        var inputFiles = new Option<string[]>("--input-file")
-        {
-            Description = "An input whose value is read from a file, which keeps a secret out of the process list; - is standard input.",
-            HelpName = "NAME=FILE",
-        };
-        var force = new Option<bool>("--force") { Description = "Run it whatever the job's overlap policy says." };
-        var inPlaceOf = new Option<string?>("--in-place-of") { Description = "Run it for the due time of this execution, and let what runs after the job go on from there.", HelpName = "ID" };
-        var key = new Option<string?>("--key") { Description = "With the same key the same run is meant: a repeated call does not run the job twice.", HelpName = "KEY" };
-        var by = new Option<string?>("--by") { Description = "Who asks; without it the name of the account.", HelpName = "NAME" };
-        var follow = new Option<bool>("--follow", "-f") { Description = "Stay until it has ended, and print what it writes; the exit code is 1 unless it succeeded." };
-        var arguments = new Argument<string[]>("ARGS") { Description = "After --: arguments for this run, behind the job's own.", Arity = ArgumentArity.ZeroOrMore };
+        var (name, shared) = (JobName.Argument(options, "JOB"), new RunOptions());
+        var wait = new Option<bool>("--wait") { Description = "Wait until the execution finishes, including retries. Exits with 1 unless it succeeds." };
+        var dryRun = new Option<bool>("--dry-run") { Description = "Check the inputs and overlap policy and show what would run, without running it." };
+        return shared.AddTo(new Verb(
+            "run",
+            "Runs a job now and prints the execution ID.",
+            "dcron run nightly-backup --wait --env LEVEL=debug -- --full",
+            options,
+            async (parsed, session, cancel) =>
+            {
+                UsageErrors.RequireDashes(parsed, shared.Arguments, "Arguments for the job go after '--'.");
+                var (job, run) = (JobName.Checked(parsed.GetRequiredValue(name)), shared.Read(parsed, session.Terminal));
+                var follow = parsed.GetValue(shared.Follow);
+                if (parsed.GetValue(dryRun)) await RunPreview.PrintAsync(session, job, run, cancel);
+                else if (follow || parsed.GetValue(wait)) await WaitAsync(session, await StartReliablyAsync(session, job, run, cancel), follow, cancel);
+                else PrintId(session, await session.Api.RunJobAsync(job, run, cancel));
+            })
+        { name, wait, dryRun });
+    }
+
+    /// <summary><c>dcron job run</c>. It passes unknown options to the job, and released scripts may rely on that.</summary>
+    public static Verb BuildLenient(GlobalOptions options)
+    {
+        var (name, shared) = (JobName.Argument(options), new RunOptions());
         var verb = new Verb(
             "run",
-            "Runs a job now, beside its schedule, and prints the id of the execution.",
+            "Runs a job now and passes unknown options to it. Prefer 'dcron run', which rejects them and has --wait and --dry-run.",
             "dcron job run nightly-backup --env LEVEL=debug -- --full",
             options,
             async (parsed, session, cancel) =>
             {
-                NoteUnknownOption(session, parsed, arguments);
-                var (variables, given) = (Pairs(parsed, environment), Pairs(parsed, inputs));
-                foreach (var (input, file) in Pairs(parsed, inputFiles)) given.Add(new(input, InputFile.ReadText(file, session.Terminal).TrimEnd('\r', '\n')));
-                var run = new RunRequest
+                if (UsageErrors.BeforeDashes(parsed, shared.Arguments).FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]) is { } unknown)
                 {
-                    Environment = variables, Inputs = given, Arguments = parsed.GetValue(arguments), Force = parsed.GetValue(force),
-                    InPlaceOf = parsed.GetValue(inPlaceOf), By = parsed.GetValue(by) ?? session.Terminal.Account, IdempotencyKey = parsed.GetValue(key),
-                };
-                var answer = await session.Api.RunJobAsync(JobName.Checked(parsed.GetRequiredValue(name)), run, cancel);
-                if (parsed.GetValue(follow)) await FollowAsync(session, answer.Value.ExecutionId, cancel);
-                else session.Say(answer, answer.Value.ExecutionId, answer.Value.ExecutionId);
+                    session.Terminal.Note($"Warning: 'dcron job run' has no option '{unknown}' and passes it to the job. "
+                        + "Use 'dcron run', which has --wait and --dry-run and rejects unknown options. Arguments for the job go after '--'.");
+                }
+
+                var run = shared.Read(parsed, session.Terminal);
+                var started = await session.Api.RunJobAsync(JobName.Checked(parsed.GetRequiredValue(name)), run, cancel);
+                if (parsed.GetValue(shared.Follow)) await WaitAsync(session, started.Value.ExecutionId, follow: true, cancel);
+                else PrintId(session, started);
             })
-        { name, inputs, inputFiles, environment, force, inPlaceOf, key, by, follow, arguments };
+        { name };
         verb.TreatUnmatchedTokensAsErrors = false;
-        return verb;
+        return shared.AddTo(verb);
     }
 
-    private static async Task FollowAsync(Session session, string id, CancellationToken cancel)
+    private static void PrintId(Session session, Response<RunStartedResponse> started) =>
+        session.Say(started, started.Value.ExecutionId, started.Value.ExecutionId);
+
+    // The idempotency key makes it safe to repeat the request during a failover. A server that has never answered is not retried.
+    private static async Task<string> StartReliablyAsync(Session session, string job, RunRequest run, CancellationToken cancel)
     {
-        session.Terminal.Note(id);
-        var execution = await new ExecutionFollow(session, id).RunAsync(cancel);
+        run = run with { IdempotencyKey = run.IdempotencyKey ?? Guid.NewGuid().ToString() };
+        var clock = session.Terminal.Clock;
+        var began = clock.GetTimestamp();
+        for (var first = true; ; first = false)
+        {
+            try
+            {
+                return (await session.Api.RunJobAsync(job, run, cancel)).Value.ExecutionId;
+            }
+            catch (Failure failure) when (failure.ExitCode == ExitCode.Unreachable && (!first || failure.Status is not null))
+            {
+                if (clock.GetElapsedTime(began) >= FailoverTimeout)
+                {
+                    var hint = $"The job may have started. To retry without running it twice, repeat the command with --key {run.IdempotencyKey}.";
+                    throw new Failure(failure.ExitCode, failure.Message, [.. failure.Details, hint]);
+                }
+
+                if (first) session.Terminal.Note($"{failure.Message.TrimEnd('.')}. Retrying for up to {FailoverTimeout.TotalSeconds:0} s.");
+            }
+
+            await Task.Delay(RetryDelay, clock, cancel);
+        }
+    }
+
+    // When following, standard output carries the job's output alone.
+    private static async Task WaitAsync(Session session, string id, bool follow, CancellationToken cancel)
+    {
+        (follow || !session.ForPeople ? session.Terminal.Error : session.Terminal.Out).WriteLine(id);
+        session.Terminal.Out.Flush();
+        var execution = await new ExecutionFollow(session, id) { PrintsOutput = follow, IsKnownToExist = true }.RunAsync(cancel);
         session.Print(execution, _ => [id], _ => { });
         if (execution.Value is { Outcome: not "Succeeded" } failed)
-            throw Failure.Refused($"{id}: {failed.Outcome}{(failed.Reason.Length > 0 ? $" ({failed.Reason})" : "")}", []);
-    }
-
-    // The parser takes whatever it does not know for an argument, and scripts may count on that.
-    private static void NoteUnknownOption(Session session, ParseResult parsed, Argument<string[]> arguments)
-    {
-        var behindDashes = parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Skip(1).Count();
-        var unknown = (parsed.GetValue(arguments) ?? []).SkipLast(behindDashes).FirstOrDefault(text => text is ['-', not (>= '0' and <= '9'), ..]);
-        if (unknown is null) return;
-        var hint = unknown == "--wait" ? " To wait for the end, say --follow." : "";
-        session.Terminal.Note($"'{unknown}' is no option of dcron job run, and is handed to the job.{hint} What is for the job itself goes after --.");
-    }
-
-    private static List<KeyValuePair<string, string>> Pairs(ParseResult parsed, Option<string[]> option)
-    {
-        var variables = new List<KeyValuePair<string, string>>();
-        foreach (var text in parsed.GetValue(option) ?? [])
         {
-            var equals = text.IndexOf('=', StringComparison.Ordinal);
-            if (equals <= 0) throw Failure.WrongCall($"{option.Name} '{text}' is not {option.HelpName}.");
-            variables.Add(new(text[..equals], text[(equals + 1)..]));
+            throw Failure.Refused(
+                $"{id}: {failed.Outcome}{(failed.Reason.Length > 0 ? $" ({StoredReason.Display(failed.Reason)})" : "")}",
+                follow ? [] : [$"Run 'dcron logs {id}' to see its output."]);
         }
-
-        return variables;
     }
 }

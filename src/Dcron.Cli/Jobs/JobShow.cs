@@ -65,7 +65,7 @@ internal static class JobShow
         facts.Add("next due", string.Join('\n', next));
         facts.Add("excluded", string.Join('\n', job.NextExcluded.Select(excluded => $"{excluded.Due.Text()} {excluded.Reason}")));
         facts.Add("unfinished", string.Join('\n', job.Open.Select(execution => execution.Id)));
-        facts.Add("last", string.Join('\n', job.Last.Select(last => $"{last.ExecutionId} {last.Outcome} {last.Reason}".TrimEnd())));
+        facts.Add("last", string.Join('\n', job.Last.Select(last => $"{last.ExecutionId} {last.Outcome} {StoredReason.Display(last.Reason)}".TrimEnd())));
         AddFollows(facts, job);
         facts.Add("revision", $"{job.Revision}, updated {job.UpdatedAt.Text()}; created {job.CreatedAt.Text()}");
         facts.Print(terminal);
@@ -86,11 +86,11 @@ internal static class JobShow
     }
 
     // work {kind, command} becomes "work.kind" and "work.command": the names that problems use, too.
-    private static void Add(Facts facts, string name, JsonElement value)
+    public static void Add(Facts facts, string name, JsonElement value)
     {
         if (value.ValueKind == JsonValueKind.Object)
             foreach (var member in value.EnumerateObject()) Add(facts, $"{name}.{member.Name}", member.Value);
         else
-            facts.Add(name, value.ToString());
+            facts.Add(name, value.ToString() is "" && value.ValueKind == JsonValueKind.String ? "\"\"" : value.ToString());
     }
 }

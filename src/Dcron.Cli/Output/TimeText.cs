@@ -18,6 +18,10 @@ internal static class TimeText
     /// <exception cref="Failure">Its text is no time.</exception>
     public static string? Of(ParseResult parsed, Option<string?> option, Terminal terminal) => Read(option.Name, parsed.GetValue(option), terminal);
 
+    /// <inheritdoc cref="Of"/>
+    public static DateTimeOffset? InstantOf(ParseResult parsed, Option<string?> option, Terminal terminal) =>
+        Of(parsed, option, terminal) is { } text && Instants.TryParse(text, out var at) ? at : null;
+
     /// <param name="option">That has the text, such as <c>--from</c>.</param>
     /// <param name="ahead">A duration counts from now on; else it is so long ago.</param>
     /// <returns>Null where the text is.</returns>

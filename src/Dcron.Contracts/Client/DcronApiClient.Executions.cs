@@ -30,6 +30,14 @@ public sealed partial class DcronApiClient
     public Task<HttpResponseMessage> OpenOutputAsync(string id, string node, int attempt, string? lastEventId = null, CancellationToken cancel = default) =>
         OpenStreamAsync(PathOf("executions", id) + "/output" + Query.Of(("follow", "true"), ("node", node), ("attempt", $"{attempt}")), lastEventId, cancel);
 
+    /// <summary>The output of an attempt so far. The attempt may still be running.</summary>
+    public async Task<string> GetOutputAsync(string id, string node, int attempt, CancellationToken cancel = default)
+    {
+        var path = PathOf("executions", id) + "/output" + Query.Of(("node", node), ("attempt", $"{attempt}"));
+        using var response = await connection.OpenAsync(ApiConnection.Request(HttpMethod.Get, path, null), cancel);
+        return await response.Content.ReadAsStringAsync(cancel);
+    }
+
     public Task<Response<QueueResponse>> GetQueueAsync(int limit, CancellationToken cancel = default) =>
         GetAsync<QueueResponse>($"api/queue?limit={limit}", cancel);
 

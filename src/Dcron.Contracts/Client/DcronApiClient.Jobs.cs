@@ -6,12 +6,17 @@ namespace Dcron.Contracts.Client;
 public sealed partial class DcronApiClient
 {
     /// <summary>The jobs that match, of all pages.</summary>
-    public IAsyncEnumerable<Response<JobResponse>> ListJobsAsync(JobFilter? filter = null, int? limit = null, CancellationToken cancel = default)
-    {
-        var (search, label, state, outcome, node, sort) = filter ?? new();
-        var query = Query.Of(("q", search), ("label", label), ("state", state), ("outcome", outcome), ("node", node), ("sort", sort));
-        return connection.ListAsync<JobResponse>("api/jobs" + query, limit, cancel);
-    }
+    public IAsyncEnumerable<Response<JobResponse>> ListJobsAsync(JobFilter? filter = null, int? limit = null, CancellationToken cancel = default) =>
+        connection.ListAsync<JobResponse>(PathOf(filter, limit: null), limit, cancel);
+
+    /// <summary>The number of jobs that match.</summary>
+    public async Task<int> CountJobsAsync(JobFilter? filter = null, CancellationToken cancel = default) =>
+        (await GetAsync<JobListResponse>(PathOf(filter, limit: "1"), cancel)).Json.Member("total")?.GetInt32()
+        ?? throw connection.Unavailable("returned a job list without a total.");
+
+    /// <summary>Creates the job from a JSON document. The request is rejected with status 412 if the job already exists.</summary>
+    public Task<Response<JobResponse>> CreateJobAsync(string name, string document, CancellationToken cancel = default) =>
+        connection.SendAsync<JobResponse>(HttpMethod.Put, PathOf("jobs", name), RequestBody.Json(document), cancel, ("If-None-Match", "*"));
 
     public Task<Response<JobResponse>> GetJobAsync(string name, CancellationToken cancel = default) => GetAsync<JobResponse>(PathOf("jobs", name), cancel);
 
@@ -119,6 +124,12 @@ public sealed partial class DcronApiClient
     public Task<Response<CalendarPreviewResponse>> PreviewCalendarAsync(
         string name, string? from = null, string? to = null, string? timezone = null, CancellationToken cancel = default) =>
         GetAsync<CalendarPreviewResponse>(PathOf("calendars", name) + "/preview" + Query.Of(("from", from), ("to", to), ("timezone", timezone)), cancel);
+
+    private static string PathOf(JobFilter? filter, string? limit)
+    {
+        var (search, label, state, outcome, node, sort) = filter ?? new();
+        return "api/jobs" + Query.Of(("q", search), ("label", label), ("state", state), ("outcome", outcome), ("node", node), ("sort", sort), ("limit", limit));
+    }
 
     private static StringContent? BodyOf(PauseRequest? pause, string? label = null) =>
         RequestBody.Of(("label", label), ("until", pause?.Until), ("reason", pause?.Reason), ("by", pause?.By));

@@ -1,0 +1,24 @@
+using System.CommandLine;
+
+namespace Dcron.Cli.Commands;
+
+/// <summary>The aliases that users know from other tools. They are added in one place so that every command has the same ones.</summary>
+internal static class Aliases
+{
+    private static readonly Dictionary<string, string> OfVerbs = new() { ["list"] = "ls", ["show"] = "get", ["delete"] = "rm", ["remove"] = "rm" };
+
+    // Elsewhere --from is a URL, a future time, or the start of a range to run.
+    private static readonly string[] LookBack = ["list", "why", "audit"];
+
+    public static void AddTo(Command command)
+    {
+        if (command is Verb && OfVerbs.TryGetValue(command.Name, out var alias)) command.Aliases.Add(alias);
+        foreach (var option in command.Options)
+        {
+            if (option.Name == "--label") option.Aliases.Add("-l");
+            if (option.Name == "--from" && LookBack.Contains(command.Name)) option.Aliases.Add("--since");
+        }
+
+        foreach (var child in command.Subcommands) AddTo(child);
+    }
+}

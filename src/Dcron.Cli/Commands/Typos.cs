@@ -1,0 +1,23 @@
+namespace Dcron.Cli.Commands;
+
+/// <summary>Chooses the word for a "Did you mean" hint.</summary>
+internal static class Typos
+{
+    private const int ShortestPrefix = 3;
+
+    /// <returns>Null if no candidate is similar.</returns>
+    public static string? Closest(string typed, IReadOnlyList<string> candidates)
+    {
+        // Swapped letters count as two edits, which NearestWord does not allow in a short word.
+        for (var i = 1; i < typed.Length; i++)
+        {
+            var swapped = $"{typed[..(i - 1)]}{typed[i]}{typed[i - 1]}{typed[(i + 1)..]}";
+            if (candidates.Contains(swapped)) return swapped;
+        }
+
+        if (NearestWord.Of(typed, candidates) is { } nearest) return nearest;
+        return typed.Length >= ShortestPrefix && candidates.Where(word => word.StartsWith(typed, StringComparison.Ordinal)).ToList() is [var only]
+            ? only
+            : null;
+    }
+}

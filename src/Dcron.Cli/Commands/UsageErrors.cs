@@ -1,0 +1,102 @@
+using System.CommandLine;
+using System.CommandLine.Invocation;
+using System.CommandLine.Parsing;
+using Dcron.Cli.Primitives;
+
+namespace Dcron.Cli.Commands;
+
+/// <summary>Turns a command line that cannot be run into a one-line error, with a suggestion where there is one.</summary>
+internal static class UsageErrors
+{
+    /// <exception cref="Failure">The command line has a parse error or an unknown option.</exception>
+    public static void Check(ParseResult parsed)
+    {
+        if (parsed.Action is ParseErrorAction) throw Of(parsed, Describe(parsed));
+        if (FindUnknownOption(parsed) is { } unknown) throw Of(parsed, UnknownOption(parsed, unknown));
+    }
+
+    public static Failure Of(ParseResult parsed, string message) =>
+        Failure.WrongCall($"{(message.EndsWith('?') ? message : message.TrimEnd('.') + ".")} Run '{PathOf(parsed)} --help' for usage.");
+
+    /// <summary>The values of an argument that were given before <c>--</c>. The argument must be the command's last.</summary>
+    public static IEnumerable<string> BeforeDashes(ParseResult parsed, Argument<string[]> argument) =>
+        (parsed.GetValue(argument) ?? []).SkipLast(parsed.Tokens.SkipWhile(token => token.Type != TokenType.DoubleDash).Skip(1).Count());
+
+    /// <summary>For commands that pass the words after <c>--</c> on to a job, where a misread word would run something unintended.</summary>
+    /// <exception cref="Failure">There is a stray word before <c>--</c>, or an option has consumed the next option as its value.</exception>
+    public static void RequireDashes(ParseResult parsed, Argument<string[]> argument, string hint)
+    {
+        // With an empty shell variable, '--key $KEY --dry-run' would otherwise start a real run.
+        foreach (var (option, value) in parsed.Tokens.Zip(parsed.Tokens.Skip(1)))
+        {
+            if (option.Type == TokenType.Option && value.Type == TokenType.Argument && value.Value.StartsWith("--", StringComparison.Ordinal))
+                throw Of(parsed, $"Option '{option.Value}' requires a value, but is followed by '{value.Value}'");
+        }
+
+        if (BeforeDashes(parsed, argument).FirstOrDefault() is { } stray) throw Of(parsed, $"Unexpected argument '{stray}'. {hint}");
+    }
+
+    private static string Describe(ParseResult parsed)
+    {
+        var command = parsed.CommandResult.Command;
+        var available = string.Join(", ", command.Subcommands.Select(child => child.Name));
+        if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.FirstOrDefault(token => !token.StartsWith('-')) is { } unknown)
+        {
+            var hint = SimilarCommand(parsed, unknown) is { } similar ? $"Did you mean '{similar}'?" : $"Available commands: {available}";
+            return $"Unknown command '{unknown}' for '{PathOf(parsed)}'. {hint}";
+        }
+
+        if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0) return $"'{PathOf(parsed)}' requires a command: {available}";
+        return parsed.UnmatchedTokens is [var first, ..] && LooksLikeOption(first)
+            ? UnknownOption(parsed, first)
+            : string.Join(' ', parsed.Errors.Select(error => error.Message.ReplaceLineEndings(" ").Replace("\t", "")).Distinct());
+    }
+
+    // A correctly spelled command may be at the wrong level, as in 'dcron job logs' or 'dcron ls'.
+    private static string? SimilarCommand(ParseResult parsed, string typed)
+    {
+        var (root, command) = (parsed.RootCommandResult.Command, parsed.CommandResult.Command);
+        var owner = command == root ? root.Subcommands.First(child => child.Name == "job") : root;
+        if (owner.Subcommands.FirstOrDefault(child => child is Verb && (child.Name == typed || child.Aliases.Contains(typed))) is { } misplaced
+            && (command == root || command.Name is "job" or "execution"))
+        {
+            return command == root ? $"dcron job {misplaced.Name}" : $"dcron {misplaced.Name}";
+        }
+
+        return Typos.Closest(typed, [.. command.Subcommands.Select(child => child.Name)]) is { } similar ? $"{PathOf(parsed)} {similar}" : null;
+    }
+
+    private static string UnknownOption(ParseResult parsed, string typed)
+    {
+        var known = parsed.CommandResult.Command.Options.Concat(parsed.RootCommandResult.Command.Options.Where(option => option.Recursive));
+        var similar = Typos.Closest(typed.Split('=')[0].TrimStart('-'), [.. known.Select(option => option.Name.TrimStart('-'))]);
+        return $"Unknown option '{typed}'.{(similar is null ? "" : $" Did you mean '--{similar}'?")}";
+    }
+
+    // The parser takes an unknown option for an argument, so 'job delete a --dry-run' would delete a. A job may be named '-backup', though.
+    private static string? FindUnknownOption(ParseResult parsed)
+    {
+        if (parsed.Action is { ClearsParseErrors: true } || !parsed.CommandResult.Command.TreatUnmatchedTokensAsErrors) return null;
+        foreach (var token in parsed.Tokens)
+        {
+            if (token.Type == TokenType.DoubleDash) break;
+            if (token.Type == TokenType.Argument && LooksLikeOption(token.Value)
+                && parsed.CommandResult.Children.Any(child => child is ArgumentResult && child.Tokens.Any(own => ReferenceEquals(own, token))))
+            {
+                return token.Value;
+            }
+        }
+
+        return null;
+    }
+
+    private static bool LooksLikeOption(string word) => word is ['-', '-', _, ..] or ['-', >= 'A'];
+
+    private static string PathOf(ParseResult parsed) => string.Join(' ', Path(parsed.CommandResult).Reverse());
+
+    private static IEnumerable<string> Path(CommandResult result)
+    {
+        for (var at = result; at is not null; at = at.Parent as CommandResult)
+            yield return at.Command is RootCommand ? "dcron" : at.Command.Name;
+    }
+}

@@ -1,0 +1,71 @@
+using System.Text.Json;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
+
+namespace Dcron.Cli.Executions;
+
+/// <summary>Prints the output of an execution's attempts.</summary>
+internal static class ExecutionOutput
+{
+    public static async Task PrintAsync(Session session, string id, bool follow, CancellationToken cancel)
+    {
+        var execution = follow ? await new ExecutionFollow(session, id).RunAsync(cancel) : await session.Api.GetExecutionAsync(id, cancel);
+        // It has been printed as it was written.
+        if (follow && session.ForPeople) return;
+        var attempts = new List<AttemptResponse>();
+        foreach (var attempt in session.ForPeople ? execution.Value.Attempts : []) attempts.Add(await WithLiveOutputAsync(session, id, attempt, cancel));
+        session.Print(json => WriteOutputs(json, execution.Json), [execution.Value.Id], () => PrintOutputs(session.Terminal, attempts));
+    }
+
+    // The execution includes an attempt's output only after the attempt has finished.
+    private static async Task<AttemptResponse> WithLiveOutputAsync(Session session, string id, AttemptResponse attempt, CancellationToken cancel)
+    {
+        if (attempt is not { State: "running", Output: null }) return attempt;
+        try
+        {
+            return attempt with { Output = await session.Api.GetOutputAsync(id, attempt.Node, attempt.Number, cancel) };
+        }
+        catch (Failure failure)
+        {
+            session.Terminal.Note($"{AttemptText.Who(attempt)}: cannot read the live output: {failure.Message}");
+            return attempt;
+        }
+    }
+
+    // One attempt alone is printed as it is, so that its output can be piped; several need a line that tells them apart.
+    private static void PrintOutputs(Terminal terminal, List<AttemptResponse> attempts)
+    {
+        if (attempts.Count == 0) terminal.Note("The execution has no attempts.");
+        foreach (var attempt in attempts)
+        {
+            var who = AttemptText.Who(attempt);
+            if (attempts.Count > 1) terminal.Out.WriteLine($"==> {who} <==");
+            var output = attempt.Output ?? "";
+            terminal.Out.Write(output);
+            if (attempts.Count > 1 && output.Length > 0 && !output.EndsWith('\n')) terminal.Out.WriteLine();
+            if (attempt.Output is null) terminal.Note($"{who}: no output recorded ({AttemptText.Outcome(attempt)}).");
+            if (attempt.OutputCut > 0) terminal.Note($"{who}: {attempt.OutputCut} bytes were truncated from the middle of the output.");
+        }
+    }
+
+    private static void WriteOutputs(Utf8JsonWriter json, JsonElement execution)
+    {
+        string[] kept =
+        [
+            nameof(AttemptResponse.Node), nameof(AttemptResponse.Number), nameof(AttemptResponse.Outcome), nameof(AttemptResponse.Output),
+            nameof(AttemptResponse.OutputCut),
+        ];
+        json.WriteStartArray();
+        foreach (var attempt in execution.Raw(nameof(ExecutionResponse.Attempts))?.EnumerateArray().ToList() ?? [])
+        {
+            json.WriteStartObject();
+            foreach (var member in attempt.EnumerateObject())
+                if (kept.Contains(member.Name, StringComparer.OrdinalIgnoreCase)) member.WriteTo(json);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+    }
+}

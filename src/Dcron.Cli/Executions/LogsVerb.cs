@@ -1,0 +1,81 @@
+using System.CommandLine;
+using Dcron.Cli.Api;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+using Dcron.Contracts.Responses;
+
+namespace Dcron.Cli.Executions;
+
+/// <summary>Prints a job's output without the need to look up an execution ID.</summary>
+internal static class LogsVerb
+{
+    // History is ordered by due time, but a rerun or backfill starts long after it was due.
+    private const int RecentExecutions = 100;
+
+    private static readonly TimeSpan PollInterval = TimeSpan.FromSeconds(1);
+
+    public static Verb Build(GlobalOptions options)
+    {
+        var target = JobName.Argument(options, "JOB");
+        target.Description = "Job name, or an execution ID.";
+        var follow = new Option<bool>("--follow", "-f")
+        {
+            Description = "Stream the output until the execution finishes. If the job has not run yet, wait for its first run.",
+        };
+        var since = new Option<string?>("--since")
+        {
+            Description = "Print every execution due since this time, or in the last 2h, 1d and so on, oldest first.", HelpName = "TIME",
+        };
+        return new Verb(
+            "logs",
+            "Prints the output of a job's running or most recent execution.",
+            "dcron logs nightly-backup --follow",
+            options,
+            async (parsed, session, cancel) =>
+            {
+                var (wanted, follows) = (parsed.GetRequiredValue(target), parsed.GetValue(follow));
+                var from = TimeText.InstantOf(parsed, since, session.Terminal);
+                if (wanted.Contains('.', StringComparison.Ordinal))
+                {
+                    if (from is not null) throw Failure.WrongCall("--since requires a job name, not an execution ID.");
+                    await ExecutionOutput.PrintAsync(session, ExecutionCommands.Checked(wanted), follows, cancel);
+                    return;
+                }
+
+                var job = JobName.Checked(wanted);
+                var found = await FindAsync(session, job, from, cancel);
+                if (found.Count == 0)
+                    session.Terminal.Note($"Job '{job}' has no recorded runs{(from is null ? "" : " since that time")}. "
+                        + (follows ? "Waiting for the next one." : $"Run 'dcron job why {job}' to see why."));
+                while (follows && found.Count == 0)
+                {
+                    await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
+                    found = await RetryWhileUnavailable.AskAsync(session.Terminal, () => FindAsync(session, job, from, cancel), cancel);
+                }
+
+                foreach (var execution in found)
+                {
+                    session.Terminal.Out.Flush();
+                    session.Terminal.Note($"==> {execution.Id} ({execution.Outcome ?? "running"}) <==");
+                    await ExecutionOutput.PrintAsync(session, execution.Id, follows && execution.Outcome is null, cancel);
+                }
+            })
+        { target, follow, since };
+    }
+
+    /// <returns>Oldest first. Without <paramref name="since"/>, at most one.</returns>
+    private static async Task<List<ExecutionResponse>> FindAsync(Session session, string job, DateTimeOffset? since, CancellationToken cancel)
+    {
+        var history = session.Api.ListJobExecutionsAsync(job, cancel: cancel).Select(item => item.Value);
+        if (since is { } from) return await history.TakeWhile(one => one.Due >= from).Where(HasRun).Reverse().ToListAsync(cancel);
+        var recent = await history.Where(HasRun).Take(RecentExecutions).ToListAsync(cancel);
+        return [.. recent.OrderByDescending(one => one.Outcome is null).ThenByDescending(LastStart).Take(1)];
+    }
+
+    private static bool HasRun(ExecutionResponse execution) =>
+        execution.Attempts.Any(attempt => attempt.StartedAt is not null || attempt.State == "running" || attempt.Outcome is "Failed" or "Lost");
+
+    private static DateTimeOffset LastStart(ExecutionResponse execution) =>
+        execution.Attempts.Max(attempt => attempt.StartedAt ?? attempt.FinishedAt) ?? execution.Due;
+}

@@ -1,0 +1,124 @@
+using System.CommandLine;
+using System.CommandLine.Parsing;
+using System.Net;
+using System.Text.Json.Nodes;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+
+namespace Dcron.Cli.Jobs;
+
+/// <summary>Creates a shell job from options. The server validates the resulting document like any other.</summary>
+internal sealed class JobCreate
+{
+    private const int MaxRetries = 99;
+
+    private readonly Option<string?> schedule = Text("--schedule", "SCHEDULE", "Cron expression, or a form such as @daily, '@every 5m' or @manually.");
+    private readonly Option<string?> timezone = Text("--timezone", "ZONE", "IANA time zone of the schedule. Defaults to UTC.");
+
+    private readonly Option<string[]> after = new("--after")
+    {
+        Description = "Run after this upstream job succeeds, instead of on a schedule. Repeat to wait for several jobs.", HelpName = "JOB",
+    };
+
+    private readonly Option<int?> retries = new("--retries") { Description = "Number of retries after a failed attempt. Defaults to 0.", HelpName = "N" };
+    private readonly Option<string?> retryDelay = Text("--retry-delay", "DURATION", "Delay before the first retry, such as 30s.");
+    private readonly Option<string?> timeout = Text("--timeout-after", "DURATION", "Job timeout: kill an attempt that runs longer than this, such as 10m.");
+    private readonly Option<string?> overlap = Text("--overlap", "allow|skip|queue|replace", "Concurrency policy when the previous run has not finished.");
+    private readonly Option<string?> description = Text("--description", "TEXT", "Description of the job.");
+    private readonly Option<string[]> labels = PairOptions.Create("--label", "Label to set on the job.");
+    private readonly Option<string[]> tags = PairOptions.Create("--tag", "Run only on nodes with this tag.");
+    private readonly Option<string[]> environment = PairOptions.Create("--env", "Environment variable for the command.");
+
+    private readonly Argument<string[]> command = new("COMMAND")
+    {
+        Description = "The command, after --. A single quoted string is run by the shell. Several words are run directly, as a program and its arguments.",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
+    public static Verb Build(GlobalOptions options)
+    {
+        var (name, create) = (new Argument<string>("NAME") { Description = "Name of the new job." }, new JobCreate());
+        create.overlap.AcceptOnlyFromAmong("allow", "skip", "queue", "replace");
+        return new Verb(
+            "create",
+            "Creates a job that runs a command. Fails if the job already exists. For all other settings, use 'dcron job apply'.",
+            "dcron job create nightly-backup --schedule '0 3 * * *' --retries 2 --timeout-after 1h -- /usr/local/bin/backup --full",
+            options,
+            (parsed, session, cancel) =>
+            {
+                create.Validate(parsed, options);
+                return SendAsync(session, JobName.Checked(parsed.GetRequiredValue(name)), create.Document(parsed), cancel);
+            })
+        {
+            name, create.command, create.schedule, create.timezone, create.after, create.retries, create.retryDelay, create.timeout, create.overlap,
+            create.description, create.labels, create.tags, create.environment,
+        };
+    }
+
+    private static async Task SendAsync(Session session, string name, JsonObject document, CancellationToken cancel)
+    {
+        try
+        {
+            var created = await session.Api.CreateJobAsync(name, document.ToJsonString(), cancel);
+            session.Say(created, name, $"created {name}");
+            if (session.ForPeople && created.Value.Next is [var next, ..]) session.Terminal.Note($"Next run: {next.Text()}");
+            foreach (var warning in created.Value.Warnings) session.Terminal.Note($"Warning: {warning}");
+            Unreached.Note(session.Terminal, created.Value.Unreached);
+        }
+        catch (Failure failure) when (failure.Status == (int)HttpStatusCode.PreconditionFailed)
+        {
+            throw Failure.Refused($"Job '{name}' already exists and was not changed. Use 'dcron job edit {name}' or 'dcron job apply' to change it.", []);
+        }
+    }
+
+    private void Validate(ParseResult parsed, GlobalOptions options)
+    {
+        UsageErrors.RequireDashes(parsed, command, "The command goes after '--'. A schedule with spaces needs quotes.");
+        var isDependent = parsed.GetValue(after) is { Length: > 0 };
+        if (isDependent == (parsed.GetValue(schedule) is not null)) throw UsageErrors.Of(parsed, "Specify either --schedule or --after");
+        if (isDependent && parsed.GetValue(timezone) is not null) throw UsageErrors.Of(parsed, "--timezone requires --schedule");
+        if (parsed.GetValue(retries) is < 0 or > MaxRetries) throw UsageErrors.Of(parsed, $"--retries must be from 0 to {MaxRetries}");
+        if (parsed.GetValue(retryDelay) is not null && parsed.GetValue(retries) is null) throw UsageErrors.Of(parsed, "--retry-delay requires --retries");
+
+        // Among the job's settings, --timeout reads as the job's timeout, and the job would silently get none.
+        var own = parsed.Tokens.SkipWhile(token => !ReferenceEquals(token, parsed.CommandResult.IdentifierToken));
+        if (parsed.GetValue(timeout) is null && own.Any(token => token.Type == TokenType.Option && token.Value == options.Timeout.Name))
+            throw Failure.WrongCall("Use --timeout-after to set the job's timeout. --timeout is the request timeout; to set that, put it before 'job create'.");
+    }
+
+    private JsonObject Document(ParseResult parsed)
+    {
+        var words = parsed.GetRequiredValue(command);
+        var work = Members(
+            ("kind", "shell"), words is [var line] ? ("command", line) : ("arguments", List(words)), ("environment", Map(parsed, environment)));
+        return Members(
+            ("description", parsed.GetValue(description)),
+            ("labels", Map(parsed, labels)),
+            ("schedule", parsed.GetValue(schedule)),
+            ("after", Members(("jobs", List([.. (parsed.GetValue(after) ?? []).Select(JobName.Checked)])))),
+            ("timezone", parsed.GetValue(timezone)),
+            ("work", work),
+            ("target", Members(("tags", Map(parsed, tags)))),
+            ("overlap", parsed.GetValue(overlap)),
+            ("retry", Members(("attempts", parsed.GetValue(retries) + 1), ("delay", parsed.GetValue(retryDelay)))),
+            ("timeout", parsed.GetValue(timeout)));
+    }
+
+    /// <summary>An object without the members that are null or empty collections.</summary>
+    private static JsonObject Members(params (string Name, JsonNode? Value)[] members) =>
+        new(members.Where(member => member.Value is not (null or JsonObject { Count: 0 } or JsonArray { Count: 0 }))
+            .Select(member => KeyValuePair.Create(member.Name, member.Value)));
+
+    private static JsonArray List(string[] values) => new([.. values.Select(value => (JsonNode)value)]);
+
+    private static JsonObject Map(ParseResult parsed, Option<string[]> option)
+    {
+        var map = new JsonObject();
+        foreach (var (name, value) in PairOptions.Read(parsed, option))
+            if (!map.TryAdd(name, value)) throw Failure.WrongCall($"{option.Name} sets '{name}' more than once.");
+        return map;
+    }
+
+    private static Option<string?> Text(string name, string help, string text) => new(name) { Description = text, HelpName = help };
+}

@@ -1,0 +1,61 @@
+using System.CommandLine;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+
+namespace Dcron.Cli.Jobs;
+
+/// <summary>The options that <c>dcron run</c> and <c>dcron job run</c> share. Add none here: <c>job run</c> passes unknown ones to the job.</summary>
+internal sealed class RunOptions
+{
+    private readonly Option<string[]> inputs = PairOptions.Create("--input", "Value for one of the job's inputs.");
+
+    private readonly Option<string[]> inputFiles = PairOptions.Create(
+        "--input-file", "Read an input from a file (- for standard input), which keeps a secret out of the process list.", "NAME=FILE");
+
+    private readonly Option<string[]> environment = PairOptions.Create("--env", "Environment variable for this run.");
+
+    private readonly Option<bool> force = new("--force") { Description = "Ignore the job's overlap policy." };
+
+    private readonly Option<string?> inPlaceOf = new("--in-place-of")
+    {
+        Description = "Rerun this execution: use its due time, then continue with the dependent jobs.", HelpName = "ID",
+    };
+
+    private readonly Option<string?> key = new("--key")
+    {
+        Description = "Idempotency key. Repeating the command with the same key does not run the job twice.", HelpName = "KEY",
+    };
+
+    private readonly Option<string?> by = new("--by") { Description = "Who is making the request. Defaults to your OS user name.", HelpName = "NAME" };
+
+    public Option<bool> Follow { get; } = new("--follow", "-f")
+    {
+        Description = "Stream the output until the execution finishes. Exits with 1 unless it succeeds.",
+    };
+
+    public Argument<string[]> Arguments { get; } = new("ARGS")
+    {
+        Description = "Arguments for this run, after --. They are appended to the job's own.", Arity = ArgumentArity.ZeroOrMore,
+    };
+
+    public Verb AddTo(Verb verb)
+    {
+        foreach (var option in new Option[] { inputs, inputFiles, environment, force, inPlaceOf, key, by, Follow }) verb.Add(option);
+        verb.Add(Arguments);
+        return verb;
+    }
+
+    /// <exception cref="Failure">An option is malformed, or an input file cannot be read.</exception>
+    public RunRequest Read(ParseResult parsed, Terminal terminal)
+    {
+        var (variables, given) = (PairOptions.Read(parsed, environment), PairOptions.Read(parsed, inputs));
+        foreach (var (input, file) in PairOptions.Read(parsed, inputFiles)) given.Add(new(input, InputFile.ReadText(file, terminal).TrimEnd('\r', '\n')));
+        return new RunRequest
+        {
+            Environment = variables, Inputs = given, Arguments = parsed.GetValue(Arguments), Force = parsed.GetValue(force),
+            InPlaceOf = parsed.GetValue(inPlaceOf), By = parsed.GetValue(by) ?? terminal.Account, IdempotencyKey = parsed.GetValue(key),
+        };
+    }
+}
