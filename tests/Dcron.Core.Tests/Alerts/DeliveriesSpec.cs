@@ -77,7 +77,7 @@ public sealed class DeliveriesSpec
         answer = DeliveryState.Delivered;
         Until(30);
 
-        Assert.Equal(["5 a failed", "7 a failed", "11 a failed", "12 a works again"], Sent);
+        Assert.Equal(["5 a failed", "7 a failed", "11 a failed", "12 a recovered"], Sent);
         Assert.Equal(2, sent.DistinctBy(one => one.Message.Delivery.Id).Count());
     }
 
@@ -103,7 +103,7 @@ public sealed class DeliveriesSpec
         second = 58;
         Until(62);
 
-        Assert.Equal(["60 3 jobs failed; flaps works again; 1190 more"], Sent);
+        Assert.Equal(["60 3 jobs failed; flaps recovered; 1190 more"], Sent);
         Assert.Equal(AlertState.AlertsKept, book.Alerts.Count);
     }
 
@@ -116,7 +116,7 @@ public sealed class DeliveriesSpec
             Until(second + 6);
         }
 
-        Assert.StartsWith("held by the limit of 60 an hour", Show().Deliveries[0].Detail);
+        Assert.StartsWith("held by the rate limit of 60 per hour", Show().Deliveries[0].Detail);
         Until(200);
         Assert.Equal([65, 125, 185], sent.Skip(10).Select(one => one.Second));
         Assert.Equal(30, sent.Sum(one => one.Message.Alerts.Length));
@@ -141,7 +141,7 @@ public sealed class DeliveriesSpec
         second = 300_000;
         Until(300_010);
 
-        Assert.Equal(["60 The night's letter", "300001 The night's letter"], Sent);
+        Assert.Equal(["60 Email digest", "300001 Email digest"], Sent);
     }
 
     [Fact]
@@ -156,7 +156,7 @@ public sealed class DeliveriesSpec
             Until(second + 30);
         }
 
-        Assert.Equal(["95 Node a is gone", "155 Node a is back"], Sent);
+        Assert.Equal(["95 Node a is down", "155 Node a is back up"], Sent);
 
         static NodeView Node(string name) => new(name, "", [], NoPairs, "up", null, null, null, null);
     }

@@ -39,7 +39,7 @@ public sealed class ExecutionViewsSpec
 
     [Theory]
     [InlineData(0.5, "up", 3, AttemptState.Armed, "")]
-    [InlineData(5, "up", 3, AttemptState.Queued, "it waits for room on n1, where 8 of 10 run and 3 wait")]
+    [InlineData(5, "up", 3, AttemptState.Queued, "waiting for a free slot on n1, 8 of 10 in use, 3 queued")]
     [InlineData(5, "up", 0, AttemptState.Armed, "")]
     [InlineData(5, "unreachable", 3, AttemptState.Armed, "node n1 is unreachable")]
     public void Says_what_an_attempt_that_should_have_started_waits_for(double late, string status, int queued, AttemptState state, string reason)

@@ -21,19 +21,19 @@ public sealed class AccountingSpec
 
         Assert.Equal(
             ["12:01 Succeeded n1 ", "12:02 Failed n1 n1 Failed", "12:03 Skipped - overlap", "12:04 Skipped - overlap", "12:05 Open n1 running",
-             "12:06 Unknown - nothing is recorded; a record may be on its way", "12:07 Pending - ", "12:08 Pending - "],
+             "12:06 Unknown - no record yet; it may still be written", "12:07 Pending - ", "12:08 Pending - "],
             Told(entries));
         Assert.Equal(Id(2), entries[1].Execution);
     }
 
     [Fact]
     public void Calls_a_due_time_unknown_that_nobody_can_account_for() =>
-        Assert.Equal(["12:01 Unknown - nothing is recorded"], Told(Of(Job(), Range(), 0, 1, now: 60)));
+        Assert.Equal(["12:01 Unknown - no record"], Told(Of(Job(), Range(), 0, 1, now: 60)));
 
     [Fact]
     public void Does_not_call_it_a_fault_when_the_history_policy_deleted_the_record() =>
         Assert.Equal(
-            ["12:01 Trimmed - older than what the history keeps", "12:02 Unknown - nothing is recorded"],
+            ["12:01 Trimmed - removed by history retention", "12:02 Unknown - no record"],
             Told(Of(Job(), Range(trimmed: Noon.AddMinutes(1)), 0, 2, now: 60)));
 
     [Fact]
@@ -43,7 +43,7 @@ public sealed class AccountingSpec
     [Fact]
     public void Knows_due_times_before_the_last_change_by_their_records_only() =>
         Assert.Equal(
-            ["12:01 Succeeded n1 ", "12:05 Skipped - overlap", "12:11 Unknown - nothing is recorded"],
+            ["12:01 Succeeded n1 ", "12:05 Skipped - overlap", "12:11 Unknown - no record"],
             Told(Of(Job(updatedAt: Noon.AddMinutes(10)), Range([Recorded(1, "n1/1 Succeeded")], [Skip(2, 8, "*/5 * * * *")]), 0, 11, now: 60)));
 
     [Fact]
@@ -53,7 +53,7 @@ public sealed class AccountingSpec
     [Fact]
     public void Says_that_due_times_of_a_paused_job_wait() =>
         Assert.Equal(
-            ["12:01 Unknown - nothing is recorded", "12:02 Pending - the job is paused", "12:03 Pending - the job is paused"],
+            ["12:01 Unknown - no record", "12:02 Pending - the job is paused", "12:03 Pending - the job is paused"],
             Told(Of(Job(pause: new Pause(Noon.AddMinutes(1), "")), Range(), 0, 3, now: 2_000)));
 
     [Fact]
@@ -118,7 +118,7 @@ public sealed class AccountingSpec
     [Fact]
     public void Calls_a_past_due_time_pending_while_the_cursor_is_before_it() =>
         Assert.Equal(
-            ["12:01 Unknown - nothing is recorded", "12:02 Pending - it waits for a node or for the scheduler"],
+            ["12:01 Unknown - no record", "12:02 Pending - waiting for a node or for the scheduler"],
             Told(Of(Job(cursor: Noon.AddMinutes(1)), Range(), 0, 2, 9)));
 
     [Fact]

@@ -22,23 +22,25 @@ public sealed class WhySpec
     public void Says_who_paused_the_job_since_when_and_how_it_ends()
     {
         Assert.Equal(
-            ["It is paused since 2026-11-24T12:00:00Z by ada (migration), until it is resumed: dcron job resume backup."],
+            ["The job was paused at 2026-11-24T12:00:00Z by ada (migration). To resume it, run 'dcron job resume backup'."],
             NotNow(Due() with { Pause = new Pause(Noon, "migration") { By = "ada" } }));
-        Assert.Equal(["It is paused since 2026-11-24T12:00:00Z, until 2026-11-24T13:00:00Z."], NotNow(Due() with { Pause = new Pause(Noon, "") { Until = Noon.AddHours(1) } }));
-        Assert.Contains("by the pause 'pool=db'", Assert.Single(NotNow(Due() with { Pause = new Pause(Noon, "") { Rule = "pool=db" } })));
+        Assert.Equal(["The job was paused at 2026-11-24T12:00:00Z. It resumes at 2026-11-24T13:00:00Z."],
+            NotNow(Due() with { Pause = new Pause(Noon, "") { Until = Noon.AddHours(1) } }));
+        Assert.Contains("until the group pause 'pool=db' is removed", Assert.Single(NotNow(Due() with { Pause = new Pause(Noon, "") { Rule = "pool=db" } })));
     }
 
     [Fact]
     public void Says_that_it_is_quarantined() =>
-        Assert.StartsWith("It is quarantined, and nothing of it is planned: bad", NotNow(Due() with { Fault = "bad" })[0]);
+        Assert.StartsWith("The job is quarantined: bad", NotNow(Due() with { Fault = "bad" })[0]);
 
     [Fact]
     public void Says_which_tags_nobody_has()
     {
         var job = With(d => d with { Target = new Target(NoTags.Add("gpu", "yes"), 1) });
 
-        Assert.Equal(["No node can run it: no node has the tag gpu=yes."], NotNow(job, Able("n1")));
-        Assert.Equal(["No node can run it: n1: it did not answer."], NotNow(job, new RosterChange(Noon, "n1", NodeStanding.Unreachable, NoTags.Add("gpu", "yes"))));
+        Assert.Equal(["No node can run the job: no node has the tag gpu=yes."], NotNow(job, Able("n1")));
+        Assert.Equal(["No node can run the job: n1: it was unreachable."],
+            NotNow(job, new RosterChange(Noon, "n1", NodeStanding.Unreachable, NoTags.Add("gpu", "yes"))));
     }
 
     [Fact]
@@ -49,37 +51,38 @@ public sealed class WhySpec
 
         var said = Why.NotNow(Due() with { Open = [waiting] }, Book(Due()), id => id == waiting.Id ? 3 : null, Now);
 
-        Assert.Equal(["backup.20261124T120100Z has not started: it waits for a slot of pool=db; it is number 3 in the queue."], said);
+        Assert.Equal(["backup.20261124T120100Z has not started: it waits for a slot of pool=db; position 3 in the queue."], said);
     }
 
     [Fact]
     public void Says_that_what_runs_keeps_a_job_that_skips_overlap_from_running() =>
-        Assert.Contains("still runs on n1", Assert.Single(NotNow(With(d => d with { Overlap = OverlapPolicy.Skip }) with { Open = [Open(1)] })));
+        Assert.Contains("has been running on n1", Assert.Single(NotNow(With(d => d with { Overlap = OverlapPolicy.Skip }) with { Open = [Open(1)] })));
 
     [Fact]
     public void Says_that_a_job_which_it_runs_after_does_not_exist()
     {
         var after = new AfterSchedule([JobId.Of("load"), JobId.Of("check")], AfterOn.Success, AfterJoin.All);
 
-        Assert.Contains("There is no job 'load', which it runs after, so it does not run", Lost(after, "load"));
-        Assert.Contains("so it runs after the others only", Lost(new AfterSchedule(after.Jobs, AfterOn.Success, AfterJoin.Any), "load"));
+        Assert.Contains("The upstream job 'load' does not exist, so this job does not run", Lost(after, "load"));
+        Assert.Contains("so this job runs after its other upstream jobs only", Lost(new AfterSchedule(after.Jobs, AfterOn.Success, AfterJoin.Any), "load"));
 
         static string Lost(AfterSchedule after, string parent) => Why.NotNow(With(d => d with { Schedule = after }), Book(Due()), _ => null, Now, JobId.Of(parent))[^1];
     }
 
     [Theory]
-    [InlineData("2026-11-01T00:00:00Z", "The job did not exist: it was created at 2026-11-15T12:00:00Z.")]
+    [InlineData("2026-11-01T00:00:00Z", "The job did not exist yet: it was created at 2026-11-15T12:00:00Z.")]
     [InlineData("2026-11-20T00:00:00Z", "The job was last changed at 2026-11-23T12:00:00Z.")]
-    [InlineData("2026-11-24T12:00:30Z", "Its schedule '* * * * *' (UTC) is not due at 2026-11-24T12:00:30Z.")]
+    [InlineData("2026-11-24T12:00:30Z", "The schedule '* * * * *' (UTC) is not due at 2026-11-24T12:00:30Z.")]
     public void Says_why_nothing_was_due(string at, string said) =>
         Assert.StartsWith(said, Assert.Single(Why.NothingDue(Due(), [], DateTimeOffset.Parse(at))));
 
     [Fact]
     public void Says_why_nothing_was_due_before_startsAt_after_expiresAt_and_during_a_pause()
     {
-        Assert.StartsWith("Its startsAt is 2026-11-24T13:00:00Z", Assert.Single(Why.NothingDue(With(d => d with { StartsAt = Noon.AddHours(1) }), [], Noon)));
-        Assert.StartsWith("It expired at 2026-11-24T12:00:00Z", Assert.Single(Why.NothingDue(With(d => d with { ExpiresAt = Noon }), [], Noon)));
-        Assert.StartsWith("It is paused since", Why.NothingDue(Due() with { Pause = new Pause(Noon, "") }, [], Noon.AddSeconds(30))[1]);
+        Assert.StartsWith("The job is not active before 2026-11-24T13:00:00Z",
+            Assert.Single(Why.NothingDue(With(d => d with { StartsAt = Noon.AddHours(1) }), [], Noon)));
+        Assert.StartsWith("The job expired at 2026-11-24T12:00:00Z", Assert.Single(Why.NothingDue(With(d => d with { ExpiresAt = Noon }), [], Noon)));
+        Assert.StartsWith("The job was paused at", Why.NothingDue(Due() with { Pause = new Pause(Noon, "") }, [], Noon.AddSeconds(30))[1]);
     }
 
     [Fact]
@@ -138,7 +141,7 @@ public sealed class WhySpec
 
         Assert.Equal((Noon.AddSeconds(45), Noon.AddMinutes(1), TimeSpan.Zero), (entry.DecidedAt, entry.StartedAt, entry.Lateness));
         Assert.Equal(["n2"], entry.Candidates!.Names);
-        Assert.Equal([new NoCandidate("n1", "attempt 1 ran there, and a retry goes to another node")], entry.Candidates.Others);
+        Assert.Equal([new NoCandidate("n1", "attempt 1 ran there, and retries use another node")], entry.Candidates.Others);
     }
 
     [Fact]

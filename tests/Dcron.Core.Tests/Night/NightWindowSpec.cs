@@ -39,13 +39,13 @@ public sealed class NightWindowSpec
     }
 
     [Theory]
-    [InlineData("10", "10 what? Say 10m, 10h or 10d")]
-    [InlineData("since fryday", "is not understood")]
-    [InlineData("to to to", "is not understood")]
-    [InlineData("0001-01-01", "is not understood")]
-    [InlineData("2026-12-24", "has not begun")]
+    [InlineData("10", "10 has no unit; use 10m, 10h or 10d")]
+    [InlineData("since fryday", "is not a valid time range")]
+    [InlineData("to to to", "is not a valid time range")]
+    [InlineData("0001-01-01", "is not a valid time range")]
+    [InlineData("2026-12-24", "is in the future")]
     [InlineData("2026-10-20 to 2026-10-10", "ends before")]
-    [InlineData("900d", "more than a year")]
+    [InlineData("900d", "longer than a year")]
     public void Says_what_is_wrong(string words, string expected)
     {
         Assert.False(NightWindow.TryParse(words, Now, Berlin, out _, out var problem));

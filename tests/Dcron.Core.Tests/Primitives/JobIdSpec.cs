@@ -5,11 +5,11 @@ namespace Dcron.Core.Tests.Primitives;
 public sealed class JobIdSpec
 {
     [Theory]
-    [InlineData("Nightly Backup", "; 'nightly-backup' would be one")]
-    [InlineData("back.up", "; 'back-up' would be one")]
-    [InlineData(" backup ", "; 'backup' would be one")]
-    [InlineData("Größe", "; 'größe' would be one")]
-    [InlineData("gro\u0308ße", "; 'große' would be one, without the accents that are characters of their own")]
+    [InlineData("Nightly Backup", "; try 'nightly-backup'")]
+    [InlineData("back.up", "; try 'back-up'")]
+    [InlineData(" backup ", "; try 'backup'")]
+    [InlineData("Größe", "; try 'größe'")]
+    [InlineData("gro\u0308ße", "; try 'große', which has no combining accents")]
     [InlineData("%%", "")]
     [InlineData("", "")]
     public void Names_the_rule_and_what_is_near(string text, string near)
@@ -23,6 +23,6 @@ public sealed class JobIdSpec
     {
         Assert.True(JobId.TryOf(new string('a', 128), out _));
         Assert.False(JobId.TryOf(new string('a', 129), out _));
-        Assert.EndsWith("; this has 129", JobId.WhyNot(new string('a', 129)));
+        Assert.EndsWith("; this name has 129 characters", JobId.WhyNot(new string('a', 129)));
     }
 }

@@ -278,9 +278,9 @@ public sealed class ChainsSpec
     {
         var chain = Chain.OfFour().At(60);
 
-        Assert.Contains("still open", Refusal(chain.RunAgain(chain.Id("extract", 60))));
-        Assert.Contains("due later", Refusal(chain.RunAgain(chain.Id("extract", 120))));
-        Assert.Contains("no execution of job", Refusal(chain.Ask(new JobCommand.Run(JobId.Of("load"), "m9") { InPlaceOf = chain.Id("extract", 0) })));
+        Assert.Contains("still running or queued", Refusal(chain.RunAgain(chain.Id("extract", 60))));
+        Assert.Contains("is not due yet", Refusal(chain.RunAgain(chain.Id("extract", 120))));
+        Assert.Contains("not an execution of job", Refusal(chain.Ask(new JobCommand.Run(JobId.Of("load"), "m9") { InPlaceOf = chain.Id("extract", 0) })));
     }
 
     private static string Refusal(JobReply reply) => Assert.IsType<JobReply.Refused>(reply).Reason;

@@ -13,8 +13,8 @@ public sealed class JobWarningsSpec
     [InlineData("gpu=a100", "a:up b:up:gpu=a100", null)]
     [InlineData("gpu=a100", "a:up b:up:gpu=t4", "target: none of 2 executors has gpu=a100")]
     [InlineData("gpu=a100", "a:up b:down:gpu=a100", "target: none of 1 executors has gpu=a100")]
-    [InlineData("gpu=a100", "a:up b:drained:gpu=a100", "target: no node can run it now: b is taken out of work")]
-    [InlineData("gpu=a100", "a:unreachable:gpu=a100 b:drained:gpu=a100", "target: no node can run it now: a is unreachable, b is taken out of work")]
+    [InlineData("gpu=a100", "a:up b:drained:gpu=a100", "target: no node can run it now: b is drained")]
+    [InlineData("gpu=a100", "a:unreachable:gpu=a100 b:drained:gpu=a100", "target: no node can run it now: a is unreachable, b is drained")]
     [InlineData("gpu=a100", "a:joining:gpu=a100", null)]
     [InlineData("", "a:api", "target: no executor is up")]
     [InlineData("gpu=a100", "", null)] // no node is known yet, not even this one
@@ -33,7 +33,7 @@ public sealed class JobWarningsSpec
 
         var warnings = JobWarnings.Of(Target.AnyOneNode, after, [Node("a:up")], job => job.Value == "load");
 
-        Assert.Equal(["after: no job 'extract' yet", "after: no job 'stock' yet"], warnings);
+        Assert.Equal(["after: job 'extract' does not exist yet", "after: job 'stock' does not exist yet"], warnings);
     }
 
     // name:status:tags, where 'api' is a node that runs no work.

@@ -29,7 +29,7 @@ public sealed class LostParentsSpec
         var load = JobId.Of("load");
 
         Assert.Null(LostParents.WarnOfDeletion(load, []));
-        Assert.Contains("'report' runs after 'load', which is gone", LostParents.WarnOfDeletion(load, [JobId.Of("report")]));
-        Assert.Contains("'report', 'stock' run after 'load'", LostParents.WarnOfDeletion(load, [JobId.Of("report"), JobId.Of("stock")]));
+        Assert.Contains("'report' depends on the deleted job 'load'", LostParents.WarnOfDeletion(load, [JobId.Of("report")]));
+        Assert.Contains("'report', 'stock' depend on the deleted job 'load'", LostParents.WarnOfDeletion(load, [JobId.Of("report"), JobId.Of("stock")]));
     }
 }

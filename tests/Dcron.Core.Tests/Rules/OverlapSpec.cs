@@ -52,7 +52,7 @@ public sealed class OverlapSpec
         var story = Running(OverlapPolicy.Queue);
         story.At(20).Plan().At(30).Plan();
         Assert.Equal([10.0, 20, 30], story.OpenDues);
-        Assert.Equal("overlap: it waits for j.20260302T120010Z to end", Why(story, 20));
+        Assert.Equal("overlap: waiting for j.20260302T120010Z to finish", Why(story, 20));
 
         // However long it takes: the grace for want of a node does not run meanwhile.
         story.At(39).Plan();

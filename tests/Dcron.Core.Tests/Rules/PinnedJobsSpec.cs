@@ -31,7 +31,7 @@ public sealed class PinnedJobsSpec
     public void Says_what_becomes_of_them()
     {
         Assert.Null(PinnedJobs.Warn("n1", []));
-        Assert.Equal("No other node can run ssd: it does not run until n1 is undrained.", PinnedJobs.Warn("n1", ["ssd"]));
+        Assert.Equal("No other node can run ssd: it will not run until n1 is undrained.", PinnedJobs.Warn("n1", ["ssd"]));
     }
 
     private static NodeView Node(string name, params string[] tags) =>

@@ -117,7 +117,7 @@ public sealed class RunsSpec
     {
         var story = Story.OnThreeNodes(EveryTenSeconds with { Work = new HttpWork { Url = "http://localhost" } });
 
-        Assert.Contains("kind http", Assert.IsType<JobReply.Refused>(story.Ask(new JobCommand.Run(Job, "m1") { Overrides = Debug })).Reason, StringComparison.Ordinal);
+        Assert.Contains("type is http", Assert.IsType<JobReply.Refused>(story.Ask(new JobCommand.Run(Job, "m1") { Overrides = Debug })).Reason, StringComparison.Ordinal);
         Assert.IsType<JobReply.RunAccepted>(story.Run("m1"));
     }
 

@@ -28,7 +28,7 @@ public sealed class SlotQueueSpec
 
         Assert.Equal(["d", "a"], Granted(queue));
         Assert.Equal([(1, "b"), (2, "c")], queue.Queued(Noon).Select(q => (q.Position, q.Execution.Job.Value)));
-        Assert.All(queue.Queued(Noon), q => Assert.Equal("it waits for a slot of cluster (2 of 2 taken)", q.Reason));
+        Assert.All(queue.Queued(Noon), q => Assert.Equal("waiting for a slot under the concurrency limit cluster (2 of 2 in use)", q.Reason));
         Assert.Equal([new LimitView("cluster", 2, 2, 4)], queue.Limits);
     }
 
@@ -66,7 +66,7 @@ public sealed class SlotQueueSpec
         queue.Note(0, 0, [Waits("a", 9, 0, db: true), Waits("b", 9, 1, db: true), Waits("c", 0, 2)]);
 
         Assert.Equal(["a", "c"], Granted(queue));
-        Assert.Equal("it waits for a slot of pool=db (1 of 1 taken)", queue.Queued(Noon).Single().Reason);
+        Assert.Equal("waiting for a slot under the concurrency limit pool=db (1 of 1 in use)", queue.Queued(Noon).Single().Reason);
     }
 
     [Fact]
@@ -90,7 +90,10 @@ public sealed class SlotQueueSpec
         Assert.Empty(queue.GrantNext(Noon));
         Assert.Equal(["b", "c"], queue.Queued(Noon).Select(q => q.Execution.Job.Value));
         Assert.Equal(
-            ["it waits for a slot of cluster (1 of 2 taken)", "it waits for a slot of cluster (1 of 2 taken, the rest kept for b, which needs more)"],
+            [
+                "waiting for a slot under the concurrency limit cluster (1 of 2 in use)",
+                "waiting for a slot under the concurrency limit cluster (1 of 2 in use, the rest reserved for b, which needs more slots)",
+            ],
             queue.Queued(Noon).Select(q => q.Reason));
 
         queue.Note(0, 0, [Runs("a", 0)]);
@@ -129,7 +132,7 @@ public sealed class SlotQueueSpec
         queue.Begin(0);
         queue.Note(0, 0, [Waits(zero, 0, 0)]);
         Assert.Empty(queue.GrantNext(Noon));
-        Assert.Equal("a new scheduler gathers what runs", queue.Queued(Noon).Single().Reason);
+        Assert.Equal("the new active scheduler is still counting running attempts", queue.Queued(Noon).Single().Reason);
 
         queue.Begin(1);
         queue.Note(1, 0, [Runs(one, 1)]);

@@ -47,7 +47,7 @@ public sealed class HttpRedirectsSpec
         var last = Assert.Single(other.Seen);
         Assert.Equal(("POST /there HTTP/1.1", "the body", "text/csv", "text/x", "backup"), (last.Line, last.Body, last.Headers["Accept"], last.Headers["Content-Type"], last.Headers["X-Dcron-Job"]));
         Assert.DoesNotContain(last.Headers, h => h.Value.Contains("hush", StringComparison.Ordinal) || h.Key is "Authorization");
-        Assert.Equal($"[redirected to localhost:{other.Port}, without the headers Cookie, PRIVATE-KEY, Authorization of the job]\nHTTP/1.1 200 OK\n\narrived", run.Output.ToText());
+        Assert.Equal($"[redirected to localhost:{other.Port}, without the job's headers Cookie, PRIVATE-KEY, Authorization]\nHTTP/1.1 200 OK\n\narrived", run.Output.ToText());
     }
 
     // What came from elsewhere is not to be trusted with them either.
