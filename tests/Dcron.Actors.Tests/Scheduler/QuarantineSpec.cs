@@ -45,7 +45,7 @@ public sealed class QuarantineSpec
         var view = JobViews.Of(partition.Jobs.Find(Poisoned)!, partition, Noon);
 
         Assert.Contains("poison", view.Fault);
-        Assert.Contains("until it is updated", view.Fault);
+        Assert.Contains("until it is changed", view.Fault);
         Assert.Empty(view.Next);
     }
 

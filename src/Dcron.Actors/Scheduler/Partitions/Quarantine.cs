@@ -21,7 +21,8 @@ internal sealed class Quarantine(ILoggingAdapter log)
     {
         log.Error(cause,
             "Job {0} is quarantined: its due times could not be evaluated. It will not run until it is updated; other jobs are not affected.", job);
-        faults[job] = $"its due times could not be evaluated ({cause.GetType().Name}: {cause.Message}); the job will not run until it is updated";
+        // This becomes the stored reason of skipped due times; StoredReason rewords it for display.
+        faults[job] = $"what is due could not be decided ({cause.GetType().Name}: {cause.Message}); the job runs no more until it is changed";
     }
 
     public void Release(JobId job) => faults.Remove(job);
