@@ -77,7 +77,7 @@ public sealed class CommandLineSpec
         var run = await CliRun.OfAsync(["job", "list", "--endpoint", $"http://127.0.0.1:1"]);
 
         Assert.Equal(3, run.ExitCode);
-        Assert.Contains("cannot be reached: the connection was refused. Is dcrond running there? --endpoint", Assert.Single(run.ErrorLines));
+        Assert.Contains("cannot be reached: the connection was refused. Is dcrond running there? Use --endpoint", Assert.Single(run.ErrorLines));
     }
 
     [Fact]
@@ -89,7 +89,7 @@ public sealed class CommandLineSpec
         var run = await CliRun.OfAsync(["job", "list", "--timeout", "50ms", "--endpoint", $"http://{silent.LocalEndpoint}"]);
 
         Assert.Equal(3, run.ExitCode);
-        Assert.Contains("did not answer within 0.05 s", Assert.Single(run.ErrorLines));
+        Assert.Contains("did not respond within 0.05 s", Assert.Single(run.ErrorLines));
     }
 
     [Theory]
@@ -124,7 +124,7 @@ public sealed class CommandLineSpec
     [Theory]
     [InlineData("""{"title":"No such job","detail":"There is no job 'backup'."}""", "dcron: There is no job 'backup' (404)")]
     [InlineData("""{"title":"No such job"}""", "dcron: No such job (404)")]
-    [InlineData("nginx", "without saying why")]
+    [InlineData("nginx", "without an error message")]
     public async Task Says_why_the_server_refused(string body, string line)
     {
         await using var server = await FakeServer.StartAsync(_ => (404, body));
@@ -142,7 +142,7 @@ public sealed class CommandLineSpec
 
         var run = await server.RunAsync("job", "list");
 
-        Assert.Equal((1, "dcron: There is no token (401)\n  dcron sends the token in DCRON_TOKEN, or that of its context.\n"), (run.ExitCode, run.Error));
+        Assert.Equal((1, "dcron: There is no token (401)\n  Set DCRON_TOKEN, or use a context that has a token.\n"), (run.ExitCode, run.Error));
     }
 
     [Fact]

@@ -90,19 +90,19 @@ public sealed class JobCommandsSpec
 
         Assert.Equal((1, "created b\n"), (run.ExitCode, run.Out));
         Assert.Equal(
-            ["dcron: 1 of 2 jobs was refused",
+            ["dcron: 1 of 2 jobs was rejected",
              "  standard input, document 1: job 'a': schedule: is missing",
              "  standard input, document 1: job 'a': work: is missing"],
             run.ErrorLines);
     }
 
     [Theory]
-    [InlineData("schedule: '@daily'", "has no 'name'")]
-    [InlineData("name: 5", "name 5 is not a job name")]
-    [InlineData("""{"name":"\ud800"}""", "is not a job name")]
-    [InlineData("text", "is not a job document")]
-    [InlineData("name: a\n---\nname: a", "job 'a' is also in standard input, document 1")]
-    [InlineData("name: a\n---\nname: B", "document 2: name \"B\" is not a job name")]
+    [InlineData("schedule: '@daily'", "'name' is missing")]
+    [InlineData("name: 5", "5 is not a valid job name")]
+    [InlineData("""{"name":"\ud800"}""", "is not a valid job name")]
+    [InlineData("text", "not a job document; expected an object")]
+    [InlineData("name: a\n---\nname: a", "job 'a' is already defined in standard input, document 1")]
+    [InlineData("name: a\n---\nname: B", "document 2: \"B\" is not a valid job name")]
     public async Task Sends_nothing_unless_every_document_has_a_name_of_its_own(string text, string line)
     {
         await using var server = await FakeServer.StartAsync(_ => (500, "{}"));
@@ -151,7 +151,7 @@ public sealed class JobCommandsSpec
         var run = await server.RunAsync("job", "next", "a", "--count", "3");
 
         Assert.Equal((0, "2027-01-01T02:05:00Z\n2027-01-02T02:05:00Z  starts 2027-01-02T02:05:07Z\n2027-01-03T02:05:00Z  skipped: calendar 'c': Sunday\n"), (run.ExitCode, run.Out));
-        Assert.Contains("within 5m after it is due", run.Error);
+        Assert.Contains("Jitter delays each start by up to 5m", run.Error);
         Assert.Equal("GET /api/jobs/a/next?count=3", server.Requests.Last().Request);
     }
 

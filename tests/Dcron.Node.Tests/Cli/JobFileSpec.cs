@@ -65,15 +65,15 @@ public sealed class JobFileSpec
     [InlineData("ok: 1\nschedule: * * * * *", "must be quoted, as in schedule: \"* * * * *\"")]
     [InlineData("ok: 1\nschedule: @daily", "must be quoted, as in schedule: \"@daily\"")]
     [InlineData("a: 1\na: 2", "line 2")]
-    [InlineData("a: .nan", "is no number that JSON has")]
-    [InlineData("a: -.inf", "is no number that JSON has")]
+    [InlineData("a: .nan", "is not a valid JSON number")]
+    [InlineData("a: -.inf", "is not a valid JSON number")]
     [InlineData("a: 1e999", "too large")]
     [InlineData("a: !!binary aGk=", "the tag")]
     [InlineData("a: !thing {}", "the tag")]
-    [InlineData("? [a]\n: b", "a key must be text")]
+    [InlineData("? [a]\n: b", "a key must be a string")]
     [InlineData("a: *nothing", "line 1")]
     [InlineData("a: &x [*x]", "alias")]
-    [InlineData("a: 1\nb: \"\\U8001F600\"", "cannot be read")]
+    [InlineData("a: 1\nb: \"\\U8001F600\"", "invalid YAML after this point")]
     [InlineData("a: 1\nb: 2\0\nc: 3", "line 2, column 5")]
     public void Says_where_yaml_is_wrong(string yaml, string message) =>
         Assert.Contains(message, Refusal(yaml, "jobs.yaml"));
@@ -90,7 +90,7 @@ public sealed class JobFileSpec
     [InlineData("# nothing\n")]
     [InlineData("---\n---\n")]
     [InlineData("[]")]
-    public void Refuses_a_file_without_documents(string text) => Assert.Contains("holds no job document", Refusal(text, "standard input"));
+    public void Refuses_a_file_without_documents(string text) => Assert.Contains("contains no job document", Refusal(text, "standard input"));
 
     [Fact]
     public void Refuses_nesting_that_would_exhaust_the_stack()

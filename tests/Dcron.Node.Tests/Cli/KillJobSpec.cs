@@ -22,6 +22,22 @@ public sealed class KillJobSpec
         Assert.Equal(3, server.Requests.Count(sent => sent.Body == """{"reason":"hung"}"""));
     }
 
+    [Fact]
+    public async Task Job_kill_spares_the_execution_that_is_armed_for_a_future_due_time()
+    {
+        const string open = """
+            {"items":[{"id":"a.20261124T080000Z","due":"2026-11-24T08:00:00Z","attempts":[{"state":"armed"}]},
+                      {"id":"a.20261124T060000Z","due":"2026-11-24T06:00:00Z","attempts":[{"state":"running"}]}]}
+            """;
+        await using var server = await FakeServer.StartAsync(request => request[0] == 'G' ? (200, open) : (202, """{"executionId":"x"}"""));
+
+        Assert.Equal(2, (await server.RunAsync("job", "kill", "a")).ExitCode);
+        var run = await server.RunAsync("job", "kill", "a", "--yes");
+
+        Assert.Equal((0, "killing 1 execution of a\n"), (run.ExitCode, run.Out));
+        Assert.Equal("POST /api/executions/a.20261124T060000Z/kill", Assert.Single(server.Requests, sent => sent.Request[0] == 'P').Request);
+    }
+
     [Theory]
     [InlineData]
     [InlineData("--job", "", "--yes")]

@@ -40,16 +40,17 @@ public sealed class PauseCommandsSpec
     }
 
     [Theory]
-    [InlineData(200, """{"items":[]}""", true)]
-    [InlineData(200, """{"items":[{"name":"a"}]}""", false)]
-    [InlineData(403, "{}", false)]
-    public async Task Warns_when_no_job_has_the_paused_label(int status, string jobs, bool warns)
+    [InlineData(200, """{"total":0}""", "No job has the label pool=db")]
+    [InlineData(200, """{"total":1}""", "1 job has the label pool=db")]
+    [InlineData(200, """{"total":2500}""", "2500 jobs have the label pool=db")]
+    [InlineData(403, "{}", "")]
+    public async Task Says_how_many_jobs_have_the_paused_label(int status, string jobs, string note)
     {
         await using var server = await FakeServer.StartAsync(request => request == "GET /api/jobs?label=pool%3Ddb&limit=1" ? (status, jobs) : (200, "{}"));
 
         var run = await server.RunAsync("job", "pause", "--label", "pool=db");
 
-        Assert.Equal((0, warns), (run.ExitCode, run.Error.Contains("No job has the label pool=db", StringComparison.Ordinal)));
+        Assert.Equal((0, note), (run.ExitCode, run.Error.Split('.')[0]));
     }
 
     [Fact]
@@ -61,7 +62,11 @@ public sealed class PauseCommandsSpec
 
         var labelled = await server.RunAsync("job", "resume", "--label", "pool=db");
 
-        Assert.Equal((1, "dcron: There is no pause of all jobs with label pool=db; 'dcron cluster show' lists those there are.\n"), (labelled.ExitCode, labelled.Error));
+        Assert.Equal(1, labelled.ExitCode);
+        Assert.Equal(
+            ["dcron: No label pause exists for pool=db. Run 'dcron cluster show' to list the active pauses.",
+             "  To resume jobs that were paused individually or by 'dcron change pause', run 'dcron change resume --label pool=db'."],
+            labelled.ErrorLines);
         Assert.Equal("a was not paused\n", (await server.RunAsync("job", "resume", "a")).Out);
     }
 

@@ -22,8 +22,8 @@ public sealed class RunCommandsSpec
     }
 
     [Theory]
-    [InlineData("job run backup --wait", "say --follow")]
-    [InlineData("job run backup --dry-run -- --dry-run", "'--dry-run' is no option")]
+    [InlineData("job run backup --wait", "Use 'dcron run', which has --wait")]
+    [InlineData("job run backup --dry-run -- --dry-run", "has no option '--dry-run' and passes it to the job")]
     public async Task Warns_of_an_option_that_it_hands_to_the_job(string call, string told)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, """{"executionId":"backup.20261124T070000Z.m1"}"""));
@@ -49,8 +49,8 @@ public sealed class RunCommandsSpec
     }
 
     [Theory]
-    [InlineData("job run backup --input day", "--input 'day' is not NAME=VALUE")]
-    [InlineData("job run backup --input-file pin", "--input-file 'pin' is not NAME=FILE")]
+    [InlineData("job run backup --input day", "--input 'day' must have the form NAME=VALUE")]
+    [InlineData("job run backup --input-file pin", "--input-file 'pin' must have the form NAME=FILE")]
     [InlineData("job run backup --input-file pin=no-such-file", "no-such-file does not exist")]
     public async Task Starts_nothing_where_an_option_is_wrong(string call, string told)
     {
@@ -81,13 +81,13 @@ public sealed class RunCommandsSpec
         var run = await server.RunAsync("job", "run", "backup", "--env", "A");
 
         Assert.Equal(2, run.ExitCode);
-        Assert.Contains("'A' is not NAME=VALUE", run.Error);
+        Assert.Contains("'A' must have the form NAME=VALUE", run.Error);
         Assert.Empty(server.Requests);
     }
 
     [Theory]
     [InlineData("""["n1","n2"]""", "killing backup.20261124T070000Z on n1, n2")]
-    [InlineData("[]", "killed backup.20261124T070000Z, which no node had")]
+    [InlineData("[]", "killed backup.20261124T070000Z (not assigned to any node)")]
     public async Task Kills_an_execution_and_says_where(string nodes, string said)
     {
         await using var server = await FakeServer.StartAsync(_ => (202, $$"""{"executionId":"backup.20261124T070000Z","nodes":{{nodes}}}"""));
