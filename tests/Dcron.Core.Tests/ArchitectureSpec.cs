@@ -3,7 +3,7 @@ using System.Xml.Linq;
 
 namespace Dcron.Core.Tests;
 
-/// <summary>The layers of docs/developing.md. FolderCyclesSpec checks the folders within each project.</summary>
+/// <summary>The layers of docs/internals/contributing.md. FolderCyclesSpec checks the folders within each project.</summary>
 public sealed class ArchitectureSpec
 {
     private static readonly Dictionary<string, string[]> Allowed = new()
@@ -32,7 +32,7 @@ public sealed class ArchitectureSpec
     [Theory, MemberData(nameof(Projects))]
     public void Refers_only_to_the_projects_it_may(string project)
     {
-        Assert.True(Allowed.TryGetValue(project, out var allowed), $"{project} is a new project: it needs a line in docs/developing.md and one here.");
+        Assert.True(Allowed.TryGetValue(project, out var allowed), $"{project} is a new project: list it here and in docs/internals/contributing.md.");
 
         var referred = References(project, "ProjectReference").Select(r => Path.GetFileNameWithoutExtension(r.Replace('\\', '/'))).ToHashSet();
         Assert.Subset(allowed!.ToHashSet(), referred);

@@ -3,7 +3,7 @@ namespace Dcron.Chaos.Nemesis;
 /// <summary>What happens to the clock of one node.</summary>
 internal static class ClockFaults
 {
-    // Less than the second by which clocks may differ: beyond it Dcron promises less, see docs/guarantees.md.
+    // Less than the second by which clocks may differ: beyond it Dcron promises less, see docs/internals/guarantees.md.
     private const int MaxMilliseconds = 900;
 
     public static async Task ShiftAsync(Arena arena, Random random, CancellationToken stop)

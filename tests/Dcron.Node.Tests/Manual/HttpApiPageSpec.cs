@@ -35,7 +35,7 @@ public sealed partial class HttpApiPageSpec : ApiSpec
     [Fact]
     public void Tells_of_every_type_of_event() => Assert.All(UpdateJson.Types, type => Assert.Matches($@"(?m)^\| (`[\w-]+`, )*`{type}`", Text));
 
-    /// <summary>The API's document holds only what is described; "Add an endpoint" in docs/developing.md says how.</summary>
+    /// <summary>The API's document holds only what is described; "Add an endpoint" in docs/internals/contributing.md says how.</summary>
     [Fact]
     public void Has_beside_it_a_description_of_every_endpoint()
     {
