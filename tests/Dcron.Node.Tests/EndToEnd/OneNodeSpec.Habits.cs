@@ -6,14 +6,14 @@ public sealed partial class OneNodeSpec
     [Fact]
     public async Task A_created_job_is_run_and_its_logs_are_read()
     {
-        await node.DcronAsync("job", "create", "greet", "--schedule", Never, "--", "echo", "hello");
+        await node.DcronAsync("job", "create", "welcome", "--schedule", Never, "--", "echo", "hello");
 
-        Assert.Contains("hello", (await node.DcronAsync("run", "greet", "--dry-run")).Out);
-        Assert.Empty((await node.DcronAsync("job", "history", "greet", "-o", "name")).Out);
-        Assert.StartsWith("greet.", (await node.DcronAsync("run", "greet", "--wait", "--", "world")).Out);
-        Assert.Equal("hello world\n", (await node.DcronAsync("logs", "greet")).Out);
+        Assert.Contains("hello", (await node.DcronAsync("run", "welcome", "--dry-run")).Out);
+        Assert.Empty((await node.DcronAsync("job", "history", "welcome", "-o", "name")).Out);
+        Assert.StartsWith("welcome.", (await node.DcronAsync("run", "welcome", "--wait", "--", "world")).Out);
+        Assert.Equal("hello world\n", (await node.DcronAsync("logs", "welcome")).Out);
         Assert.Contains("1 of 1 up", (await node.DcronAsync("status")).Out);
-        await node.DcronAsync("job", "rm", "greet");
+        await node.DcronAsync("job", "rm", "welcome");
     }
 
     [Fact]
