@@ -84,7 +84,7 @@ public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
     [Fact]
     public async Task Every_metric_of_Dcron_is_documented()
     {
-        var page = Page.Of("docs/operations.md").Text;
+        var page = Page.Of("docs/reference/metrics.md").Text;
         // A histogram appears with its first value, and this may be the node's first job.
         await PostAsync("/v1/jobs", """{"name":"measured","schedule":"@manually","executor":"shell","executor_config":{"command":"true"}}""", 201);
         var scraped = await Until.SeenAsync(

@@ -1,0 +1,56 @@
+using System.CommandLine;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+
+namespace Dcron.Node.Tests.Manual.Generated;
+
+/// <summary>docs/reference/commands.md, from the command trees that also produce <c>--help</c>.</summary>
+internal static class CommandsPage
+{
+    private const string Introduction = """
+        # Command reference
+
+        Every command of the `dcron` CLI and of [dcrond](#dcrond). [CLI conventions](cli.md) covers contexts, output formats and exit codes.
+
+        This page is generated from the same definitions as `--help`.
+
+        """;
+
+    public static string Render()
+    {
+        var terminal = new Terminal(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System);
+        var dcrond = new NodeSyntax(new Dictionary<string, string>(), TimeProvider.System).Root;
+        return string.Join('\n', [Introduction, .. Sections(global::Dcron.Cli.CommandLine.Build(terminal), "dcron"), .. Sections(dcrond, "dcrond")]);
+    }
+
+    private static List<string> Sections(Command command, string path)
+    {
+        List<string> lines = [$"{(command is RootCommand ? "##" : "###")} {path}", ""];
+        // Indented lines are aligned columns, which only a fence preserves.
+        var isFormatted = command.Description?.Contains("\n  ", StringComparison.Ordinal) == true;
+        lines.AddRange(isFormatted ? ["```text", command.Description!, "```", ""] : [Markdown.Text(command.Description), ""]);
+        if (command.Aliases.Count > 0) lines.AddRange([$"Alias: {string.Join(", ", command.Aliases.Order(StringComparer.Ordinal).Select(Markdown.Code))}", ""]);
+        if (command is Verb verb) lines.AddRange(["```sh", verb.Example, "```", ""]);
+        lines.AddRange(Markdown.Table(
+            ["Argument or option", "Description"],
+            [.. command.Arguments.Where(argument => !argument.Hidden).Select(Row), .. command.Options.Where(option => !option.Hidden).Select(Row)]));
+        lines.AddRange(command.Subcommands.Where(inner => !inner.Hidden).SelectMany(inner => Sections(inner, $"{path} {inner.Name}")));
+        return lines;
+    }
+
+    private static string Row(Argument argument)
+    {
+        var name = argument.Arity.MaximumNumberOfValues > 1 ? argument.Name + "..." : argument.Name;
+        return Markdown.Row(Markdown.Code(argument.Arity.MinimumNumberOfValues == 0 ? $"[{name}]" : name), Markdown.Text(argument.Description));
+    }
+
+    private static string Row(Option option)
+    {
+        var names = string.Join(", ", option.Aliases.Where(alias => alias.StartsWith('-')).Order(StringComparer.Ordinal).Append(option.Name));
+        var isSwitch = option.Arity.MaximumNumberOfValues == 0 || option is Option<bool> or Option<bool?>;
+        var value = isSwitch ? "" : " " + (option.HelpName ?? option.Name.TrimStart('-').ToUpperInvariant());
+        var standard = !isSwitch && option.HasDefaultValue && option.GetDefaultValue() is (string or ValueType) and var given ? $"{given}" : "";
+        var notes = (option.Required ? " (required)" : "") + (standard.Length > 0 ? $" (default: {Markdown.Code(standard)})" : "");
+        return Markdown.Row(Markdown.Code(names + value), Markdown.Text(option.Description) + notes);
+    }
+}

@@ -1,0 +1,34 @@
+using Dcron.Node.Configuration;
+
+namespace Dcron.Node.Tests.Manual.Generated;
+
+/// <summary>The reference pages that are generated from the code. <c>DCRON_GOLDEN=write</c> rewrites them.</summary>
+public sealed class GeneratedPagesSpec
+{
+    [Fact]
+    public void The_settings_reference_is_current() => AssertCurrent("settings.md", SettingsPage.Render());
+
+    [Fact]
+    public void The_command_reference_is_current() => AssertCurrent("commands.md", CommandsPage.Render());
+
+    [Fact]
+    public void The_metrics_reference_is_current() => AssertCurrent("metrics.md", MetricsPage.Render());
+
+    [Fact]
+    public void The_settings_reference_describes_every_setting_that_a_node_accepts()
+    {
+        var listed = SettingsPage.Entries().Where(entry => !entry.IsSection).ToList();
+
+        Assert.Equal(ConfigLayers.References().Select(setting => setting.Path).Order(), listed.Select(entry => entry.Path).Order());
+        Assert.Empty(listed.Where(entry => entry.Description.Length == 0).Select(entry => entry.Path));
+    }
+
+    private static void AssertCurrent(string name, string generated)
+    {
+        var path = Path.Combine(Page.Root, "docs", "reference", name);
+        var text = generated.ReplaceLineEndings("\n").TrimEnd() + "\n";
+        if (Environment.GetEnvironmentVariable("DCRON_GOLDEN") == "write") File.WriteAllText(path, text);
+
+        Assert.True(File.ReadAllText(path).ReplaceLineEndings("\n") == text, $"docs/reference/{name} is outdated. Run: DCRON_GOLDEN=write ./build.sh test");
+    }
+}

@@ -1,0 +1,23 @@
+using System.Text;
+
+namespace Dcron.Node.Tests.Manual.Generated;
+
+/// <summary>Writes plain text from the code as Markdown that renders the same text.</summary>
+internal static class Markdown
+{
+    public static string Text(string? plain)
+    {
+        var text = new StringBuilder();
+        foreach (var c in (plain ?? "").ReplaceLineEndings(" ")) text.Append(c is '\\' or '*' or '<' or '|' or '`' ? $"\\{c}" : $"{c}");
+        return text.ToString();
+    }
+
+    /// <summary>Code in a table cell.</summary>
+    public static string Code(string plain) => $"`{plain.Replace("|", "\\|", StringComparison.Ordinal)}`";
+
+    public static string Row(params string[] cells) => $"| {string.Join(" | ", cells)} |";
+
+    /// <summary>Nothing if there are no rows.</summary>
+    public static IEnumerable<string> Table(string[] headings, IReadOnlyCollection<string> rows) =>
+        rows.Count == 0 ? [] : [Row(headings), string.Concat(headings.Select(_ => "|---")) + "|", .. rows, ""];
+}
