@@ -14,12 +14,12 @@ public sealed class AlertSettingsSpec : IDisposable
     [Fact]
     public void Takes_what_the_manual_shows_and_prints_none_of_its_secrets()
     {
-        foreach (var (i, block) in Page.Of("docs/alerts.md").Blocks.Where(block => block.Language == "hocon").Index())
+        foreach (var (i, block) in Page.Of("docs/guides/alerts.md").Blocks.Where(block => block.Language == "hocon").Index())
             loading.WithFile($"{i}.conf", block.Text);
 
         var config = loading.Load();
 
-        Assert.Equal(["webhook", "email", "billing", "pager", "morning"], config.Alerts.Policy.Channels.Select(channel => channel.Name));
+        Assert.Equal(["webhook", "slack", "email", "billing", "pager", "morning"], config.Alerts.Policy.Channels.Select(channel => channel.Name));
         Assert.Equal("all alerts; with team=billing; quiet hours 22:00-07:00 Europe/Berlin", config.Alerts.Policy.Find("billing")!.Describe());
         Assert.DoesNotContain("SECRET", config.Printed, StringComparison.Ordinal);
     }

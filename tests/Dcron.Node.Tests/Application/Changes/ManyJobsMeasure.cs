@@ -5,7 +5,10 @@ using Microsoft.Playwright;
 
 namespace Dcron.Node.Tests.Application.Changes;
 
-/// <summary>Too dear for every run, and it leaves its jobs in the cluster: docs/changes.md has its command.</summary>
+/// <summary>
+/// Times bulk changes of 20,000 jobs on three nodes. Explicit, because it is slow and leaves its jobs in the cluster. After a Release build, run
+/// <c>tests/Dcron.Node.Tests/bin/Release/net10.0/Dcron.Node.Tests -class '*ManyJobsMeasure' -explicit only -showLiveOutput</c>.
+/// </summary>
 [Collection(UiCollection.Name)]
 public sealed class ManyJobsMeasure(UiCluster ui, ITestOutputHelper output)
 {
