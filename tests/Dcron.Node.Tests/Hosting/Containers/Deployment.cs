@@ -60,7 +60,7 @@ internal sealed class Deployment : IDisposable
     public async Task CertifyAsTheManualSaysAsync()
     {
         const string command = "dcrond certify certificates ";
-        foreach (var line in Page.Of("docs/containers.md").Text.Replace("\\\n", "").Split('\n').Where(l => l.StartsWith(command, StringComparison.Ordinal)))
+        foreach (var line in Page.Of("docs/operate/containers.md").Text.Replace("\\\n", "").Split('\n').Where(l => l.StartsWith(command, StringComparison.Ordinal)))
             await CertifyAsync(line[command.Length..].Split([' ', '\''], StringSplitOptions.RemoveEmptyEntries));
     }
 
