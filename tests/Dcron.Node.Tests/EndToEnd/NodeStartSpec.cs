@@ -3,7 +3,7 @@ using System.Net.Sockets;
 
 namespace Dcron.Node.Tests.EndToEnd;
 
-/// <summary>A node that cannot start says why in one sentence, and ends with the code that <c>docs/operations.md</c> promises.</summary>
+/// <summary>A node that cannot start says why in one sentence, and ends with the code that <c>docs/operate/node-maintenance.md</c> promises.</summary>
 [Collection(EndToEndCollection.Name)]
 public sealed class NodeStartSpec : IAsyncDisposable
 {
