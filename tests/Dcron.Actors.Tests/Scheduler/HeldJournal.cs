@@ -38,6 +38,15 @@ internal sealed class Store
         akka.log-dead-letters = off
         """);
 
+    /// <summary>Whether writes wait for <see cref="LetGo"/>.</summary>
+    public bool IsHeld
+    {
+        get
+        {
+            lock (guard) return hold is not null;
+        }
+    }
+
     public static Store Of(ActorSystem system) => Stores.GetValue(system, _ => new Store());
 
     /// <summary>What was ever written under a persistence id, oldest first.</summary>

@@ -123,6 +123,9 @@ public abstract class PartitionTest(ITestOutputHelper output) : TestKit(Store.Se
 
     private protected async Task AdvanceToAsync(IActorRef partition, DateTimeOffset to)
     {
+        // A message that waits behind a write in flight would be handled at the new time. A query is answered after all earlier messages.
+        if (!Journal.IsHeld) await FindAsync(partition, "no-such-job");
+
         // It must have set its timer: one that is being set while time jumps is set by the time before.
         await SettledAsync(partition);
         Clock.Advance(to - Clock.GetUtcNow());
