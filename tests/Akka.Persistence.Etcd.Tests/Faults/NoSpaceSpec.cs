@@ -19,12 +19,17 @@ public sealed class NoSpaceSpec : IAsyncLifetime
     public async Task Says_that_the_quota_is_reached_and_goes_on_when_there_is_room_again()
     {
         using var journal = new Writing([server!.Endpoint]);
-        var stored = await journal.FillAsync();
+        var acknowledged = await journal.FillAsync();
 
         Assert.Equal(EtcdFault.NoSpace, journal.Failure!.Fault);
         Assert.Contains(server.Endpoint, journal.Failure.Message);
         Assert.Contains("--quota-backend-bytes", journal.Failure.Message);
-        Assert.Equal(stored, (await journal.NumbersAsync()).Count);
+
+        // etcd checks its quota twice. If only the second check fails, it applies the write and reports the error all the same.
+        var numbers = await journal.NumbersAsync();
+        var stored = numbers.Count;
+        Assert.InRange(stored, acknowledged, acknowledged + 1);
+        Assert.Equal(Enumerable.Range(1, stored).Select(n => (long)n), numbers);
 
         // A delete that leaves the last event writes nothing, so etcd takes it also now.
         await journal.DeleteToAsync(stored - 1);
