@@ -88,7 +88,7 @@ public sealed class OutputCopierSpec() : TestKit(Patient.Settings)
         var quiet = Logging.GetLogger(Sys.EventStream, this); // keeps the level that it was made with
         var ended = await CopyAsync(Ended("hallo", new OutputCopy(OutputPlace.Log, null, InHistory: false)), quiet);
 
-        Assert.StartsWith("hallo\n[not copied to the node's log: dcron.log.level", ended.Output.ToText(), StringComparison.Ordinal);
+        Assert.StartsWith("hallo\n[not copied to the node's log: it is filtered out by dcron.log.level", ended.Output.ToText(), StringComparison.Ordinal);
     }
 
     [Fact]
