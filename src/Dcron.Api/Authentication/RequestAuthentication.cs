@@ -29,7 +29,7 @@ public sealed class RequestAuthentication(
     {
         if (!Token.TryParse(text, out var shown, out var problem)) return AuthenticationResult.Refused(problem);
         if (shown.Kind == Token.Join)
-            return AuthenticationResult.Refused("This is an invitation, good for 'dcrond join' alone. The API takes a token of 'dcron token create'.");
+            return AuthenticationResult.Refused("This invitation is valid only for 'dcrond join'. Create an API token with 'dcron token create'.");
         // It may be newer than this node's copy. Whoever guesses does not get to keep the keeper busy.
         if (!tokens.IsGood || (tokens.Book.Find(shown.Id) is null && !failed.IsBlocked(http)))
         {

@@ -35,7 +35,7 @@ internal static class RouteGuard
             throw RefuseStranger(http, access, asked, proof?.Refusal);
         }
 
-        var right = route.Metadata.GetMetadata<IAdmission>()?.Right ?? throw access.Refuse(asked, "This route names no right, so nobody may use it.");
+        var right = route.Metadata.GetMetadata<IAdmission>()?.Right ?? throw access.Refuse(asked, "Access denied: this route declares no permission.");
         access.Demand(right, asked);
         // Streams are the routes that are not counted. They are cut, so that nobody takes the end for that of what they read.
         await using var cut = route.Metadata.GetMetadata<DisableRateLimitingAttribute>() is null ? default : access.Ended.Register(http.Abort);
@@ -47,7 +47,7 @@ internal static class RouteGuard
         if (refusal is null) return access.Refuse(asked, CallerContext.NoCaller, ProblemKind.Unauthenticated);
         var failed = http.RequestServices.GetRequiredService<FailedAttempts>();
         if (failed.IsBlocked(http))
-            return access.Refuse(asked, $"{FailedAttempts.Most} attempts from this address have failed within a minute. {refusal}",
+            return access.Refuse(asked, $"Too many failed authentication attempts from this address ({FailedAttempts.Most} in one minute). {refusal}",
                 ProblemKind.TooManyAttempts);
         failed.Note(http);
         return access.Refuse(asked, refusal, ProblemKind.Unauthenticated);

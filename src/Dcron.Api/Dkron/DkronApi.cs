@@ -36,7 +36,7 @@ public static class DkronApi
             branch.Use(errors.AnswerAsync);
             branch.Use(guard.AdmitAsync);
             branch.UseRouting();
-            branch.UseRateLimiter();
+            branch.UseClientLimit(DkronWording.Released);
             branch.Use(RouteGuard.AdmitAsync);
             branch.Use(NameNode);
             branch.UseEndpoints(Map);

@@ -45,7 +45,7 @@ internal sealed class DkronReply : IResult
         },
         total ?? items.Count);
 
-    public static DkronReply Text(int status, string text) => new(status, null, text);
+    public static DkronReply Text(int status, string text) => new(status, null, DkronWording.Released(text));
 
     public static DkronReply Empty(int status, params IReadOnlyCollection<string> notes) => new(status, null, null) { Notes = notes };
 
@@ -55,7 +55,7 @@ internal sealed class DkronReply : IResult
         response.StatusCode = status;
         if (Total is { } total) response.Headers["X-Total-Count"] = total.ToString(CultureInfo.InvariantCulture);
         if (Location is not null) response.Headers.Location = Location;
-        foreach (var note in Notes.Take(MaxNotes)) response.Headers.Append("X-Dcron-Note", Ascii(note));
+        foreach (var note in Notes.Take(MaxNotes)) response.Headers.Append("X-Dcron-Note", Ascii(DkronWording.Released(note)));
         if (status == StatusCodes.Status503ServiceUnavailable) response.Headers.RetryAfter = "1";
         var body = Body(httpContext.Request.Query.ContainsKey("pretty"));
         response.ContentLength = body.Length;

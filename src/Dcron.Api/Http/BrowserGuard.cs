@@ -22,7 +22,8 @@ internal sealed class BrowserGuard(ApiSettings settings)
         if (settings.AllowInsecure || Trusted(host.Host)) return null;
         return new ApiProblem(
             ProblemKind.ForeignHost,
-            $"This node does not answer to the host name '{Excerpt.Of(host.Host)}'. Use its IP address or localhost; where a proxy before it passes the name on, put the proxy's address into dcron.http.public-url.");
+            $"Unrecognized host name '{Excerpt.Of(host.Host)}'. Use the node's IP address or localhost. "
+            + "If a reverse proxy forwards that name, set dcron.http.public-url to the proxy's URL.");
     }
 
     // A rebound name is always a name: whoever writes an address means this machine. HTTP/1.0 has no Host, and browsers do not speak it.

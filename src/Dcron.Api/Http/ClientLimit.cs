@@ -2,6 +2,7 @@ using System.Net;
 using System.Threading.RateLimiting;
 using Dcron.Contracts.Errors;
 using Microsoft.AspNetCore.RateLimiting;
+using Microsoft.Extensions.Options;
 
 namespace Dcron.Api.Http;
 
@@ -18,6 +19,18 @@ internal static class ClientLimit
         return services;
     }
 
+    /// <summary>The same limit and counters, for an API that words the refusal differently.</summary>
+    public static IApplicationBuilder UseClientLimit(this IApplicationBuilder app, Func<string, string> reword)
+    {
+        var refusal = TooMany(app.ApplicationServices.GetRequiredService<ApiSettings>());
+        var reworded = refusal with { Detail = reword(refusal.Detail) };
+        return app.UseRateLimiter(new RateLimiterOptions
+        {
+            GlobalLimiter = app.ApplicationServices.GetRequiredService<IOptions<RateLimiterOptions>>().Value.GlobalLimiter,
+            OnRejected = (rejected, _) => new ValueTask(reworded.ExecuteAsync(rejected.HttpContext)),
+        });
+    }
+
     private static void Configure(RateLimiterOptions limits, ApiSettings settings)
     {
         var each = new ConcurrencyLimiterOptions { PermitLimit = settings.RequestsPerClient, QueueLimit = 0 };
@@ -31,5 +44,6 @@ internal static class ClientLimit
 
     private static ApiProblem TooMany(ApiSettings settings) => new(
         ProblemKind.TooManyRequests,
-        $"{settings.RequestsPerClient} requests from this address are being worked on, the most that are (dcron.http.requests-per-client). Wait for their answers before you send more.");
+        $"This address has reached its limit of {settings.RequestsPerClient} concurrent requests (dcron.http.requests-per-client). "
+        + "Wait for a response before sending more.");
 }

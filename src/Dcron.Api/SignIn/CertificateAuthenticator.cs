@@ -33,7 +33,7 @@ internal sealed class CertificateAuthenticator(ClientCertificateSettings setting
     {
         var name = Chains.NameOf(certificate);
         if (Problem(certificate) is { } problem)
-            return AuthenticationResult.Refused($"The client '{name}' is not let in: {problem}. Show another certificate, or a token.");
+            return AuthenticationResult.Refused($"The client '{name}' could not be authenticated: {problem}. Use another certificate or an API token.");
         var groups = certificate.SubjectName.EnumerateRelativeDistinguishedNames()
             .Where(part => !part.HasMultipleElements && Attributes.ContainsKey(part.GetSingleElementType().Value!))
             .Select(part => $"{Attributes[part.GetSingleElementType().Value!]}={part.GetSingleElementValue()}")
@@ -50,7 +50,7 @@ internal sealed class CertificateAuthenticator(ClientCertificateSettings setting
         var uses = certificate.Extensions.OfType<X509EnhancedKeyUsageExtension>().FirstOrDefault()?.EnhancedKeyUsages;
         // A node's is good for both uses, also where one authority of a company signs for nodes and people.
         return uses?[Chains.ClientUse.Value!] is null || uses[Chains.ServerUse.Value!] is not null
-            ? "a person's certificate must have the extended key usage clientAuth, and not serverAuth as that of a node has"
+            ? "a user certificate must have the extended key usage clientAuth but not serverAuth, which is reserved for nodes"
             : null;
     }
 }

@@ -37,7 +37,7 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
 
         var claims = ClaimSet.OfPayload(jwt.EncodedPayload);
         var (name, groups) = (claims.First("sub", "client_id"), claims.All(settings.RoleClaim));
-        if (name.Length == 0) return AuthenticationResult.Refused("The JWT does not say whose it is. Have the provider put the claim 'sub' into it.");
+        if (name.Length == 0) return AuthenticationResult.Refused("The JWT has no subject. Configure the identity provider to include the 'sub' claim.");
         return settings.Roles.Of(groups) is [var grant, ..]
             ? AuthenticationResult.Of(grant.To(CallerKind.Machine, name, $"{jwt.Issuer} {name}") with { ExpiresAt = Utc(jwt.ValidTo) })
             : AuthenticationResult.Refused(
@@ -46,26 +46,26 @@ internal sealed class JwtAuthenticator(JwtSettings settings, OidcProvider provid
 
     private async Task<string> WhyAsync(Exception? fault, CancellationToken cancel) => fault switch
     {
-        SecurityTokenInvalidAudienceException => $"The JWT is meant for somebody else. Ask the provider for one with the audience '{settings.Audience}'.",
+        SecurityTokenInvalidAudienceException => $"The JWT has the wrong audience. Request a token with the audience '{settings.Audience}'.",
         SecurityTokenInvalidIssuerException wrong =>
             $"The JWT has the issuer '{Printable(wrong.InvalidIssuer)}', but this cluster expects "
             + $"'{(await provider.Discovery.GetConfigurationAsync(cancel)).Issuer}' (dcron.auth.oidc.issuer). Request the token from that issuer. "
             + "With Entra ID, set requestedAccessTokenVersion to 2 in the manifest of the API.",
         SecurityTokenInvalidSignatureException =>
-            "The JWT is not signed by the provider of this cluster (dcron.auth.oidc.issuer). Ask that one for a new one.",
-        _ => "The JWT cannot be read: it is cut, damaged or encrypted. Send the whole of one that is only signed.",
+            "The JWT is not signed by this cluster's identity provider (dcron.auth.oidc.issuer). Request a new token from that provider.",
+        _ => "The JWT cannot be read: it is truncated, corrupt or encrypted. Send a complete token that is signed but not encrypted.",
     };
 
     private string? WhyNotNow(JsonWebToken jwt)
     {
         var (now, issued, end) = (clock.GetUtcNow(), Utc(jwt.IssuedAt), Utc(jwt.ValidTo));
         var start = jwt.ValidFrom > jwt.IssuedAt ? Utc(jwt.ValidFrom) : issued;
-        if (end == default || issued == default) return "The JWT does not say how long it lasts. Have the provider put 'iat' and 'exp' into it.";
-        if (end <= now) return $"The JWT expired at {Instants.Text(end)}; by this node's clock it is {Instants.Text(now)}. Ask the provider for a new one.";
-        if (start > now + Skew) return $"The JWT begins at {Instants.Text(start)}; by this node's clock it is {Instants.Text(now)}. Set the clocks.";
+        if (end == default || issued == default) return "The JWT has no lifetime. Configure the identity provider to include 'iat' and 'exp'.";
+        if (end <= now) return $"The JWT expired at {Instants.Text(end)}; this node's time is {Instants.Text(now)}. Request a new token.";
+        if (start > now + Skew) return $"The JWT is not valid before {Instants.Text(start)}; this node's time is {Instants.Text(now)}. Check for clock skew.";
         return end - issued > settings.MaxLifetime
-            ? $"The JWT lasts {(end - issued).TotalMinutes:0} minutes. As it cannot be revoked, {settings.MaxLifetime.TotalMinutes:0} are the most "
-                + "(dcron.auth.oidc.machines.max-lifetime). Have the provider make shorter ones."
+            ? $"The JWT is valid for {(end - issued).TotalMinutes:0} minutes. JWTs cannot be revoked, so the limit is {settings.MaxLifetime.TotalMinutes:0} "
+                + "minutes (dcron.auth.oidc.machines.max-lifetime). Configure a shorter token lifetime at the identity provider."
             : null;
     }
 

@@ -31,12 +31,12 @@ public sealed class OidcProvider : IDisposable
             var own = (await Discovery.GetConfigurationAsync(cancel)).Issuer;
             return own?.TrimEnd('/') == issuer.OriginalString.TrimEnd('/')
                 ? null
-                : $"The provider at {issuer} calls itself '{own}'. An administrator has to put that into dcron.auth.oidc.issuer.";
+                : $"The identity provider at {issuer} reports its issuer as '{own}'. An administrator must set dcron.auth.oidc.issuer to that value.";
         }
         catch (InvalidOperationException e)
         {
             log.LogWarning("Cannot use identity provider {Issuer} (dcron.auth.oidc.issuer): {Reason}", issuer, e.GetBaseException().Message);
-            return $"This node cannot reach the provider {issuer}; its log tells why. Try again later, or use an API token.";
+            return $"This node cannot reach the identity provider {issuer}; see the node's log for the cause. Try again later, or use an API token.";
         }
     }
 

@@ -40,7 +40,7 @@ public sealed record RoleMap(string Key, ImmutableArray<Grant> Grants)
     public string WhyNone(string name, string source, IReadOnlyCollection<string> groups, string? whyEmpty = null)
     {
         var named = string.Join(", ", groups.Take(MaxNamed)) + (groups.Count > MaxNamed ? $" and {groups.Count - MaxNamed} more" : "");
-        var found = groups.Count == 0 ? whyEmpty ?? $"{source} is missing or empty" : $"{source} has {named}";
-        return $"'{name}' has no role in this cluster: {found}. Ask an administrator, who gives roles in {Key}.".ReplaceLineEndings(" ");
+        var found = groups.Count == 0 ? whyEmpty ?? $"{source} is missing or empty" : $"{source} contains only {named}";
+        return $"'{name}' has no role in this cluster: {found}. Ask an administrator to assign one in {Key}.".ReplaceLineEndings(" ");
     }
 }

@@ -39,7 +39,7 @@ public sealed record AccessToken(string Id, TokenUse Use, string Hash, Caller Ho
         if (CountsAt(now)) return null;
         var end = RevokedAt is { } revoked
             ? $"was revoked at {Instants.Text(revoked)}"
-            : $"expired at {Instants.Text(ExpiresAt!.Value)} (this node's time is {Instants.Text(now)})";
+            : $"expired at {Instants.Text(ExpiresAt!.Value)}; this node's time is {Instants.Text(now)}";
         return Use == TokenUse.Api
             ? $"The token '{Holder.Name}' {end}. Create a new one: dcron token create NAME --role {Holder.Role.Word()}"
             : $"The session of '{Holder.Name}' {end}. Sign in again.";

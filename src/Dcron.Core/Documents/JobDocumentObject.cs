@@ -107,7 +107,7 @@ internal sealed class JobDocumentObject
     public ImmutableSortedDictionary<string, string>? Map(string name, int most, TextRule rule, string example, Func<string, string?> wrongName)
     {
         if (Child(name, example) is not { } map) return null;
-        if (map.members.Count > most) Wrong(name, $"must not have more than {most} entries");
+        if (map.members.Count > most) Wrong(name, $"must not have more than {most} key-value pairs");
         var read = ImmutableSortedDictionary.CreateBuilder<string, string>(StringComparer.Ordinal);
         foreach (var (key, element) in map.members)
         {

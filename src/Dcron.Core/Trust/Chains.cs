@@ -61,7 +61,7 @@ public static class Chains
     {
         var start = StartOf(certificate);
         var wrong = now > EndOf(certificate) ? $"expired at {EndOf(certificate):u}" : now < start ? $"is not valid before {start:u}" : null;
-        return wrong is null ? null : $"the certificate of {NameOf(certificate)} {wrong} (this machine's time is {now:u})";
+        return wrong is null ? null : $"the certificate of {NameOf(certificate)} {wrong}; this machine's time is {now:u}";
     }
 
     // TLS leaves the root out of what a server shows, and a fingerprint is no key: so a certificate has its issuers where others have a link to them.

@@ -99,7 +99,7 @@ internal sealed class SqlAuditStore : IAuditStore
         catch (Exception fault) when (fault is DbException or SocketException or TimeoutException)
         {
             isMade = false;
-            throw new StoreUnavailableException($"Cannot access the audit log in {where}: {fault.Message}", fault);
+            throw new StoreUnavailableException($"The audit log in {where} failed: {fault.Message}", fault);
         }
     }
 

@@ -20,9 +20,12 @@ public sealed class ClientLimitSpec : ApiSpec
 
         var refused = await Host.GetAsync("/api/nodes");
 
-        Assert.Contains("dcron.http.requests-per-client", refused.AssertProblem(429, "too-many-requests"));
+        Assert.Contains("limit of 1 concurrent requests (dcron.http.requests-per-client)", refused.AssertProblem(429, "too-many-requests"));
         Assert.Equal("1", refused.Headers.RetryAfter!.ToString());
-        Assert.Equal(429, (await Host.GetAsync("/v1/jobs")).Status);
+        Assert.Equal(
+            "1 requests from this address are being worked on, the most that are (dcron.http.requests-per-client). "
+            + "Wait for their answers before you send more.",
+            (await Host.GetAsync("/v1/jobs")).AssertProblem(429, "too-many-requests"));
         Client.Attempts["a"] = new NodeAttempts([], 0, 0, 0);
         var clock = (FakeTimeProvider)Host.Services.GetRequiredService<TimeProvider>();
         while (!works.IsCompleted)

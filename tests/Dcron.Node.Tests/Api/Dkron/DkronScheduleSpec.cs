@@ -1,4 +1,5 @@
 using CsCheck;
+using Dcron.Api.Dkron;
 using Dcron.Application.Dkron;
 using Dcron.Core.Primitives;
 
@@ -61,13 +62,13 @@ public sealed class DkronScheduleSpec
     [InlineData("TZ=Europe/Madrid", "nothing follows the zone in 'TZ=Europe/Madrid'")]
     [InlineData("@every x", "failed to parse duration @every x")]
     [InlineData("@at tomorrow", "failed to parse date @at tomorrow: parsing time")]
-    [InlineData("0 0 0 30 2 *", "would never run")]
+    [InlineData("0 0 0 30 2 *", "never due")]
     public void Refuses_what_Dkron_refuses_and_what_is_never_due(string text, string message)
     {
         var refusal = Assert.Throws<DkronRefusal>(() => DkronSchedule.Read(text, "", Job, parent: ""));
 
         Assert.StartsWith("Job validation failed: can't parse job schedule: ", refusal.Message, StringComparison.Ordinal);
-        Assert.Contains(message, refusal.Message, StringComparison.Ordinal);
+        Assert.Contains(message, DkronWording.Released(refusal.Message), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -128,7 +128,7 @@ public sealed class DkronWorkSpec : DkronSpec
     [Theory]
     [InlineData("""{"command":"x","su":"www-data:www"}""", "su names a group")]
     [InlineData("""{"command":"x","mem_limit":"lots"}""", "Error parsing job memory limit value")]
-    [InlineData("""{"command":"x","env":"DCRON_JOB=x"}""", "is reserved: Dcron sets it")]
+    [InlineData("""{"command":"x","env":"DCRON_JOB=x"}""", "is set by Dcron itself")]
     public async Task Refuses_what_it_could_only_ignore(string config, string message)
     {
         var answer = await PostAsync("/v1/jobs", Job("shell", config));

@@ -29,7 +29,7 @@ public sealed class ClientCertificateSpec(ClosedCluster cluster)
             (new PeopleAuthority().Issue(Eve), "issued by an untrusted CA"),
             (cluster.People.Issue(Eve, days: -1), "expired at"),
             (cluster.People.Issue(Eve, serial: 0x7a), "is revoked"),
-            (cluster.People.Issue(Eve, serves: true), "as that of a node has"),
+            (cluster.People.Issue(Eve, serves: true), "reserved for nodes"),
             (cluster.People.Issue("CN=\"eve, OU=web\""), "has no role in this cluster"),
         ];
         foreach (var (certificate, why) in wrong)

@@ -20,15 +20,15 @@ public sealed class JwtSpec(ClosedCluster cluster)
     }
 
     [Theory]
-    [InlineData("aud", OpenIddictServer.Client, "meant for somebody else")]
-    [InlineData("aud", null, "meant for somebody else")]
+    [InlineData("aud", OpenIddictServer.Client, "wrong audience")]
+    [InlineData("aud", null, "wrong audience")]
     [InlineData("iss", "https://other.example/", "has the issuer 'https://other.example/'")]
     [InlineData("sub", "cron-admins", "has no role in this cluster")]
-    [InlineData("sub", null, "whose it is")]
-    [InlineData("exp", null, "how long it lasts")]
+    [InlineData("sub", null, "has no subject")]
+    [InlineData("exp", null, "has no lifetime")]
     [InlineData("exp", -1, "expired at")]
-    [InlineData("exp", 86_400, "120 are the most")]
-    [InlineData("nbf", 86_400, "Set the clocks")]
+    [InlineData("exp", 86_400, "the limit is 120 minutes")]
+    [InlineData("nbf", 86_400, "clock skew")]
     public async Task One_with_a_wrong_claim_is_refused(string claim, object? value, string why)
     {
         var claims = Claims();
@@ -55,9 +55,9 @@ public sealed class JwtSpec(ClosedCluster cluster)
         var unsigned = Jwts.CreateToken(Claims().ToJsonString());
         var parts = Signed([]).Split('.');
 
-        await RefusedAsync(unsigned, "not signed by the provider");
-        await RefusedAsync($"{parts[0]}.{unsigned.Split('.')[1]}.{parts[2]}", "not signed by the provider");
-        await RefusedAsync(Jwts.CreateToken(Claims().ToJsonString(), new SigningCredentials(publicAsSecret, "HS256")), "not signed by the provider");
+        await RefusedAsync(unsigned, "not signed by this cluster");
+        await RefusedAsync($"{parts[0]}.{unsigned.Split('.')[1]}.{parts[2]}", "not signed by this cluster");
+        await RefusedAsync(Jwts.CreateToken(Claims().ToJsonString(), new SigningCredentials(publicAsSecret, "HS256")), "not signed by this cluster");
         await RefusedAsync(Signed(Claims())[..80], "cannot be read");
     }
 

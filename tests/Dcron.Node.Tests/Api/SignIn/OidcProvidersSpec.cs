@@ -64,7 +64,7 @@ public sealed class OidcProvidersSpec : IAsyncLifetime
 
         Assert.All(await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(() => CallAsync(fresh)))), name => Assert.Equal("u1", name));
 
-        Assert.Contains("not signed by the provider", await CallAsync(old), StringComparison.Ordinal);
+        Assert.Contains("not signed by this cluster", await CallAsync(old), StringComparison.Ordinal);
         Assert.Equal(2, provider.KeyRequests);
     }
 

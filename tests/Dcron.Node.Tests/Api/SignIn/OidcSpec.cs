@@ -54,7 +54,7 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
     }
 
     [Theory]
-    [InlineData("cy", "'cy' has no role in this cluster: the claim 'groups' has guests")]
+    [InlineData("cy", "'cy' has no role in this cluster: the claim 'groups' contains only guests")]
     [InlineData("stranger", "Example SSO denied access")]
     public async Task Who_is_refused_is_told_why(string person, string why)
     {
@@ -76,8 +76,8 @@ public sealed class OidcSpec(ClosedCluster cluster) : IDisposable
     }
 
     [Theory]
-    [InlineData("http://localhost:PORT/no-such-realm", "cannot reach the provider")]
-    [InlineData("http://127.0.0.1:PORT", "calls itself 'http://localhost:")]
+    [InlineData("http://localhost:PORT/no-such-realm", "cannot reach the identity provider")]
+    [InlineData("http://127.0.0.1:PORT", "reports its issuer as 'http://localhost:")]
     public async Task A_wrong_issuer_is_told(string issuer, string why)
     {
         var address = new Uri(issuer.Replace("PORT", $"{new Uri(cluster.Provider.Issuer).Port}"));

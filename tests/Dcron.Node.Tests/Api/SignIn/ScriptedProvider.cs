@@ -50,13 +50,15 @@ internal sealed class ScriptedProvider : IAsyncDisposable
         keyNumber++;
     }
 
-    /// <param name="claims">A JSON object, whose members replace the defaults.</param>
+    /// <param name="claims">A JSON object, whose members replace the defaults; null removes one.</param>
     public string Sign(string claims, string audience, string? nonce = null)
     {
         var now = TimeProvider.System.GetUtcNow().ToUnixTimeSeconds();
         var all = new JsonObject { ["iss"] = Issuer, ["aud"] = audience, ["sub"] = "u1", ["iat"] = now, ["exp"] = now + (90 * 60) };
         if (nonce is not null) all["nonce"] = nonce;
-        foreach (var (name, value) in JsonNode.Parse(claims)!.AsObject()) all[name] = value?.DeepClone();
+        foreach (var (name, value) in JsonNode.Parse(claims)!.AsObject())
+            if (value is null) all.Remove(name);
+            else all[name] = value.DeepClone();
         var signing = new ECDsaSecurityKey(key) { KeyId = $"k{keyNumber}", CryptoProviderFactory = new() { CacheSignatureProviders = false } };
         return new JsonWebTokenHandler { SetDefaultTimesOnTokenCreation = false }.CreateToken(all.ToJsonString(), new SigningCredentials(signing, "ES256"));
     }

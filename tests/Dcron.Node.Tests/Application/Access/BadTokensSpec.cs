@@ -43,8 +43,8 @@ public sealed class BadTokensSpec : IAsyncLifetime
     [InlineData("guessed", 401, "Unknown token")]
     [InlineData("hash", 401, "Unknown token")]
     [InlineData("other kind", 401, "Unknown token")]
-    [InlineData("invitation", 401, "good for 'dcrond join' alone")]
-    [InlineData("expired", 401, "'ci' expired at 2026-11-24T08:00:00Z (this node's time is 2026-11-25T07:00:00Z)")]
+    [InlineData("invitation", 401, "valid only for 'dcrond join'")]
+    [InlineData("expired", 401, "'ci' expired at 2026-11-24T08:00:00Z; this node's time is 2026-11-25T07:00:00Z")]
     [InlineData("revoked", 401, "'ci' was revoked at 2026-11-24T07:00:00Z")]
     public async Task Says_what_is_wrong_with_a_token(string how, int status, string said)
     {
@@ -70,7 +70,8 @@ public sealed class BadTokensSpec : IAsyncLifetime
             {
                 var answer = await GetAsync(path, header);
                 Assert.Equal((status, status == 401 ? "Bearer realm=\"dcron\"" : ""), (answer.Status, answer.Headers.WwwAuthenticate.ToString()));
-                Assert.Contains(said, answer.Text);
+                // DkronWordingSpec pins the texts of /v1.
+                if (status == 200 || path == "/api/jobs") Assert.Contains(said, answer.Text);
                 Assert.DoesNotContain(good.Secret, answer.Text);
             }
         }
@@ -152,7 +153,7 @@ public sealed class BadTokensSpec : IAsyncLifetime
 
         var refused = await Assert.ThrowsAsync<RefusalException>(() => RouteGuard.AdmitAsync(http, _ => Task.CompletedTask));
 
-        Assert.Contains("names no right", refused.Message);
+        Assert.Contains("declares no permission", refused.Message);
     }
 
     private static (string, string) Bearer(string token) => ("Authorization", $"Bearer {token}");
