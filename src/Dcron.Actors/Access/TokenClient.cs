@@ -17,10 +17,10 @@ public interface ITokenClient
 public sealed class TokenClient(IActorRef scheduler, TokenCopy copy, TimeSpan timeout) : ITokenClient
 {
     public Task<TokenAnswer> SendAsync(TokenCommand command, CancellationToken cancel) =>
-        AskAsync<TokenAnswer>(command, "Whether the request was carried out is not known: look at the list of tokens.", cancel);
+        AskAsync<TokenAnswer>(command, "The request may or may not have been applied: check the token list.", cancel);
 
     public async Task RefreshAsync(CancellationToken cancel) =>
-        copy.Take(await AskAsync<TokensUpdate>(copy.Report(), "Without one this node cannot tell which tokens count. Ask again, or another node.", cancel));
+        copy.Take(await AskAsync<TokensUpdate>(copy.Report(), "This node cannot validate tokens without one. Try again, or use another node.", cancel));
 
     private async Task<T> AskAsync<T>(object message, string then, CancellationToken cancel)
     {
@@ -30,7 +30,7 @@ public sealed class TokenClient(IActorRef scheduler, TokenCopy copy, TimeSpan ti
         }
         catch (AskTimeoutException e)
         {
-            throw new SchedulerUnavailableException($"No scheduler answered within {timeout.TotalSeconds:0} s. {then}", e);
+            throw new SchedulerUnavailableException($"No scheduler responded within {timeout.TotalSeconds:0} s. {then}", e);
         }
     }
 }

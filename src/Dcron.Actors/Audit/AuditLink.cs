@@ -29,7 +29,7 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
     /// <exception cref="SchedulerUnavailableException"/>
     public async Task<AuditAnswer> AskAsync(object message, CancellationToken cancel)
     {
-        var why = "no node with role scheduler is up.";
+        var why = "no scheduler node is up.";
         foreach (var audit in audits().OrderByDescending(audit => audit.Equals(answeredLast)))
         {
             try
@@ -45,11 +45,11 @@ public sealed class AuditLink(Func<IReadOnlyList<ICanTell>> audits, TimeSpan tim
             }
             catch (AskTimeoutException)
             {
-                why = $"no scheduler node answered within {timeout.TotalSeconds:0} s.";
+                why = $"no scheduler node responded within {timeout.TotalSeconds:0} s.";
             }
         }
 
-        throw new SchedulerUnavailableException($"The audit is out of reach: {why}");
+        throw new SchedulerUnavailableException($"The audit log is unavailable: {why}");
     }
 
     private async Task WriteAfterAsync(Task earlier)

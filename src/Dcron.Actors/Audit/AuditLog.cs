@@ -44,8 +44,9 @@ public sealed class AuditLog : IAudit, IDisposable
         }
         catch (SchedulerUnavailableException fault)
         {
-            Owe(entry.Ended(AuditOutcome.Failed, "the audit was out of reach"));
-            throw new SchedulerUnavailableException($"Nothing was changed, since it could not be recorded; it is safe to repeat it. {fault.Message}", fault);
+            Owe(entry.Ended(AuditOutcome.Failed, "the audit log was unavailable"));
+            throw new SchedulerUnavailableException(
+                $"Nothing was changed because the request could not be audited; it is safe to retry. {fault.Message}", fault);
         }
 
         try

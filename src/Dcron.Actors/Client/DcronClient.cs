@@ -179,7 +179,7 @@ public sealed partial class DcronClient : IDcronClient
             }
         }
 
-        throw new SchedulerUnavailableException("This node's own directory of nodes does not answer; its log may tell why.");
+        throw new SchedulerUnavailableException("This node's node directory is not responding; check its log.");
     }
 
     private async Task<T> ChangeAsync<T>(object command, CancellationToken cancel)
@@ -205,8 +205,8 @@ public sealed partial class DcronClient : IDcronClient
         catch (AskTimeoutException e)
         {
             throw new SchedulerUnavailableException(
-                $"No scheduler answered within {timeout.TotalSeconds:0} s. A takeover may be under way, its journal may not answer, "
-                    + "or no node with role scheduler is up. Whether the request was carried out is not known; it is safe to repeat it.", e);
+                $"No scheduler responded within {timeout.TotalSeconds:0} s. A failover may be in progress, the journal may be unavailable, or no scheduler "
+                    + "node is up. The request may or may not have been applied; it is safe to retry.", e);
         }
     }
 
@@ -239,7 +239,7 @@ public sealed partial class DcronClient : IDcronClient
                 if (answer is T expected) return expected;
                 // Every history would say the same.
                 if (answer is HistoryFailed { TooMuch: true } much) throw new TooManyDueTimesException(much.Reason);
-                last = new SchedulerUnavailableException(answer is HistoryFailed failed ? failed.Reason : $"unexpected answer {answer.GetType().Name}");
+                last = new SchedulerUnavailableException(answer is HistoryFailed failed ? failed.Reason : $"unexpected response {answer.GetType().Name}");
             }
             catch (AskTimeoutException e)
             {
@@ -247,6 +247,6 @@ public sealed partial class DcronClient : IDcronClient
             }
         }
 
-        throw new SchedulerUnavailableException($"The history did not answer: {last?.Message ?? "no node with role scheduler is up"}", last);
+        throw new SchedulerUnavailableException($"The history did not respond: {last?.Message ?? "no scheduler node is up"}", last);
     }
 }

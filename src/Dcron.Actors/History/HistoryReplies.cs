@@ -27,7 +27,7 @@ internal static class HistoryReplies
         return bytes <= MessageSize.MaxBytes
             ? new RangeRead(range)
             : new HistoryFailed(
-                $"What is recorded of {asked.Job} from {asked.After:u} to {asked.Through:u} is too much for one answer: ask for a shorter time.")
+                $"The history of {asked.Job} from {asked.After:u} to {asked.Through:u} is too large for one response: request a shorter time range.")
             {
                 TooMuch = true,
             };

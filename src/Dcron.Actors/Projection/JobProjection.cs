@@ -61,8 +61,8 @@ public sealed class JobProjection(TimeSpan firstWithin, TimeProvider clock) : IJ
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
             if (!Current.Complete)
-                throw new SchedulerUnavailableException($"No scheduler has told this node of its jobs within {firstWithin.TotalSeconds:0} s. "
-                    + "A takeover may be under way, its journal may not answer, or no node with role scheduler is up.");
+                throw new SchedulerUnavailableException($"No scheduler sent this node the job list within {firstWithin.TotalSeconds:0} s. "
+                    + "A failover may be in progress, the journal may be unavailable, or no scheduler node is up.");
         }
 
         return Current;

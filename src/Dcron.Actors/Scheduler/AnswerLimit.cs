@@ -59,7 +59,7 @@ internal static class AnswerLimit
     }
 
     private static JobReply.Refused TooLarge => new(
-        $"The answer exceeds the limit of {MessageSize.MaxBytes} bytes for a message between nodes. "
+        $"The response exceeds the limit of {MessageSize.MaxBytes} bytes for a message between nodes. "
         + "Send the request to the node of the active scheduler, or make the job smaller.");
 
     private static object Fit(JobsListed listed, ILoggingAdapter log)

@@ -19,7 +19,7 @@ internal sealed class WaitingPuts(TimeSpan patience)
     public IReadOnlyList<(IActorRef Asker, JobReply.Refused Reply)> TakeOvertaken(JobId job)
     {
         var reply = new JobReply.Refused(
-            $"job '{job}' was changed by a later request while this one waited for the store; look at the job, and repeat the request if it is still wanted");
+            $"job '{job}' was changed by a later request while this one was waiting for the store; check the job and retry if needed");
         var overtaken = puts.Where(p => p.Put.Job == job).Select(p => (p.Asker, reply)).ToList();
         puts.RemoveAll(p => p.Put.Job == job);
         return overtaken;

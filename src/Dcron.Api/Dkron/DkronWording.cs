@@ -31,6 +31,23 @@ internal static partial class DkronWording
         ("are passed as environment variables, which", "are variables of a process, and"),
         (" jobs do not have", " work has none"),
 
+        // An unavailable or busy scheduler
+        ("No scheduler responded within", "No scheduler answered within"),
+        ("No scheduler sent this node the job list", "No scheduler has told this node of its jobs"),
+        ("A failover may be in progress, the journal may be unavailable", "A takeover may be under way, its journal may not answer"),
+        ("no scheduler node is up", "no node with role scheduler is up"),
+        ("no scheduler node responded", "no scheduler node answered"),
+        ("The request may or may not have been applied; it is safe to retry", "Whether the request was carried out is not known; it is safe to repeat it"),
+        ("This node cannot validate tokens without one. Try again, or use", "Without one this node cannot tell which tokens count. Ask again, or"),
+        ("This node's node directory is not responding; check its log", "This node's own directory of nodes does not answer; its log may tell why"),
+        ("The history did not respond: unexpected response", "The history did not answer: unexpected answer"),
+        ("The history did not respond", "The history did not answer"),
+        (" because the request could not be audited; it is safe to retry", ", since it could not be recorded; it is safe to repeat it"),
+        ("The audit log is unavailable", "The audit is out of reach"),
+        ("The response exceeds the limit", "The answer exceeds the limit"),
+        ("was waiting for the store; check the job and retry if needed", "waited for the store; look at the job, and repeat the request if it is still wanted"),
+        ("internal error; see the active scheduler's log", "an internal error, which the scheduler's log tells"),
+
         // Host and request limits
         ("Unrecognized host name", "This node does not answer to the host name"),
         ("Use the node's IP address or localhost. If a reverse proxy forwards that name, set dcron.http.public-url to the proxy's URL",

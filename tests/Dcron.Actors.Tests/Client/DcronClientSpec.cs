@@ -51,8 +51,8 @@ public sealed class DcronClientSpec : TestKit
         var error = await Assert.ThrowsAsync<SchedulerUnavailableException>(
             () => Client(TimeSpan.FromMilliseconds(50)).SendAsync(new JobCommand.Resume(Name), CancellationToken.None));
 
-        Assert.Contains("No scheduler answered within", error.Message);
-        Assert.Contains("safe to repeat", error.Message);
+        Assert.Contains("No scheduler responded within", error.Message);
+        Assert.Contains("safe to retry", error.Message);
     }
 
     [Fact]

@@ -54,6 +54,6 @@ public sealed class HistoryRepliesSpec
         var wide = new RecordedRange([.. Enumerable.Range(0, 4).Select(i => new RecordedExecution(Attempt(i).Id.Execution, [Attempt(i, reason: new string('x', 1_000_000))]))], []);
         var failed = Assert.IsType<HistoryFailed>(HistoryReplies.Of(new ReadRange(Backup, Noon, Noon.AddDays(1)), wide));
         Assert.True(failed.TooMuch);
-        Assert.Contains("ask for a shorter time", failed.Reason, StringComparison.Ordinal);
+        Assert.Contains("request a shorter time range", failed.Reason, StringComparison.Ordinal);
     }
 }

@@ -39,7 +39,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         var reply = LabelLimits.Refuse(asked.Command, partition.Jobs.Find(asked.Command.Job)?.Definition, partition.Deleted.Find(asked.Command.Job, now))
             ?? RefuseClosing(asked.Command)
             ?? Decide(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
-        var answer = reply ?? new JobReply.Refused($"job '{asked.Command.Job}' could not be changed: an internal error, which the scheduler's log tells");
+        var answer = reply ?? new JobReply.Refused($"job '{asked.Command.Job}' could not be changed: internal error; see the active scheduler's log");
         if (asked.Reservation > 0) toScheduler.Add(new ParentsSaved(asked.Command.Job, asked.Reservation, ParentsOf(partition.Jobs.Find(asked.Command.Job))));
         // Also where this command changed nothing: it may repeat one whose revocations are not answered yet.
         if (answer is JobReply.Accepted accepted && partition.Jobs.Find(asked.Command.Job) is { Revoking: true })

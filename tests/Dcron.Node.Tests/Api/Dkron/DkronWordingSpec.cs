@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json.Nodes;
+using Dcron.Actors.Protocol;
 using Dcron.Api.Dkron;
 using Dcron.Application.Access;
 using Dcron.Core.Access;
@@ -66,6 +67,23 @@ public sealed class DkronWordingSpec : DkronSpec
     {
         KeepNative("backup", job => job with { Inputs = [new JobInput("region", InputKind.Text) { Default = value }] });
         return Invalid_job(members, released);
+    }
+
+    [Theory]
+    [InlineData(
+        "No scheduler responded within 10 s. A failover may be in progress, the journal may be unavailable, or no scheduler node is up. " +
+        "The request may or may not have been applied; it is safe to retry.",
+        "No scheduler answered within 10 s. A takeover may be under way, its journal may not answer, or no node with role scheduler is up. " +
+        "Whether the request was carried out is not known; it is safe to repeat it.")]
+    [InlineData(
+        "Nothing was changed because the request could not be audited; it is safe to retry. The audit log is unavailable: no scheduler node responded.",
+        "Nothing was changed, since it could not be recorded; it is safe to repeat it. The audit is out of reach: no scheduler node answered.")]
+    [InlineData("The history did not respond: no scheduler node is up", "The history did not answer: no node with role scheduler is up")]
+    public async Task Unavailable_scheduler(string current, string released)
+    {
+        Client.Fault = new SchedulerUnavailableException(current);
+
+        Assert.Contains(released, (await PostAsync("/v1/jobs", Job("{}"))).Text, StringComparison.Ordinal);
     }
 
     [Fact]
