@@ -125,7 +125,8 @@ public sealed class JobFileSpec
     {
         var lines = Enumerable.Range(1, 4).Select(i => $"a{i}: &a{i} [{string.Join(',', Enumerable.Repeat($"*a{i - 1}", 9))}]");
 
-        Assert.Contains("alias expansion exceeds the size limit", Refusal($"a0: &a0\n  ? {new string('k', 20_000)}\n  : 1\n" + string.Join('\n', lines), "jobs.yaml"));
+        Assert.Contains("alias expansion exceeds the size limit",
+            Refusal($"a0: &a0\n  ? {new string('k', 20_000)}\n  : 1\n" + string.Join('\n', lines), "jobs.yaml"));
     }
 
     [Fact]

@@ -60,7 +60,8 @@ internal sealed class Deployment : IDisposable
     public async Task CertifyAsTheManualSaysAsync()
     {
         const string command = "dcrond certify certificates ";
-        foreach (var line in Page.Of("docs/operate/containers.md").Text.Replace("\\\n", "").Split('\n').Where(l => l.StartsWith(command, StringComparison.Ordinal)))
+        var lines = Page.Of("docs/operate/containers.md").Text.Replace("\\\n", "").Split('\n');
+        foreach (var line in lines.Where(l => l.StartsWith(command, StringComparison.Ordinal)))
             await CertifyAsync(line[command.Length..].Split([' ', '\''], StringSplitOptions.RemoveEmptyEntries));
     }
 
