@@ -8,10 +8,10 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace Dcron.Node.Tests.Manual;
 
-/// <summary>Holds docs/http-api.md against what there is.</summary>
+/// <summary>Holds docs/reference/http-api.md against what there is.</summary>
 public sealed partial class HttpApiPageSpec : ApiSpec
 {
-    private static readonly string Text = Page.Of("docs/http-api.md").Text;
+    private static readonly string Text = Page.Of("docs/reference/http-api.md").Text;
 
     [Fact]
     public void Lists_every_kind_of_problem_with_its_status()

@@ -6,16 +6,16 @@ using Dcron.Node.Tests.Api;
 
 namespace Dcron.Node.Tests.Manual;
 
-/// <summary>Holds docs/job-document.md against the schemas of the API's document, which are held against the code that reads jobs.</summary>
+/// <summary>Holds docs/reference/job.md against the schemas of the API's document, which are held against the code that reads jobs.</summary>
 public sealed partial class JobDocumentPageSpec : ApiSpec
 {
-    private static readonly Page Fields = Page.Of("docs/job-document.md");
+    private static readonly Page Fields = Page.Of("docs/reference/job.md");
 
     [Theory]
     [InlineData("Fields", "JobDocument")]
     [InlineData("Commands", "ShellWork")]
     [InlineData("HTTP requests", "HttpWork")]
-    [InlineData("Copies of the output", "JobDocument.properties.copyOutput.items")]
+    [InlineData("Output destinations", "JobDocument.properties.copyOutput.items")]
     public void Has_every_field_with_its_default(string heading, string schema)
     {
         var section = Fields.Text.Split($"\n## {heading}\n")[1].Split("\n## ")[0];
