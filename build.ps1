@@ -9,6 +9,7 @@ function Assert-Done { if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE } }
 
 function Run {
     dotnet build src/Dcron.Node --configuration Release --verbosity quiet; Assert-Done
+    dotnet build src/Dcron.Cli --configuration Release --verbosity quiet; Assert-Done
     dotnet src/Dcron.Node/bin/Release/net10.0/dcrond.dll --config hocon/single.conf `
         --set dcron.data-dir=data --set dcron.first-start.crontab=docs/examples/crontab @Rest
     exit $LASTEXITCODE

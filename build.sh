@@ -8,7 +8,7 @@ usage() {
   cat <<'USAGE'
 usage: ./build.sh VERB [arguments]
 
-  run [arguments]    build, and start one node on 127.0.0.1:8080 with its data in ./data; the arguments go to dcrond
+  run [arguments]    build dcrond and dcron, and start one node on 127.0.0.1:8080 with its data in ./data; the arguments go to dcrond
   test [what]        run the tests that need only the SDK. Or:
                        all       every test on the published build, with servers, browser, packages, chaos and a short benchmark
                        vm        install the deb in a Debian guest, and test limits, daemon-reload, reboot and a power cut
@@ -27,6 +27,7 @@ USAGE
 
 do_run() {
   dotnet build src/Dcron.Node --configuration Release --verbosity quiet
+  dotnet build src/Dcron.Cli --configuration Release --verbosity quiet
   exec dotnet src/Dcron.Node/bin/Release/net10.0/dcrond.dll --config hocon/single.conf \
     --set dcron.data-dir=data --set dcron.first-start.crontab=docs/examples/crontab "$@"
 }

@@ -73,7 +73,7 @@ public sealed class DebSpec
             dcron job run apt --follow
             """));
 
-        var forOthers = Manual.Blocks("docs/installing.md", "sh").Single(block => block.Contains("--address host1", StringComparison.Ordinal))
+        var forOthers = Manual.Blocks("docs/start/installation.md", "sh").Single(block => block.Contains("--address host1", StringComparison.Ordinal))
             .Replace("host1", "sandbox", StringComparison.Ordinal).Trim().Split('\n');
         await machine.DoAsync(string.Join('\n', forOthers[..^1]));
         await TicksAsync(machine);

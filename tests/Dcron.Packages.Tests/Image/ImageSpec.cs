@@ -22,7 +22,8 @@ public sealed class ImageSpec
             "54321:54321", [$"--chdir={config["WorkingDir"]}", .. Texts(config["Env"])],
             "sh", "-c", $"until [ -e /tmp/go ]; do sleep 0.2; done; exec {entry}");
         await container.FailAsync(health);
-        var init = Manual.Blocks("docs/installing.md", "sh").Single(block => block.StartsWith("docker load", StringComparison.Ordinal)).Split(" init ")[1];
+        var init = Manual.Blocks("docs/start/installation.md", "sh").Single(block => block.StartsWith("docker load", StringComparison.Ordinal))
+            .Split(" init ")[1];
         await container.DoAsync($"{entry} init {init.Split('\n')[0]}\ntouch /tmp/go");
         await container.First.SaysAsync("dcron is ready");
         await container.UntilAsync($"{health}; dcron job list");
