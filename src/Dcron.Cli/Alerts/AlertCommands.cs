@@ -36,7 +36,7 @@ internal static class AlertCommands
                 var wanted = parsed.GetValue(limit);
                 if (wanted is < 1 or > 100) throw Failure.WrongCall($"--limit must be from 1 to 100, not {wanted}.");
                 var answer = await session.Api.ListAlertsAsync(parsed.GetValue(job), wanted, cancel);
-                var grid = new Grid("At", "Alert", "Told", "Cause");
+                var grid = new Grid("At", "Alert", "Told", "Cause") { EndsWithReason = true };
                 foreach (var alert in answer.Select(item => item.Value))
                 {
                     var told = (alert.Deliveries ?? []).Select(one => $"{one.Channel}: {one.State}").Distinct().DefaultIfEmpty("nobody");
@@ -93,7 +93,7 @@ internal static class AlertCommands
 
     private static void PrintStatus(Terminal terminal, AlertStatusResponse status)
     {
-        var (channels, open) = (new Grid("Channel", "Type", "Gets"), new Grid("Since", "Not over", "Cause"));
+        var (channels, open) = (new Grid("Channel", "Type", "Gets"), new Grid("Since", "Not over", "Cause") { EndsWithReason = true });
         foreach (var one in status.Channels) channels.Add(one.Name, one.Type, one.Gets);
         foreach (var one in status.Open) open.Add(Instants.Text(one.At), one.Title, one.Cause);
         if (channels.Count == 0)

@@ -71,7 +71,7 @@ internal static class ExecutionCommands
         foreach (var property in requested) facts.Add(JsonMembers.NameOf(property), json.Raw(property));
         facts.Print(terminal);
 
-        var grid = new Grid("Node", "Attempt", "Outcome", "Started", "Took", "Exit", "CPU", "Memory", "Reason");
+        var grid = new Grid("Node", "Attempt", "Outcome", "Started", "Took", "Exit", "CPU", "Memory", "Reason") { EndsWithReason = true };
         foreach (var attempt in execution.Attempts)
         {
             grid.Add(

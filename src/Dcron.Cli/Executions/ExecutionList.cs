@@ -44,7 +44,7 @@ internal static class ExecutionList
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<ExecutionResponse>> executions)
     {
-        var grid = new Grid("Execution", "Outcome", "Nodes", "Attempts", "Started", "Took", "Reason");
+        var grid = new Grid("Execution", "Outcome", "Nodes", "Attempts", "Started", "Took", "Reason") { EndsWithReason = true };
         await foreach (var item in executions)
         {
             var execution = item.Value;

@@ -37,7 +37,7 @@ internal static class JobHistory
 
     private static async Task PrintAsync(Terminal terminal, IAsyncEnumerable<Response<ExecutionResponse>> executions)
     {
-        var grid = new Grid("Execution", "Outcome", "Node", "Attempt", "Started", "Took", "Exit", "Reason");
+        var grid = new Grid("Execution", "Outcome", "Node", "Attempt", "Started", "Took", "Exit", "Reason") { EndsWithReason = true };
         await foreach (var item in executions)
         {
             var (execution, attempts) = (item.Value, item.Value.Attempts);

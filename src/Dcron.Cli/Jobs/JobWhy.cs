@@ -42,7 +42,7 @@ internal static class JobWhy
     private static void PrintList(Terminal terminal, WhyResponse answer)
     {
         PrintNow(terminal, answer);
-        var grid = new Grid("Due", "Outcome", "Node", "Late", "Candidates", "Why");
+        var grid = new Grid("Due", "Outcome", "Node", "Late", "Candidates", "Why") { EndsWithReason = true };
         foreach (var due in answer.Items)
             grid.Add(Due(due), due.Outcome, due.Node, Late(due), Candidates(due, named: 3), due.Reason);
         if (grid.Count == 0)

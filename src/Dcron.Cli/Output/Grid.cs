@@ -11,18 +11,38 @@ internal sealed class Grid(params string[] headings)
     // A column of text that is narrower than that is harder to read than lines which the terminal breaks.
     private const int NarrowestFold = 20;
 
+    // Scripts read the piped headings, so those keep their released spelling.
+    private static readonly Dictionary<string, string> TerminalHeadings = new(StringComparer.Ordinal)
+    {
+        ["Door"] = "Interface",
+        ["Thing"] = "Resource",
+        ["Told"] = "Notified",
+        ["Gets"] = "Receives",
+        ["Not over"] = "Firing",
+        ["Most"] = "Max",
+        ["Taken"] = "In use",
+        ["Tries"] = "Attempts",
+        ["Made by"] = "Created by",
+        ["Took"] = "Duration",
+    };
+
     private readonly List<string[]> rows = [];
 
     public int Count => rows.Count;
+
+    /// <summary>The last column holds stored reasons. A terminal shows them reworded, and scripts get the stored text.</summary>
+    public bool EndsWithReason { get; init; }
 
     public void Add(params object?[] cells) => rows.Add([.. cells.Select(cell => Clean(ValueText.Of(cell)))]);
 
     public void Print(Terminal terminal)
     {
-        var widths = Array.ConvertAll(headings, heading => heading.Length);
-        foreach (var row in rows)
+        var shown = terminal.OutIsTerminal ? Array.ConvertAll(headings, heading => TerminalHeadings.GetValueOrDefault(heading, heading)) : headings;
+        var cells = terminal.OutIsTerminal && EndsWithReason ? rows.ConvertAll<string[]>(row => [.. row[..^1], StoredReason.Display(row[^1])]) : rows;
+        var widths = Array.ConvertAll(shown, heading => heading.Length);
+        foreach (var row in cells)
             for (var column = 0; column < widths.Length; column++) widths[column] = Math.Max(widths[column], TextWidth.Of(row[column]));
-        if (terminal.OutIsTerminal) PrintTable(terminal, widths);
+        if (terminal.OutIsTerminal) PrintTable(terminal, shown, cells, widths);
         else PrintColumns(terminal.Out, widths);
     }
 
@@ -30,13 +50,14 @@ internal sealed class Grid(params string[] headings)
     private static string Clean(string text) =>
         text.Any(char.IsControl) ? new string([.. text.Select(c => char.IsControl(c) ? ' ' : c)]) : text;
 
-    private void PrintTable(Terminal terminal, int[] widths)
+    private static void PrintTable(Terminal terminal, string[] shown, List<string[]> body, int[] widths)
     {
         var before = widths[..^1].Sum(width => width + Gap.Length);
         var room = terminal.Size().Width - before;
         var fold = room >= NarrowestFold && room < widths[^1] ? room : int.MaxValue;
-        terminal.Out.WriteLine(string.Join(Gap, headings.Select((heading, column) => Tone.Paint(terminal, Tone.Heading, heading) + Pad(heading, column, widths))).TrimEnd());
-        foreach (var row in rows)
+        var painted = shown.Select((heading, column) => Tone.Paint(terminal, Tone.Heading, heading) + Pad(heading, column, widths));
+        terminal.Out.WriteLine(string.Join(Gap, painted).TrimEnd());
+        foreach (var row in body)
         {
             var last = Fold(row[^1], fold);
             var cells = row[..^1].Append(last[0]);

@@ -32,7 +32,7 @@ internal static class QueueVerb
         foreach (var one in queue.Limits) limits.Add(one.Limit, one.Most, one.Taken, one.Waiting);
         if (limits.Count == 0) terminal.Out.WriteLine("No concurrency limits are configured. Set dcron.limits on the scheduler nodes.");
         else limits.Print(terminal);
-        var waiting = new Grid("Position", "Execution", "Priority", "Since", "Reason");
+        var waiting = new Grid("Position", "Execution", "Priority", "Since", "Reason") { EndsWithReason = true };
         foreach (var one in queue.Items) waiting.Add(one.Position, one.ExecutionId, one.Priority, one.Since, one.Reason);
         if (waiting.Count == 0) return;
         terminal.Out.WriteLine();

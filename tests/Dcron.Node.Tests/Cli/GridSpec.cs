@@ -30,6 +30,20 @@ public sealed class GridSpec
         Assert.Equal(word, string.Concat(lines.Select(line => line[5..])));
     }
 
+    [Theory]
+    [InlineData(true, "Interface  Resource\napi        job/a\n")]
+    [InlineData(false, "DOOR  THING\napi   job/a\n")]
+    public void Keeps_the_released_headings_for_scripts_only(bool isTerminal, string expected)
+    {
+        var output = new StringWriter { NewLine = "\n" };
+        var grid = new Grid("Door", "Thing");
+        grid.Add("api", "job/a");
+
+        grid.Print(Terminal(output, 80) with { OutIsTerminal = isTerminal });
+
+        Assert.Equal(expected, output.ToString());
+    }
+
     [Fact]
     public void Colours_words_that_say_how_something_is()
     {

@@ -130,7 +130,7 @@ public sealed class MembersCommandsSpec
             drained    b
             journal    the last writes took 3ms
             mismatch   a sees b as unreachable
-                       b does not answer
+                       b is not responding
 
             """,
             run.Out);
