@@ -101,9 +101,12 @@ internal static class JobRun
         session.Print(execution, _ => [id], _ => { });
         if (execution.Value is { Outcome: not "Succeeded" } failed)
         {
+            // The reasons of the attempts have just been printed.
+            var isNewReason = failed.Reason.Length > 0 && failed.Attempts.All(attempt => attempt.Reason != failed.Reason);
+            var hasRun = failed.Attempts.Any(attempt => attempt.StartedAt is not null && !StoredReason.IsNotStarted(attempt.Reason));
             throw Failure.Refused(
-                $"{id}: {failed.Outcome}{(failed.Reason.Length > 0 ? $" ({StoredReason.Display(failed.Reason)})" : "")}",
-                follow ? [] : [$"Run 'dcron logs {id}' to see its output."]);
+                $"{id}: {failed.Outcome}{(isNewReason ? $" ({StoredReason.Display(failed.Reason)})" : "")}",
+                follow || !hasRun ? [] : [$"Run 'dcron logs {id}' to see its output."]);
         }
     }
 }

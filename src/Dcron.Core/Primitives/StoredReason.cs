@@ -29,6 +29,9 @@ public static class StoredReason
     /// <summary>The due time was missed, and the misfire policy skipped it.</summary>
     public static bool IsMisfire(string reason) => Starts(reason, "misfire:");
 
+    /// <summary>The node refused the attempt or could not start it, so there is no output.</summary>
+    public static bool IsNotStarted(string reason) => IsNotAllowed(reason) || Starts(reason, NotStartedPrefix);
+
     /// <summary>The job was skipped because of an upstream job.</summary>
     internal static bool IsDependency(string reason) => Starts(reason, DependencyPrefix);
 

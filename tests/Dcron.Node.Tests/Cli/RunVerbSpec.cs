@@ -72,6 +72,24 @@ public sealed class RunVerbSpec
         Assert.Empty(answers);
     }
 
+    [Theory]
+    [InlineData("exit code 3", "exit code 3", true, true)]
+    [InlineData("another cause", "exit code 3", true, true)]
+    [InlineData("not allowed on node n1: a rule", "not allowed on node n1: a rule", true, false)]
+    [InlineData("not started: a cause", "not started: a cause", true, false)]
+    [InlineData("a cause", "a cause", false, false)]
+    public async Task Prints_a_reason_once_and_suggests_logs_only_if_an_attempt_ran(string reason, string ofAttempt, bool hasStartTime, bool suggestsLogs)
+    {
+        var attempt = new { node = "n1", number = 1, outcome = "Failed", reason = ofAttempt, startedAt = hasStartTime ? "2026-11-24T07:00:00Z" : null };
+        var execution = JsonSerializer.Serialize(new { id = Id, outcome = "Failed", reason, attempts = new[] { attempt } });
+        await using var server = await FakeServer.StartAsync(request => request[0] == 'P' ? (202, Started) : (200, execution));
+
+        var run = await server.RunAsync("run", "backup", "--wait");
+
+        Assert.Single(run.ErrorLines, line => line.Contains(reason, StringComparison.Ordinal));
+        Assert.Equal((1, suggestsLogs), (run.ExitCode, run.Error.Contains("dcron logs", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task Waits_through_a_failover_and_repeats_the_request_with_the_same_key()
     {
