@@ -13,7 +13,7 @@ internal static class MigrationReport
         if (dryRun) session.Print(json => WriteJobs(json, migration), Acceptable(migration), () => PrintJobs(session.Terminal, migration));
         if (!session.ForPeople) return;
         foreach (var difference in migration.Jobs.SelectMany(job => (migration.Answer(job)?.Notes ?? []).Select(note => (note, job.Name))).GroupBy(each => each.note, each => each.Name))
-            session.Terminal.Note($"{difference.Key} ({NameList.Some([.. difference])})");
+            session.Terminal.Note($"{DkronNote.Display(difference.Key)} ({NameList.Some([.. difference])})");
     }
 
     public static void PrintResult(Session session, DkronMigration migration)

@@ -43,8 +43,9 @@ public sealed partial class DkronFidelitySpec
 
         foreach (var (about, jobs) in new[]
         {
-            ("target: no tags", "(every-minute, report, verify-backup)"), ("retries: ", "(backup-db)"), ("schedule: @every", "(every-minute)"),
-            ("schedule: what falls into the hour", "(backup-db)"), ("concurrency: forbid", "(backup-db)"), ("executor 'kafka' is not present", "(once)"), ("processor slack", "(report)"),
+            ("target: the job has no tags", "(every-minute, report, verify-backup)"), ("retries: the delay", "(backup-db)"),
+            ("schedule: @every is aligned", "(every-minute)"), ("dependent jobs run in parallel", "(report, verify-backup)"),
+            ("schedule: when daylight saving time", "(backup-db)"), ("concurrency: forbid also applies", "(backup-db)"), ("executor 'kafka' is not built into", "(once)"), ("processor slack", "(report)"),
         })
             Assert.EndsWith(jobs, Assert.Single(run.ErrorLines, line => line.Contains(about, StringComparison.Ordinal)), StringComparison.Ordinal);
     }
