@@ -361,6 +361,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         {
             Terms = state.Terms,
             Members = list,
+            // Null would mean a release without stall detection. No symptom can have lasted long enough before the monitor's first report.
+            Stalls = [],
             Journals = [new JournalView(PersistenceId, LastSequenceNr, snapshot, beganAfter), .. journals.Values],
         });
     }

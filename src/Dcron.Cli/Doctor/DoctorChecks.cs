@@ -16,7 +16,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         ("store", "See docs/operate/etcd.md for recovery steps."),
         ("history", "Check the history store (disk, database or etcd). Jobs still run, but their history is missing or incomplete."),
         ("settings", "Use the same values for these settings on all nodes, and restart the nodes that you change."),
-        ("format", ""),
+        ("format", "Check the store (disk, database or etcd) and this node's connection to it."),
     ];
 
     private static string Version => typeof(DoctorChecks).Assembly.GetName().Version!.ToString(fieldCount: 3);
@@ -123,8 +123,8 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
             return Finding.Doubtful("clocks", string.Join("; ", each), "Synchronize the clocks with NTP. Each node starts jobs by its own clock.");
         }
 
-        // Only executors tell their time, and only once they have found the scheduler's node.
-        var unknown = nodes.Where(node => IsExecutor(node) && string.IsNullOrEmpty(node.ClockOffset)).ToList();
+        // Only executors tell their time, and only once they have found the scheduler's node. A single node has no clock to differ from.
+        var unknown = nodes.Where(node => nodes.Count > 1 && IsExecutor(node) && string.IsNullOrEmpty(node.ClockOffset)).ToList();
         return unknown.Count == 0
             ? Finding.Fine("clocks", "all executor clocks agree within half a second")
             : Finding.Doubtful("clocks", $"not measured on {Names(unknown)}",

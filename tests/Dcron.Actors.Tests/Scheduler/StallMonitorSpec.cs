@@ -16,6 +16,15 @@ namespace Dcron.Actors.Tests.Scheduler;
 public sealed class StallMonitorSpec(ITestOutputHelper output) : OneNode(output)
 {
     [Fact]
+    public async Task A_new_scheduler_reports_no_stalls_rather_than_no_detection()
+    {
+        await JoinAsync();
+        await StartDirectoryAsync();
+
+        Assert.True((await ShowAsync(StartScheduler())).Stalls is { IsEmpty: true });
+    }
+
+    [Fact]
     public async Task Detects_orders_that_never_arrive()
     {
         var scheduler = await StartAsync(() => Sys.ActorOf(Props.Create(() => new ExecutorWithoutOrders()), ClusterPeers.ExecutorName), "@every 1s");

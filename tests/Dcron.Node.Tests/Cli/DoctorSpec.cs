@@ -70,6 +70,10 @@ public sealed class DoctorSpec
     }
 
     [Fact]
+    public async Task Does_not_wait_for_the_clock_of_a_single_node_to_be_measured() =>
+        Assert.Matches("clocks +ok ", (await RunAsync(200, Healthy, Node("a", Own, offset: "null"), "")).Out);
+
+    [Fact]
     public async Task Does_not_call_clocks_fine_that_were_not_measured()
     {
         var nodes = string.Join(',', Node("a", Own), Node("b", Own, offset: "null"), Node("c", Own, roles: "\"api\"", offset: "null"));
