@@ -56,19 +56,18 @@ internal static class HealthApi
         return Answer(await IsKnownAsync(http) ? checks : [.. checks.Select(check => check with { Detail = "" })]);
     }
 
-    // Neither answer is a fault, and a probe does not wait long for it.
+    // This read is the only check that touches the store, so it is how an idle cluster notices an outage. A probe does not wait long for it.
     private static async Task<Check> SeeFormatAsync(FormatGate gate, TimeProvider clock, CancellationToken cancel)
     {
         try
         {
-            return Say(await gate.DescribeAsync(cancel).WaitAsync(Patience / 4, clock, cancel));
+            return new Check("format", Passed: true, await gate.DescribeAsync(cancel).WaitAsync(Patience / 4, clock, cancel));
         }
         catch (Exception e) when (e is StoreUnavailableException or TimeoutException or OperationCanceledException)
         {
-            return Say("The storage format is unknown: the store did not respond in time");
+            var why = e is StoreUnavailableException ? "is unreachable" : "did not respond in time";
+            return new Check("format", Passed: true, $"The store {why}, so its format is unknown") { Warns = true };
         }
-
-        static Check Say(string state) => new("format", Passed: true, state);
     }
 
     // A balancer has no token, and is told no names.

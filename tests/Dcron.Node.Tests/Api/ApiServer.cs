@@ -108,6 +108,7 @@ internal sealed class ApiServer : IAsyncDisposable
         .AddKeyedSingleton<IDcronClient>(Unguarded.Key, client)
         .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)
         .AddSingleton(new StoreHealth(() => EtcdStatus.Of(client.Store)))
+        .AddTransient(_ => client.Formats!)
         .AddSingleton<IAudit, FakeAudit>()
         .AddSingleton<IAlertClient, FakeAlerts>()
         .AddSingleton<IBackups, FakeBackups>()

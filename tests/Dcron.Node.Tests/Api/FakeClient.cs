@@ -208,6 +208,9 @@ internal sealed partial class FakeClient : IDcronClient
     /// <summary>Null: the node keeps nothing in etcd.</summary>
     public EtcdHealth? Store { get; set; }
 
+    /// <summary>Null: the node has no scheduler role.</summary>
+    public Dcron.Actors.Upgrades.FormatGate? Formats { get; set; }
+
     public ImmutableArray<HistoryHealth> Histories { get; set; } = [new(null, null, 0, 0)];
 
     public Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel) => Task.FromResult(Histories);

@@ -1,7 +1,11 @@
 using Akka.Persistence.Etcd.Housekeeping;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Upgrades;
 using Dcron.Core.Health;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
+using Dcron.Node.Tests.Cli;
+using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Node.Tests.Api;
 
@@ -64,6 +68,18 @@ public sealed class HealthApiSpec : ApiSpec
     }
 
     [Fact]
+    public async Task Warns_of_an_unreachable_store_before_any_write_has_failed()
+    {
+        Client.Formats = new FormatGate(new UnreachableStore(), () => [], NullLogger.Instance, TimeProvider.System);
+
+        var ready = await Host.GetAsync("/health/ready");
+        var status = await CliRun.OfAsync(["status"], endpointVariable: Host.Http.BaseAddress!.ToString());
+
+        Assert.Equal((200, "warning"), (ready.Status, ready.Json.GetProperty("checks").GetProperty("format").GetProperty("status").GetString()));
+        Assert.Matches("warning +format: The store is unreachable.*Check the store", status.Out);
+    }
+
+    [Fact]
     public async Task Warns_of_a_stall_without_naming_jobs_and_stays_ready()
     {
         Client.Stalls = [new Stall("a", StallCauses.SlotsFull, FakeClient.Now, "2 of 2 in use", [JobId.Of("hung")])];
@@ -123,5 +139,12 @@ public sealed class HealthApiSpec : ApiSpec
         var answer = await Host.SendAsync(HttpMethod.Head, "/health/ready");
 
         Assert.Equal((200, ""), (answer.Status, answer.Text));
+    }
+
+    private sealed class UnreachableStore : IFormatMark
+    {
+        public Task<StoreFormat> ReadFormatAsync(CancellationToken cancel) => throw new StoreUnavailableException("Connection refused.");
+
+        public Task RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => throw new StoreUnavailableException("Connection refused.");
     }
 }
