@@ -11,6 +11,9 @@ public sealed partial class CommandsInPagesSpec
     private static readonly Terminal Nowhere = new(() => Stream.Null, TextWriter.Null, TextWriter.Null, false, false, _ => null, TimeProvider.System);
     private static readonly RootCommand Dcron = global::Dcron.Cli.CommandLine.Build(Nowhere);
 
+    // As in the program, where "@daily" is a schedule and not a response file.
+    private static readonly ParserConfiguration Parsing = new() { ResponseFileTokenReplacer = null };
+
     [Fact]
     public void Every_call_of_dcron_in_an_example_is_a_good_one()
     {
@@ -23,7 +26,7 @@ public sealed partial class CommandsInPagesSpec
         Assert.True(calls.Count > 20, $"Only {calls.Count} calls were found.");
         Page.AssertNone(
             from call in calls
-            from error in Dcron.Parse([.. call.Words]).Errors
+            from error in Dcron.Parse([.. call.Words], Parsing).Errors
             select $"{call.Page}: dcron {string.Join(' ', call.Words)}: {error.Message}");
     }
 
