@@ -42,6 +42,12 @@ public sealed partial class ClusterBackups
         if (goesOn) notes.Add("This continues an incomplete restore.");
         if (underWay.Count > 0) notes.Add($"In progress at the time of the backup, and not restarted or retried: {NameList.Some(underWay)}.");
         if (tokens.Count > 0) notes.Add("Tokens revoked since the backup are valid again: check 'dcron token list'.");
+        if (contents.OpenAlerts > 0 && (await AskAsync<AlertsShown>(new ShowAlerts([], "", "", Limit: 1), cancel)).Channels.IsEmpty)
+        {
+            notes.Add($"The backup's firing alerts ({contents.OpenAlerts}) are not restored, because this cluster has no notification channels.");
+            contents = contents with { OpenAlerts = 0 };
+        }
+
         if (then is not null) notes.Add("All jobs are paused; run 'dcron cluster resume' to resume them.");
         if (!wish.DryRun) notes.AddRange(await WriteAsync(backup, wish, mark, then, cancel));
         return new Restored(contents, notes);
@@ -78,7 +84,7 @@ public sealed partial class ClusterBackups
     /// <param name="then">What takes the place of the mark; null: jobs run.</param>
     private async Task<IEnumerable<string>> WriteAsync(BackupFile backup, RestoreRequest wish, string mark, SetPause? then, CancellationToken cancel)
     {
-        var (notes, kept) = (new HashSet<string>(), new List<string>());
+        var (notes, kept) = (new List<string>(), new List<string>());
         try
         {
             await PatientlyAsync(() => client.PauseJobsAsync(new SetPause(null, mark, Restorer, Until: null), cancel));
@@ -86,8 +92,7 @@ public sealed partial class ClusterBackups
             {
                 await WriteSharedAsync(page, cancel);
                 kept.AddRange((await Task.WhenAll(page.Jobs.Select(job => WriteAsync(job, wish, cancel)))).OfType<string>());
-                if (!page.Troubles.IsEmpty && (await AskAsync<AlertsShown>(new RestoreIncidents(page.Troubles), cancel)).Channels.IsEmpty)
-                    notes.Add("Firing alerts were not restored: this cluster has no notification channels.");
+                if (!page.Troubles.IsEmpty) await AskAsync<AlertsShown>(new RestoreIncidents(page.Troubles), cancel);
             }
 
             // Somebody may have paused all jobs for a reason of their own meanwhile.

@@ -61,8 +61,8 @@ internal static class ClusterStatus
 
     private static string Journal(ClusterResponse cluster)
     {
-        var writes = cluster.Journals.Select(journal => journal.LastWrite).Where(write => write is { Length: > 0 }).ToList();
-        return writes.Count == 0 ? "" : $"the last writes took {string.Join(", ", writes.Distinct().Take(5))}";
+        var slowest = cluster.Journals.Max(journal => DurationText.TryParse(journal.LastWrite, out var took) ? took : (TimeSpan?)null);
+        return slowest is { } latency ? $"write latency up to {DurationText.Format(latency)}" : "";
     }
 
     // Each node with role scheduler says how it sees the members; a split shows here first.

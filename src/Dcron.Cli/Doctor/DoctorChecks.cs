@@ -32,13 +32,16 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
 
         var nodes = (await api.ListNodesAsync(cancel: cancel)).Select(node => node.Value).ToList();
         foreach (var finding in Health(checks, nodes)) yield return finding;
-        yield return Members(nodes);
+        var hasScheduler = checks.GetValueOrDefault("scheduler")?.Status == "ok";
+        ClusterResponse? cluster = null;
+        var work = hasScheduler ? await TryAsync("work", async () => ClusterFindings.Of(cluster = (await api.GetClusterAsync(cancel)).Value)) : [];
+        yield return Members(nodes, cluster is null ? null : ClusterFindings.Downed(cluster, clock.GetUtcNow()));
         yield return Clocks(nodes);
         yield return Versions(nodes);
         if (InheritedEnvironment(nodes) is { } inherited) yield return inherited;
-        if (checks.GetValueOrDefault("scheduler")?.Status != "ok") yield break;
+        if (!hasScheduler) yield break;
 
-        foreach (var finding in await TryAsync("work", async () => ClusterFindings.Of((await api.GetClusterAsync(cancel)).Value))) yield return finding;
+        foreach (var finding in work) yield return finding;
         if (SkipsJobs) yield break;
         foreach (var finding in await TryAsync("jobs", () => JobsAsync(nodes, cancel))) yield return finding;
     }
@@ -100,7 +103,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
 
     private static bool IsAway(NodeResponse node) => node.Status is "unreachable" or "down";
 
-    private static Finding Members(List<NodeResponse> nodes)
+    private static Finding Members(List<NodeResponse> nodes, Finding? downed)
     {
         var away = nodes.FindAll(IsAway);
         if (away.Count > 0)
@@ -110,7 +113,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         }
 
         return nodes.Exists(IsExecutor)
-            ? Finding.Fine("nodes", $"{nodes.Count} of {nodes.Count} reachable")
+            ? downed ?? Finding.Fine("nodes", $"{nodes.Count} of {nodes.Count} reachable")
             : Finding.Bad("nodes", "no node has the executor role, so jobs cannot run", "Start a node with the executor role (akka.cluster.roles).");
     }
 

@@ -45,7 +45,9 @@ internal static class ExecutionOutput
             var output = attempt.Output ?? "";
             terminal.Out.Write(output);
             if (attempts.Count > 1 && output.Length > 0 && !output.EndsWith('\n')) terminal.Out.WriteLine();
-            if (attempt.Output is null) terminal.Note($"{who}: no output recorded ({AttemptText.Outcome(attempt)}).");
+            var reason = attempt.Reason is { Length: > 0 } stored ? $": {StoredReason.Display(stored)}" : null;
+            if (attempt.Output is null || (output.Length == 0 && reason is not null))
+                terminal.Note($"{who}: no output recorded ({AttemptText.Outcome(attempt)}){reason ?? "."}");
             if (attempt.OutputCut > 0) terminal.Note($"{who}: {attempt.OutputCut} bytes were truncated from the middle of the output.");
         }
     }

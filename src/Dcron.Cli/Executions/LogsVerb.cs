@@ -44,14 +44,17 @@ internal static class LogsVerb
                 }
 
                 var job = JobName.Checked(wanted);
-                var found = await FindAsync(session, job, from, cancel);
-                if (found.Count == 0)
+                var (found, waiting) = await FindAsync(session, job, from, cancel);
+                if (found.Count == 0 && waiting is not null)
+                    session.Terminal.Note($"{waiting.Id} has not started yet. "
+                        + (follows ? "Waiting for it." : $"Run 'dcron job why {job}' to see what it is waiting for."));
+                else if (found.Count == 0)
                     session.Terminal.Note($"Job '{job}' has no recorded runs{(from is null ? "" : " since that time")}. "
                         + (follows ? "Waiting for the next one." : $"Run 'dcron job why {job}' to see why."));
                 while (follows && found.Count == 0)
                 {
                     await Task.Delay(PollInterval, session.Terminal.Clock, cancel);
-                    found = await RetryWhileUnavailable.AskAsync(session.Terminal, () => FindAsync(session, job, from, cancel), cancel);
+                    (found, _) = await RetryWhileUnavailable.AskAsync(session.Terminal, () => FindAsync(session, job, from, cancel), cancel);
                 }
 
                 foreach (var execution in found)
@@ -64,13 +67,21 @@ internal static class LogsVerb
         { target, follow, since };
     }
 
-    /// <returns>Oldest first. Without <paramref name="since"/>, at most one.</returns>
-    private static async Task<List<ExecutionResponse>> FindAsync(Session session, string job, DateTimeOffset? since, CancellationToken cancel)
+    /// <returns>Oldest first. Without <paramref name="since"/>, at most one. Also the oldest execution that is waiting to start.</returns>
+    private static async Task<(List<ExecutionResponse> Runs, ExecutionResponse? Waiting)> FindAsync(
+        Session session, string job, DateTimeOffset? since, CancellationToken cancel)
     {
         var history = session.Api.ListJobExecutionsAsync(job, cancel: cancel).Select(item => item.Value);
-        if (since is { } from) return await history.TakeWhile(one => one.Due >= from).Where(HasRun).Reverse().ToListAsync(cancel);
-        var recent = await history.Where(HasRun).Take(RecentExecutions).ToListAsync(cancel);
-        return [.. recent.OrderByDescending(one => one.Outcome is null).ThenByDescending(LastStart).Take(1)];
+        var (runs, waiting) = (new List<ExecutionResponse>(), (ExecutionResponse?)null);
+        await foreach (var execution in history.TakeWhile(one => since is null || one.Due >= since))
+        {
+            if (HasRun(execution)) runs.Add(execution);
+            else if (execution.Attempts.Any(attempt => attempt.State is "queued" or "unplaced" or "waiting")) waiting = execution;
+            if (since is null && runs.Count == RecentExecutions) break;
+        }
+
+        var shown = since is null ? runs.OrderByDescending(one => one.Outcome is null).ThenByDescending(LastStart).Take(1) : Enumerable.Reverse(runs);
+        return ([.. shown], waiting);
     }
 
     private static bool HasRun(ExecutionResponse execution) =>

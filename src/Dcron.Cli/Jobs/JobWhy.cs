@@ -32,14 +32,14 @@ internal static class JobWhy
                 if (at is not null && (begin ?? end) is not null) throw Failure.WrongCall("TIME cannot be combined with --from or --to.");
                 session.Print(await session.Api.ExplainJobAsync(job, at, begin, end, cancel), why => why.Items.Select(entry => entry.Due.Text()), why =>
                 {
-                    if (why.At is null) PrintList(session.Terminal, why);
+                    if (why.At is null) PrintList(session.Terminal, why, hasRange: (begin ?? end) is not null);
                     else PrintDetail(session.Terminal, why);
                 });
             })
         { name, time, from, to };
     }
 
-    private static void PrintList(Terminal terminal, WhyResponse answer)
+    private static void PrintList(Terminal terminal, WhyResponse answer, bool hasRange)
     {
         PrintNow(terminal, answer);
         var grid = new Grid("Due", "Outcome", "Node", "Late", "Candidates", "Why") { EndsWithReason = true };
@@ -47,7 +47,9 @@ internal static class JobWhy
             grid.Add(Due(due), due.Outcome, due.Node, Late(due), Candidates(due, named: 3), due.Reason);
         if (grid.Count == 0)
         {
-            terminal.Note("The job was not due in this range. Run 'dcron job why NAME TIME' to see why it was not due at a specific time.");
+            terminal.Note(hasRange
+                ? "The job was not due in this range. Run 'dcron job why NAME TIME' to see why it was not due at a specific time."
+                : $"The job has no recent due times. Run 'dcron job history {answer.Job}' to list its executions, including manual runs.");
             return;
         }
 

@@ -12,6 +12,7 @@ namespace Dcron.Cli.Status;
 internal static class StatusVerb
 {
     private const string Unhealthy = "unhealthy";
+    private const int MaxWaiting = 100;
 
     public static Verb Build(GlobalOptions options) => new(
         "status",
@@ -48,7 +49,8 @@ internal static class StatusVerb
             findings.Add(Finding.Doubtful("pause", $"All jobs are paused {PauseOptions.Line(all)}", "Run 'dcron cluster resume' to resume them."));
         var firing = (await TryAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings))?.OpenCount;
         if (firing > 0) findings.Add(Finding.Doubtful("alerts", $"{firing} firing", "Run 'dcron alert status' to list them."));
-        return new(api.Connection.Endpoint, findings, cluster, firing);
+        var queue = await TryAsync("queue", () => api.GetQueueAsync(MaxWaiting, cancel), findings);
+        return new(api.Connection.Endpoint, findings, cluster, firing) { Waiting = queue?.Items.Count ?? 0 };
     }
 
     // What has been found so far is worth showing even if one more request fails.
@@ -60,7 +62,7 @@ internal static class StatusVerb
         }
         catch (Failure failure)
         {
-            // A release without alerts answers 404.
+            // A release without alerts or a queue answers 404.
             if (failure.Status != 404) findings.Add(Finding.Doubtful(check, failure.Message, ""));
             return null;
         }
@@ -75,7 +77,9 @@ internal static class StatusVerb
         {
             facts.Add("scheduler", $"{cluster.Scheduler.Node} (term {cluster.Scheduler.Term}, active since {cluster.Scheduler.Since.Text()})");
             facts.Add("nodes", $"{report.NodesUp} of {cluster.Members.Count} up");
-            facts.Add("attempts", $"{cluster.Members.Sum(node => node.Running ?? 0)} running, {cluster.Members.Sum(node => node.Queued ?? 0)} queued");
+            var (running, queued) = (cluster.Members.Sum(node => node.Running ?? 0), cluster.Members.Sum(node => node.Queued ?? 0));
+            var waiting = report.Waiting == 0 ? "" : $", {report.Waiting}{(report.Waiting < MaxWaiting ? "" : " or more")} waiting for a concurrency limit";
+            facts.Add("attempts", $"{running} running, {queued} queued{waiting}");
             facts.Add("paused labels", string.Join(", ", cluster.Pauses.Select(pause => pause.Label).OfType<string>()));
         }
 
@@ -104,6 +108,9 @@ internal static class StatusVerb
 
     private sealed record Report(string Endpoint, List<Finding> Findings, ClusterResponse? Cluster, int? FiringAlerts)
     {
+        /// <summary>Held back by a concurrency limit. They have no node yet, so no node counts them as queued.</summary>
+        public int Waiting { get; init; }
+
         /// <summary>Failures first.</summary>
         public List<Finding> Problems { get; } = [.. Findings.Where(one => one.Status != Finding.Good).OrderBy(one => one.Status != Finding.Fail)];
 

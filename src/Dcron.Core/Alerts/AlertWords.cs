@@ -79,6 +79,9 @@ public static partial class AlertWords
     internal static string Rounded(TimeSpan length) => DurationText.Format(
         length.TotalSeconds < 10 ? TimeSpan.FromMilliseconds(Math.Max(0, (long)length.TotalMilliseconds)) : TimeSpan.FromSeconds((long)length.TotalSeconds));
 
+    /// <summary>The cause of a recovery. Unlike a breached SLA, it needs no fraction of a second.</summary>
+    internal static string After(TimeSpan firing) => $"after {Rounded(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
+
     // Times and counts differ from job to job where the reason is the same; an exit code does not.
     private static string ReasonOf(Alert alert)
     {

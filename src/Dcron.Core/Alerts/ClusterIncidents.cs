@@ -55,7 +55,7 @@ public sealed class ClusterIncidents
             new Alert(AlertKind.Stalled, stall.Node, stall.Since, $"{stall.Summary}. {stall.Remedy}") { Node = stall.Node }.Shortened();
 
         Alert RecoveryOf(Alert stalled) =>
-            new(AlertKind.Recovered, stalled.Subject, now, $"after {AlertWords.Rounded(now - stalled.At)}") { Was = [AlertKind.Stalled], Node = stalled.Node };
+            new(AlertKind.Recovered, stalled.Subject, now, AlertWords.After(now - stalled.At)) { Was = [AlertKind.Stalled], Node = stalled.Node };
     }
 
     /// <param name="wrong">What is wrong now; null: nothing.</param>
@@ -72,7 +72,7 @@ public sealed class ClusterIncidents
         {
             wrongSince.Remove(watch.Key);
             if (watch.Find(kind) is not { } over) return new AlertEntry();
-            var recovery = new Alert(AlertKind.Recovered, subject, now, $"after {AlertWords.Rounded(now - over.At)}") { Was = [kind], Node = node };
+            var recovery = new Alert(AlertKind.Recovered, subject, now, AlertWords.After(now - over.At)) { Was = [kind], Node = node };
             return new AlertEntry { Watches = [watch with { Open = [] }], Alerts = [recovery] };
         }
 

@@ -72,7 +72,7 @@ public sealed class JobIncidents
         var over = watch.Open.Where(isOver).ToList();
         if (over.Count == 0) return;
         watch = watch with { Open = watch.Open.RemoveRange(over) };
-        raised.Add(About(AlertKind.Recovered, at, $"after {AlertWords.Rounded(at - over[0].At)}", execution) with { Was = [.. over.Select(a => a.Kind)] });
+        raised.Add(About(AlertKind.Recovered, at, AlertWords.After(at - over[0].At), execution) with { Was = [.. over.Select(a => a.Kind)] });
     }
 
     private Alert About(AlertKind kind, DateTimeOffset at, string cause, ExecutionId? execution) =>

@@ -95,8 +95,9 @@ public static class Why
     {
         { Definition.Schedule: AfterSchedule after } => job.Waiting.Select(w => w.Missing).FirstOrDefault(m => !m.IsDefaultOrEmpty) is { IsDefaultOrEmpty: false } missing
             ? $"The job runs {after.Text} and is waiting for {string.Join(", ", missing)} to finish."
-            : $"The job has no schedule of its own: it runs {after.Text}.",
-        { Definition.Schedule: ManualSchedule } => "The job has no schedule: it only runs manually.",
+            : null,
+        // Having no schedule does not block a job that runs on request.
+        { Definition.Schedule: ManualSchedule } => null,
         { Pause: null, Fault: null, Next.IsEmpty: true } => $"The schedule '{job.Definition.Schedule.Text}' has no upcoming runs.",
         _ => null,
     };
@@ -139,8 +140,17 @@ public static class Why
         $"The job was paused at {Text(pause.At)}{(pause.By.Length > 0 ? $" by {pause.By}" : "")}"
         + (pause.Reason.Length > 0 ? $" ({StoredReason.Display(pause.Reason)}). " : ". ")
         + (pause.Until is { } until ? $"It resumes at {Text(until)}."
-            : pause.Rule is { } rule ? $"It stays paused until the group pause '{rule}' is removed."
+            : pause.Rule is { } rule ? GroupPause(job.Definition, rule)
             : $"To resume it, run 'dcron job resume {job.Definition.Name}'.");
+
+    // A rule's ID is a hash of its label.
+    private static string GroupPause(JobDefinition job, string rule)
+    {
+        if (rule == PauseRule.AllJobs) return "All jobs are paused. To resume them, run 'dcron cluster resume'.";
+        foreach (var label in job.Labels.Select(pair => new JobLabel(pair.Key, pair.Value)))
+            if (PauseRule.IdOf(label) == rule) return $"All jobs with label {label} are paused. To resume them, run 'dcron job resume --label {label}'.";
+        return "It is held by a label pause. Run 'dcron cluster show' to list the pauses.";
+    }
 
     // Just before the due time that is the n-th from the end; where there are fewer, as far back as the job goes.
     private static DateTimeOffset AfterLatest(JobView job, DateTimeOffset through, int count)

@@ -88,6 +88,10 @@ public sealed record ListedNode(Incarnation Process, string Name, string Address
 /// <param name="At">By the clock of that node; for people only.</param>
 public sealed record ListChange(string Id, ListChangeKind Kind, string By, string Why, DateTimeOffset At, ImmutableArray<ListedNode> Nodes)
 {
+    // Stored, and all that tells a failure from an operator's down: they stay as they are.
+    public const string Crashed = "it has crashed";
+    public const string LostContact = "it lost contact with other nodes";
+
     /// <summary>Of the list that it made.</summary>
     public long Number { get; init; }
 

@@ -66,7 +66,7 @@ internal sealed class Removals
         if (!HasMost(here, list) && !list.Members.Except(here).All(m => MayGoWithout(m.Process, beats, look, now))) return null;
         // Whoever has joined the other part since then goes with it.
         gone = [.. gone, .. list.Members.Where(m => gossip.Find(m.Process) is null)];
-        return (gone, gone.Any(g => silentSince.ContainsKey(g.Process)) ? "it lost contact with other nodes" : "it has crashed");
+        return (gone, gone.Any(g => silentSince.ContainsKey(g.Process)) ? ListChange.LostContact : ListChange.Crashed);
     }
 
     private bool IsOut(Incarnation process, HeartbeatMonitor beats) =>

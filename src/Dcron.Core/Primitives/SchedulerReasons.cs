@@ -14,6 +14,11 @@ internal static class SchedulerReasons
         new("{reason!} (due times through here of '{schedule*}', which can no longer be read)",
             "{reason} (covers all due times up to this one; the schedule '{schedule}' can no longer be parsed)"),
 
+        // A backup has no history, and a paused job's due times are unsettled from before the backup was taken.
+        new("the job was restored from a backup that is older than this due time; it may have run before the restore",
+            "the job was restored from a backup that has no record of this due time; it may have run before the restore"),
+        new("no record yet; it may still be written", "no record yet; it may still be written, unless it predates a restore from backup"),
+
         // Resource limits.
         new("killed: it held {held} MiB of memory, and its limit is {limit}", "killed: it used {held} MiB of memory, which exceeds its limit of {limit}"),
         new("killed by {signal}: it needed more than the {size} of dcron.executor.limits.memory",

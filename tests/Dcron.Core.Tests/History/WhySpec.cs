@@ -26,7 +26,27 @@ public sealed class WhySpec
             NotNow(Due() with { Pause = new Pause(Noon, "migration") { By = "ada" } }));
         Assert.Equal(["The job was paused at 2026-11-24T12:00:00Z. It resumes at 2026-11-24T13:00:00Z."],
             NotNow(Due() with { Pause = new Pause(Noon, "") { Until = Noon.AddHours(1) } }));
-        Assert.Contains("until the group pause 'pool=db' is removed", Assert.Single(NotNow(Due() with { Pause = new Pause(Noon, "") { Rule = "pool=db" } })));
+    }
+
+    [Fact]
+    public void Names_the_command_that_ends_a_group_pause()
+    {
+        var job = With(d => d with { Labels = NoTags.Add("app", "shop").Add("pool", "db") });
+
+        Assert.EndsWith("All jobs are paused. To resume them, run 'dcron cluster resume'.", HeldBy(null));
+        Assert.EndsWith("To resume them, run 'dcron job resume --label pool=db'.", HeldBy(new JobLabel("pool", "db")));
+        Assert.EndsWith("Run 'dcron cluster show' to list the pauses.", HeldBy(new JobLabel("pool", "web")));
+
+        string HeldBy(JobLabel? label) => Assert.Single(NotNow(job with { Pause = new Pause(Noon, "") { Rule = PauseRule.IdOf(label) } }));
+    }
+
+    [Fact]
+    public void Does_not_call_a_job_without_a_schedule_blocked()
+    {
+        var after = new AfterSchedule([JobId.Of("load")], AfterOn.Success, AfterJoin.All);
+
+        Assert.Empty(NotNow(Job("@manually")));
+        Assert.Empty(NotNow(With(d => d with { Schedule = after }) with { Next = [] }));
     }
 
     [Fact]

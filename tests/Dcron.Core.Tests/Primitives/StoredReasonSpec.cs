@@ -13,6 +13,8 @@ public sealed class StoredReasonSpec
 {
     [Theory]
     [InlineData("it ran longer than its timeout", "exceeded its timeout")]
+    [InlineData(SavedJobs.SkipReason, "the job was restored from a backup that has no record of this due time; it may have run before the restore")]
+    [InlineData("no record yet; it may still be written", "no record yet; it may still be written, unless it predates a restore from backup")]
     [InlineData("the node stopped before it had ended", "the node was shut down while the attempt was running")]
     [InlineData("overlap: a.20260302T120000Z was still open", "overlap: a.20260302T120000Z was still running or queued")]
     [InlineData("after: 'a' failed, so 'b' did not run", "'a' failed, so 'b' did not run")]

@@ -30,6 +30,33 @@ public sealed class LogsSpec
         Assert.Equal(new CliRun(0, "", "Job 'a' has no recorded runs. Run 'dcron job why a' to see why.\n"), await server.RunAsync("logs", "a"));
     }
 
+    [Theory]
+    [InlineData("queued")]
+    [InlineData("unplaced")]
+    [InlineData("waiting")]
+    public async Task Names_an_execution_that_is_waiting_to_start(string state)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, $$"""{"items":[{{Armed.Replace("armed", state, StringComparison.Ordinal)}}]}"""));
+
+        var run = await server.RunAsync("logs", "a");
+
+        Assert.Equal(new CliRun(0, "", "a.20261124T080000Z has not started yet. Run 'dcron job why a' to see what it is waiting for.\n"), run);
+    }
+
+    [Fact]
+    public async Task Gives_the_reason_for_a_failure_without_output()
+    {
+        const string failed = """
+            {"id":"a.20261124T060000Z","outcome":"Failed","attempts":[{"node":"n1","number":1,"outcome":"Failed","reason":"no secret 'db'","output":""}]}
+            """;
+        await using var server = await FakeServer.StartAsync(request =>
+            (200, request.StartsWith("GET /api/jobs/", StringComparison.Ordinal) ? $$"""{"items":[{{failed}}]}""" : failed));
+
+        var run = await server.RunAsync("logs", "a");
+
+        Assert.Equal(new CliRun(0, "", "==> a.20261124T060000Z (Failed) <==\nn1, attempt 1: no output recorded (Failed): no secret 'db'\n"), run);
+    }
+
     [Fact]
     public async Task Waits_for_the_first_run_when_following()
     {

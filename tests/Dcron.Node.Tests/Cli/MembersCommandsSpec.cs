@@ -115,7 +115,7 @@ public sealed class MembersCommandsSpec
             {"scheduler":{"node":"a","address":"h:1","term":7,"since":"2026-11-24T07:00:00Z"},"partitions":8,"pauses":[],
              "members":[{"name":"a","status":"up"},{"name":"b","status":"unreachable","drained":{"at":"2026-11-24T07:00:00Z"}}],
              "terms":[{"term":6,"node":"b","since":"2026-11-24T07:00:00Z"},{"term":7,"node":"a","since":"2026-11-24T07:00:00Z"}],
-             "journals":[{"id":"partition-0","lastWrite":"3ms"}],
+             "journals":[{"id":"partition-0","lastWrite":"3ms"},{"id":"partition-1","lastWrite":"17ms"},{"id":"partition-2"}],
              "seen":[{"by":"a","members":{"a":"up","b":"unreachable"}},{"by":"b","members":null}]}
             """));
 
@@ -128,7 +128,7 @@ public sealed class MembersCommandsSpec
             nodes      1 of 2 up
             not up     b is unreachable
             drained    b
-            journal    the last writes took 3ms
+            journal    write latency up to 17ms
             mismatch   a sees b as unreachable
                        b is not responding
 

@@ -8,7 +8,7 @@ public sealed class StatusSpec
     private const string Stall = """{"node":"n1","cause":"slots-full","detail":"all slots are taken","jobs":[],"remedy":"Kill them."}""";
 
     [Theory]
-    [InlineData("ok", "", "", 0, 0, "healthy", "2 running")]
+    [InlineData("ok", "", "", 0, 0, "healthy", "2 running, 0 queued, 1 waiting for a concurrency limit\n")]
     [InlineData("ok", "", "", 3, 0, "degraded", "alerts: 3 firing")]
     [InlineData("ok", "", """{"id":"all"}""", 0, 0, "degraded", "All jobs are paused")]
     [InlineData("ok", Stall, "", 3, 1, "unhealthy", "Kill them.")]
@@ -23,6 +23,7 @@ public sealed class StatusSpec
             "GET /api/nodes" => (200, $$"""{"items":[{{Node}}]}"""),
             "GET /api/cluster" => (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}],"stalls":[{{stalls}}],"pauses":[{{pauses}}]}"""),
             "GET /api/alerts/status" => (200, $$"""{"openCount":{{alerts}}}"""),
+            "GET /api/queue?limit=100" => (200, """{"items":[{"position":1}]}"""),
             _ => (500, "{}"),
         });
 
@@ -31,6 +32,34 @@ public sealed class StatusSpec
         Assert.Contains(shown, run.Out);
         Assert.Matches($"^status +{status}\n", run.Out);
         Assert.Equal((exitCode, exitCode, status), (run.ExitCode, json.ExitCode, JsonElement.Parse(json.Out).GetProperty("status").GetString()));
+    }
+
+    [Theory]
+    [InlineData("n2", "it has crashed", 1, false, true)]
+    [InlineData("n2", "it lost contact with other nodes", 23, false, true)]
+    [InlineData("n2", "it has crashed", 25, false, false)]
+    [InlineData("n1", "it has crashed", 1, false, false)]
+    [InlineData("n2", "it has crashed", 1, true, false)]
+    [InlineData("n2", "ada downed it", 1, false, false)]
+    public async Task Warns_for_a_day_of_a_failed_node_that_is_still_missing(string node, string reason, int hoursAgo, bool leftLater, bool warns)
+    {
+        var at = TimeProvider.System.GetUtcNow().AddHours(-hoursAgo);
+        object[] changes =
+            [new { change = "taken-out", nodes = new[] { node }, reason, at }, new { change = "left", nodes = new[] { leftLater ? node : "n3" }, at }];
+        var membership = JsonSerializer.Serialize(new { changes });
+        await using var server = await FakeServer.StartAsync(request => request switch
+        {
+            "GET /health/ready" => (200, """{"checks":{"scheduler":{"status":"ok"}}}"""),
+            "GET /api/nodes" => (200, $$"""{"items":[{{Node}}]}"""),
+            "GET /api/cluster" => (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}],"stalls":[],"membership":{{membership}} }"""),
+            _ => (200, """{"items":[]}"""),
+        });
+
+        var run = await server.RunAsync("", ["status"], terminal => terminal with { Clock = TimeProvider.System });
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Matches($"^status +{(warns ? "degraded" : "healthy")}\n", run.Out);
+        Assert.Equal(warns, run.Out.Contains("nodes: downed after a failure and still missing: n2. Run 'dcron cluster status'", StringComparison.Ordinal));
     }
 
     [Fact]

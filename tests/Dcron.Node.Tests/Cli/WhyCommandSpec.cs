@@ -52,6 +52,16 @@ public sealed class WhyCommandSpec
         Assert.Equal("""{"job":"backup","items":[]}""", run.Out.TrimEnd());
     }
 
+    [Theory]
+    [InlineData("job why backup", "The job has no recent due times. Run 'dcron job history backup'")]
+    [InlineData("job why backup --from 2h", "The job was not due in this range.")]
+    public async Task Mentions_a_range_only_if_one_was_given(string call, string note)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, """{"job":"backup","items":[]}"""));
+
+        Assert.StartsWith(note, (await server.RunAsync(call.Split(' '))).Error);
+    }
+
     [Fact]
     public async Task Refuses_an_instant_together_with_a_time()
     {
