@@ -158,8 +158,9 @@ internal sealed class JobDocumentObject
         foreach (var name in members.Keys)
         {
             if (known.Contains(name)) continue;
+            var fields = string.Join(", ", known.Order(StringComparer.Ordinal));
             var remedy = hint?.Invoke(name)
-                ?? (NearestWord.Of(name, known) is { } near ? $"did you mean '{near}'?" : $"valid fields: {string.Join(", ", known)}");
+                ?? (NearestWord.Of(name, known) is { } near ? $"did you mean '{near}'?" : $"valid fields: {fields}");
             Wrong(name, "is not a known field; " + remedy);
         }
     }

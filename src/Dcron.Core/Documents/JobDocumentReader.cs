@@ -63,7 +63,7 @@ internal static class JobDocumentReader
     private static JobDefinition? Read(JobDocumentObject document, JobId? nameFromUrl, JobDocumentProblems problems)
     {
         var definition = JobDocumentFields.Read(document, nameFromUrl, problems);
-        document.Close(ServerOwned);
+        document.Close(Remedy);
         return definition;
     }
 
@@ -75,11 +75,14 @@ internal static class JobDocumentReader
         return read;
     }
 
-    private static string? ServerOwned(string name) => name switch
+    private static string? Remedy(string name) => name switch
     {
         "enabled" or "disabled" or "paused" => "use the pause and resume operations instead of the job document",
         "revision" or "createdAt" or "updatedAt" or "state" or "next" or "open" or "last" or "recent" or "change" or "unreached"
             or "followers" or "waiting" or "backfill" or "warnings" or "fault" => "it is read-only and set by the server, so omit it",
+        // The names that Kubernetes and Dkron use.
+        "retries" or "backoffLimit" => "did you mean 'retry'? Its 'attempts' includes the first attempt",
+        "concurrencyPolicy" or "concurrency" => "did you mean 'overlap'?",
         _ => null,
     };
 }

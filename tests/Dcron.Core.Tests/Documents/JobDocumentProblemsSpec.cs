@@ -25,7 +25,9 @@ public sealed class JobDocumentProblemsSpec
     [InlineData("schedul", "did you mean 'schedule'?")]
     [InlineData("Timezone", "did you mean 'timezone'?")]
     [InlineData("kilGrace", "did you mean 'killGrace'?")]
-    [InlineData("zzzzzzzz", "valid fields: name, ")]
+    [InlineData("zzzzzzzz", "valid fields: after, calendars, ")]
+    [InlineData("retries", "did you mean 'retry'?")]
+    [InlineData("concurrencyPolicy", "did you mean 'overlap'?")]
     [InlineData("enabled", "use the pause and resume operations")]
     [InlineData("revision", "it is read-only")]
     public void Says_what_an_unknown_field_should_have_been(string field, string remedy) =>
