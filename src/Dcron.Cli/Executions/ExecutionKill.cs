@@ -62,7 +62,7 @@ internal static class ExecutionKill
                 var active = await UnfinishedAsync(session, job, execution => IsActive(execution, now), cancel);
                 // A mistyped name must not look like a job with nothing to kill.
                 if (active.Count == 0) await session.Api.GetJobAsync(job, cancel);
-                else consent.Get(parsed, session.Terminal, $"Kill {Count(active.Count)} of {job}?", named: false);
+                else consent.Get(parsed, session.Terminal, $"Kill {Count(active.Count)} of {job}?");
                 await KillAllAsync(session, job, active, reason.Read(parsed, session.Terminal), "running or queued", cancel);
             })
         { name, consent.Option };

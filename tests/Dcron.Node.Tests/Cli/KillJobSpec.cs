@@ -31,8 +31,8 @@ public sealed class KillJobSpec
             """;
         await using var server = await FakeServer.StartAsync(request => request[0] == 'G' ? (200, open) : (202, """{"executionId":"x"}"""));
 
-        Assert.Equal(2, (await server.RunAsync("job", "kill", "a")).ExitCode);
-        var run = await server.RunAsync("job", "kill", "a", "--yes");
+        // The command names its target, so a script needs no --yes.
+        var run = await server.RunAsync("job", "kill", "a");
 
         Assert.Equal((0, "killing 1 execution of a\n"), (run.ExitCode, run.Out));
         Assert.Equal("POST /api/executions/a.20261124T060000Z/kill", Assert.Single(server.Requests, sent => sent.Request[0] == 'P').Request);
