@@ -31,15 +31,36 @@ internal static class JobName
         var missing = parsed.CommandResult.Children.OfType<ArgumentResult>().Where(result => result.Argument is IJobArgument)
             .SelectMany(result => result.Tokens).Select(token => token.Value)
             .FirstOrDefault(name => failure.Status == 404 && failure.Message.Contains($"'{name}'", StringComparison.Ordinal));
-        if (missing is null) return null;
+        return missing is null ? null : await FindSimilarAsync(missing, session, cancel);
+    }
 
+    /// <summary>Says on standard error if there is no such job. For filters, where that is not an error.</summary>
+    public static async Task NoteIfMissingAsync(string name, Session session, CancellationToken cancel)
+    {
+        try
+        {
+            await session.Api.GetJobAsync(name, cancel);
+        }
+        catch (Failure failure)
+        {
+            // The command itself has succeeded.
+            if (failure.Status != 404) return;
+            var similar = await FindSimilarAsync(name, session, cancel);
+            session.Terminal.Note($"Job '{name}' does not exist.{(similar is null ? "" : $" Did you mean '{similar}'?")}");
+        }
+    }
+
+    /// <summary>An existing job with a similar name. Null if there is none, or if the name exists.</summary>
+    /// <param name="except">A job that must not be suggested.</param>
+    public static async Task<string?> FindSimilarAsync(string missing, Session session, CancellationToken cancel, string? except = null)
+    {
         using var timeout = new CancellationTokenSource(SuggestionTimeout, session.Terminal.Clock);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel);
         try
         {
             // The server lists only the jobs that the caller may see.
             var names = await session.Api.ListJobsAsync(cancel: either.Token).Select(job => new JobOutline(job.Json).Name).ToListAsync(either.Token);
-            return names.Contains(missing) ? null : Typos.Closest(missing, names);
+            return names.Contains(missing) ? null : Typos.Closest(missing, names.FindAll(name => name != except));
         }
         catch (Exception e) when (e is Failure or OperationCanceledException)
         {

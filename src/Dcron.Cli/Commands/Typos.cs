@@ -15,6 +15,7 @@ internal static class Typos
             if (candidates.Contains(swapped)) return swapped;
         }
 
+        if (typed.EndsWith('y') && typed[..^1] + "ies" is var plural && candidates.Contains(plural)) return plural;
         if (NearestWord.Of(typed, candidates) is { } nearest) return nearest;
         return typed.Length >= ShortestPrefix && candidates.Where(word => word.StartsWith(typed, StringComparison.Ordinal)).ToList() is [var only]
             ? only

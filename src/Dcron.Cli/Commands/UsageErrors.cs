@@ -49,13 +49,35 @@ internal static class UsageErrors
         if (command.Subcommands.Count > 0 && parsed.UnmatchedTokens.Count == 0) return $"'{PathOf(parsed)}' requires a command: {available}";
         return parsed.UnmatchedTokens is [var first, ..] && LooksLikeOption(first)
             ? UnknownOption(parsed, first)
-            : string.Join(' ', parsed.Errors.Select(error => error.Message.ReplaceLineEndings(" ").Replace("\t", "")).Distinct());
+            : string.Join(' ', parsed.Errors.Select(Reword).Distinct());
+    }
+
+    private static string Reword(ParseError error)
+    {
+        if ((error.SymbolResult as OptionResult ?? error.SymbolResult?.Parent as OptionResult) is { IdentifierToken.Value: var typed } given)
+        {
+            if (given.Tokens.Count > 1 && given.Option.Arity.MaximumNumberOfValues == 1)
+                return $"Option '{typed}' can be given only once.{(given.Option.Name == LabelSyntax.OptionName ? " " + LabelSyntax.Rule : "")}";
+
+            // The parser lists the accepted values on indented lines.
+            if (given.Tokens is [var value] && error.Message.Split('\t', StringSplitOptions.TrimEntries) is [_, _, ..] lines)
+                return $"Invalid value '{value.Value}' for option '{typed}'. Valid values: {string.Join(", ", lines[1..].Select(line => line.Trim('\'')))}.";
+        }
+
+        return error.Message.ReplaceLineEndings(" ").Replace("\t", "");
     }
 
     // A correctly spelled command may be at the wrong level, as in 'dcron job logs' or 'dcron ls'.
     private static string? SimilarCommand(ParseResult parsed, string typed)
     {
         var (root, command) = (parsed.RootCommandResult.Command, parsed.CommandResult.Command);
+        // The word order of kubectl, as in 'dcron get jobs'.
+        if (command == root && parsed.UnmatchedTokens is ["get" or "show" or "list" or "ls", var plural, ..]
+            && root.Subcommands.FirstOrDefault(child => child.Name + "s" == plural && child.Subcommands.Any(verb => verb.Name == "list")) is { } noun)
+        {
+            return $"dcron {noun.Name} list";
+        }
+
         var owner = command == root ? root.Subcommands.First(child => child.Name == "job") : root;
         if (owner.Subcommands.FirstOrDefault(child => child is Verb && (child.Name == typed || child.Aliases.Contains(typed))) is { } misplaced
             && (command == root || command.Name is "job" or "execution"))

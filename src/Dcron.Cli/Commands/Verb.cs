@@ -19,6 +19,7 @@ internal sealed class Verb : Command
             using var owned = options.Terminal.IsOfProcess ? null : session;
             try
             {
+                await LabelSyntax.WarnAsync(parsed, session, cancel);
                 await act(parsed, session, cancel);
                 return 0;
             }

@@ -32,10 +32,17 @@ internal static class ExecutionList
                 var filter = new ExecutionFilter(
                     parsed.GetValue(job), parsed.GetValue(node), parsed.GetValue(state), parsed.GetValue(trigger),
                     TimeText.Of(parsed, from, session.Terminal), TimeText.Of(parsed, to, session.Terminal), parsed.GetValue(outcome));
-                var executions = session.Api.ListExecutionsAsync(filter, most, cancel);
+                var isEmpty = true;
+                var executions = session.Api.ListExecutionsAsync(filter, most, cancel).Select(execution =>
+                {
+                    isEmpty = false;
+                    return execution;
+                });
                 if (filter with { Outcomes = null } != new ExecutionFilter() || filter.Outcomes is { Count: > 0 })
                     executions = session.NoteIfEmpty(executions, "No executions match the filters.");
                 await session.PrintListAsync(executions, execution => execution.Id, () => PrintAsync(session.Terminal, executions));
+                // Checked last, because a deleted job keeps its history.
+                if (isEmpty && JobId.TryOf(parsed.GetValue(job) ?? "", out var named)) await JobName.NoteIfMissingAsync(named.Value, session, cancel);
             })
         { job, node, state, outcome, trigger, from, to, limit };
     }

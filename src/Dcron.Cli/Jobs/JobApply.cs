@@ -63,7 +63,7 @@ internal static class JobApply
                 session.Terminal.Out.WriteLine($"{(item.Result == "changed" ? "updated" : item.Result)} {put.Name} (dry run)");
         });
         foreach (var (put, item) in results[true])
-            foreach (var warning in item.Warnings) session.Terminal.Note($"{put.Place}: job '{put.Name}': {warning}");
+            foreach (var warning in item.Warnings) session.Terminal.Note($"Warning: {put.Place}: job '{put.Name}': {warning}");
         if (!results[false].Any()) return;
         throw Failure.Refused(
             $"{results[false].Count()} of {puts.Count} jobs would be rejected",
@@ -76,7 +76,7 @@ internal static class JobApply
         var names = applied.Select(r => $"'{r.Put.Name}'").ToList();
         foreach (var result in applied)
             foreach (var warning in result.Answer!.Value.Warnings.Where(w => !names.Any(w.Contains)))
-                terminal.Note($"{result.Put.Place}: job '{result.Put.Name}': {warning}");
+                terminal.Note($"Warning: {result.Put.Place}: job '{result.Put.Name}': {warning}");
     }
 
     /// <summary>Each document with the job it is about. Nothing is sent unless every one has a name of its own.</summary>

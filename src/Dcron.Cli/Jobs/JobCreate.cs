@@ -48,7 +48,7 @@ internal sealed class JobCreate
             (parsed, session, cancel) =>
             {
                 create.Validate(parsed, options);
-                return SendAsync(session, JobName.Checked(parsed.GetRequiredValue(name)), create.Document(parsed), cancel);
+                return SendAsync(session, JobName.Checked(parsed.GetRequiredValue(name)), create.Document(parsed), parsed.GetValue(create.after) ?? [], cancel);
             })
         {
             name, create.command, create.schedule, create.timezone, create.after, create.retries, create.retryDelay, create.timeout, create.overlap,
@@ -56,14 +56,23 @@ internal sealed class JobCreate
         };
     }
 
-    private static async Task SendAsync(Session session, string name, JsonObject document, CancellationToken cancel)
+    private static async Task SendAsync(Session session, string name, JsonObject document, string[] upstream, CancellationToken cancel)
     {
         try
         {
             var created = await session.Api.CreateJobAsync(name, document.ToJsonString(), cancel);
             session.Say(created, name, $"created {name}");
             if (session.ForPeople && created.Value.Next is [var next, ..]) session.Terminal.Note($"Next run: {next.Text()}");
-            foreach (var warning in created.Value.Warnings) session.Terminal.Note($"Warning: {warning}");
+            foreach (var warning in created.Value.Warnings)
+            {
+                session.Terminal.Note($"Warning: {warning}");
+                if (upstream.FirstOrDefault(job => warning.StartsWith($"after: job '{job}'", StringComparison.Ordinal)) is { } missing
+                    && await JobName.FindSimilarAsync(missing, session, cancel, except: name) is { } similar)
+                {
+                    session.Terminal.Note($"  Did you mean '{similar}'? Use 'dcron job edit {name}' to correct it.");
+                }
+            }
+
             Unreached.Note(session.Terminal, created.Value.Unreached);
         }
         catch (Failure failure) when (failure.Status == (int)HttpStatusCode.PreconditionFailed)

@@ -5,7 +5,7 @@ using Dcron.Cli.Primitives;
 namespace Dcron.Cli.Output;
 
 /// <summary>
-/// Times of a call, which the server gets as RFC 3339: such a time, a date or a time of day of this machine, or a duration. What was made
+/// Times of a call, which the server gets as RFC 3339: such a time, a local date with an optional time of day, or a duration. What was made
 /// of the last two is said, since nobody can see it in the call.
 /// </summary>
 internal static class TimeText
@@ -16,7 +16,8 @@ internal static class TimeText
 
     /// <returns>Null where the call does not have the option.</returns>
     /// <exception cref="Failure">Its text is no time.</exception>
-    public static string? Of(ParseResult parsed, Option<string?> option, Terminal terminal) => Read(option.Name, parsed.GetValue(option), terminal);
+    public static string? Of(ParseResult parsed, Option<string?> option, Terminal terminal) =>
+        Read(parsed.GetResult(option)?.IdentifierToken?.Value ?? option.Name, parsed.GetValue(option), terminal);
 
     /// <inheritdoc cref="Of"/>
     public static DateTimeOffset? InstantOf(ParseResult parsed, Option<string?> option, Terminal terminal) =>
@@ -39,7 +40,8 @@ internal static class TimeText
         if (!DateTime.TryParseExact(text, Local, CultureInfo.InvariantCulture, DateTimeStyles.None, out var local))
         {
             var meaning = ahead ? "from now" : "ago";
-            throw Failure.WrongCall($"{option} '{text}' is not a valid time. Examples: 2026-12-15, 2026-12-15T08:00:00+01:00, or 2h for two hours {meaning}.");
+            throw Failure.WrongCall(
+                $"{option} '{text}' is not a valid time. Examples: 2026-12-15, '2026-12-15 08:00', 2026-12-15T08:00:00+01:00, or 2h for two hours {meaning}.");
         }
 
         var zone = terminal.Clock.LocalTimeZone;

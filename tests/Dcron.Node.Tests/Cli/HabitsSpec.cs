@@ -29,6 +29,13 @@ public sealed class HabitsSpec
     [InlineData("job lst", "Did you mean 'dcron job list'?")]
     [InlineData("ls", "Did you mean 'dcron job list'?")]
     [InlineData("job logs a", "Did you mean 'dcron logs'?")]
+    [InlineData("get jobs", "Did you mean 'dcron job list'?")]
+    [InlineData("get nodes", "Did you mean 'dcron node list'?")]
+    [InlineData("get backup-db", "Did you mean 'dcron job show'?")]
+    [InlineData("job create a --retry 2 -- true", "Unknown option '--retry'. Did you mean '--retries'?")]
+    [InlineData("job create a --overlap forbid -- true", "Invalid value 'forbid' for option '--overlap'. Valid values: allow, skip, queue, replace. Run")]
+    [InlineData("job ls -l a=b -l c=d", "dcron: Option '-l' can be given only once. --label takes one exact NAME=VALUE")]
+    [InlineData("job ls --state a --state b", "dcron: Option '--state' can be given only once. Run")]
     [InlineData("job frobnicate", "Available commands: list, show,")]
     [InlineData("job list --lable a=b", "Unknown option '--lable'. Did you mean '--label'? Run 'dcron job list --help' for usage.")]
     public async Task Suggests_a_similar_command_or_option(string call, string error)

@@ -132,6 +132,59 @@ public sealed class JobCreateSpec : ApiSpec
         Assert.Equal((1, suggests), (run.ExitCode, run.ErrorLines.Contains("  Did you mean 'backup'?")));
     }
 
+    [Theory]
+    [InlineData("job ls -l pool=db,team=x", "'pool=db,team=x' means the label 'pool' with the value 'db,team=x'.")]
+    [InlineData("job ls -l pool==db", "'pool==db' means the label 'pool' with the value '=db'.")]
+    [InlineData("job ls -l pool!=zz", "'pool!=zz' means the label 'pool!' with the value 'zz'.")]
+    [InlineData("job pause -l pool=db,team=x", "'pool=db,team=x' means the label 'pool' with the value 'db,team=x'.")]
+    [InlineData("change pause -l pool==db --dry-run", "'pool==db' means the label 'pool' with the value '=db'.")]
+    [InlineData("job create b --after a -l dc=eu,us -- true", "'dc=eu,us' means the label 'dc' with the value 'eu,us'. Repeat --label for several labels.")]
+    [InlineData("job ls -l dc=eu,us", null)]
+    [InlineData("job ls -l pool=web", null)]
+    public async Task Warns_that_a_label_is_not_a_Kubernetes_selector(string call, string? meaning)
+    {
+        const string warning = "Warning: --label takes one exact NAME=VALUE and does not support lists, == or !=. ";
+        await RunAsync("job create a --schedule @daily -l pool=db -l team=x -l dc=eu,us -- true");
+
+        var run = await RunAsync(call);
+
+        Assert.Equal(meaning, run.ErrorLines.SingleOrDefault(line => line.StartsWith(warning, StringComparison.Ordinal))?[warning.Length..]);
+    }
+
+    [Theory]
+    [InlineData("sycn2", "Job 'sycn2' does not exist. Did you mean 'sync2'?\n")]
+    [InlineData("payroll", "Job 'payroll' does not exist.\n")]
+    [InlineData("sync2", "")]
+    public async Task An_empty_execution_list_says_if_the_job_does_not_exist(string job, string note)
+    {
+        await RunAsync("job create sync2 --schedule @manually -- true");
+
+        Assert.Equal(new CliRun(0, "", "No executions match the filters.\n" + note), await RunAsync($"execution ls --job {job} -o name"));
+    }
+
+    [Theory]
+    [InlineData("extrct", "  Did you mean 'extract'? Use 'dcron job edit load2' to correct it.\n")]
+    [InlineData("load1", "")]
+    public async Task Suggests_another_job_for_a_missing_upstream_job(string upstream, string hint)
+    {
+        await RunAsync("job create extract --schedule @daily -- true");
+
+        var run = await RunAsync($"job create load2 --after {upstream} -- true");
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.EndsWith($"Warning: after: job '{upstream}' does not exist yet\n{hint}", run.Error);
+    }
+
+    [Theory]
+    [InlineData("job apply -f -")]
+    [InlineData("job apply -f - --dry-run")]
+    public async Task Apply_marks_its_warnings(string call)
+    {
+        var run = await RunAsync(call, "name: b\nafter: {jobs: [a]}\nwork: {kind: noop}");
+
+        Assert.Matches("(?m)^Warning: standard input.*: job 'b': after: job 'a' does not exist yet$", run.Error);
+    }
+
     private Task<CliRun> RunAsync(string line, string input = "") =>
         CliRun.OfAsync([.. ShellWords.Split(line, out _)], input, Host.Http.BaseAddress!.ToString());
 }

@@ -19,13 +19,16 @@ public sealed class TimeTextSpec
         Assert.Contains("from=" + Uri.EscapeDataString(sent), Assert.Single(server.Requests).Request, StringComparison.Ordinal);
     }
 
-    [Fact]
-    public async Task Refuses_what_is_no_time_before_it_is_sent()
+    [Theory]
+    [InlineData("--from", "yesterday")]
+    [InlineData("--since", "03:00")]
+    public async Task Refuses_what_is_no_time_before_it_is_sent(string option, string text)
     {
-        var run = await CliRun.OfAsync(["execution", "list", "--from", "yesterday"]);
+        var run = await CliRun.OfAsync(["execution", "list", option, text]);
 
         Assert.Equal(
-            (2, "dcron: --from 'yesterday' is not a valid time. Examples: 2026-12-15, 2026-12-15T08:00:00+01:00, or 2h for two hours ago.\n"),
+            (2, $"dcron: {option} '{text}' is not a valid time. Examples: 2026-12-15, '2026-12-15 08:00', "
+                + "2026-12-15T08:00:00+01:00, or 2h for two hours ago.\n"),
             (run.ExitCode, run.Error));
     }
 }
