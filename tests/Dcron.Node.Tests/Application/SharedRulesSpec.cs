@@ -29,6 +29,7 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
         InPage<JobService>((jobs, job) => RefusalsAsync(jobs.RunAll([job.Definition.Name], ""))),
     ];
 
+    // Where a refusal has two wordings, the second is that of /v1, which keeps its released texts.
     private static readonly Dictionary<string, Rule> Rules = new()
     {
         ["a viewer runs no job"] = new(Role.Viewer, Own, "may not run", Runs),
@@ -52,9 +53,9 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
             Native("POST /api/cluster/leave", "{'node': 'a'}"), Native("POST /api/cluster/handover"), Pbm("cluster leave a"),
             InPage<NodeService>(async (nodes, _) => (await nodes.HandOverAsync(new("", ""), force: false, CancellationToken.None)).SchedulerNode),
         ]),
-        ["another team's name is taken"] = new(Role.Editor, Other, "is used by a job",
+        ["another team's name is taken"] = new(Role.Editor, Other, "is (used|taken) by a job",
             [.. Puts(Own), InPage<JobService>((jobs, job) => RefusalsAsync(jobs.ImportAll([job.Definition])))]),
-        ["a job stays within its editor's labels"] = new(Role.Editor, Own, "would not have those labels",
+        ["a job stays within its editor's labels"] = new(Role.Editor, Own, "would not have those labels|would be none of these",
         [
             .. Puts(Other), .. Edits(job => job with { Labels = job.Labels.SetItem("team", Other) }),
             .. Changes($"'action': 'edit', 'jobs': ['JOB'], 'set': {{'labels': {{'team': '{Other}'}}}}"),

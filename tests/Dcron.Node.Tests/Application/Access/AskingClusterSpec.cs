@@ -132,8 +132,8 @@ public sealed class AskingClusterSpec(AskingCluster cluster)
         Assert.Contains("The hook", shown);
         (string, string)[] imports = [("PUT /api/jobs/hook", exported), ("POST /api/jobs:apply?dryRun=true", $"[{exported}]"), ("POST /v1/jobs", shown)];
         foreach (var (request, body) in imports)
-            Assert.Contains(
-                "has the masked value '***' for work.headers.Authorization, work.body", (await cluster.SendAsync(cluster.Admin, request, body)).Text);
+            Assert.Matches(
+                @"has (the masked value )?'\*\*\*' for work\.headers\.Authorization, work\.body", (await cluster.SendAsync(cluster.Admin, request, body)).Text);
         Assert.Contains(AskingCluster.Value, (await cluster.DoAsync("GET /api/jobs/hook")).GetRawText());
     }
 

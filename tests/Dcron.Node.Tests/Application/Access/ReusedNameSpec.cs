@@ -110,7 +110,7 @@ public sealed class ReusedNameSpec(AskingCluster cluster)
     [Fact]
     public async Task No_interface_reads_restores_or_overwrites_the_deleted_job_of_another_team()
     {
-        const string notFound = "^404|Job '[^']+' does not exist|no longer retained|^null$", taken = "is used by a job";
+        const string notFound = "^404|Job '[^']+' does not exist|no longer retained|^null$", taken = "is (used|taken) by a job";
         const string dkron = "{'name': 'JOB', 'metadata': {'team': 'finders'}, 'schedule': '@daily', 'executor': 'shell', 'executor_config': {'command': 'x'}}";
         var (job, token) = (JobId.Of("lost"), await cluster.TokenAsync("finders", Role.Editor, "finders"));
         var (run, own) = (await cluster.JobWithRunAsync(job.Value, "losers"), AskingCluster.Document(job.Value, "finders"));

@@ -155,7 +155,7 @@ public sealed partial class RightsMatrixSpec(AskingCluster cluster)
         (await cluster.DoAsync($"GET /v1/jobs/{job}")).GetRawText() + (await cluster.DoAsync($"GET /api/jobs/{job}/executions")).GetRawText();
 
     private static bool IsNotThere(int status, string text) =>
-        status is 404 or 409 || text.Contains("is used by a job") || text == """{"items":[],"next":null}""";
+        status is 404 or 409 || text.Contains("is used by a job") || text.Contains("is taken by a job") || text == """{"items":[],"next":null}""";
 
     // A page says in its own words that a job is not there.
     private static bool IsPage(RouteRow row) => !row.Request.Contains(" /api/") && !row.Request.Contains(" /v1/");
