@@ -29,7 +29,7 @@ public sealed class DkronImportSpec(UiCluster ui)
         await page.AssertAccessibleAsync();
 
         await page.Named(AriaRole.Button, "Copy 2 jobs").ClickAsync();
-        await page.Named(AriaRole.Button, "View jobs").ClickAsync();
+        await page.Named(AriaRole.Button, "Go to jobs").ClickAsync();
         await Assertions.Expect(page.Page).ToHaveURLAsync(new Uri(ui.Cluster.Nodes[0].Http.BaseAddress!, "jobs").ToString());
 
         var copied = await ui.Cluster.Nodes[0].GetAsync("/api/jobs/old-nightly");

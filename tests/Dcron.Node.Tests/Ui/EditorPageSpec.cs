@@ -94,7 +94,7 @@ public sealed class EditorPageSpec(UiCluster ui)
         await page.ShootAsync("import-preview");
         await page.Named(AriaRole.Button, "Import 1 job").ClickAsync();
         await Assertions.Expect(page.Page.GetByText("1 job done")).ToBeVisibleAsync();
-        await page.Named(AriaRole.Button, "View jobs").ClickAsync();
+        await page.Named(AriaRole.Button, "Go to jobs").ClickAsync();
         await page.UntilAtAsync("jobs");
 
         Assert.Equal("/usr/bin/true --once", (await JobAsync("by-crontab")).GetProperty("work").GetProperty("command").GetString());
