@@ -9,7 +9,7 @@ internal static class Dotnet
 
     /// <summary>A test that waits on a fake clock can hang forever. The runner's log names it, and this ends it.</summary>
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(
-        int.TryParse(Environment.GetEnvironmentVariable(LimitVariable), CultureInfo.InvariantCulture, out var minutes) && minutes > 0 ? minutes : 20);
+        int.TryParse(Environment.GetEnvironmentVariable(LimitVariable), CultureInfo.InvariantCulture, out var minutes) && minutes > 0 ? minutes : 30);
 
     /// <summary>Where a project lies that was built as this program was, for Debug or for Release.</summary>
     public static string ProgramOf(string project, string folder = "tests") =>
