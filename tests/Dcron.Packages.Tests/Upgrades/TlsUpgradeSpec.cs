@@ -87,7 +87,8 @@ public sealed class TlsUpgradeSpec : IAsyncDisposable
             "four nodes to be up", () => a.Api.GetAsync("/api/nodes"), nodes => nodes["items"]!.AsArray().Count(n => (string?)n!["status"] == "up") == 4);
         await Until.SeenAsync(
             "the store to have three voters", () => a.Api.SendAsync(HttpMethod.Get, "/health/ready"),
-            ready => ready.Contains("can tolerate 1 failure", StringComparison.Ordinal));
+            // Node a runs either release, and 0.2.0 has the second wording.
+            ready => ready.Contains("can tolerate 1 failure", StringComparison.Ordinal) || ready.Contains("survives the loss of 1", StringComparison.Ordinal));
     }
 
     /// <summary>Through each of these nodes: an edit, a failing run on the linked executor, and what was stored at every earlier step.</summary>
