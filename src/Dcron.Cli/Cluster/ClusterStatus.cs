@@ -40,14 +40,15 @@ internal static class ClusterStatus
         var members = cluster.Members;
         var facts = new Facts();
         facts.Add("scheduler", $"{scheduler.Node}, term {scheduler.Term} since {scheduler.Since.Text()}");
-        facts.Add("previous", string.Join(", ", cluster.Terms.SkipLast(1).TakeLast(3).Reverse().Select(term => $"{term.Node} (term {term.Term})")));
+        facts.Add("previous", piped: "before",
+            string.Join(", ", cluster.Terms.SkipLast(1).TakeLast(3).Reverse().Select(term => $"{term.Node} (term {term.Term})")));
         facts.Add("nodes", $"{members.Count(node => node.Status == "up")} of {members.Count} up");
         facts.Add("stalled", string.Join('\n', (cluster.Stalls ?? []).Select(ClusterFindings.SummaryOf)));
-        facts.Add("not up", string.Join('\n', members.Where(node => node.Status != "up").Select(node => $"{node.Name} is {node.Status}")));
-        facts.Add("downed", string.Join('\n', TakenOut(cluster)));
+        facts.Add("not up", piped: "away", string.Join('\n', members.Where(node => node.Status != "up").Select(node => $"{node.Name} is {node.Status}")));
+        facts.Add("downed", piped: "taken out", string.Join('\n', TakenOut(cluster)));
         facts.Add("drained", string.Join(", ", members.Where(node => node.Drained is not null).Select(node => node.Name)));
         facts.Add("journal", Journal(cluster));
-        facts.Add("mismatch", string.Join('\n', Disagreements(cluster)));
+        facts.Add("mismatch", piped: "disagree", string.Join('\n', Disagreements(cluster)));
         facts.Add("paused", string.Join('\n',
             cluster.Pauses.Select(pause => $"{(pause.Label is { Length: > 0 } label ? $"jobs with label {label}" : "all jobs")}, {PauseOptions.Line(pause)}")));
         facts.Add("warning", string.Join('\n', members.Where(node => node.Warning is { Length: > 0 }).Select(node => $"{node.Name}: {node.Warning}")));

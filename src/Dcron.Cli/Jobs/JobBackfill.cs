@@ -104,11 +104,11 @@ internal static class JobBackfill
     {
         var facts = new Facts();
         facts.Add("id", backfill.Id);
-        facts.Add("range", $"{backfill.From.Text()} to {backfill.To.Text()}, up to {backfill.MaxParallel} in parallel");
+        facts.Add("range", piped: "of", $"{backfill.From.Text()} to {backfill.To.Text()}, up to {backfill.MaxParallel} in parallel");
         facts.Add("state", Progress(backfill));
         facts.Add("started", backfill.StartedAt);
         facts.Add("ended", backfill.EndedAt);
-        if (backfill.Executed is not null) facts.Add("skipped", Others(backfill.Executed, backfill.Pending, backfill.Unknown));
+        if (backfill.Executed is not null) facts.Add("skipped", piped: "left out", Others(backfill.Executed, backfill.Pending, backfill.Unknown));
         facts.Print(terminal);
     }
 

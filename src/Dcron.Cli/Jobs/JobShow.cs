@@ -64,7 +64,7 @@ internal static class JobShow
         for (var index = 0; index < next.Length; index++) next[index] = job.Next[index].Text() + within;
         facts.Add("next due", string.Join('\n', next));
         facts.Add("excluded", string.Join('\n', job.NextExcluded.Select(excluded => $"{excluded.Due.Text()} {excluded.Reason}")));
-        facts.Add("unfinished", string.Join('\n', job.Open.Select(execution => execution.Id)));
+        facts.Add("unfinished", piped: "open", string.Join('\n', job.Open.Select(execution => execution.Id)));
         facts.Add("last", string.Join('\n', job.Last.Select(last => $"{last.ExecutionId} {last.Outcome} {StoredReason.Display(last.Reason)}".TrimEnd())));
         AddFollows(facts, job);
         facts.Add("revision", $"{job.Revision}, updated {job.UpdatedAt.Text()}; created {job.CreatedAt.Text()}");
@@ -74,8 +74,8 @@ internal static class JobShow
     private static void AddFollows(Facts facts, JobResponse job)
     {
         facts.Add("warning", string.Join('\n', job.Warnings));
-        facts.Add("waiting", string.Join('\n', job.Waiting.Select(Waiting)));
-        facts.Add("dependent jobs", string.Join(", ", job.Followers));
+        facts.Add("waiting", piped: "waits", string.Join('\n', job.Waiting.Select(Waiting)));
+        facts.Add("dependent jobs", piped: "followed by", string.Join(", ", job.Followers));
         if (job.Backfill is { } backfill) facts.Add("backfill", JobBackfill.Progress(backfill));
     }
 

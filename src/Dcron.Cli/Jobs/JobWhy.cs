@@ -91,14 +91,14 @@ internal static class JobWhy
     {
         var facts = new Facts();
         facts.Add("due", Due(entry));
-        facts.Add("outcome", entry.Outcome);
-        facts.Add("reason", StoredReason.Display(entry.Reason ?? ""));
+        facts.Add("outcome", piped: "became", entry.Outcome);
+        facts.Add("reason", piped: "why", StoredReason.Display(entry.Reason ?? ""));
         facts.Add("execution", entry.ExecutionId);
         facts.Add("node", entry.Node);
         facts.Add("started", entry.StartedAt is { } started ? $"{started.Text()}, {Late(entry)} late" : "");
         facts.Add("decided", entry.DecidedAt);
         facts.Add("candidates", Candidates(entry, named: 10));
-        if (entry.Candidates is { } candidates) facts.Add("ineligible nodes", string.Join('\n', Others(candidates)));
+        if (entry.Candidates is { } candidates) facts.Add("ineligible nodes", piped: "no candidates", string.Join('\n', Others(candidates)));
         facts.Print(terminal);
         if (entry.ExecutionId is { Length: > 0 } id) terminal.Note($"Run 'dcron execution output {id}' to see its output.");
     }

@@ -3,17 +3,21 @@ namespace Dcron.Cli.Output;
 /// <summary>Facts of one thing: a name and a value a line, empty ones left out.</summary>
 internal sealed class Facts
 {
-    private readonly List<(string Name, string Value)> facts = [];
+    private readonly List<(string Name, string Piped, string Value)> facts = [];
 
-    public void Add(string name, object? value)
+    public void Add(string name, object? value) => Add(name, name, value);
+
+    /// <param name="piped">The released name, which scripts read.</param>
+    public void Add(string name, string piped, object? value)
     {
-        if (ValueText.Of(value) is { Length: > 0 } text) facts.Add((name, text));
+        if (ValueText.Of(value) is { Length: > 0 } text) facts.Add((name, piped, text));
     }
 
     public void Print(Terminal terminal)
     {
-        var width = facts.Max(fact => fact.Name.Length) + 2;
-        foreach (var (name, value) in facts)
+        var shown = facts.ConvertAll(fact => (Name: terminal.OutIsTerminal ? fact.Name : fact.Piped, fact.Value));
+        var width = shown.Max(fact => fact.Name.Length) + 2;
+        foreach (var (name, value) in shown)
         {
             // What has several lines, such as a script, stays legible: further lines start where the first one does.
             var heading = Tone.Paint(terminal, Tone.Heading, name) + new string(' ', width - name.Length);

@@ -44,6 +44,21 @@ public sealed class GridSpec
         Assert.Equal(expected, output.ToString());
     }
 
+    [Theory]
+    [InlineData(true, "node    n1\ndowned  n2\n")]
+    [InlineData(false, "node       n1\ntaken out  n2\n")]
+    public void A_detail_view_keeps_the_released_labels_for_scripts_only(bool isTerminal, string expected)
+    {
+        var output = new StringWriter { NewLine = "\n" };
+        var facts = new Facts();
+        facts.Add("node", "n1");
+        facts.Add("downed", piped: "taken out", "n2");
+
+        facts.Print(Terminal(output, 80) with { OutIsTerminal = isTerminal });
+
+        Assert.Equal(expected, output.ToString());
+    }
+
     [Fact]
     public void Colours_words_that_say_how_something_is()
     {

@@ -19,7 +19,7 @@ public sealed class MembersCommandsSpec
 
         Assert.Equal("GET /api/nodes/n1", Assert.Single(server.Requests).Request);
         Assert.Matches("drained +since 2026-11-24T07:00:00Z by ada: a new disk\n", run.Out);
-        Assert.Matches("load +1 running \\(limit 8\\), 0 queued, 1 armed\n", run.Out);
+        Assert.Matches("holds +1 running \\(limit 8\\), 0 queued, 1 armed\n", run.Out);
         Assert.Matches(@"backup\.20261124T020000Z +1 +running", run.Out);
     }
 
@@ -35,7 +35,7 @@ public sealed class MembersCommandsSpec
 
         var run = await server.RunAsync("cluster", "status");
 
-        Assert.Matches("downed +b, c by a at 2026-11-24T07:00:00Z: it has crashed\n", run.Out);
+        Assert.Matches("taken out +b, c by a at 2026-11-24T07:00:00Z: it has crashed\n", run.Out);
     }
 
     [Theory]
@@ -124,12 +124,12 @@ public sealed class MembersCommandsSpec
         Assert.Equal(
             """
             scheduler  a, term 7 since 2026-11-24T07:00:00Z
-            previous   b (term 6)
+            before     b (term 6)
             nodes      1 of 2 up
-            not up     b is unreachable
+            away       b is unreachable
             drained    b
             journal    write latency up to 17ms
-            mismatch   a sees b as unreachable
+            disagree   a sees b as unreachable
                        b is not responding
 
             """,

@@ -36,9 +36,9 @@ public sealed class WhyCommandSpec
 
         Assert.Equal("GET /api/jobs/backup/why?at=2026-11-24T03%3A00%3A00%2B01%3A00", Assert.Single(server.Requests).Request);
         Assert.StartsWith("backup was not due at 2026-11-24T02:00:00Z:\n  It is not due then.\nNearest due times:\n", run.Out);
-        Assert.Contains("started           2026-11-24T03:00:00.012Z, 12ms late\n", run.Out);
-        Assert.Contains("candidates        n1,n2,n3,n4 and 8 more\n", run.Out);
-        Assert.Contains("ineligible nodes  n9: it lacks the tag gpu=yes\n                  and 1 more\n", run.Out);
+        Assert.Contains("started        2026-11-24T03:00:00.012Z, 12ms late\n", run.Out);
+        Assert.Contains("candidates     n1,n2,n3,n4 and 8 more\n", run.Out);
+        Assert.Contains("no candidates  n9: it lacks the tag gpu=yes\n               and 1 more\n", run.Out);
     }
 
     [Fact]
