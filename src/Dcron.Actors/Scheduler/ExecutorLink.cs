@@ -90,7 +90,7 @@ internal sealed class ExecutorLink : UntypedActor
 
     private void RepeatHello()
     {
-        executor.Tell(new Hello(term, node.Incarnation, session), Self);
+        executor.Tell(new Hello(term, node.Incarnation, session) { AwaitsReturn = true }, Self);
         repeat.At(clock.Now() + RepeatAfter);
     }
 

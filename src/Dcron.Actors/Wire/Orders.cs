@@ -59,7 +59,7 @@ internal static partial class WireMapper
     };
 
     private static LedgerEntry ToCore(Proto.LedgerEntry entry) =>
-        new(entry.Id.ToCore(), Known((LedgerPhase)(int)entry.Phase), Instant(entry.HasStartedAt, entry.StartedAt));
+        new(entry.Id.ToCore(), Known((LedgerPhase)(int)entry.Phase), Instant(entry.HasStartedAt, entry.StartedAt)) { Adopted = entry.Adopted };
 
     private static Proto.LedgerPhase Convert(LedgerPhase word) => (Proto.LedgerPhase)(int)Known(word);
 
@@ -68,6 +68,7 @@ internal static partial class WireMapper
         Order.Arm arm => new() { Arm = ToProto(arm.Attempt) },
         Order.Disarm disarm => new() { Disarm = disarm.Attempt.ToProto(), Revocation = disarm.Revocation },
         Order.Kill kill => new() { Kill = new() { Attempt = kill.Attempt.ToProto(), Reason = kill.Reason } },
+        Order.CutOff cutOff => new() { CutOff = cutOff.Attempt.ToProto() },
         Order.Acknowledge acknowledge => new() { Acknowledge = acknowledge.Attempt.ToProto() },
         _ => throw Unknown("Order", order.GetType().Name),
     };
@@ -77,6 +78,7 @@ internal static partial class WireMapper
         Proto.Order.KindOneofCase.Arm => new Order.Arm(ToCore(order.Arm)),
         Proto.Order.KindOneofCase.Disarm => new Order.Disarm(order.Disarm.ToCore(), order.Revocation),
         Proto.Order.KindOneofCase.Kill => new Order.Kill(order.Kill.Attempt.ToCore(), order.Kill.Reason),
+        Proto.Order.KindOneofCase.CutOff => new Order.CutOff(order.CutOff.ToCore()),
         Proto.Order.KindOneofCase.Acknowledge => new Order.Acknowledge(order.Acknowledge.ToCore()),
         _ => throw Unknown("Order", order.KindCase),
     };
@@ -94,6 +96,7 @@ internal static partial class WireMapper
         attempt.History.ToCore())
     {
         Overlap = Convert(attempt.Overlap),
+        Exclusive = attempt.Exclusive,
         RetryPossible = attempt.RetryPossible,
         PlannedAt = Instant(attempt.HasPlannedAt, attempt.PlannedAt),
         StartBy = Instant(attempt.HasStartBy, attempt.StartBy),

@@ -31,6 +31,9 @@ public sealed record ArmedAttempt(
     /// <summary>What its executor does when another attempt of the job is open there at the time to start; <c>Allow</c> also where the scheduler has seen to it.</summary>
     public OverlapPolicy Overlap { get; init; }
 
+    /// <summary>The job forbids overlap, whether the executor or the scheduler enforces that.</summary>
+    public bool Exclusive { get; init; }
+
     /// <summary>Should it fail, the scheduler will plan another attempt: until it has answered, the execution counts as open.</summary>
     public bool RetryPossible { get; init; }
 
@@ -66,7 +69,11 @@ public enum LedgerPhase
     Finished = 3,
 }
 
-public sealed record LedgerEntry(AttemptId Id, LedgerPhase Phase, DateTimeOffset? StartedAt);
+public sealed record LedgerEntry(AttemptId Id, LedgerPhase Phase, DateTimeOffset? StartedAt)
+{
+    /// <summary>An earlier process of the node started it, and this one has taken over its supervision.</summary>
+    public bool Adopted { get; init; }
+}
 
 /// <summary>One attempt as the history keeps it. A later record of the same attempt replaces an earlier one that knew no more.</summary>
 /// <param name="Output">What the work wrote, head and tail where it was longer than the cap.</param>

@@ -33,7 +33,7 @@ public sealed class ExecutorLedger
     /// <summary>Unlimited until it is set. Lowering it ends nothing that runs.</summary>
     public ExecutorCapacity Capacity { get => slots.Capacity; set => slots.Capacity = value; }
 
-    /// <summary>No-ops and adopted attempts hold no slot.</summary>
+    /// <summary>No-ops and unsupervised orphans hold no slot.</summary>
     public int SlotsInUse => slots.InUse;
 
     /// <summary>How many due attempts <see cref="TakeNext"/> has found no slot for.</summary>
@@ -67,10 +67,12 @@ public sealed class ExecutorLedger
     }
 
     /// <summary>Takes over what an earlier process of this node had started: it counts as running until it is finished.</summary>
-    public void Adopt(ArmedAttempt attempt, DateTimeOffset startedAt)
+    /// <param name="supervised">A shim still supervises it: it is reported as adopted and holds a slot, even beyond the capacity.</param>
+    public void Adopt(ArmedAttempt attempt, DateTimeOffset startedAt, bool supervised = false)
     {
-        var item = new LedgerItem(attempt) { Phase = LedgerPhase.Running, StartedAt = startedAt };
+        var item = new LedgerItem(attempt) { Phase = LedgerPhase.Running, StartedAt = startedAt, Adopted = supervised };
         items.Add(item);
+        if (supervised) slots.Occupy(item);
         lines.Add(item);
         Running++;
     }
@@ -193,7 +195,7 @@ public sealed class ExecutorLedger
     /// <summary>Nothing runs, and nothing that ended is still to be acknowledged by anyone.</summary>
     public bool IsQuiet => Running == 0 && items.Count == Armed;
 
-    public IEnumerable<LedgerEntry> Entries() => items.All.Select(e => new LedgerEntry(e.Attempt.Id, e.Phase!.Value, e.StartedAt));
+    public IEnumerable<LedgerEntry> Entries() => items.All.Select(e => new LedgerEntry(e.Attempt.Id, e.Phase!.Value, e.StartedAt) { Adopted = e.Adopted });
 
     /// <summary>What has not ended here: what runs first, then the rest in the order of its time.</summary>
     /// <param name="job">Null: of all jobs.</param>

@@ -13,7 +13,11 @@ public abstract record ExecutorMessage;
 
 /// <summary>Scheduler to executor, until answered by <see cref="LedgerReport"/>: a new term has begun, or a new link. Restarts the order numbers.</summary>
 /// <param name="Session">Comes back in the answer; a link that starts over takes a new one, so that an older ledger is not taken for the present one.</param>
-public sealed record Hello(long Term, Incarnation To, long Session = 0) : ExecutorMessage;
+public sealed record Hello(long Term, Incarnation To, long Session = 0) : ExecutorMessage
+{
+    /// <summary>The scheduler honours <see cref="LedgerReport.ReturnGrace"/>. False from releases up to 0.2.0.</summary>
+    public bool AwaitsReturn { get; init; }
+}
 
 /// <summary>Executor to scheduler: everything the executor holds.</summary>
 /// <param name="PreviousTerm">The highest term this process had heard of before; 0: none, it is new.</param>
@@ -24,6 +28,9 @@ public sealed record LedgerReport(long Term, Incarnation From, long PreviousTerm
 {
     /// <summary>Earlier processes of the node: what they had been handed and is not among the entries they never started, or it has been acknowledged.</summary>
     public ImmutableArray<Incarnation> Predecessors { get; init; } = [];
+
+    /// <summary>How long its attempts stay open after this process is gone, so that a successor can adopt them. Zero: the node does not adopt.</summary>
+    public TimeSpan ReturnGrace { get; init; }
 }
 
 /// <summary>Scheduler to executor: orders, numbered from 1 per link; carried out once and in order, repeated until acknowledged.</summary>
@@ -75,6 +82,9 @@ public abstract record Order
 
     /// <summary>Stop it if it runs; its outcome is then Cancelled.</summary>
     public sealed record Kill(AttemptId Attempt, string Reason) : Order;
+
+    /// <summary>Stop an adopted attempt that the scheduler has closed or that this process may not answer for. Its outcome is then Lost.</summary>
+    public sealed record CutOff(AttemptId Attempt) : Order;
 
     /// <summary>The result is durable with the scheduler.</summary>
     public sealed record Acknowledge(AttemptId Attempt) : Order;

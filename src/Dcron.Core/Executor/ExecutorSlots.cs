@@ -45,10 +45,8 @@ internal sealed class ExecutorSlots
         // A no-op holds no slot, so it takes nothing from those who wait. This is the hot path, and allocates nothing.
         if (item.Attempt.Work is NoopWork && InUse < Capacity.Limit && (Waiting == 0 || !jobs.ContainsKey(name))) return true;
 
-        if (!jobs.TryGetValue(name, out var job)) jobs[name] = job = new JobShare(name);
-        var host = item.Host = HostOf(item.Attempt.Work);
-        host.Attempts++;
-        if (Waiting == 0 && Admits(ReserveOf(job, host)))
+        var job = Register(item);
+        if (Waiting == 0 && Admits(ReserveOf(job, item.Host!)))
         {
             Grant(item, job);
             return true;
@@ -61,6 +59,9 @@ internal sealed class ExecutorSlots
         Sort(job);
         return false;
     }
+
+    /// <summary>Gives a slot to an attempt that already runs, whether or not one is free.</summary>
+    public void Occupy(LedgerItem item) => Grant(item, Register(item));
 
     /// <summary>The waiting attempt that starts now; null: none may.</summary>
     public LedgerItem? Take(DateTimeOffset now)
@@ -131,6 +132,14 @@ internal sealed class ExecutorSlots
             : $"; this job holds {job.Held}, and the rest is reserved for other jobs";
         var files = Capacity.OpenFileLimit is { } limit ? $"; the open file limit of {limit} (LimitNOFILE, ulimit -n) allows no more slots" : "";
         return $"waiting for a free slot on {node}, {InUse} of {Capacity.Limit} in use{share}{files}";
+    }
+
+    private JobShare Register(LedgerItem item)
+    {
+        var name = item.Attempt.Id.Execution.Job;
+        if (!jobs.TryGetValue(name, out var job)) jobs[name] = job = new JobShare(name);
+        (item.Host = HostOf(item.Attempt.Work)).Attempts++;
+        return job;
     }
 
     private void Skip(List<(LedgerItem Item, string Why)> attempts, DateTimeOffset now)

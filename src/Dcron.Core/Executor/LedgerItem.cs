@@ -17,6 +17,9 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
     public bool SchedulerHasIt { get; set; }
     public bool HistoryHasIt { get; set; }
 
+    /// <inheritdoc cref="LedgerEntry.Adopted"/>
+    public bool Adopted { get; init; }
+
     /// <summary>How it stands with the overlap policy of its job.</summary>
     public Turn Turn { get; set; }
 

@@ -33,6 +33,16 @@ internal static partial class Samples
         ("js.administrator", Fresh with { Pause = new Pause(At, "") { ByAdministrator = true } }),
         ("pe.orphan", new PartitionEvents([new JobEvent.ExecutionEnded(Backup, At, Manual, Outcome.Failed, "") { IsOrphan = true }])),
         ("jf.predecessors", new JobFound(null) { Deleted = Gone with { Predecessors = [Gone] } }),
+        ("he.awaits", new Hello(3, Process, 7) { AwaitsReturn = true }),
+        ("lr.adopted", new LedgerReport(3, Process, 2, [new LedgerEntry(First, LedgerPhase.Running, Noon) { Adopted = true }])
+        {
+            ReturnGrace = TimeSpan.FromMinutes(1),
+        }),
+        ("ob.adoption", new OrderBatch(3, Process, 18,
+        [
+            new Order.Arm(new ArmedAttempt(First, Noon, Trigger.Schedule, 4, Arguments.Work, null, TimeSpan.Zero, HistoryPolicy.Default) { Exclusive = true }),
+            new Order.CutOff(Second),
+        ])),
         ("dn.stopped", new DrainNotice(3, Process) { StoppedBy = At }),
         ("tb.rollback", new TermBegan(3, "node-1", At) { Rollback = new StoreRollback(At, Noon) }),
         ("sn.stalls", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Stalls = [new Stall("node-2", "slots", At, "200 of 200", [Backup])] }),

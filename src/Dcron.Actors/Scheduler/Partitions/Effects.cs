@@ -1,3 +1,4 @@
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
@@ -142,6 +143,7 @@ internal static class Effects
         return new ArmedAttempt(id, planned.StartAt, trigger, job.Revision, definition.WorkToRun, definition.Timeout, definition.KillGrace, definition.History)
         {
             Overlap = definition.Overlap,
+            Exclusive = definition.Overlap != OverlapPolicy.Allow,
             RetryPossible = definition.Retry.Attempts > id.Number,
             StartBy = trigger == Trigger.Schedule && id.Number == 1 ? Misfires.LatestStart(definition, execution.Due) : null,
             PlannedAt = plannedAt,
