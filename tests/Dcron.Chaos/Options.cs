@@ -17,6 +17,7 @@ internal sealed record Options
           --loopback       plain processes on 127.0.0.0/8, without faults of the network
           --open           nodes without certificates and authentication; by default dcrond init and dcrond join set them up
           --keep           keep the logs of a run without violations too
+          --orphans MODE   adopt, or kill for a dcrond that cannot adopt commands (adopt)
           --dcrond PATH    the program under test (artifacts/dcrond/dcrond)
 
         Exit codes: 0 no violation, 1 violations (logs are in artifacts/chaos/SEED), 2 it could not run, 64 wrong arguments.
@@ -44,9 +45,12 @@ internal sealed record Options
 
     public bool Keep { get; init; }
 
+    /// <summary>The value of dcron.executor.orphans on all nodes.</summary>
+    public string Orphans { get; init; } = "adopt";
+
     public string Dcrond { get; init; } = "artifacts/dcrond/dcrond";
 
-    public string Repeat => $"./build.sh chaos --minutes {Minutes} --seed {Seed} --store {Store} --jobs {Jobs}"
+    public string Repeat => $"./build.sh chaos --minutes {Minutes} --seed {Seed} --store {Store} --jobs {Jobs} --orphans {Orphans}"
         + (Only is null ? "" : $" --only {string.Join(',', Only.DefaultIfEmpty("none"))}")
         + $"{(Together ? " --together" : "")}{(Storm ? " --storm" : "")}{(Loopback ? " --loopback" : "")}{(Open ? " --open" : "")}";
 
@@ -69,6 +73,7 @@ internal sealed record Options
                 "--jobs" => options with { Jobs = (int)Number(name, Value(), 1, 5000) },
                 "--store" => options with { Store = OneOf(name, Value(), ["etcd", "postgresql"]) },
                 "--only" => options with { Only = [.. Value().Split(',').Where(f => f != "none").Select(f => OneOf(name, f, faults))] },
+                "--orphans" => options with { Orphans = OneOf(name, Value(), ["adopt", "kill"]) },
                 "--dcrond" => options with { Dcrond = Value() },
                 _ => throw new FormatException($"{name} is no option of chaos."),
             };

@@ -29,7 +29,8 @@ internal static class Report
         say($"             taken over from struck nodes: {Lateness.Among(launches.Where(l => l.Way == Way.Moved))}");
         say($"scheduler  {Absence.Of(evidence, run.SchedulerNodes)}");
         say($"lost       {Share(losses.Count, attempts.Count)} of {attempts.Count} attempts");
-        foreach (var cause in losses.GroupBy(l => l.Cause).OrderBy(c => c.Key)) say($"             {Share(cause.Count(), attempts.Count)} {TextOf(cause.Key)}");
+        foreach (var cause in Enum.GetValues<LossCause>()) say($"             {Share(losses.Count(l => l.Cause == cause), attempts.Count)} {TextOf(cause)}");
+        if (evidence.ReturnGrace is not null) say($"survival   {Survivors(new CaseFile(evidence))}");
         List(launches, losses, run);
         if (violations.Count > 0) Explain(say, evidence, violations[0], run);
         say($"violations {violations.Count}{(violations.Count == 0 ? "" : ": " + Counts(violations.Select(v => v.Rule)))}");
@@ -37,11 +38,21 @@ internal static class Report
         if (violations.Count > Shown) say($"  and {violations.Count - Shown} more in {Path.Combine(run.Folder, "violations.txt")}");
     }
 
+    private static string Survivors(CaseFile file)
+    {
+        var commands = file.Survival.Protected.ToList();
+        var spanning = commands.Count(start => file.EndOf(start) is { } end && file.Died(start.Node, start.Born, end));
+        return $"{commands.Count} commands checked; {spanning} of them ran to their end after their node's process had ended";
+    }
+
     private static string Share(int part, int all) => FormattableString.Invariant($"{part} ({100.0 * part / Math.Max(1, all):0.00} %)");
 
     private static string TextOf(LossCause cause) => cause switch
     {
-        LossCause.Killed => "ran in a process that was killed",
+        LossCause.Killed => "ran on a node whose process was killed or restarted",
+        LossCause.MachineLost => "ran on a machine that was lost",
+        LossCause.Terminated => "ran on a node that got SIGTERM",
+        LossCause.AwayTooLong => "ran on a node that was not back within the return grace",
         LossCause.TakenOut => "ran on a node that the cluster went on without",
         LossCause.InDoubt => "never started, which their struck node did not say in time",
         _ => "were on a node that nothing had struck",

@@ -10,6 +10,7 @@ namespace Dcron.Chaos;
 /// <summary>One run from the first machine to the evidence. All that it makes is gone when it is disposed, but the logs.</summary>
 internal sealed class Run(Options options, Action<string> say) : IAsyncDisposable
 {
+    // Counted from when all nodes are back, so it needs no allowance for the return grace.
     private static readonly TimeSpan SettleWithin = TimeSpan.FromSeconds(90);
     private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan AfterEnd = TimeSpan.FromSeconds(5);
@@ -36,12 +37,12 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
         (Faulted, Asked) = (new EventLog(Path.Combine(Folder, "nemesis.log")), new EventLog(Path.Combine(Folder, "client.log")));
 
         var layout = options.Storm ? Layout.Mixed : Layout.Apart(executors: 5) with { SchedulersExecute = options.Together };
-        var fakeTime = await site.BuildAsync(layout with { Tls = !options.Open }, logs, Wants("clock"), Faulted);
+        var fakeTime = await site.BuildAsync(layout with { Tls = !options.Open, Orphans = options.Orphans }, logs, Wants("clock"), Faulted);
         api = new ApiClient(site.Cluster);
         await site.StartAsync(api.Http, stop);
         var nodes = (await api.GetAsync("api/nodes"))!.Value.GetProperty("items").EnumerateArray();
         var linked = nodes.Where(n => n.TryGetProperty("linked", out _)).Select(n => n.GetProperty("name").GetString());
-        say($"{(options.Open ? "no TLS" : "TLS")}; linked executors: {string.Join(' ', linked)}");
+        say($"{(options.Open ? "no TLS" : "TLS")}; orphans = {options.Orphans}; linked executors: {string.Join(' ', linked)}");
         var arena = new Arena(site.Cluster, site.Store, site.Network, api, Faulted) { IsStorm = options.Storm, Folder = Folder };
         return await TroubleAsync(arena, FaultsHere(site.Network, fakeTime), stop);
     }
@@ -54,12 +55,15 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
         Asked.Dispose();
     }
 
+    private bool Adopts => options.Orphans == "adopt";
+
     private bool Wants(string fault) => options.Only?.Contains(fault) ?? true;
 
     private IReadOnlyList<Fault> FaultsHere(INetwork network, string? fakeTime)
     {
         var can = new HashSet<string>(network.Faults);
         if (network.IsReal) can.Add("real");
+        if (Adopts) can.Add("adopt");
         if (fakeTime is not null) can.Add("clock");
         List<Fault> possible = [.. Faults.All.Where(f => Wants(f.Kind) && (f.Needs is null || can.Contains(f.Needs)))];
         say($"faults: {string.Join(' ', possible.Select(f => f.Kind).DefaultIfEmpty("none"))}");
@@ -87,12 +91,14 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
             ReportProgressAsync(arena, ledger, over.Token), handouts.WatchAsync(over.Token));
         stop.ThrowIfCancellationRequested();
         await SettleAsync(client, ledger, stop);
-        var evidence = await GatherAsync(mix, began, stop);
-        return evidence with
+        var evidence = await GatherAsync(mix, began, stop) with
         {
             Ledger = ledger.Read(), Calls = requests.Calls, Deaths = site.Cluster.Deaths, Shifts = arena.Shifts, Faults = arena.Spans,
             Lives = site.Cluster.Lives, Terms = ReadTerms(began), Handouts = handouts.Seen, Probes = arena.Probes,
+            ReturnGrace = Adopts ? Survival.ReturnGrace : null,
         };
+        var survivors = new CaseFile(evidence).Survival.Protected.Select(start => start.Execution).Distinct();
+        return evidence with { Outputs = await new Collector(api!).OutputsAsync(survivors) };
     }
 
     private List<TermBegan> ReadTerms(DateTimeOffset near) =>

@@ -91,7 +91,7 @@ internal sealed class Story
         if (trigger.Length == 0) trigger = suffix.Length > 0 ? "manual" : job.After is null ? "schedule" : "after";
         var id = Id(due, suffix, job.Name);
         if (outcome == "Cancelled" && to is { } killed) Asked(CallKind.Kill, killed, execution: id);
-        var record = new RecordedAttempt(node, attempt, outcome, from is { } f ? At(f) : null, to is { } t ? At(t) : null, "");
+        var record = new RecordedAttempt(node, attempt, outcome, from is { } f ? At(f) : null, to is { } t ? At(t) : null, "", ExitCodeOf(outcome));
         var old = history.FirstOrDefault(e => e.Id == id);
         if (old is not null) history.Remove(old);
         history.Add(new RecordedExecution(id, trigger, outcome, [.. old?.Attempts ?? [], record]));
@@ -165,6 +165,8 @@ internal sealed class Story
         Jobs = jobs, StartTimes = startTimes, Present = present, Ledger = [.. ledger.OrderBy(l => l.Born)], History = history, Accounting = accounting,
         Calls = calls, Deaths = deaths, Shifts = shifts, StillOpen = open, End = At(35),
     };
+
+    private static int? ExitCodeOf(string? outcome) => outcome switch { "Succeeded" => 0, "Failed" => 3, _ => null };
 
     private ClientCall Call(CallKind kind, double at, bool acknowledged) => new(kind, job.Name, At(at), At(at + 0.2), acknowledged);
 

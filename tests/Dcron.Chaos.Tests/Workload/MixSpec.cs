@@ -9,7 +9,7 @@ public sealed class MixSpec
 
     [Fact]
     public void Has_every_kind_among_three_hundred_jobs() =>
-        Assert.Equal(33, Mix.Draw(300, 7).Select(j => j.Name[..j.Name.LastIndexOf('-')]).Distinct().Count());
+        Assert.Equal(36, Mix.Draw(300, 7).Select(j => j.Name[..j.Name.LastIndexOf('-')]).Distinct().Count());
 
     [Theory]
     [InlineData(1)]
@@ -27,6 +27,16 @@ public sealed class MixSpec
 
         Assert.Equal(count, jobs.Count);
         Assert.All(jobs.Where(j => j.After is not null).SelectMany(j => j.After!.Parents), p => Assert.Contains(jobs, j => j.Name == p && j.HasFollowers));
+    }
+
+    [Fact]
+    public void A_storm_of_sixty_jobs_has_long_commands_that_forbid_overlap_retry_and_depend_on_others()
+    {
+        var jobs = Mix.Draw(60, 7).Where(j => j.Work >= TimeSpan.FromSeconds(8) && j.Timeout is null).ToList();
+
+        Assert.Contains(jobs, j => j is { ForbidsOverlap: true, Attempts: > 1, HasFollowers: true });
+        Assert.Contains(jobs, j => j.After is { On: "success" });
+        Assert.Contains(jobs, j => j.After is { On: "failure" });
     }
 
     [Fact]

@@ -21,7 +21,10 @@ internal sealed class CaseFile
         ends = evidence.Ledger.Where(l => !l.IsStart).ToLookup(l => (l.Execution, l.Node, l.Attempt));
         deaths = evidence.Deaths.ToLookup(d => d.Node, d => d.At);
         Timelines = evidence.Jobs.Values.ToDictionary(j => j.Name, j => Timeline.Of(evidence.Calls.Where(c => c.Concerns(j)), evidence.End));
+        Survival = new Survival(this);
     }
+
+    public Survival Survival { get; }
 
     public Evidence Evidence { get; }
 
@@ -47,13 +50,14 @@ internal sealed class CaseFile
 
     /// <summary>
     /// Until when the work counts: until it ended, or its node died or it was given up as lost. What goes on after that nobody can know, and
-    /// its place is free again.
+    /// its place is free again. A command that must survive its node's process keeps its place.
     /// </summary>
     public DateTimeOffset RunsUntil(LedgerLine start)
     {
         var record = Recorded(start);
         var until = EndOf(start) ?? (record?.FinishedAt is { } finished ? finished - ShiftOf(start.Node, finished) : Evidence.End);
-        if (deaths[start.Node].Where(d => d >= start.Born).Select(d => (DateTimeOffset?)d).Min() is { } death && death < until) until = death;
+        var death = deaths[start.Node].Where(d => d >= start.Born).DefaultIfEmpty(until).Min();
+        if (death < until && !Survival.IsProtected(start)) until = death;
         return record is { Outcome: "Lost", FinishedAt: { } lost } && lost < until ? lost : until;
     }
 

@@ -18,6 +18,12 @@ internal sealed record Evidence
 
     public IReadOnlyList<RecordedExecution> History { get; init; } = [];
 
+    /// <summary>The recorded output of the commands to which P11 applies.</summary>
+    public IReadOnlyDictionary<(string Execution, string Node, int Attempt), string> Outputs { get; init; } = new Dictionary<(string, string, int), string>();
+
+    /// <summary>Null: the nodes do not adopt commands.</summary>
+    public TimeSpan? ReturnGrace { get; init; }
+
     public IReadOnlyList<AccountedDue> Accounting { get; init; } = [];
 
     /// <summary>By job and due time: when it is to start, as Dcron tells after the run of its present schedule. Only of jobs with a jitter.</summary>
@@ -63,7 +69,8 @@ internal sealed record TermBegan(DateTimeOffset At, long Term, string Node);
 internal sealed record RecordedExecution(string Id, string Trigger, string? Outcome, IReadOnlyList<RecordedAttempt> Attempts);
 
 /// <summary>An attempt as Dcron's history has it.</summary>
-internal sealed record RecordedAttempt(string Node, int Number, string? Outcome, DateTimeOffset? StartedAt, DateTimeOffset? FinishedAt, string Reason)
+internal sealed record RecordedAttempt(
+    string Node, int Number, string? Outcome, DateTimeOffset? StartedAt, DateTimeOffset? FinishedAt, string Reason, int? ExitCode)
 {
     public override string ToString() => $"{Node} attempt {Number} {StartedAt:HH:mm:ss.fff} to {FinishedAt:HH:mm:ss.fff} {Outcome} {Reason}";
 }

@@ -40,7 +40,12 @@ internal static class FollowRules
     private static readonly TimeSpan ToldLater = TimeSpan.FromSeconds(60);
 
     private static string? AsLost(CaseFile file, RecordedExecution? parent, DateTimeOffset followed) =>
-        parent?.Attempts.Any(a => a.StartedAt is { } started && file.Died(a.Node, started, followed + ToldLater)) == true ? "Lost" : parent?.Outcome;
+        parent?.Attempts.Any(a => MayHaveBeenLost(file, parent.Id, a, followed)) == true ? "Lost" : parent?.Outcome;
+
+    // An awaited command is never Lost, not even for a while.
+    private static bool MayHaveBeenLost(CaseFile file, string execution, RecordedAttempt attempt, DateTimeOffset followed) =>
+        attempt.StartedAt is { } started && file.Died(attempt.Node, started, followed + ToldLater)
+        && !file.StartsOf[execution].Any(l => l.Node == attempt.Node && l.Attempt == attempt.Number && file.Survival.IsProtected(l));
 
     private static IEnumerable<(string Tail, RecordedExecution Execution, DateTimeOffset At)> EndsOf(CaseFile file, string parent) =>
         from execution in file.Evidence.History

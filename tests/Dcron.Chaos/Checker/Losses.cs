@@ -10,24 +10,28 @@ internal static class Losses
 
     public static IEnumerable<Loss> Of(Evidence evidence)
     {
-        var starts = evidence.Ledger.Where(l => l.IsStart).ToLookup(l => (l.Execution, l.Node, l.Attempt));
+        var file = new CaseFile(evidence);
         return from execution in evidence.History
                from attempt in execution.Attempts
                where attempt.Outcome == "Lost"
-               let start = starts[(execution.Id, attempt.Node, attempt.Number)].FirstOrDefault()
-               select new Loss(execution.Id, attempt, CauseOf(evidence, execution.Id, attempt, start));
+               select new Loss(execution.Id, attempt, CauseOf(file, execution.Id, attempt));
     }
 
-    private static LossCause CauseOf(Evidence evidence, string execution, RecordedAttempt attempt, LedgerLine? start)
+    private static LossCause CauseOf(CaseFile file, string execution, RecordedAttempt attempt)
     {
+        var start = file.StartsOf[execution].FirstOrDefault(l => l.Node == attempt.Node && l.Attempt == attempt.Number);
         var from = (start?.Born ?? ExecutionName.Due(execution)) - Lateness.ArmedAhead;
-        var to = attempt.FinishedAt + Moment ?? evidence.End;
-        if (!evidence.WasStruck(attempt.Node, from, to)) return LossCause.NoFault;
+        var to = attempt.FinishedAt + Moment ?? file.Evidence.End;
+        if (!file.Evidence.WasStruck(attempt.Node, from, to)) return LossCause.NoFault;
         if (start is null) return LossCause.InDoubt;
-        var death = evidence.Deaths.Where(d => d.Node == attempt.Node && d.At >= start.Born).MinBy(d => d.At);
-        var wasKilled = death is not null && death.At <= to
-            && evidence.Faults.Any(f => f.Kind is "kill" or "crash" && f.Target == attempt.Node && (f.From - death.At).Duration() <= Moment);
-        return wasKilled ? LossCause.Killed : LossCause.TakenOut;
+        return file.Survival.Of(start) switch
+        {
+            Exposure.MachineLost => LossCause.MachineLost,
+            Exposure.Terminated => LossCause.Terminated,
+            Exposure.AwayTooLong => LossCause.AwayTooLong,
+            Exposure.ProcessEnded when file.Survival.WasKilledOrRestarted(start) => LossCause.Killed,
+            _ => LossCause.TakenOut,
+        };
     }
 }
 
@@ -35,8 +39,17 @@ internal sealed record Loss(string Execution, RecordedAttempt Attempt, LossCause
 
 internal enum LossCause
 {
-    /// <summary>It ran, and the nemesis killed the process of its node.</summary>
+    /// <summary>It ran, and the nemesis killed or restarted only the process of its node.</summary>
     Killed,
+
+    /// <inheritdoc cref="Exposure.MachineLost"/>
+    MachineLost,
+
+    /// <inheritdoc cref="Exposure.Terminated"/>
+    Terminated,
+
+    /// <inheritdoc cref="Exposure.AwayTooLong"/>
+    AwayTooLong,
 
     /// <summary>It ran on a node that the cluster went on without.</summary>
     TakenOut,

@@ -15,6 +15,7 @@ internal static class Verdict
         OverlapRules.NotEnded,
         OverlapRules.OverLimit,
         StopRules.CancelledByNobody,
+        SurvivalRules.NotSurvived,
         DueRules.StartedThoughExcluded,
         DueRules.SkippedForAnotherReason,
         DueRules.OutsideJitter,

@@ -2,7 +2,7 @@ namespace Dcron.Chaos.Nemesis;
 
 /// <summary>A kind of fault: chooses its target, does its harm, waits and takes it back. When it is told to stop it waits no longer.</summary>
 /// <param name="Weight">How often it is chosen among those that are possible.</param>
-/// <param name="Needs">What the network must be able to do; null: nothing.</param>
+/// <param name="Needs">What the network or the nodes must be able to do; null: nothing.</param>
 internal sealed record Fault(string Kind, int Weight, string? Needs, Func<Arena, Random, CancellationToken, Task> StrikeAsync);
 
 /// <summary>All kinds of faults.</summary>
@@ -14,6 +14,7 @@ internal static class Faults
         new("crash", 4, "real", NodeFaults.CrashAsync),
         new("stop", 6, Needs: null, NodeFaults.StopAsync),
         new("term", 4, Needs: null, NodeFaults.TerminateAsync),
+        new("restart", 4, "adopt", NodeFaults.RestartAsync),
         new("roll", 1, Needs: null, NodeFaults.RollAsync),
         new("cut", 5, "cut", NetworkFaults.CutNodeAsync),
         new("half", 3, "cut", NetworkFaults.CutHalfAsync),

@@ -7,7 +7,7 @@ internal static class NodeFaults
 {
     private static readonly TimeSpan EndsWithin = TimeSpan.FromMinutes(3);
 
-    /// <summary>kill -9 of dcrond alone; what it runs goes on.</summary>
+    /// <summary>kill -9 of the node's process group. Its shims and their commands keep running.</summary>
     public static Task KillAsync(Arena arena, Random random, CancellationToken stop) => WithNodeAsync(arena, random, stop, "kill", async node =>
     {
         await using var held = await node.Process.HoldAsync("killed");
@@ -20,7 +20,13 @@ internal static class NodeFaults
     {
         await using var held = await node.Process.HoldAsync("crashed with all it ran");
         node.Process.Send(Signal.Kill);
-        foreach (var process in await arena.Network.ProcessesAsync(node.Machine)) Tool.Signal(process, Signal.Kill);
+        // A shim may start a command between the listing and its own death.
+        await Wait.UntilAsync($"all processes of {node.Name} have ended", EndsWithin, async () =>
+        {
+            var processes = await arena.Network.ProcessesAsync(node.Machine);
+            foreach (var process in processes) Tool.Signal(process, Signal.Kill);
+            return processes.Count == 0;
+        }, CancellationToken.None);
         await StayDownAsync(arena, random, 20, stop);
     });
 
@@ -32,7 +38,12 @@ internal static class NodeFaults
     });
 
     /// <summary>SIGTERM: it gives back what is armed, waits for what runs and leaves.</summary>
-    public static Task TerminateAsync(Arena arena, Random random, CancellationToken stop) => WithNodeAsync(arena, random, stop, "term", node => DrainAsync(arena, node, random, 15, stop));
+    public static Task TerminateAsync(Arena arena, Random random, CancellationToken stop) =>
+        WithNodeAsync(arena, random, stop, "term", node => DrainAsync(arena, node, Signal.Terminate, random, 15, stop));
+
+    /// <summary>SIGUSR2, as systemctl restart sends it: the node exits, and leaves its commands to its successor.</summary>
+    public static Task RestartAsync(Arena arena, Random random, CancellationToken stop) =>
+        WithNodeAsync(arena, random, stop, "restart", node => DrainAsync(arena, node, Signal.User2, random, 1, stop));
 
     /// <summary>SIGTERM for one node after the other, as an upgrade does.</summary>
     public static async Task RollAsync(Arena arena, Random random, CancellationToken stop)
@@ -43,7 +54,7 @@ internal static class NodeFaults
             try
             {
                 using var span = arena.Begin("roll", node.Name);
-                await DrainAsync(arena, node, random, 1, stop);
+                await DrainAsync(arena, node, Signal.Terminate, random, 1, stop);
                 await Wait.ForAsync(TimeSpan.FromSeconds(5), stop);
             }
             finally
@@ -53,10 +64,11 @@ internal static class NodeFaults
         }
     }
 
-    private static async Task DrainAsync(Arena arena, DcronNode node, Random random, int most, CancellationToken stop)
+    private static async Task DrainAsync(Arena arena, DcronNode node, Signal signal, Random random, int most, CancellationToken stop)
     {
-        await using var held = await node.Process.HoldAsync("terminated");
-        node.Process.Send(Signal.Terminate);
+        var (how, name) = signal == Signal.User2 ? ("restarted", "SIGUSR2") : ("terminated", "SIGTERM");
+        await using var held = await node.Process.HoldAsync(how);
+        node.Process.Send(signal);
         try
         {
             await node.Process.EndAsync(CancellationToken.None).WaitAsync(EndsWithin, TimeProvider.System);
@@ -64,7 +76,7 @@ internal static class NodeFaults
         catch (TimeoutException)
         {
             // As a service manager does.
-            arena.Note($"{node.Name} has not ended {EndsWithin.TotalMinutes} minutes after SIGTERM, and is killed");
+            arena.Note($"{node.Name} has not ended {EndsWithin.TotalMinutes} minutes after {name}, and is killed");
             node.Process.Send(Signal.Kill);
         }
 

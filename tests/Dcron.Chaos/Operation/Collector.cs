@@ -42,6 +42,18 @@ internal sealed class Collector(ApiClient api)
     public Task<IReadOnlyList<RecordedExecution>> HistoryAsync(IEnumerable<string> jobs) =>
         EachAsync<RecordedExecution>(jobs, async job => [.. (await PagesAsync($"api/jobs/{job}/executions")).Select(Execution)]);
 
+    /// <summary>The history's lists have no output, so this takes a request for each execution.</summary>
+    public async Task<IReadOnlyDictionary<(string Execution, string Node, int Attempt), string>> OutputsAsync(IEnumerable<string> executions)
+    {
+        var outputs = await EachAsync<((string, string, int) Attempt, string Output)>(executions, async id =>
+        [
+            .. from attempt in (await api.GetAsync($"api/executions/{id}"))?.GetProperty("attempts").EnumerateArray().ToList() ?? []
+               let key = (id, attempt.GetProperty("node").GetString()!, attempt.GetProperty("number").GetInt32())
+               select (key, attempt.TryGetProperty("output", out var output) ? output.GetString() ?? "" : ""),
+        ]);
+        return outputs.DistinctBy(o => o.Attempt).ToDictionary(o => o.Attempt, o => o.Output);
+    }
+
     public Task<IReadOnlyList<AccountedDue>> AccountingAsync(IEnumerable<string> jobs, DateTimeOffset from, DateTimeOffset to) =>
         EachAsync(jobs, job => AccountAsync(job, from, to));
 
@@ -123,7 +135,8 @@ internal sealed class Collector(ApiClient api)
             a.GetProperty("outcome").GetString(),
             Instant(a, "startedAt"),
             Instant(a, "finishedAt"),
-            a.GetProperty("reason").GetString() ?? ""))]);
+            a.GetProperty("reason").GetString() ?? "",
+            a.GetProperty("exitCode") is { ValueKind: JsonValueKind.Number } code ? code.GetInt32() : null))]);
 
     private static DateTimeOffset? Instant(JsonElement attempt, string name) =>
         attempt.GetProperty(name) is { ValueKind: JsonValueKind.String } value ? value.GetDateTimeOffset() : null;

@@ -12,6 +12,7 @@ internal sealed record TakeoverOptions
           --apart N        three nodes schedule and N others execute (without: three nodes of all roles)
           --jobs N         how many jobs are due each second (20); some with longer periods are beside them
           --loopback       plain processes on 127.0.0.0/8, without cuts
+          --orphans MODE   adopt, or kill for a dcrond that cannot adopt commands (adopt)
           --dcrond PATH    the program under test (artifacts/dcrond/dcrond)
 
         Exit codes: 0 measured, 1 a due time was lost or ran twice, 2 it could not run, 64 wrong arguments.
@@ -31,6 +32,9 @@ internal sealed record TakeoverOptions
 
     public bool Loopback { get; init; }
 
+    /// <summary>The value of dcron.executor.orphans on all nodes.</summary>
+    public string Orphans { get; init; } = "adopt";
+
     public string Dcrond { get; init; } = "artifacts/dcrond/dcrond";
 
     /// <exception cref="FormatException">An option is unknown, or has no acceptable value; the message names it.</exception>
@@ -48,6 +52,7 @@ internal sealed record TakeoverOptions
                 "--jobs" => options with { Jobs = (int)Options.Number(name, Value(), 1, 1000) },
                 "--store" => options with { Store = Options.OneOf(name, Value(), ["etcd", "postgresql"]) },
                 "--fault" => options with { Strikes = StrikesOf(name, Value().Split(',')) },
+                "--orphans" => options with { Orphans = Options.OneOf(name, Value(), ["adopt", "kill"]) },
                 "--dcrond" => options with { Dcrond = Value() },
                 _ => throw new FormatException($"{name} is no option of takeover."),
             };

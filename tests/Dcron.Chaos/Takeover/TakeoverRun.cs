@@ -40,7 +40,8 @@ internal sealed class TakeoverRun(TakeoverOptions options, Action<string> say) :
         if (Directory.Exists(Folder)) Directory.Delete(Folder, recursive: true);
         Directory.CreateDirectory(Logs);
         events = new EventLog(Path.Combine(Folder, "events.log"));
-        await site.BuildAsync(options.Apart == 0 ? Layout.Together : Layout.Apart(options.Apart), Logs, shiftsClocks: false, events);
+        var layout = options.Apart == 0 ? Layout.Together : Layout.Apart(options.Apart);
+        await site.BuildAsync(layout with { Orphans = options.Orphans }, Logs, shiftsClocks: false, events);
         api = new ApiClient(site.Cluster);
         await site.StartAsync(api.Http, stop);
 

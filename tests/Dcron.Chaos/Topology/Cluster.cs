@@ -60,7 +60,10 @@ internal sealed class Cluster : IAsyncDisposable
                 ? [dcrond, "--config", Path.Combine(data, "node.conf")]
                 : [dcrond, "--config", schedules ? "seed.conf" : "executor.conf", .. options, .. Set(open)];
             var shifted = fakeTime is not null && machine.Name is "s3" or "e5" ? Path.Combine(folder, $"{machine.Name}.clock") : null;
-            var process = new ManagedProcess(machine.Name, [.. network.On(machine, command)], await EnvironmentAsync(fakeTime, shifted), Path.Combine(logs, $"{machine.Name}.log"), events)
+            // setsid gives the node a process group of its own, as a service manager does.
+            string[] launch = ["setsid", .. network.On(machine, [.. command, "--set", $"dcron.executor.orphans={layout.Orphans}"])];
+            var environment = await EnvironmentAsync(folder, fakeTime, shifted);
+            var process = new ManagedProcess(machine.Name, launch, environment, Path.Combine(logs, $"{machine.Name}.log"), events)
             {
                 OnStart = at => cluster.Began(new NodeLife(machine.Name, at, DateTimeOffset.MaxValue)),
                 OnEnd = (at, how) => cluster.Died(new NodeDeath(machine.Name, at, how)),
@@ -114,9 +117,9 @@ internal sealed class Cluster : IAsyncDisposable
         }
     }
 
-    private static async Task<IReadOnlyDictionary<string, string>> EnvironmentAsync(string? fakeTime, string? clockFile)
+    private static async Task<IReadOnlyDictionary<string, string>> EnvironmentAsync(string folder, string? fakeTime, string? clockFile)
     {
-        var environment = new Dictionary<string, string> { ["DOTNET_gcServer"] = "0", ["DOTNET_TieredPGO"] = "0" };
+        var environment = new Dictionary<string, string> { ["DOTNET_gcServer"] = "0", ["DOTNET_TieredPGO"] = "0", [Leftovers.Variable] = folder };
         if (fakeTime is null || clockFile is null) return environment;
         await File.WriteAllTextAsync(clockFile, "+0");
         environment["LD_PRELOAD"] = fakeTime;

@@ -9,6 +9,9 @@ internal sealed record Layout(int Schedulers, int Executors, bool SchedulersExec
     /// <summary>Set up by init and join, with certificates and authentication. False: an open cluster.</summary>
     public bool Tls { get; init; }
 
+    /// <summary>The value of dcron.executor.orphans: adopt or kill.</summary>
+    public string Orphans { get; init; } = "adopt";
+
     /// <summary>Nodes of all roles.</summary>
     public static readonly Layout Together = new(3, 0, SchedulersExecute: true);
 

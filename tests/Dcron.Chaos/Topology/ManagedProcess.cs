@@ -41,9 +41,12 @@ internal sealed class ManagedProcess(string name, IReadOnlyList<string> command,
         });
     }
 
+    /// <summary>SIGKILL goes to the whole process group, if the program leads one.</summary>
     public void Send(Signal signal)
     {
-        if (Id is { } id) Tool.Signal(id, signal);
+        if (Id is not { } id) return;
+        if (signal == Signal.Kill) Tool.SignalGroup(id, signal);
+        else Tool.Signal(id, signal);
     }
 
     /// <summary>Returns when the process of now has ended.</summary>

@@ -43,6 +43,7 @@ internal sealed class Site(string store, string dcrond, bool loopback, Action<st
     public async ValueTask DisposeAsync()
     {
         if (cluster is not null) await cluster.DisposeAsync();
+        if (cluster is not null && !await Leftovers.KillAsync(data)) say($"processes with {Leftovers.Variable}={data} did not end after SIGKILL");
         if (builtStore is not null) await builtStore.DisposeAsync();
         if (network is not null) await network.DisposeAsync();
         Directory.Delete(data, recursive: true);

@@ -44,6 +44,12 @@ internal static partial class Tool
 
     public static void Signal(int process, Signal signal) => _ = Kill(process, (int)signal);
 
+    /// <summary>Signals the process, and its process group if it leads one.</summary>
+    public static void SignalGroup(int process, Signal signal)
+    {
+        if (Kill(-process, (int)signal) != 0) Signal(process, signal);
+    }
+
     [LibraryImport("libc", EntryPoint = "kill")]
     private static partial int Kill(int process, int signal);
 }
@@ -52,6 +58,7 @@ internal static partial class Tool
 internal enum Signal
 {
     Kill = 9,
+    User2 = 12,
     Terminate = 15,
     Continue = 18,
     Stop = 19,

@@ -108,6 +108,18 @@ internal sealed record ChaosJob
         history = new { keep = 1_000_000, maxAge = "none" },
     };
 
+    /// <summary>The exit code of a command that runs to its end.</summary>
+    public int ExitCodeOf(LedgerLine start) => Ending switch
+    {
+        Ending.Fails => 3,
+        Ending.FailsFirst when start.Attempt == 1 => 3,
+        Ending.FailsOften when start.Process / 8 % 2 == 1 => 3,
+        _ => 0,
+    };
+
+    /// <summary>The line that a command prints before its start is in the ledger, and the one before its end is.</summary>
+    public static (string First, string Last) OutputOf(LedgerLine start) => ($"start {start.Execution} {start.Process}\n", $"end {start.Process}\n");
+
     private static string Seconds(TimeSpan time) => $"{time.TotalSeconds:0}s";
 
     private Dictionary<string, string> Labels()
@@ -134,9 +146,13 @@ internal sealed record ChaosJob
         string[] lines =
         [
             "read a b c d e f g h i j k l m n o p q r s t u born rest </proc/$$/stat",
+            // The ledger must be complete even if nobody reads the output any more.
+            "trap '' PIPE",
+            "echo start $DCRON_EXECUTION_ID $$",
             "read now rest </proc/uptime",
             string.Format(CultureInfo.InvariantCulture, Line, "start"),
             Work > TimeSpan.Zero ? string.Create(CultureInfo.InvariantCulture, $"sleep {Work.TotalSeconds}") : ":",
+            "echo end $$",
             "read now rest </proc/uptime",
             string.Format(CultureInfo.InvariantCulture, Line, "end"),
             Ending switch

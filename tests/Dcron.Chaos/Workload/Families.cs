@@ -44,6 +44,16 @@ internal static class Families
         Follower(random, "end-done", new After("end-a", On: "done")) with { Overlap = random.Next(2) == 0 ? "skip" : "queue" },
     ];
 
+    /// <summary>Commands that outlast a restart of their node: a parent that forbids overlap and is retried, and a follower for each outcome.</summary>
+    public static IReadOnlyList<ChaosJob> Spanning(Random random) =>
+    [
+        Parent(random, "span-a", Mix.NewBeat(random, 20, 30), Ending.FailsOften) with { Overlap = "skip", Attempts = 2, Work = Seconds(random, 12, 18) },
+        Follower(random, "span-success", new After("span-a")) with { Work = Seconds(random, 8, 12) },
+        Follower(random, "span-failure", new After("span-a", On: "failure")) with { Work = Seconds(random, 8, 12) },
+    ];
+
+    private static TimeSpan Seconds(Random random, int least, int most) => TimeSpan.FromSeconds(random.Next(least, most + 1));
+
     private static ChaosJob Parent(Random random, string name, Beat beat, Ending ending) =>
         new() { Name = name, Beat = beat, HasFollowers = true, Ending = ending, Work = TimeSpan.FromMilliseconds(random.Next(0, 5000)) };
 

@@ -37,6 +37,7 @@ internal static class Mix
         (2, Families.Joined),
         (2, Families.Either),
         (2, Families.ByOutcome),
+        (3, Families.Spanning),
     ];
 
     public static IReadOnlyList<ChaosJob> Draw(int count, int seed)

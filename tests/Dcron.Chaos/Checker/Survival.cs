@@ -1,0 +1,89 @@
+using Dcron.Chaos.Nemesis;
+using Dcron.Chaos.Workload;
+
+namespace Dcron.Chaos.Checker;
+
+/// <summary>What happened to a command's node between the command's start and the delivery of its result.</summary>
+internal enum Exposure
+{
+    /// <summary>The node's process kept running.</summary>
+    None,
+
+    /// <summary>Only the node's process ended, and the node was back within the return grace.</summary>
+    ProcessEnded,
+
+    /// <summary>The node's process ended, and the node was not back within the return grace.</summary>
+    AwayTooLong,
+
+    /// <summary>The node got SIGTERM, which ends commands after the drain timeout.</summary>
+    Terminated,
+
+    /// <summary>The shim and its commands died with the node.</summary>
+    MachineLost,
+}
+
+/// <summary>
+/// Finds the <see cref="Exposure"/> of each command. A node counts as away between two of its launches in the ledger: it can launch only
+/// while it is connected to a scheduler, so this does not rely on what Dcron says about its nodes.
+/// </summary>
+internal sealed class Survival(CaseFile file)
+{
+    /// <summary>The default of dcron.executor.return-grace.</summary>
+    public static readonly TimeSpan ReturnGrace = TimeSpan.FromSeconds(60);
+
+    // The shim's fence ends commands shortly before the grace is over.
+    private static readonly TimeSpan FenceMargin = TimeSpan.FromSeconds(10);
+
+    // Covers shifted clocks, and a start that the shim had queued when its node died.
+    private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
+
+    // A result can still be unacknowledged for this long after the command has exited.
+    private static readonly TimeSpan Delivery = TimeSpan.FromSeconds(5);
+
+    private readonly Evidence evidence = file.Evidence;
+    private readonly ILookup<string, FaultSpan> faults = file.Evidence.Faults.ToLookup(f => f.Target);
+    private readonly Dictionary<string, List<DateTimeOffset>> launches =
+        file.Starts.GroupBy(l => l.Node).ToDictionary(node => node.Key, node => node.Select(l => l.Born).Order().ToList());
+
+    /// <summary>The commands to which P11 applies.</summary>
+    public IEnumerable<LedgerLine> Protected => file.Starts.Where(IsProtected);
+
+    public bool IsProtected(LedgerLine start) => evidence.ReturnGrace is not null && Of(start) == Exposure.ProcessEnded;
+
+    public Exposure Of(LedgerLine start)
+    {
+        var (until, longestAbsence) = Window(start);
+        if (WasStruck(start, until, "crash")) return Exposure.MachineLost;
+        if (WasStruck(start, until, "term", "roll")) return Exposure.Terminated;
+        if (!file.Died(start.Node, start.Born - Moment, until)) return Exposure.None;
+        return longestAbsence > evidence.ReturnGrace - FenceMargin ? Exposure.AwayTooLong : Exposure.ProcessEnded;
+    }
+
+    /// <summary>Whether the node's process was killed or restarted by a fault, and did not exit by itself.</summary>
+    public bool WasKilledOrRestarted(LedgerLine start) => WasStruck(start, Window(start).Until, "kill", "restart");
+
+    /// <summary>The history is written after the scheduler has the result, much later in a store outage. Until then only the shim has the output.</summary>
+    public bool MayHaveLostOutput(LedgerLine start) => WasStruck(start, Window(start).Until + ReturnGrace, "crash", "term", "roll");
+
+    private bool WasStruck(LedgerLine start, DateTimeOffset until, params string[] kinds) =>
+        faults[start.Node].Any(f => f.From <= until && start.Born <= f.To && kinds.Contains(f.Kind));
+
+    // Until the node's first launch after the command was over. All nodes are back at the end of the run.
+    private (DateTimeOffset Until, TimeSpan LongestAbsence) Window(LedgerLine start)
+    {
+        var record = file.Recorded(start);
+        var over = record is { Outcome: "Lost", FinishedAt: { } lost }
+            ? lost + Moment
+            : (file.EndOf(start) ?? record?.FinishedAt ?? evidence.End) + Delivery;
+        var times = launches[start.Node];
+        var (until, longest) = (start.Born, TimeSpan.Zero);
+        for (var i = times.BinarySearch(start.Born) + 1; until < over; i++)
+        {
+            var next = i < times.Count ? times[i] : new[] { over, evidence.End }.Max();
+            if (next - until > longest) longest = next - until;
+            until = next;
+        }
+
+        return (until, longest);
+    }
+}

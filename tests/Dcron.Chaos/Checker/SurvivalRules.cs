@@ -1,0 +1,38 @@
+using Dcron.Chaos.Workload;
+
+namespace Dcron.Chaos.Checker;
+
+/// <summary>P11: a running command survives a crash or a restart of its node's process, if the node is back within the return grace.</summary>
+internal static class SurvivalRules
+{
+    /// <summary>The command is not Lost, and the history has its true exit code and output.</summary>
+    public static IEnumerable<Violation> NotSurvived(CaseFile file) =>
+        from start in file.Survival.Protected
+        let record = file.Recorded(start)
+        // HistoryRules report a missing or unfinished record.
+        where record is { Outcome: not null }
+        let problem = WrongResult(file, start, record) ?? WrongOutput(file, start)
+        where problem is not null
+        select new Violation("survival", start.Job, record.FinishedAt ?? start.Born, $"only its node's process ended, but {problem}: {start}");
+
+    private static string? WrongResult(CaseFile file, LedgerLine start, RecordedAttempt record)
+    {
+        var job = file.Job(start);
+        if (record.Outcome == "Lost") return $"it is Lost ({record.Reason})";
+        // StopRules and OverlapRules check that somebody wanted it to end, and that it did.
+        if (record.Outcome == "Cancelled" || (record.Outcome == "TimedOut" && job.Timeout is not null)) return null;
+        if (file.EndOf(start) is null) return $"it did not run to its end ({record.Outcome}: {record.Reason})";
+        var code = job.ExitCodeOf(start);
+        return (record.Outcome, record.ExitCode) == (code == 0 ? "Succeeded" : "Failed", code)
+            ? null
+            : $"it exited with {code} and is recorded as {record.Outcome} with exit code '{record.ExitCode}'";
+    }
+
+    private static string? WrongOutput(CaseFile file, LedgerLine start)
+    {
+        var output = file.Evidence.Outputs.GetValueOrDefault((start.Execution, start.Node, start.Attempt), "");
+        var (first, last) = ChaosJob.OutputOf(start);
+        var isTrue = output == first + last || (output == first && file.EndOf(start) is null);
+        return isTrue || (output.Length == 0 && file.Survival.MayHaveLostOutput(start)) ? null : $"its output is '{output.ReplaceLineEndings("\\n")}'";
+    }
+}

@@ -1,0 +1,41 @@
+namespace Dcron.Chaos.Topology;
+
+/// <summary>
+/// Shims and commands outlive their nodes, in sessions of their own. Those of one run are recognized by a variable that they inherit from its
+/// nodes. Its value is the run's private folder, so no other process matches.
+/// </summary>
+internal static class Leftovers
+{
+    public const string Variable = "CHAOS_SITE";
+
+    private static readonly TimeSpan EndWithin = TimeSpan.FromSeconds(30);
+
+    /// <summary>Kills the run's processes and their children. Commands need not inherit the node's environment.</summary>
+    /// <returns>False: some are still running.</returns>
+    public static Task<bool> KillAsync(string folder) => Wait.TryUntilAsync(EndWithin, () =>
+    {
+        var marked = Processes().Where(id => Read(id, "environ").Split('\0').Contains($"{Variable}={folder}")).ToHashSet();
+        // Stopped first, so that a shim starts nothing while its children are listed.
+        foreach (var id in marked) Tool.Signal(id, Signal.Stop);
+        foreach (var id in Processes().Where(id => marked.Contains(ParentOf(id))).Concat(marked).ToList()) Tool.SignalGroup(id, Signal.Kill);
+        return Task.FromResult(marked.Count == 0);
+    });
+
+    private static IEnumerable<int> Processes() =>
+        Directory.EnumerateDirectories("/proc").Select(path => int.TryParse(Path.GetFileName(path), out var id) ? id : 0).Where(id => id > 0);
+
+    private static int ParentOf(int id) => Read(id, "stat").Split(") ")[^1].Split(' ') is [_, var parent, ..] ? int.Parse(parent) : 0;
+
+    private static string Read(int id, string file)
+    {
+        try
+        {
+            return File.ReadAllText($"/proc/{id}/{file}");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // It has ended, or belongs to another user.
+            return "";
+        }
+    }
+}
