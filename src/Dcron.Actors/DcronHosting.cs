@@ -29,6 +29,7 @@ using Dcron.Runners;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Connectors;
 using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors;
 
@@ -39,6 +40,7 @@ namespace Dcron.Actors;
 public static class DcronHosting
 {
     private static readonly TimeSpan StrikeOffWithin = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan DetachWithin = TimeSpan.FromSeconds(1);
 
     /// <summary>What every member has; it comes first.</summary>
     /// <param name="members">Where the membership table lives; null: this node keeps none.</param>
@@ -152,13 +154,25 @@ public static class DcronHosting
         ActorSystem system, DcronSettings settings, Incarnation incarnation, IPeers peers, ExecutionTraces? traces, TimeProvider clock)
     {
         // A node that cannot keep this file, or that runs already, fails at its start and not at its first job.
-        StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log).Dispose();
+        using var starts = StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log);
         var rules = NodeRules.Of(RunnerSettings.Read(system.Settings.Config), Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
-        var runners = RunnerSet.All(rules, ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key)));
+        var connectors = ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key));
+        var runners = RunnerSet.All(rules, connectors, settings.ShimProgram.IsEmpty ? null : OpenShims(system, settings, incarnation, clock));
+        starts.Dispose();
         _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimit, clock));
         var executor = system.ActorOf(
             Props.Create(() => new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces)), ClusterPeers.ExecutorName);
         Draining.Register(system, executor, settings, clock);
         return executor;
+    }
+
+    // Before the executor exists, which must have adopted everything when a scheduler asks for its ledger.
+    private static Shims OpenShims(ActorSystem system, DcronSettings settings, Incarnation incarnation, TimeProvider clock)
+    {
+        var options = new ShimOptions(settings.ShimProgram, settings.NodeName, incarnation, settings.ShimFolder, settings.Adopts);
+        var shims = new Shims(options, clock, new BootClock(), text => system.Log.Warning("{0}", text));
+        shims.OpenAsync().GetAwaiter().GetResult();
+        system.RegisterOnTermination(() => shims.DetachAsync().Wait(DetachWithin));
+        return shims;
     }
 }

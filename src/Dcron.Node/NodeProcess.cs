@@ -10,6 +10,7 @@ using Dcron.Node.Telemetry;
 using Dcron.Node.Trust;
 using Dcron.Node.Windows;
 using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim;
 using Dcron.Storage;
 using Dcron.Storage.Managed;
 using Dcron.Storage.Sql;
@@ -58,15 +59,17 @@ internal static class NodeProcess
             using var sqlite = SqliteFolder.Hold(config.Storage);
             await using var pods = config.FindsSeeds ? KubernetesPods.Open(config.Hocon) : null;
             if (pods is not null) config = config with { SeedFinder = new SeedFinder(config.Seeds, config.Trust, pods.ListAsync, log, TimeProvider.System) };
+            if (!OperatingSystem.IsWindows()) config = config with { ShimProgram = ShimProgram.CommandLine };
             service?.Started();
             while (true)
             {
-                var (reason, cause) = await RunHostAsync(config, log, ring, probes, signals.Told);
+                var (reason, cause) = await RunHostAsync(config, log, ring, probes, signals);
                 var revoked = TrustAgent.RevocationOf(config);
                 if (reason is CoordinatedShutdown.ClusterDowningReason) revoked ??= await RevocationNotice.AskIfRevokedAsync(config, RevocationNotice.AskFor);
                 if (revoked is not null)
                 {
                     config.TrustFiles?.SaveRevocation();
+                    if (config.ActorSettings.ShimFolder is { } shims) Shims.TerminateAll(shims);
                     log.Error("dcrond is exiting: {Reason:l}", revoked);
                     return NodeExitCode.Configuration;
                 }
@@ -90,18 +93,23 @@ internal static class NodeProcess
 
     // Why its actors were shut down.
     private static async Task<(CoordinatedShutdown.Reason? Reason, string? Cause)> RunHostAsync(
-        NodeConfig config, ILogger log, LogRing ring, ProbePort? probes, CancellationToken stop)
+        NodeConfig config, ILogger log, LogRing ring, ProbePort? probes, StopSignals signals)
     {
+        var stop = signals.Told;
         if (config.SeedFinder is { } finder) await finder.WaitAsync(stop);
         using var host = await LinkedHost.IsChosenAsync(config, log, stop) ? LinkedHost.Build(config, log) : NodeHost.Build(config, log, ring);
         probes?.Follow(host);
         await host.StartAsync();
-        using var stopping = stop.Register(host.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication);
         var system = host.Services.GetRequiredService<ActorSystem>();
         var shutdown = CoordinatedShutdown.Get(system);
         var cause = ShutdownCause.Of(system);
-        var stops = host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
-        await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, stops)
+        var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
+        using var stopping = stop.Register(() =>
+        {
+            if (signals.IsRestart) _ = shutdown.Run(Restarting.Instance);
+            lifetime.StopApplication();
+        });
+        await Task.Delay(Timeout.InfiniteTimeSpan, TimeProvider.System, lifetime.ApplicationStopping)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         // Open requests of a downed node wait for a scheduler that it will not hear again, and the cluster waits for its next process.
         var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;

@@ -5,10 +5,12 @@ using Dcron.Node.Hocon;
 using Dcron.Node.Logging;
 using Dcron.Node.Windows;
 using Dcron.Runners.Shell;
+using Dcron.Runners.Shell.Shim;
 using Microsoft.Extensions.Hosting.WindowsServices;
 using Serilog.Events;
 
-if (!OperatingSystem.IsWindows()) return await RunAsync(args, null);
+// A shim loads neither the settings nor Akka.
+if (!OperatingSystem.IsWindows()) return args is [ShimProgram.Verb] ? ShimProgram.Run() : await RunAsync(args, null);
 // JSON is UTF-8, whatever the code page of the console.
 if (Console.IsOutputRedirected) Console.SetOut(new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true });
 // The second is for a service that was made by hand.

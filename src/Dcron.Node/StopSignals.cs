@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Dcron.Runners.Platform;
 using ILogger = Serilog.ILogger;
 
 namespace Dcron.Node;
@@ -19,10 +20,14 @@ internal sealed class StopSignals : IDisposable
     {
         (this.log, told) = (log, CancellationTokenSource.CreateLinkedTokenSource(service));
         registrations = [PosixSignalRegistration.Create(PosixSignal.SIGTERM, Stop), PosixSignalRegistration.Create(PosixSignal.SIGINT, Interrupt)];
+        if (!OperatingSystem.IsWindows()) registrations = [.. registrations, PosixSignalRegistration.Create((PosixSignal)Unix.Current.SigUsr2, Restart)];
     }
 
     /// <summary>Cancelled: the process is to end.</summary>
     public CancellationToken Told => told.Token;
+
+    /// <summary>It was told so by SIGUSR2: another process is about to take its place.</summary>
+    public bool IsRestart { get; private set; }
 
     public void Dispose()
     {
@@ -34,6 +39,12 @@ internal sealed class StopSignals : IDisposable
     {
         signal.Cancel = true;
         told.Cancel();
+    }
+
+    private void Restart(PosixSignalContext signal)
+    {
+        if (!told.IsCancellationRequested) IsRestart = true;
+        Stop(signal);
     }
 
     private void Interrupt(PosixSignalContext signal)

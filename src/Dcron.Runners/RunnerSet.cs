@@ -12,6 +12,7 @@ using Dcron.Runners.Platform;
 using Dcron.Runners.Policy;
 using Dcron.Runners.Secrets;
 using Dcron.Runners.Shell;
+using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Runners;
 
@@ -26,10 +27,20 @@ public sealed class RunnerSet
     /// <summary>Every kind that needs no connector.</summary>
     public static RunnerSet All() => All(NodeRules.Default);
 
-    public static RunnerSet All(NodeRules rules, params IEnumerable<IConnector> connectors) =>
-        new([new NoopRunner(), new ShellRunner(), new HttpRunner(), new ForeignRunner(), .. connectors.Select(c => new ConnectorRunner(c))]) { Rules = rules };
+    public static RunnerSet All(NodeRules rules, params IEnumerable<IConnector> connectors) => All(rules, connectors, shims: null);
 
-    public NodeRules Rules { get; private init; } = NodeRules.Default;
+    public static RunnerSet All(NodeRules rules, IEnumerable<IConnector> connectors, Shims? shims) =>
+        new([new NoopRunner(), new ShellRunner(shims), new HttpRunner(), new ForeignRunner(), .. connectors.Select(c => new ConnectorRunner(c))])
+        {
+            Rules = rules,
+            Shims = shims,
+        };
+
+    /// <summary>A reload replaces them. An attempt keeps those of its start.</summary>
+    public NodeRules Rules { get; set; } = NodeRules.Default;
+
+    /// <summary>Null: commands are children of this process.</summary>
+    public Shims? Shims { get; private init; }
 
     /// <summary>Runs an attempt's set-up. Tests that advance a fake clock replace it, since that clock would not wait for another thread.</summary>
     internal Func<Run, Func<WorkSpec>, CancellationToken, Task<WorkSpec>> SetUp { get; init; } = BlockingCalls.SetUpAsync;
@@ -47,10 +58,11 @@ public sealed class RunnerSet
 
         try
         {
-            Rules.Allow.CheckJob(run.Attempt);
+            var rules = Rules;
+            rules.Allow.CheckJob(run.Attempt);
             // A no-op runs on the actor's thread, and touches nothing.
             if (run.Attempt.Work is NoopWork) return Guard(runner.RunAsync(run, stop), run);
-            return GuardAsync(SetUpAndRunAsync(runner, run, stop), run);
+            return GuardAsync(SetUpAndRunAsync(runner, run with { Rules = rules }, stop), run);
         }
         catch (Exception fault)
         {
@@ -68,16 +80,17 @@ public sealed class RunnerSet
     {
         var secrets = new Dictionary<string, string>();
         var work = await SetUp(run, CheckAndResolve, stop);
-        var resolved = run with { Attempt = run.Attempt with { Work = work }, Rules = Rules };
+        var resolved = run with { Attempt = run.Attempt with { Work = work } };
         foreach (var (name, value) in SecretInputs(run.Attempt)) secrets[name] = value;
         var forms = SecretForms.Of(secrets.Values.Concat(LiteralSecrets(work)));
-        return await (secrets.Count == 0 && forms.Length == 0 ? runner.RunAsync(resolved, stop) : MaskedAsync(runner, resolved, secrets, forms, stop));
+        if (secrets.Count == 0 && forms.Length == 0) return await runner.RunAsync(resolved, stop);
+        return await MaskedAsync(runner, resolved, Masking.Of(forms, secrets), stop);
 
         WorkSpec CheckAndResolve()
         {
-            Rules.Allow.CheckWork(run.Attempt);
+            run.Rules.Allow.CheckWork(run.Attempt);
             return SecretReferences.Resolve(
-                run.Attempt.Work, name => secrets.GetValueOrDefault(name) ?? (secrets[name] = Rules.Secrets.Read(name, run.Attempt, run.Node)));
+                run.Attempt.Work, name => secrets.GetValueOrDefault(name) ?? (secrets[name] = run.Rules.Secrets.Read(name, run.Attempt, run.Node)));
         }
     }
 
@@ -98,17 +111,17 @@ public sealed class RunnerSet
         _ => [],
     };
 
-    private static async ValueTask<RunEnd> MaskedAsync(IWorkRunner runner, Run run, Dictionary<string, string> secrets, byte[][] forms, CancellationToken stop)
+    private static async ValueTask<RunEnd> MaskedAsync(IWorkRunner runner, Run run, Masking masking, CancellationToken stop)
     {
-        run.Output.BeginMasking(new SecretMask(forms));
+        run.Output.BeginMasking(new SecretMask(masking.Forms));
         var end = await GuardAsync(StartAsync(), run);
         run.Output.EndMasking();
-        foreach (var (name, _) in secrets.Where(secret => secret.Value.Length < SecretForms.Shortest))
-            run.Output.Append($"\n[the secret '{name}' has fewer than {SecretForms.Shortest} characters, and is not masked]\n");
-        return end with { Reason = SecretMask.Hide(forms, end.Reason) };
+        // The supervisor of a command has added it, since this process need not live to see the end.
+        if (runner is not ShellRunner) run.Output.Append(masking.Notice);
+        return end with { Reason = SecretMask.Hide(masking.Forms, end.Reason) };
 
         // So that what a runner throws at once is masked too.
-        async ValueTask<RunEnd> StartAsync() => await runner.RunAsync(run, stop);
+        async ValueTask<RunEnd> StartAsync() => await runner.RunAsync(run with { Masking = masking }, stop);
     }
 
     private static ValueTask<RunEnd> Guard(ValueTask<RunEnd> running, Run run) => running.IsCompletedSuccessfully ? running : GuardAsync(running, run);

@@ -13,6 +13,7 @@ namespace Dcron.Actors.Executor;
 /// <c>dcron.node.drain-timeout</c>, is told to end after it, and is killed <see cref="KillAfter"/> later whatever time its job grants it. Only
 /// then is the leave announced, so that every result still finds its scheduler.
 /// What runs on a node that the cluster has downed is given up there, and may run again elsewhere by now: it is ended at once.
+/// Adoptable commands are exempt, unless the node stops for good.
 /// </summary>
 internal static class Draining
 {
@@ -30,7 +31,7 @@ internal static class Draining
     public static void Register(ActorSystem system, IActorRef executor, DcronSettings settings, TimeProvider clock) =>
         CoordinatedShutdown.Get(system).AddTask(CoordinatedShutdown.PhaseBeforeServiceUnbind, "drain-executor", () => NodeRemoval.IsRemoved(system)
             ? DrainAsync(executor, StopWork.Unheard, TimeSpan.Zero, clock)
-            : DrainAsync(executor, StopWork.Instance, settings.DrainTimeout, clock));
+            : DrainAsync(executor, ComesBack(system) ? StopWork.ForRestart : StopWork.Instance, settings.DrainTimeout, clock));
 
     /// <summary>
     /// Reports the executor's stop time as the node leaves. A slow scheduler may not have revoked the armed attempts by then; with the stop
@@ -51,6 +52,9 @@ internal static class Draining
         foreach (var watch in new ClusterPeers(system).CrashDetectors()) watch.Tell(notice, ActorRefs.NoSender);
         return Task.CompletedTask;
     }
+
+    private static bool ComesBack(ActorSystem system) =>
+        CoordinatedShutdown.Get(system).ShutdownReason is Restarting or Rejoining or CoordinatedShutdown.ClusterJoinUnsuccessfulReason;
 
     private static async Task<Done> DrainAsync(IActorRef executor, StopWork stop, TimeSpan timeout, TimeProvider clock)
     {

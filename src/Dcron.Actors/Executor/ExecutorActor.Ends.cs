@@ -19,7 +19,7 @@ internal sealed partial class ExecutorActor
     private void End(AttemptId id, Outcome outcome, string reason)
     {
         orphans.End(id);
-        if (ledger.IsRunning(id)) running.Cancel(id, reason);
+        if (ledger.IsRunning(id)) running.Stop(id, Outcome.Cancelled, reason);
         else if (ledger.FindArmed(id) is { } armed)
             Conclude(armed, new AttemptResult(outcome, null, reason, null, clock.Now()), "", 0);
     }

@@ -1,13 +1,10 @@
-using Akka.Actor;
-using Akka.Event;
-using Dcron.Actors.Executor.Starts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 
 namespace Dcron.Actors.Executor;
 
-// What runs here: its start, its end, and what an earlier process left behind.
+// What runs here: its start and its end.
 internal sealed partial class ExecutorActor
 {
     /// <summary>Starts in one go: what else the mailbox holds, a pulse or an order to disarm, must not wait for more.</summary>
@@ -41,7 +38,7 @@ internal sealed partial class ExecutorActor
 
             foreach (var (attempt, at) in due)
             {
-                if (running.Start(attempt) is { } ended) over.Add((ended, at));
+                if (running.Start(attempt, HandoverOf(attempt, at)) is { } ended) over.Add((ended, at));
                 else NoteRuns(attempt, at);
             }
         }
@@ -105,13 +102,6 @@ internal sealed partial class ExecutorActor
         return due.Count > 0;
     }
 
-    // The last start rather than the current time: what became due during the drain has not started either.
-    private void TellStopTime()
-    {
-        drainedTo ??= ActorRefs.Nobody;
-        Sender.Tell(lastStart);
-    }
-
     // The file that the next process will believe says that they never started, so they must not.
     private void RefuseDue()
     {
@@ -133,36 +123,5 @@ internal sealed partial class ExecutorActor
         var result = new AttemptResult(ended.Outcome, ended.ExitCode, ended.Reason, startedAt, ended.At) { Usage = ended.Usage };
         meters.Ended(ended.Attempt, result);
         Conclude(ended.Attempt, result, ended.Output.ToText(), ended.Output.Cut);
-    }
-
-    // What an earlier process started is this one's to report.
-    private void Adopt()
-    {
-        foreach (var before in starts.Unsettled)
-        {
-            ledger.Adopt(before.ToArmed(), before.StartedAt);
-            if (before.Result is { } result) Conclude(before.ToArmed(), CutOff.Correct(before.Id, result), "", 0);
-            else if (orphans.Take(before) is { } gone) BookOrphan(gone);
-        }
-
-        if (!starts.Unsettled.IsEmpty)
-            log.Warning(
-                "A previous process of this node left {0} unacknowledged attempts; {1} of them are still running.", starts.Unsettled.Length, ledger.Running);
-    }
-
-    private void OnOrphanEnded(OrphanEnded ended)
-    {
-        orphans.Forget(ended.Attempt.Id);
-        BookOrphan(ended);
-        ReportDrained();
-    }
-
-    private void BookOrphan(OrphanEnded ended) =>
-        Conclude(ended.Attempt.ToArmed(), new AttemptResult(Outcome.Lost, null, ended.Reason, ended.Attempt.StartedAt, clock.Now()), "", 0);
-
-    private void EndAllWork()
-    {
-        running.CutOffAll();
-        orphans.EndAll();
     }
 }

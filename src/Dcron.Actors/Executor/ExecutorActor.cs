@@ -26,7 +26,6 @@ internal sealed partial class ExecutorActor : UntypedActor
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan WarnAgainAfter = TimeSpan.FromSeconds(30);
-    private static readonly TimeSpan GiveBackWithin = TimeSpan.FromSeconds(3);
 
     private readonly DcronSettings settings;
     private readonly RunnerSet runners;
@@ -49,9 +48,6 @@ internal sealed partial class ExecutorActor : UntypedActor
     private IActorRef scheduler = ActorRefs.Nobody;
     private long lastOrders;
     private int beatWaits;
-    private IActorRef? drainedTo;
-    private bool isUnheard;
-    private DateTimeOffset giveUpArmedAt;
     private DateTimeOffset warnAgainAt;
     private DateTimeOffset lookedAt;
     private DateTimeOffset? missedSince;
@@ -63,7 +59,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         lookedAt = lastStart = clock.Now();
         var actor = Self;
         starts = StartLedger.Open(settings.StartsFile, self, BootId.Current(clock, bootClock), log);
-        reports = new ExecutorReports(ledger, starts, self, log);
+        reports = new ExecutorReports(ledger, starts, runners.Shims, self, log);
         running = new RunningWork(
             runners, new OutputCopier(log, clock, new SystemLog()), settings, traces, clock, ended => actor.Tell(ended, ActorRefs.NoSender), starts.Began);
         orphans = new Orphans(settings.Orphans, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
@@ -89,6 +85,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         meters.Dispose();
         running.CutOffAll();
         orphans.Dispose();
+        reports.FlushSettled();
         starts.Dispose();
     }
 
@@ -128,6 +125,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         if (hello.Term > before) log.Info("Connected to the active scheduler (term {0}).", hello.Term);
         scheduler = Sender;
         lastOrders = 0;
+        NoteScheduler(hello);
         TellLedger(hello, before);
         if (reports.StartOver(clock.Now())) Self.Tell(Flush.Instance);
         SayIfNothingStarts(Sender);
@@ -137,7 +135,13 @@ internal sealed partial class ExecutorActor : UntypedActor
     {
         var parts = ledger.Entries().Chunk(MaxEntries).DefaultIfEmpty([]).ToList();
         foreach (var (part, entries) in parts.Index())
-            Sender.Tell(new LedgerReport(hello.Term, self, before, [.. entries], hello.Session, part, More: part < parts.Count - 1) { Predecessors = starts.Predecessors });
+        {
+            Sender.Tell(new LedgerReport(hello.Term, self, before, [.. entries], hello.Session, part, More: part < parts.Count - 1)
+            {
+                Predecessors = predecessors,
+                ReturnGrace = settings.Adopts ? settings.ReturnGrace : TimeSpan.Zero,
+            });
+        }
     }
 
     private void OnOrders(OrderBatch batch)
@@ -159,6 +163,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         {
             lastOrders = batch.Number;
             foreach (var order in batch.Orders) Obey(order);
+            if (batch.Number == 1) runners.Shims?.Confirm();
             StartDue();
             ReportDrained();
         }
@@ -174,6 +179,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             case Order.Disarm x: Add(ledger.Disarm(x.Attempt, x.Revocation)); break;
             case Order.Acknowledge x: reports.Acknowledged(x.Attempt); break;
             case Order.Kill x: End(x.Attempt, Outcome.Cancelled, x.Reason); break;
+            case Order.CutOff x: running.Stop(x.Attempt, Outcome.Lost, $"terminated because node {settings.NodeName} returned too late"); break;
             default: throw new InvalidOperationException($"Unknown order {order.GetType().Name}.");
         }
     }
@@ -222,7 +228,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         AskForWarrant(now);
         WarnOfNoWarrant(now);
         if (reports.Repeat(now)) Self.Tell(Flush.Instance);
-        starts.Flush();
+        reports.FlushSettled();
         if (missedSince is not null) StartDue();
         SayIfNothingStarts(scheduler);
         SendHistory();
@@ -264,30 +270,6 @@ internal sealed partial class ExecutorActor : UntypedActor
             log.Warning("No valid execution lease: too few scheduler nodes confirm this node. {0} armed attempts are on hold.", ledger.Armed);
             warnAgainAt = now + WarnAgainAfter;
         }
-    }
-
-    private void OnDrain(StopWork stop)
-    {
-        (drainedTo, isUnheard) = (Sender, stop == StopWork.Unheard);
-        giveUpArmedAt = clock.Now() + GiveBackWithin;
-        if (isUnheard) log.Info("This node is no longer in the cluster: terminating its {0} running attempts.", ledger.Running);
-        else log.Info("Draining: waiting for {0} running attempts to finish; returning {1} armed attempts to the scheduler.", ledger.Running, ledger.Armed);
-        scheduler.Tell(new DrainNotice(ledger.Term, self));
-        ReportDrained();
-    }
-
-    // Also where this node cannot write down what it starts, and so starts nothing more: else work would come here and wait for ever.
-    private void SayIfNothingStarts(IActorRef to)
-    {
-        if (drainedTo is not null || !starts.MayStart) to.Tell(new DrainNotice(ledger.Term, self));
-    }
-
-    private void ReportDrained()
-    {
-        if (drainedTo is null) return;
-        // The scheduler takes back what is armed; where there is none, nobody will.
-        var isDrained = isUnheard ? ledger.Running == 0 : ledger.IsQuiet && (ledger.Armed == 0 || clock.Now() >= giveUpArmedAt);
-        if (isDrained) drainedTo.Tell(WorkStopped.Instance);
     }
 
     /// <summary>Entries of the ledger in one message, which must stay well below the frame size of remoting.</summary>

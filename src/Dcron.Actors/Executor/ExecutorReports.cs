@@ -8,11 +8,12 @@ using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
+using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors.Executor;
 
 /// <summary>What an executor has to tell: to its scheduler and to the history, each until it is acknowledged. An end is written down before it is told.</summary>
-internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts, Incarnation self, ILoggingAdapter log)
+internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts, Shims? shims, Incarnation self, ILoggingAdapter log)
 {
     /// <summary>Reports in one message.</summary>
     private const int Max = 500;
@@ -36,7 +37,7 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
         foreach (var id in history.Add(new AttemptRecord(attempt.Id, attempt.Trigger, attempt.Revision, result, output, cut, attempt.History) { ToStartAt = attempt.ToStartAt, PlannedAt = attempt.PlannedAt, Request = attempt.Request }))
         {
             log.Error("The history has been unavailable for too long: attempt {0} will not be recorded.", id);
-            if (ledger.AcknowledgedByHistory(id)) starts.Settled(id);
+            if (ledger.AcknowledgedByHistory(id)) Settle(id);
         }
 
         return Add(new Report.Finished(attempt.Id, result));
@@ -70,7 +71,7 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
     /// <summary>The scheduler has it.</summary>
     public void Acknowledged(AttemptId id)
     {
-        if (ledger.AcknowledgedByScheduler(id)) starts.Settled(id);
+        if (ledger.AcknowledgedByScheduler(id)) Settle(id);
     }
 
     /// <summary>The history has this batch. False: that was known.</summary>
@@ -78,7 +79,7 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
     {
         if (history.Acknowledge(number) is not { } batch) return false;
         foreach (var record in batch.Attempts)
-            if (ledger.AcknowledgedByHistory(record.Id)) starts.Settled(record.Id);
+            if (ledger.AcknowledgedByHistory(record.Id)) Settle(record.Id);
         return true;
     }
 
@@ -87,6 +88,19 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
         if (targets.Count == 0) return;
         foreach (var send in history.Due(now))
             targets[send.Target % targets.Count].Tell(new RecordAttempts(self, send.Batch.Number, send.Batch.Attempts), sender);
+    }
+
+    /// <summary>A shim drops a result only after the start ledger has recorded that it is settled, or a successor would report it without output.</summary>
+    public void FlushSettled()
+    {
+        starts.Flush();
+        shims?.ForgetSettled();
+    }
+
+    private void Settle(AttemptId id)
+    {
+        starts.Settled(id);
+        shims?.Settle(id);
     }
 
     private bool AddUnacknowledged(DateTimeOffset endedBefore)

@@ -7,6 +7,7 @@ using Dcron.Core.Work;
 using Dcron.Runners;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Output;
+using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors.Executor;
 
@@ -19,7 +20,7 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
 
     private static readonly OutputBuffer NoOutput = new(capacity: 0);
 
-    private readonly Dictionary<AttemptId, Work> running = [];
+    private readonly Dictionary<AttemptId, AttemptStop> running = [];
     // By timestamps, which no step of the clock moves.
     private readonly PriorityQueue<AttemptId, long> deadlines = new();
 
@@ -35,7 +36,7 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         {
             while (deadlines.TryPeek(out var id, out var at))
             {
-                if (running.TryGetValue(id, out var work) && work.StopReason is null) return clock.GetElapsedTime(clock.GetTimestamp(), at);
+                if (running.TryGetValue(id, out var work) && work.Reason is null) return clock.GetElapsedTime(clock.GetTimestamp(), at);
                 deadlines.Dequeue();
             }
 
@@ -44,61 +45,67 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     }
 
     /// <summary>Starts the work of an attempt. What is over at once is returned; else <c>ended</c> is called when it is, on any thread.</summary>
-    public WorkEnded? Start(ArmedAttempt attempt)
+    public WorkEnded? Start(ArmedAttempt attempt, Handover? handover = null)
     {
         // A no-op ends at once: it needs no place among what runs, and nobody could stop it.
         if (attempt.Work is not NoopWork)
         {
-            Begin(attempt, begun: null);
+            Begin(attempt, handover, runners.RunAsync);
             return null;
         }
 
         var begun = runners.RunAsync(new Run(attempt, settings.NodeName, NoOutput, clock), CancellationToken.None);
         if (begun is { IsCompletedSuccessfully: true } && begun.Result is var end)
             return new WorkEnded(attempt, end.Outcome, end.ExitCode, end.Reason, clock.Now(), NoOutput);
-        Begin(attempt, begun);
+        Begin(attempt, handover: null, (_, _) => begun);
         return null;
     }
 
-    private void Begin(ArmedAttempt attempt, ValueTask<RunEnd>? begun)
+    /// <summary>Takes over a command that an earlier process started. Its shim keeps enforcing the timeout.</summary>
+    public void Adopt(ArmedAttempt attempt, ShimCommand command) =>
+        Follow(new Run(attempt, settings.NodeName, command.Output, clock), (run, stop) => new(command.WaitAsync(run, stop)));
+
+    private void Begin(ArmedAttempt attempt, Handover? handover, Func<Run, CancellationToken, ValueTask<RunEnd>> perform)
     {
-        var output = new OutputBuffer(settings.OutputLimit);
-        var run = new Run(attempt, settings.NodeName, output, clock, pid => began(attempt.Id, pid))
+        var run = new Run(attempt, settings.NodeName, new OutputBuffer(settings.OutputLimit), clock, pid => began(attempt.Id, pid))
         {
             TraceParent = traces?.TraceParentOf(attempt.Id),
+            Handover = handover,
         };
-        var work = new Work();
-        running.Add(attempt.Id, work);
-        Outputs[attempt.Id] = output;
         if (attempt.Timeout is { } timeout) deadlines.Enqueue(attempt.Id, clock.GetTimestamp() + (long)(timeout.TotalSeconds * clock.TimestampFrequency));
+        Follow(run, perform);
+    }
+
+    private void Follow(Run run, Func<Run, CancellationToken, ValueTask<RunEnd>> perform)
+    {
+        var stop = new AttemptStop();
+        running.Add(run.Attempt.Id, stop);
+        Outputs[run.Attempt.Id] = run.Output;
         // A process or a request takes its time to start: on another thread it does not hold up whatever else is due.
         _ = Task.Run(async () =>
         {
             ResourceUsage? usage = null;
-            var end = await (begun ?? runners.RunAsync(run with { Kill = work.Killed, Used = used => usage = used }, work.Stop));
-            ended(await copier.CopyAsync(Ended(attempt, work, end, output) with { Usage = usage }, runners.Rules.Allow, work.Killed));
+            var end = stop.Explain(await perform(run with { Kill = stop.Killed, StopReason = () => stop.Reason, Used = used => usage = used }, stop.Requested));
+            var over = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, end.At ?? clock.Now(), run.Output) { Usage = usage };
+            ended(await copier.CopyAsync(over, runners.Rules.Allow, stop.Killed));
         });
     }
 
     /// <summary>Tells what has run for too long to stop.</summary>
     public void StopOverdue()
     {
-        while (NextDeadline <= TimeSpan.Zero)
-        {
-            var id = deadlines.Dequeue();
-            running[id].EndAs(Outcome.TimedOut, "it ran longer than its timeout");
-        }
+        while (NextDeadline <= TimeSpan.Zero) running[deadlines.Dequeue()].TimeOut();
     }
 
-    public void Cancel(AttemptId id, string reason)
+    public void Stop(AttemptId id, Outcome outcome, string reason)
     {
-        if (running.TryGetValue(id, out var work)) work.EndAs(Outcome.Cancelled, reason);
+        if (running.TryGetValue(id, out var work)) work.Request(outcome, reason);
     }
 
     /// <summary>The node stops, and none of this was to end.</summary>
     public void CutOffAll()
     {
-        foreach (var work in running.Values) work.EndAs(Outcome.Lost, CutOff.Reason(settings.NodeName));
+        foreach (var work in running.Values) work.Request(Outcome.Lost, CutOff.Reason(settings.NodeName));
     }
 
     /// <summary>What was told to stop has no more time, nor has what is done with its output.</summary>
@@ -110,7 +117,7 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     public void Forget(AttemptId id)
     {
         Outputs.TryRemove(id, out _);
-        if (running.Remove(id, out var work)) work.Dispose();
+        running.Remove(id);
         if (deadlines.Count > MaxPast && deadlines.Count > 4 * running.Count) ForgetPastDeadlines();
     }
 
@@ -121,40 +128,6 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         deadlines.Clear();
         deadlines.EnqueueRange(live);
     }
-
-    private WorkEnded Ended(ArmedAttempt attempt, Work work, RunEnd end, OutputBuffer output) =>
-        // What succeeded although it was told to stop had ended before.
-        work.StopReason is { } stopped && end.Outcome != Outcome.Succeeded
-            ? new WorkEnded(attempt, stopped.Outcome, end.ExitCode, stopped.Text, clock.Now(), output)
-            : new WorkEnded(attempt, end.Outcome, end.ExitCode, end.Reason, clock.Now(), output);
-
-    private sealed class Work : IDisposable
-    {
-        private readonly CancellationTokenSource stop = new();
-        private readonly CancellationTokenSource kill = new();
-        private Reason? reason;
-
-        public CancellationToken Stop => stop.Token;
-
-        public CancellationToken Killed => kill.Token;
-
-        public Reason? StopReason => Volatile.Read(ref reason);
-
-        public void EndAs(Outcome outcome, string why)
-        {
-            if (Interlocked.CompareExchange(ref reason, new Reason(outcome, why), null) is null) stop.Cancel();
-        }
-
-        public void Kill() => kill.Cancel();
-
-        public void Dispose()
-        {
-            stop.Dispose();
-            kill.Dispose();
-        }
-    }
-
-    private sealed record Reason(Outcome Outcome, string Text);
 }
 
 /// <summary>The work of an attempt is over.</summary>

@@ -7,6 +7,9 @@ internal sealed class StopWork
 
     /// <summary>On a node that the cluster has downed. Nobody will acknowledge anything: its next process tells, from the file of starts.</summary>
     public static readonly StopWork Unheard = new();
+
+    /// <summary>The node comes back at once. Commands that its next process can adopt run on, as they also do after <see cref="Unheard"/>.</summary>
+    public static readonly StopWork ForRestart = new();
 }
 
 internal sealed class WorkStopped

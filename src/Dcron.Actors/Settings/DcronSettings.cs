@@ -28,6 +28,19 @@ public sealed record DcronSettings
     public required TimeSpan DoubtGrace { get; init; }
     public TimeSpan StallAfter { get; init; } = TimeSpan.FromSeconds(30);
     public required OrphanPolicy Orphans { get; init; }
+    public TimeSpan ReturnGrace { get; init; } = TimeSpan.FromMinutes(1);
+
+    /// <summary>The command line that starts a shim; empty: commands are children of this process.</summary>
+    public ImmutableArray<string> ShimProgram { get; init; } = [];
+
+    /// <summary>Where shims wait for the node's next process; null: nowhere, since no data folder is set.</summary>
+    public string? ShimFolder => StartsFile is null ? null : Path.GetFullPath(Path.ChangeExtension(StartsFile, "shims"));
+
+    /// <summary>Commands outlive this process, and the scheduler is to await them.</summary>
+    public bool Adopts => Orphans == OrphanPolicy.Adopt && !ShimProgram.IsEmpty && StartsFile is not null;
+
+    /// <summary>No job can start anywhere while this node is away, because the journal is on its disk. Its commands then need no fence.</summary>
+    public bool IsOnlyScheduler { get; init; }
 
     /// <summary>False: <see cref="MaxRunning"/> is the default.</summary>
     public bool MaxRunningIsConfigured { get; init; }
@@ -88,6 +101,7 @@ public sealed record DcronSettings
         TakesLinks = config.GetStringList("akka.cluster.roles", []) is var roles && roles.Contains(NodeRoles.Scheduler) && NodeRoles.KnowsLinks(roles),
         ClusterName = config.GetString("dcron.cluster.name"),
         Orphans = Enum.Parse<OrphanPolicy>(config.GetString("dcron.executor.orphans"), ignoreCase: true),
+        ReturnGrace = config.GetTimeSpan("dcron.executor.return-grace"),
         RollbackFile = RollbackFile.Of(config.GetString("dcron.data-dir"), config.GetString("dcron.node.name")),
         StartsFile = config.GetString("dcron.data-dir") is { Length: > 0 } folder ? Path.Combine(folder, $"{config.GetString("dcron.node.name")}.starts") : null,
     };

@@ -8,4 +8,7 @@ public enum OrphanPolicy
 
     /// <summary>Let it end by itself.</summary>
     Wait = 1,
+
+    /// <summary>Take it over from its shim, with its exit code and output. What no shim holds is ended, as with <see cref="Kill"/>.</summary>
+    Adopt = 2,
 }

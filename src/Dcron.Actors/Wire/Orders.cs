@@ -85,7 +85,7 @@ internal static partial class WireMapper
 
     public static partial Proto.ArmedAttempt ToProto(this ArmedAttempt model);
 
-    private static ArmedAttempt ToCore(Proto.ArmedAttempt attempt) => new(
+    public static ArmedAttempt ToCore(Proto.ArmedAttempt attempt) => new(
         attempt.Id.ToCore(),
         Instant(attempt.StartAt),
         Word(attempt.Trigger),

@@ -34,6 +34,7 @@ internal static class ExecutorKeys
     private static readonly Dictionary<string, Expected> Values = new(StringComparer.Ordinal)
     {
         [Limits + "memory"] = new("0B, or at least 4MiB", "512MiB", text => Of(text).GetByteSize("v") is 0 or >= 4 << 20),
+        ["dcron.executor.return-grace"] = new("at least 5s", "60s", text => Of(text).GetTimeSpan("v") >= TimeSpan.FromSeconds(5)),
         [Limits + "cpu-percent"] = Expected.Between(0, 1_000_000),
         [Limits + "processes"] = Expected.Between(0, 1_000_000),
         [Limits + "cgroup"] = new("auto, off or an absolute path", "auto", text => text is "auto" or "off" || text.StartsWith('/')),
@@ -65,6 +66,8 @@ internal static class ExecutorKeys
 
     private static IEnumerable<Problem> CheckAs(string path, Setting setting)
     {
+        if (path == "dcron.executor.orphans" && OperatingSystem.IsWindows() && setting.Show().Equals("adopt", StringComparison.OrdinalIgnoreCase))
+            return [Wrong(setting, "adopt", "kill or wait, because on Windows a command cannot be handed to the node's next process", "kill")];
         if (path == Allow + "commands" && setting.List is { Length: > 1 } commands && commands.Contains("*"))
             return [Wrong(setting, "*", "complete commands, or * alone", "[\"df -h\"]")];
         if (Entries.TryGetValue(path, out var entry)) return CheckEntries(setting, entry);

@@ -18,7 +18,7 @@ internal sealed class KnownKeys
         ["dcron.log.level"] = Expected.OneOf("debug", "info", "warning", "error"),
         ["dcron.node.connection"] = Expected.OneOf("auto", "link", "member"),
         ["dcron.log.format"] = Expected.OneOf("auto", "text", "json"),
-        ["dcron.executor.orphans"] = Expected.OneOf("kill", "wait"),
+        ["dcron.executor.orphans"] = Expected.OneOf("kill", "wait", "adopt"),
         ["dcron.audit.mode"] = Expected.OneOf("auto", "on", "off"),
         ["dcron.history.store"] = Expected.OneOf("auto", "sql", "etcd"),
         ["dcron.store.etcd.client-port"] = Expected.Between(1, 65535),

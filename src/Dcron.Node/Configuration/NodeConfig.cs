@@ -2,6 +2,7 @@ using System.Collections;
 using System.Collections.Immutable;
 using System.Net;
 using Akka.Configuration;
+using Dcron.Actors.Settings;
 using Dcron.Actors.Telemetry;
 using Dcron.Actors.Trust;
 using Dcron.Api.SignIn;
@@ -47,6 +48,17 @@ internal sealed record NodeConfig
 
     /// <summary>Does so, once the process has started it.</summary>
     public SeedFinder? SeedFinder { get; init; }
+
+    /// <inheritdoc cref="DcronSettings.ShimProgram"/>
+    public ImmutableArray<string> ShimProgram { get; init; } = [];
+
+    public DcronSettings ActorSettings => DcronSettings.From(Hocon) with
+    {
+        Notifies = Webhooks.Any && Has(NodeRoles.Scheduler),
+        KeepsList = KeepsList,
+        ShimProgram = ShimProgram,
+        IsOnlyScheduler = Has(NodeRoles.Scheduler) && Journal is { IsSqlite: true },
+    };
 
     /// <summary>Null: nothing is exported by OTLP.</summary>
     public TelemetrySettings? Telemetry { get; init; }

@@ -3,7 +3,6 @@ using Akka.Hosting;
 using Dcron.Actors;
 using Dcron.Actors.Links;
 using Dcron.Actors.Remoting;
-using Dcron.Actors.Settings;
 using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
 using Dcron.Node.Logging;
@@ -38,7 +37,7 @@ internal static class LinkedHost
 
     public static IHost Build(NodeConfig config, ILogger log)
     {
-        var (builder, settings, systemd) = (Host.CreateEmptyApplicationBuilder(null), DcronSettings.From(config.Hocon), new SystemdNotifier());
+        var (builder, settings, systemd) = (Host.CreateEmptyApplicationBuilder(null), config.ActorSettings, new SystemdNotifier());
         var port = new IPEndPoint(PortCheck.RemotingAddress(config.RemotingHost), config.RemotingPort);
         var readiness = new Readiness();
         builder.Services

@@ -97,11 +97,7 @@ internal static partial class NodeHost
             .AddSingleton(TimeProvider.System)
             // Not AddSystemd: it reports READY when the host has started, and a node is ready only as a member of its cluster.
             .AddSingleton<ISystemdNotifier, SystemdNotifier>()
-            .AddSingleton(_ => DcronSettings.From(config.Hocon) with
-            {
-                Notifies = config.Webhooks.Any && config.Has(NodeRoles.Scheduler),
-                KeepsList = config.KeepsList,
-            })
+            .AddSingleton(_ => config.ActorSettings)
             .AddAkka("dcron", (akka, services) =>
             {
                 Configure(akka, config, services, log);

@@ -1,6 +1,7 @@
 using Dcron.Core.Executions;
 using Dcron.Core.Work;
 using Dcron.Runners.Output;
+using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Attempts;
 
@@ -36,15 +37,26 @@ public sealed record Run(ArmedAttempt Attempt, string Node, OutputBuffer Output,
     /// <summary>The trace that the work belongs to, as W3C Trace Context writes it; null: the node traces nothing.</summary>
     public string? TraceParent { get; init; }
 
+    /// <summary>Asked once the work is told to stop. A shim records the reason, since the node may be gone when the command ends.</summary>
+    public Func<StopReason?>? StopReason { get; init; }
+
+    /// <summary>Null: no later process of the node will adopt it.</summary>
+    public Handover? Handover { get; init; }
+
     internal NodeRules Rules { get; init; } = NodeRules.Default;
+
+    internal Masking? Masking { get; init; }
 }
 
 /// <summary>How work ended as its runner sees it.</summary>
-/// <param name="Outcome">Succeeded or Failed, nothing else.</param>
+/// <param name="Outcome">Succeeded or Failed. Only a shim, which also knows why it stopped a command, says anything else.</param>
 /// <param name="ExitCode">Of the process; the status code for http; null where there was none.</param>
 /// <param name="Reason">One sentence for people; empty for a plain success.</param>
 public readonly record struct RunEnd(Outcome Outcome, int? ExitCode, string Reason)
 {
+    /// <summary>Null: just now.</summary>
+    public DateTimeOffset? At { get; init; }
+
     public static RunEnd Succeeded(int? exitCode = null) => new(Outcome.Succeeded, exitCode, "");
 
     public static RunEnd Failed(string reason, int? exitCode = null) => new(Outcome.Failed, exitCode, reason);

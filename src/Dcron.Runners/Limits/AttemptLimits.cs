@@ -13,17 +13,21 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
 
     public long CpuSeconds => (long)Math.Ceiling(CpuTime.TotalSeconds);
 
+    /// <summary>The cgroup controllers that enforce these limits.</summary>
+    public IReadOnlyList<string> Controllers =>
+        [.. new (string Name, long Limit)[] { ("memory", Memory), ("cpu", CpuPercent), ("pids", Processes) }.Where(c => c.Limit > 0).Select(c => c.Name)];
+
     /// <param name="folder">The parent cgroup, <c>auto</c> or <c>off</c>.</param>
     /// <param name="warn">Told where limits hold less well than they could.</param>
     public AttemptLimits Open(string folder, Action<string> warn)
     {
-        (string Name, long Limit)[] all = [("memory", Memory), ("cpu", CpuPercent), ("pids", Processes)];
-        if (all.Where(controller => controller.Limit > 0).Select(controller => controller.Name).ToList() is not [_, ..] controllers) return this;
+        if (Controllers is not [_, ..] controllers) return this;
 
         var why = $"{Section}.cgroup is off";
         try
         {
-            if (folder == "auto") folder = CgroupDelegation.Require(Cgroups.OfThisProcess());
+            if (folder == "auto")
+                return this with { Cgroups = Cgroups.Open(CgroupDelegation.Require(Cgroups.OfThisProcess()), controllers, isOfThisProcess: true) };
             if (folder != "off") return this with { Cgroups = Cgroups.Open(folder, controllers) };
         }
         catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)

@@ -11,13 +11,19 @@ public sealed class Cgroups
     private const int TriesAtOnce = 4;
 
     private readonly string folder;
-    private readonly IReadOnlyList<string> controllers;
 
     // What a job left in the background lives on, within its limits, and so long its cgroup cannot go.
     private readonly ConcurrentQueue<string> ended;
 
-    private Cgroups(string folder, IReadOnlyList<string> controllers) =>
-        (this.folder, this.controllers, ended) = (folder, controllers, new(Directory.EnumerateDirectories(folder, AttemptPrefix + "*")));
+    private Cgroups(string folder) => (this.folder, ended) = (folder, new(Directory.EnumerateDirectories(folder, AttemptPrefix + "*")));
+
+    public string Folder => folder;
+
+    /// <summary>It is the cgroup that this process was started in, and not one that the settings name.</summary>
+    public bool IsOfThisProcess { get; init; }
+
+    /// <summary>For a shim: one that its node has opened.</summary>
+    public static Cgroups In(string folder) => new(folder);
 
     /// <exception cref="IOException"/>
     public static string OfThisProcess() => Find(OperatingSystem.IsLinux() ? File.ReadLines("/proc/self/cgroup") : []);
@@ -33,7 +39,7 @@ public sealed class Cgroups
 
     /// <exception cref="IOException"/>
     /// <exception cref="UnauthorizedAccessException"/>
-    public static Cgroups Open(string folder, IReadOnlyList<string> controllers)
+    public static Cgroups Open(string folder, IReadOnlyList<string> controllers, bool isOfThisProcess = false)
     {
         var offered = Path.Combine(folder, "cgroup.controllers");
         if (!File.Exists(offered)) throw new IOException($"{folder} is not a cgroup v2 directory");
@@ -44,8 +50,8 @@ public sealed class Cgroups
         var inside = File.ReadLines(Path.Combine(folder, "cgroup.procs")).Select(line => int.Parse(line, CultureInfo.InvariantCulture)).ToList();
         if (!inside.TrueForAll(IsOurs)) throw new IOException($"{folder} contains unrelated processes");
         foreach (var pid in inside) Write(Directory.CreateDirectory(Path.Combine(folder, NodesOwn)).FullName, "cgroup.procs", $"{pid}");
-        var cgroups = new Cgroups(folder, controllers);
-        cgroups.EnableControllers();
+        var cgroups = new Cgroups(folder) { IsOfThisProcess = isOfThisProcess };
+        cgroups.EnableControllers(controllers);
         return cgroups;
     }
 
@@ -63,7 +69,7 @@ public sealed class Cgroups
         var cgroup = new AttemptCgroup(Path.Combine(folder, $"{AttemptPrefix}{Guid.NewGuid():n}"), limits, Remove);
         try
         {
-            EnableControllers();
+            EnableControllers(limits.Controllers);
             cgroup.Take(pid);
             return cgroup;
         }
@@ -75,15 +81,24 @@ public sealed class Cgroups
     }
 
     // Checked before each attempt, since another manager of the tree may have turned them off.
-    private void EnableControllers()
+    private void EnableControllers(IReadOnlyList<string> controllers)
     {
         const string Control = "cgroup.subtree_control";
         var enabled = File.Exists(Path.Combine(folder, Control)) ? File.ReadAllText(Path.Combine(folder, Control)).Split(' ', '\n') : [];
         if (controllers.Except(enabled).Any()) Write(folder, Control, string.Join(' ', controllers.Select(name => "+" + name)));
     }
 
-    private static bool IsOurs(int pid) =>
-        pid == Environment.ProcessId || File.ReadLines($"/proc/{pid}/status").Contains($"PPid:\t{Environment.ProcessId}");
+    // Commands are grandchildren of the node, and may be running when a reload turns limits on.
+    private static bool IsOurs(int pid)
+    {
+        while (pid > 1 && pid != Environment.ProcessId)
+        {
+            var parent = File.ReadLines($"/proc/{pid}/status").First(line => line.StartsWith("PPid:", StringComparison.Ordinal));
+            pid = int.Parse(parent.AsSpan("PPid:".Length), CultureInfo.InvariantCulture);
+        }
+
+        return pid == Environment.ProcessId;
+    }
 
     private void Remove(string cgroup)
     {

@@ -53,16 +53,21 @@ public sealed class OutputBuffer
 
     private void Keep(ReadOnlySpan<byte> bytes)
     {
-        if (bytes.IsEmpty) return;
-        var kept = Volatile.Read(ref this.kept);
-        if (kept is null)
-        {
-            var fresh = new Kept(Capacity);
-            kept = Interlocked.CompareExchange(ref this.kept, fresh, null) ?? fresh;
-        }
-
-        kept.Append(bytes);
+        if (!bytes.IsEmpty) Storage().Append(bytes);
     }
+
+    private Kept Storage()
+    {
+        if (Volatile.Read(ref this.kept) is { } existing) return existing;
+        var fresh = new Kept(Capacity);
+        return Interlocked.CompareExchange(ref this.kept, fresh, null) ?? fresh;
+    }
+
+    /// <summary>What a replica that has everything before this offset lacks: a piece of the head, and one of the tail.</summary>
+    internal IReadOnlyList<(long Offset, byte[] Bytes)> Since(long offset) => Volatile.Read(ref this.kept)?.Since(offset) ?? [];
+
+    /// <summary>Takes a piece from <see cref="Since"/> of a buffer with the same capacity. It is masked already.</summary>
+    internal void Replicate(long offset, ReadOnlySpan<byte> bytes) => Storage().AppendAt(offset, bytes);
 
     public void Append(string text) => Append(Encoding.UTF8.GetBytes(text));
 
@@ -120,6 +125,28 @@ public sealed class OutputBuffer
             }
         }
 
+        // A gap is followed by a whole ring, so nothing stale remains.
+        public void AppendAt(long offset, ReadOnlySpan<byte> bytes)
+        {
+            lock (gate)
+            {
+                written = offset;
+                Append(bytes);
+            }
+        }
+
+        public IReadOnlyList<(long Offset, byte[] Bytes)> Since(long offset)
+        {
+            lock (gate)
+            {
+                if (offset >= written) return [];
+                var from = Math.Max(offset, written - Ring);
+                if (from <= Math.Max(offset, this.head)) return [(offset, Copy(offset, (int)(written - offset)).ToArray())];
+                var tail = (from, Copy(from, Ring).ToArray());
+                return offset < this.head ? [(offset, Copy(offset, (int)(this.head - offset)).ToArray()), tail] : [tail];
+            }
+        }
+
         public string ToText()
         {
             lock (gate)
@@ -155,7 +182,7 @@ public sealed class OutputBuffer
         private ReadOnlySpan<byte> Copy(long from, int count)
         {
             if (count <= 0) return [];
-            if (from + count <= this.head) return this.bytes.AsSpan((int)from, count);
+            if (from + count <= this.head || written <= capacity) return this.bytes.AsSpan((int)from, count);
             var copy = new byte[count];
             for (var i = 0; i < count; i++) copy[i] = this.bytes[from + i < this.head ? from + i : this.head + (from + i - this.head) % Ring];
             return copy;

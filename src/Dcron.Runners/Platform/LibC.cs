@@ -1,4 +1,5 @@
 using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Platform;
 
@@ -44,6 +45,15 @@ public static unsafe partial class LibC
     private static partial int close(int handle);
 
     [LibraryImport("libc")]
+    private static partial int dup2(int from, int to);
+
+    [LibraryImport("libc")]
+    public static partial int isatty(int handle);
+
+    [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
+    private static partial int prctl(int option, string name, nint unused1, nint unused2, nint unused3);
+
+    [LibraryImport("libc")]
     private static partial int poll(int* handles, nuint count, int timeout);
 
     [LibraryImport("libc")]
@@ -87,11 +97,31 @@ public static unsafe partial class LibC
 
     public const int NoHang = 1; // WNOHANG
 
+    private const int LinuxCloseOnExec = 0x80000;
+
+    /// <summary>On Linux. The name of the main thread is that of the process.</summary>
+    public static void SetThreadName(string name)
+    {
+        const int setName = 15; // PR_SET_NAME
+        _ = prctl(setName, name, 0, 0, 0);
+    }
+
+    /// <summary>On Linux. The runtime opens only files.</summary>
+    /// <exception cref="IOException"/>
+    public static SafeFileHandle OpenFolder(string path) =>
+        open(path, LinuxCloseOnExec) is >= 0 and var handle ? new SafeFileHandle(handle, ownsHandle: true) : throw new IOException($"cannot open {path}");
+
+    /// <summary>Closes what a descriptor refers to, and keeps its number taken.</summary>
+    public static void RedirectToNull(int handle)
+    {
+        using var nothing = File.OpenHandle("/dev/null", FileMode.Open, FileAccess.Write, FileShare.ReadWrite);
+        _ = dup2((int)nothing.DangerousGetHandle(), handle);
+    }
+
     /// <summary>The beginning of a file of Linux's /proc; empty: it is not there, which is too common for an exception.</summary>
     public static ReadOnlySpan<byte> ReadProc(string path, Span<byte> into)
     {
-        const int closeOnExec = 0x80000;
-        var handle = open(path, closeOnExec);
+        var handle = open(path, LinuxCloseOnExec);
         if (handle < 0) return [];
         var count = (int)read(handle, into, into.Length);
         _ = close(handle);

@@ -32,6 +32,9 @@ public sealed class NodeEnvironment
 
     public Dictionary<string, string> Copy(InheritedVariables inherited) => new(variables.Where(variable => inherited.Includes(variable.Key)), Names);
 
+    /// <summary>For a shim, which may need any variable that the runtime reads.</summary>
+    public Dictionary<string, string> CopyAll() => new(variables, Names);
+
     private static bool ConfiguresTheNode(string name) =>
         name.StartsWith("DCRON__", StringComparison.OrdinalIgnoreCase)
         || name.StartsWith("AKKA__", StringComparison.OrdinalIgnoreCase)

@@ -33,7 +33,7 @@ internal static class Reaper
 
     private static async Task WeighAsync()
     {
-        using var timer = new PeriodicTimer(ShellRunner.MemoryInterval, TimeProvider.System);
+        using var timer = new PeriodicTimer(Supervisor.MemoryInterval, TimeProvider.System);
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
         {
             if (Children.IsEmpty) continue;

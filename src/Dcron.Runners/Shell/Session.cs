@@ -25,6 +25,10 @@ public static class Session
 
     public static bool HasProcesses(int session) => Processes(session).Any(p => p.Runs);
 
+    /// <summary>Whether the first process or anything else of its session still runs. Until then no other process gets its number.</summary>
+    public static bool HasRemains(ProcessIdentity first, Unix unix) =>
+        ProcessIdentity.Of(first.Pid, unix) == first || (unix.HasProc && ProcessStat.Of(first.Pid) is not { Runs: true } && HasProcesses(first.Pid));
+
     /// <summary>The first processes of all sessions of this machine that still run; none where <see cref="IsKnown"/> is false.</summary>
     public static IEnumerable<ProcessStat> Leaders() => IsKnown ? All().Where(p => p.Pid == p.Session && p.Runs) : [];
 

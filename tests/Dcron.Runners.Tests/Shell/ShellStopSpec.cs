@@ -149,7 +149,7 @@ public sealed class ShellStopSpec : IDisposable
             var work = new ShellWork { Command = "(while [ ! -e go ]; do sleep 0.02; done; head -c 400000 /dev/zero && echo 1 && echo 2 && touch done) & echo ready", WorkingDirectory = folder.FullName };
             var run = Runs.Of(work) with { Clock = clock };
             var ending = Runs.EndOf(runner, run);
-            await Runs.Until(() => ending.IsCompleted || !Advance(clock, ShellRunner.OutputGrace), "the job has ended");
+            await Runs.Until(() => ending.IsCompleted || !Advance(clock, Supervisor.OutputGrace), "the job has ended");
             Assert.Equal(RunEnd.Succeeded(0), await ending);
             GC.Collect();
             GC.WaitForPendingFinalizers();

@@ -6,8 +6,8 @@ using Dcron.Runners.Shell.Windows;
 namespace Dcron.Actors.Executor.Starts;
 
 /// <summary>
-/// Work that an earlier process of this node started and left behind. It is no child of this process, so its exit code can never be known:
-/// only that it has ended, which is looked at now and then.
+/// Work that an earlier process of this node started and that cannot be adopted from a shim. Its exit code can never be known: only that it
+/// has ended, which is looked at now and then.
 /// </summary>
 internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<OrphanEnded> ended) : IDisposable
 {
@@ -24,10 +24,11 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
     /// <summary>Ends or awaits it; <c>ended</c> is called when it is gone, on any thread. What is gone already is returned.</summary>
     public OrphanEnded? Take(StartedAttempt attempt)
     {
-        if ((attempt.Process ?? unnoted.Find(attempt.Id)) is not { } alive || !Lives(alive, toEnd: policy == OrphanPolicy.Kill)) return new OrphanEnded(attempt, "the node's process crashed while it ran, and it has ended since, how is not known");
+        if ((attempt.Process ?? unnoted.Find(attempt.Id)) is not { } alive || !Lives(alive, toEnd: policy != OrphanPolicy.Wait))
+            return new OrphanEnded(attempt, "the node's process crashed while it ran, and it has ended since, how is not known");
         var stop = CancellationTokenSource.CreateLinkedTokenSource(endAll.Token);
         watched.Add(attempt.Id, stop);
-        if (policy == OrphanPolicy.Kill) stop.Cancel();
+        if (policy != OrphanPolicy.Wait) stop.Cancel();
         _ = Task.Run(async () => ended(new OrphanEnded(attempt, await WatchAsync(alive, stop.Token))));
         return null;
     }
@@ -67,9 +68,7 @@ internal sealed class Orphans(OrphanPolicy policy, TimeProvider clock, Action<Or
 
     // Work ends with its first process, also when that leaves something in the background. Where it is to be ended, that goes as well: the
     // first process may have died with its node's, of a broken pipe. As long as there is any of that, no other process gets the number.
-    private bool Lives(ProcessIdentity process, bool toEnd) =>
-        ProcessIdentity.Of(process.Pid, Unix) == process
-        || (toEnd && Unix.HasProc && ProcessStat.Of(process.Pid) is null && Session.HasProcesses(process.Pid));
+    private bool Lives(ProcessIdentity process, bool toEnd) => toEnd ? Session.HasRemains(process, Unix) : ProcessIdentity.Of(process.Pid, Unix) == process;
 
     private void Signal(ProcessIdentity process, int signal)
     {

@@ -1,14 +1,13 @@
 using System.Globalization;
 using Dcron.Runners.Platform;
-using Dcron.Runners.Shell;
 
-namespace Dcron.Actors.Executor.Starts;
+namespace Dcron.Runners.Shell;
 
 /// <summary>
-/// Work whose process an earlier process of this node started and had no time to note: it is known by its environment. One look at all
-/// processes serves all attempts, so this is used once, at the start of a node.
+/// Finds a command by its environment, when the node or its shim died before the process ID was recorded. One scan of all processes
+/// serves all attempts, so an instance is used once.
 /// </summary>
-internal sealed class UnnotedWork
+public sealed class UnnotedWork
 {
     private readonly Lazy<Dictionary<AttemptId, ProcessIdentity>> sessions = new(Look);
 
@@ -27,7 +26,8 @@ internal sealed class UnnotedWork
     private static AttemptId? AttemptOf(int pid)
     {
         var environment = ReadEnvironment(pid);
-        if (Value(Launch.ExecutionVariable) is not { } execution || Value(Launch.NodeVariable) is not { } node || Value(Launch.AttemptVariable) is not { } number) return null;
+        if (Value(Launch.ExecutionVariable) is not { } execution || Value(Launch.NodeVariable) is not { } node) return null;
+        if (Value(Launch.AttemptVariable) is not { } number) return null;
         return AttemptId.TryParse($"{execution}/{node}/{number}", out var id) ? id : null;
 
         string? Value(string name) => environment.FirstOrDefault(v => v.StartsWith(name + "=", StringComparison.Ordinal))?[(name.Length + 1)..];

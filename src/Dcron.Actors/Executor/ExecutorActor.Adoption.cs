@@ -1,0 +1,90 @@
+using System.Collections.Immutable;
+using Akka.Event;
+using Dcron.Actors.Executor.Starts;
+using Dcron.Actors.Wire;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Nodes;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Shell.Shim;
+
+namespace Dcron.Actors.Executor;
+
+// What passes from one process of a node to the next: commands in shims, and orphans that no shim holds.
+internal sealed partial class ExecutorActor
+{
+    private ImmutableArray<Incarnation> predecessors = [];
+
+    /// <summary>False: the scheduler is of a release that records a gone node's attempts as Lost at once.</summary>
+    private bool schedulerAwaits = true;
+
+    private void NoteScheduler(Hello hello)
+    {
+        if (settings.Adopts && schedulerAwaits && !hello.AwaitsReturn)
+            log.Warning("The active scheduler runs an earlier release, so commands will not survive a restart of this node. Upgrade the scheduler nodes.");
+        schedulerAwaits = hello.AwaitsReturn;
+    }
+
+    private Handover? HandoverOf(ArmedAttempt attempt, DateTimeOffset startedAt)
+    {
+        if (!settings.Adopts || attempt.Work is not ShellWork) return null;
+        TimeSpan? fence = !schedulerAwaits ? TimeSpan.Zero : attempt.Exclusive && !settings.IsOnlyScheduler ? settings.ReturnGrace : null;
+        return new Handover(AttemptContext.Encode(attempt), startedAt, fence);
+    }
+
+    // What an earlier process started is this one's to report.
+    private void Adopt()
+    {
+        var held = (runners.Shims?.TakeAdopted() ?? []).ToDictionary(command => command.Id);
+        var recorded = starts.Unsettled.ToDictionary(before => before.Id);
+        // The start ledger remembers only the latest processes, but an entry proves that it is complete since that attempt's owner.
+        // A shim alone proves nothing: its owner's other work would be taken as never started, and run again.
+        var owners = held.Values.Where(command => recorded.ContainsKey(command.Id)).Select(command => command.Owner);
+        predecessors = [.. owners.Except(starts.Predecessors), .. starts.Predecessors];
+        foreach (var command in held.Values)
+        {
+            if (recorded.Remove(command.Id, out var before)) AdoptCommand(command, before.Result);
+            else if (command.HasEnded && !starts.Predecessors.IsEmpty) runners.Shims!.Settle(command.Id); // settled just before the crash
+            else AdoptCommand(command, recorded: null);
+        }
+
+        var adopted = ledger.Running;
+        if (adopted > 0) log.Info("Adopted {0} commands from a previous process of this node.", adopted);
+        foreach (var before in recorded.Values) AdoptOrphan(before);
+        if (recorded.Count > 0)
+            log.Warning(
+                "A previous process of this node left {0} unacknowledged attempts; {1} of them are still running.", recorded.Count, ledger.Running - adopted);
+    }
+
+    private void AdoptCommand(ShimCommand command, AttemptResult? recorded)
+    {
+        var attempt = AttemptContext.Decode(command.Context);
+        ledger.Adopt(attempt, command.StartedAt, supervised: true);
+        if (recorded is null)
+        {
+            if (command.Process is { } process) starts.Began(attempt.Id, process.Pid);
+            running.Adopt(attempt, command);
+        }
+        // Its output has been copied, and the job may not want it in the history.
+        else if (attempt.CopyOutput.Any(copy => !copy.InHistory)) Conclude(attempt, recorded, "", 0);
+        else Conclude(attempt, recorded, command.Output.ToText(), command.Output.Cut);
+    }
+
+    private void AdoptOrphan(StartedAttempt before)
+    {
+        ledger.Adopt(before.ToArmed(), before.StartedAt);
+        if (before.Result is { } result) Conclude(before.ToArmed(), CutOff.Correct(before.Id, result), "", 0);
+        else if (orphans.Take(before) is { } gone) BookOrphan(gone);
+    }
+
+    private void OnOrphanEnded(OrphanEnded ended)
+    {
+        orphans.Forget(ended.Attempt.Id);
+        BookOrphan(ended);
+        ReportDrained();
+    }
+
+    private void BookOrphan(OrphanEnded ended) =>
+        Conclude(ended.Attempt.ToArmed(), new AttemptResult(Outcome.Lost, null, ended.Reason, ended.Attempt.StartedAt, clock.Now()), "", 0);
+}

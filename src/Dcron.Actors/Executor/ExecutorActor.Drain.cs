@@ -1,0 +1,73 @@
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+
+namespace Dcron.Actors.Executor;
+
+// The executor's part in a shutdown. Draining keeps the time.
+internal sealed partial class ExecutorActor
+{
+    private static readonly TimeSpan GiveBackWithin = TimeSpan.FromSeconds(3);
+
+    private IActorRef? drainedTo;
+    private bool isUnheard;
+    private bool leavesCommands;
+    private DateTimeOffset giveUpArmedAt;
+
+    /// <summary>Running attempts that the drain does not wait for.</summary>
+    private int LeftToSuccessor => leavesCommands ? runners.Shims!.Adoptable : 0;
+
+    private void OnDrain(StopWork stop)
+    {
+        (drainedTo, isUnheard) = (Sender, stop == StopWork.Unheard);
+        leavesCommands = stop != StopWork.Instance && settings.Adopts && schedulerAwaits;
+        giveUpArmedAt = clock.Now() + GiveBackWithin;
+        var left = LeftToSuccessor;
+        var others = ledger.Running - left;
+        if (left > 0) log.Info("Leaving {0} running commands for the next process of this node to adopt.", left);
+        if (isUnheard) log.Info("This node is no longer in the cluster: terminating its {0} running attempts.", others);
+        else log.Info("Draining: waiting for {0} running attempts to finish; returning {1} armed attempts to the scheduler.", others, ledger.Armed);
+        scheduler.Tell(new DrainNotice(ledger.Term, self));
+        ReportDrained();
+    }
+
+    // Also where this node cannot write down what it starts, and so starts nothing more: else work would come here and wait for ever.
+    private void SayIfNothingStarts(IActorRef to)
+    {
+        if (drainedTo is not null || !starts.MayStart) to.Tell(new DrainNotice(ledger.Term, self));
+    }
+
+    private void ReportDrained()
+    {
+        if (drainedTo is null || ledger.Running > LeftToSuccessor) return;
+        // The scheduler takes back what is armed; where there is none, nobody will.
+        if (!isUnheard && !((ledger.Armed == 0 || clock.Now() >= giveUpArmedAt) && AreResultsSettled())) return;
+        LeaveCommands();
+        drainedTo.Tell(WorkStopped.Instance);
+    }
+
+    private bool AreResultsSettled() => ledger.Running == 0 ? ledger.IsQuiet : ledger.Entries().All(entry => entry.Phase != LedgerPhase.Finished);
+
+    // The last start rather than the current time: what became due during the drain has not started either.
+    private void TellStopTime()
+    {
+        drainedTo ??= ActorRefs.Nobody;
+        Sender.Tell(lastStart);
+    }
+
+    private void EndAllWork()
+    {
+        LeaveCommands();
+        running.CutOffAll();
+        orphans.EndAll();
+    }
+
+    // Before the node leaves the cluster, so that the shims count their fences from before the scheduler counts the return grace.
+    private void LeaveCommands()
+    {
+        if (!leavesCommands) return;
+        reports.FlushSettled();
+        _ = runners.Shims!.DetachAsync();
+    }
+}

@@ -1,0 +1,11 @@
+namespace Dcron.Runners.Secrets;
+
+/// <summary>The secrets to take out of an attempt's output and reason.</summary>
+/// <param name="Notice">Ends the output. It names the secrets that are too short to be masked.</param>
+internal sealed record Masking(byte[][] Forms, string Notice)
+{
+    public static Masking Of(byte[][] forms, IReadOnlyDictionary<string, string> secrets) => new(forms, string.Concat(
+        from secret in secrets
+        where secret.Value.Length < SecretForms.Shortest
+        select $"\n[the secret '{secret.Key}' has fewer than {SecretForms.Shortest} characters, and is not masked]\n"));
+}

@@ -1,0 +1,11 @@
+using Dcron.Runners.Limits;
+using Dcron.Runners.Secrets;
+
+namespace Dcron.Runners.Shell;
+
+/// <summary>Everything that a <see cref="Supervisor"/> needs to run a command to its end without the node.</summary>
+internal sealed record Command(Launch Launch, AttemptLimits Limits, TimeSpan KillGrace)
+{
+    /// <summary>Null: it has no secrets.</summary>
+    public Masking? Masking { get; init; }
+}

@@ -1,0 +1,64 @@
+using Dcron.Core.Nodes;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Output;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim.Proto;
+
+namespace Dcron.Runners.Shell.Shim;
+
+/// <summary>A command in a shim, as the node sees it.</summary>
+public sealed class ShimCommand
+{
+    private readonly TaskCompletionSource<(RunEnd End, ResourceUsage? Usage)> ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly Held description;
+
+    internal ShimCommand(ShimConnection shim, AttemptId id, Held description, OutputBuffer output) =>
+        (Shim, Id, this.description, Output) = (shim, id, description, output);
+
+    public AttemptId Id { get; }
+
+    /// <summary>The executor process that started it.</summary>
+    public Incarnation Owner => Shim.Owner;
+
+    public DateTimeOffset StartedAt => DateTimeOffset.FromUnixTimeMilliseconds(description.StartedAt);
+
+    /// <inheritdoc cref="Handover.Context"/>
+    public ReadOnlyMemory<byte> Context => description.Context.Memory;
+
+    /// <summary>A replica of the shim's buffer, with the same offsets.</summary>
+    public OutputBuffer Output { get; }
+
+    public bool HasEnded => ended.Task.IsCompleted;
+
+    /// <summary>Null: the shim has not reported it yet.</summary>
+    public ProcessIdentity? Process { get; private set; }
+
+    internal ShimConnection Shim { get; }
+
+    internal ulong Key => description.Key;
+
+    internal Action<int>? Began { get; init; }
+
+    /// <summary>Passes a stop on to the shim, and waits for the end. After the node has detached, that never comes.</summary>
+    public async Task<RunEnd> WaitAsync(Run run, CancellationToken stop)
+    {
+        using var stopping = stop.Register(() =>
+        {
+            var (outcome, reason) = run.StopReason?.Invoke() ?? new StopReason(Outcome.Cancelled, "stopped");
+            Shim.Send(new Frame { Stop = new() { Key = Key, Outcome = (int)outcome, Reason = reason } });
+        });
+        using var killing = run.Kill.Register(() => Shim.Send(new Frame { Kill = Key }));
+        var (end, usage) = await ended.Task;
+        if (usage is not null) run.Used?.Invoke(usage);
+        return end;
+    }
+
+    internal void Begin(ProcessIdentity process)
+    {
+        Process = process;
+        Began?.Invoke(process.Pid);
+    }
+
+    internal void End(RunEnd end, ResourceUsage? usage) => ended.TrySetResult((end, usage));
+}

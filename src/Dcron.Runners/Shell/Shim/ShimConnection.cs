@@ -1,0 +1,137 @@
+using Dcron.Core.Nodes;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Output;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim.Proto;
+
+namespace Dcron.Runners.Shell.Shim;
+
+/// <summary>A node's connection to one shim, and the commands that run there. If the shim dies, this kills them, since nobody else could.</summary>
+/// <param name="killShim">Kills the shim's process.</param>
+internal sealed class ShimConnection(ShimChannel channel, Action killShim, string node)
+{
+    /// <summary>Unanswered pings after which a shim is frozen. They are counted, not timed, since the whole machine may have been paused.</summary>
+    public const int MaxUnanswered = 60;
+
+    private readonly Lock gate = new();
+    private readonly Dictionary<ulong, ShimCommand> running = [];
+    private readonly List<ShimCommand> held = [];
+    private readonly TaskCompletionSource<Welcome?> welcomed = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private ulong lastKey;
+    private int unanswered;
+    private bool isDetached, isDead;
+
+    public bool HasScope { get; init; }
+
+    /// <summary>A successor can attach to it, so it keeps each result until it is told to forget it.</summary>
+    public bool Listens { get; set; }
+
+    public Incarnation Owner { get; private set; }
+
+    /// <summary>What the shim had when this node attached.</summary>
+    public IReadOnlyList<ShimCommand> Held => held;
+
+    public bool IsDead
+    {
+        get { lock (gate) return isDead; }
+    }
+
+    /// <summary>Null: the shim has ended, or did not respond in time.</summary>
+    public async Task<Welcome?> OpenAsync(TimeSpan timeout, TimeProvider clock)
+    {
+        new Thread(Read) { IsBackground = true, Name = "shim reader" }.UnsafeStart();
+        await ((Task)welcomed.Task).WaitAsync(timeout, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        welcomed.TrySetResult(null);
+        return await welcomed.Task;
+    }
+
+    /// <summary>Null: it was not ordered, because the shim has died or the node has detached.</summary>
+    public ShimCommand? Start(Start start, Run run)
+    {
+        lock (gate)
+        {
+            if (isDead || isDetached) return null;
+            start.Held.Key = ++lastKey;
+            var command = running[lastKey] = new ShimCommand(this, run.Attempt.Id, start.Held, run.Output) { Began = run.Began };
+            channel.Send(new Frame { Start = start });
+            return command;
+        }
+    }
+
+    public void Send(Frame frame) => channel.Send(frame);
+
+    /// <summary>To be called each second. The pings also tell the shim from when to count its fence.</summary>
+    public void Ping(long stamp)
+    {
+        lock (gate)
+        {
+            if (running.Count == 0 || isDetached) return;
+        }
+
+        if (Interlocked.Increment(ref unanswered) > MaxUnanswered) killShim();
+        else channel.Send(new Frame { Ping = stamp });
+    }
+
+    /// <summary>Leaves the commands to the shim. Completes when everything that was sent before has been written.</summary>
+    public Task Detach()
+    {
+        lock (gate) isDetached = true;
+        channel.Close();
+        return channel.Flushed;
+    }
+
+    private void Read()
+    {
+        while (channel.Receive() is { } frame)
+        {
+            Volatile.Write(ref unanswered, 0);
+            lock (gate)
+            {
+                if (!isDetached) Take(frame);
+            }
+        }
+
+        channel.Close();
+        List<ShimCommand> abandoned;
+        lock (gate)
+        {
+            isDead = true;
+            abandoned = isDetached ? [] : [.. running.Values];
+            if (!isDetached) running.Clear();
+        }
+
+        welcomed.TrySetResult(null);
+        Kill(abandoned);
+    }
+
+    private void Take(Frame frame)
+    {
+        switch (frame.KindCase)
+        {
+            case Frame.KindOneofCase.Held when AttemptId.TryParse(frame.Held.Attempt, out var id):
+                held.Add(running[frame.Held.Key] = new ShimCommand(this, id, frame.Held, new OutputBuffer(frame.Held.OutputLimit)));
+                break;
+            case Frame.KindOneofCase.Welcome:
+                Owner = new Incarnation(frame.Welcome.Owner);
+                Listens &= frame.Welcome.WhyNoSocket.Length == 0;
+                welcomed.TrySetResult(frame.Welcome);
+                break;
+            case Frame.KindOneofCase.Began: running.GetValueOrDefault(frame.Began.Key)?.Begin(new(frame.Began.Pid, frame.Began.Started)); break;
+            case Frame.KindOneofCase.Output: running.GetValueOrDefault(frame.Output.Key)?.Output.Replicate(frame.Output.Offset, frame.Output.Bytes.Span); break;
+            case Frame.KindOneofCase.Ended when running.Remove(frame.Ended.Key, out var command):
+                command.End(frame.Ended.ToRunEnd(), frame.Ended.ToUsage());
+                break;
+        }
+    }
+
+    private void Kill(List<ShimCommand> abandoned)
+    {
+        var unreported = new UnnotedWork();
+        foreach (var command in abandoned)
+        {
+            if ((command.Process ?? unreported.Find(command.Id)) is { } process && Session.HasRemains(process, Unix.Current))
+                Session.Signal(process.Pid, LibC.SigKill, Unix.Current);
+            command.End(new RunEnd(Outcome.Lost, null, $"killed because the shim of node {node} ended while it ran"), null);
+        }
+    }
+}

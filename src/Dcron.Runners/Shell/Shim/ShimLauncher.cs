@@ -1,0 +1,79 @@
+using System.Text;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim.Proto;
+
+namespace Dcron.Runners.Shell.Shim;
+
+/// <summary>Starts a shim in a session of its own, and under systemd in a scope of its own if its commands are to outlive the service.</summary>
+internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Action<string> warn)
+{
+    // The node's runtime settings favour throughput; a shim has little to compute, and several may live at once.
+    private static readonly Dictionary<string, string> SmallRuntime = new(StringComparer.Ordinal)
+    {
+        ["DOTNET_gcServer"] = "0",
+        ["DOTNET_gcConcurrent"] = "0",
+        ["DOTNET_GCgen0size"] = "200000",
+        ["DOTNET_TieredPGO"] = "0",
+        ["DOTNET_EnableDiagnostics"] = "0",
+    };
+
+    private bool Listens => options is { Adopts: true, SocketFolder: not null };
+
+    /// <exception cref="CannotStartException"/>
+    public async Task<ShimConnection> StartAsync()
+    {
+        if (Listens && SystemdService.OfThisProcess() is { } service && await StartInScopeAsync(service, withOomPolicy: true) is { } scoped) return scoped;
+        return await StartAsync(options.Program, hasScope: false);
+    }
+
+    private async Task<ShimConnection?> StartInScopeAsync(SystemdService service, bool withOomPolicy)
+    {
+        try
+        {
+            return await StartAsync([.. service.InNewScope(withOomPolicy), .. options.Program], hasScope: true);
+        }
+        catch (CannotStartException fault)
+        {
+            if (withOomPolicy) return await StartInScopeAsync(service, withOomPolicy: false);
+            if (!service.SparesChildren())
+                warn($"The shim has no systemd scope: {fault.Message}. To let commands survive a restart, set KillMode=process in {service.Unit}.");
+            return null;
+        }
+    }
+
+    private async Task<ShimConnection> StartAsync(IReadOnlyList<string> command, bool hasScope)
+    {
+        var environment = new NodeEnvironment(Environment.GetEnvironmentVariables()).CopyAll();
+        foreach (var (name, value) in SmallRuntime) environment[name] = value;
+        var process = ChildProcess.Start(new Launch(command[0], [.. command.Skip(1)], null, "/", environment, Stdin: "") { MarkStderr = true });
+        var errors = ReadErrorsAsync(process.Output[1]);
+        var channel = new ShimChannel(process.Output[0], process.Input!, process.Input!.Dispose);
+        var init = new Init { Node = options.Node, Owner = options.Owner.Value, SocketFolder = Listens ? options.SocketFolder : "", HasScope = hasScope };
+        channel.Send(new Frame { Init = init });
+
+        var connection = new ShimConnection(channel, process.Kill, options.Node) { HasScope = hasScope, Listens = Listens };
+        if (await connection.OpenAsync(options.AttachTimeout, clock) is not { } welcome)
+        {
+            process.Kill();
+            var said = await errors is { Length: > 0 } text ? text : $"it did not respond ({(await process.Exited).Reason})";
+            throw new CannotStartException($"'{command[0]}' failed: {said}");
+        }
+
+        if (welcome.WhyNoSocket.Length > 0)
+            warn($"The shim cannot listen in {options.SocketFolder}: {welcome.WhyNoSocket}. Commands cannot be adopted. Fix that, and restart the node.");
+        _ = WarnOfDeathAsync(process, errors);
+        return connection;
+    }
+
+    private async Task WarnOfDeathAsync(ChildProcess process, Task<string> errors)
+    {
+        if (await process.Exited is { Code: not 0 } exit)
+            warn($"The shim (process {process.Pid}) has ended: {exit.Reason}. Its commands are lost; a new shim takes its place. {await errors}".TrimEnd());
+    }
+
+    private static async Task<string> ReadErrorsAsync(Stream errors)
+    {
+        using var reader = new StreamReader(errors, Encoding.UTF8);
+        return (await reader.ReadToEndAsync()).Trim().TrimEnd('.');
+    }
+}

@@ -1,0 +1,69 @@
+using System.Collections.Immutable;
+using System.Reflection;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using Dcron.Runners.Platform;
+using Microsoft.Win32.SafeHandles;
+
+namespace Dcron.Runners.Shell.Shim;
+
+/// <summary>The process <c>dcrond shim</c>. The node that starts it is on its standard input and output.</summary>
+public static class ShimProgram
+{
+    public const string Verb = "shim";
+
+    /// <summary>Differs from the node's, so that <c>pkill dcrond</c> means the node.</summary>
+    public const string ProcessName = "dcron-shim";
+
+    /// <summary>Starting a process blocks a thread, and many may be due in the same second.</summary>
+    private const int LeastThreads = 16;
+
+    /// <summary>Started as <c>dotnet dcrond.dll</c>, the process's program is the runtime.</summary>
+    public static ImmutableArray<string> CommandLine => Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"
+        ? [Environment.ProcessPath!, Path.GetFullPath(Environment.GetCommandLineArgs()[0]), Verb]
+        : [Environment.ProcessPath!, Verb];
+
+    [UnsupportedOSPlatform("windows")]
+    public static int Run()
+    {
+        if (LibC.isatty(0) == 1) return Refuse();
+        if (OperatingSystem.IsLinux()) LibC.SetThreadName(ProcessName);
+        ThreadPool.GetMinThreads(out var threads, out var forInput);
+        ThreadPool.SetMinThreads(Math.Max(threads, LeastThreads), forInput);
+        LoadLibraries();
+
+        var server = new ShimServer(TimeProvider.System, new BootClock());
+        PosixSignal[] signals = [PosixSignal.SIGTERM, PosixSignal.SIGHUP, (PosixSignal)Unix.Current.SigUsr1, (PosixSignal)Unix.Current.SigUsr2];
+        var registrations = Array.ConvertAll(signals, signal => PosixSignalRegistration.Create(signal, received =>
+        {
+            received.Cancel = true;
+            if (signal == PosixSignal.SIGTERM) server.Terminate();
+        }));
+        var node = new ShimChannel(Open(0, FileAccess.Read), Open(1, FileAccess.Write), () => LibC.RedirectToNull(1));
+        if (node.Receive()?.Init is not { } init) return Refuse();
+        server.Run(init, node);
+        GC.KeepAlive(registrations);
+        return 0;
+    }
+
+    private static int Refuse()
+    {
+        const int usageError = 64;
+        Console.Error.WriteLine("dcrond: a shim is started by its node and cannot be run directly. See 'dcrond --help'.");
+        return usageError;
+    }
+
+    // Never closed: a command's pipe would get the descriptor's number, and be overwritten when its standard streams are set.
+    private static FileStream Open(int descriptor, FileAccess access) => new(new SafeFileHandle(descriptor, ownsHandle: false), access, bufferSize: 0);
+
+    // An upgrade may replace or delete the program's files while this process lives. The node's warm-up command loads the rest.
+    private static void LoadLibraries()
+    {
+        string[] needed =
+        [
+            "System.Net.Sockets", "System.Net.Primitives", "System.Text.Encoding.CodePages", "System.Text.Encoding.Extensions", "System.Diagnostics.Process",
+            "System.Diagnostics.Tracing", "System.ComponentModel.Primitives", "Microsoft.Win32.Primitives", "System.Threading.ThreadPool",
+        ];
+        foreach (var name in needed) Assembly.Load(name);
+    }
+}

@@ -1,0 +1,207 @@
+using System.Collections.Concurrent;
+using System.Net.Sockets;
+using System.Runtime.Versioning;
+using Dcron.Core.Executions;
+using Dcron.Runners.Limits;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim.Proto;
+
+namespace Dcron.Runners.Shell.Shim;
+
+/// <summary>
+/// The shim: the parent of a node's commands, which holds their pipes, output and results in memory. Only the node that started it starts
+/// commands. Successors are served one at a time, each after everything from the previous connection has been read.
+/// </summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
+{
+    private static readonly TimeSpan TickEvery = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
+
+    private readonly Lock gate = new();
+    private readonly Dictionary<ulong, HeldCommand> held = [];
+    private readonly HashSet<HeldCommand> running = [];
+    private readonly HashSet<Task> leftBehind = [];
+    private readonly ConcurrentDictionary<string, Cgroups> cgroups = [];
+    private Init init = new();
+    private ShimSocket? address;
+    private Socket? listener;
+    private ShimChannel? node;
+    private ITimer? tick;
+    private bool isTicking;
+    private bool isConfirmed;
+    private long heardAt;
+    private volatile bool isTerminated;
+
+    /// <summary>Ends the commands once no node is attached. An attached node drains them itself.</summary>
+    public void Terminate() => isTerminated = true;
+
+    /// <summary>Returns when no node needs this shim, and no process writes to its pipes.</summary>
+    public void Run(Init given, ShimChannel owner)
+    {
+        init = given;
+        if (init.HasScope) LeaveScopeRoot();
+        Serve(owner, Listen(), isOwner: true);
+        while (HoldsCommands())
+        {
+            if (Accept() is { } successor) Serve(ShimChannel.Over(successor), "", isOwner: false);
+        }
+
+        listener?.Dispose();
+        if (address is not null && File.Exists(address.Path)) File.Delete(address.Path);
+        // A daemon that a command left behind would die of SIGPIPE without a reader.
+        Task closed;
+        lock (gate) closed = Task.WhenAll(leftBehind);
+        while (!isTerminated && !closed.Wait(LookEvery))
+        {
+        }
+    }
+
+    // A cgroup that holds processes cannot be divided, and a reload may turn limits on at any time.
+    private void LeaveScopeRoot()
+    {
+        try
+        {
+            cgroups[""] = Cgroups.Open(Cgroups.OfThisProcess(), []);
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+        {
+            // Without cgroup v2 the node uses rlimits.
+        }
+    }
+
+    /// <returns>Why no successor can attach; empty: one can, or none is meant to.</returns>
+    private string Listen()
+    {
+        if (init.SocketFolder.Length == 0) return "";
+        try
+        {
+            address = new ShimSocket(init.SocketFolder, ProcessIdentity.Of(Environment.ProcessId) ?? throw new IOException("/proc is not mounted"));
+            listener = address.Listen();
+            return "";
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or SocketException or ArgumentException)
+        {
+            return fault.Message;
+        }
+    }
+
+    private Socket? Accept()
+    {
+        if (listener is null)
+        {
+            Task.Delay(TickEvery, TimeProvider.System).Wait();
+            return null;
+        }
+
+        try
+        {
+            if (!listener.Poll(LookEvery, SelectMode.SelectRead)) return null;
+            var successor = listener.Accept();
+            if (ShimSocket.IsOfOwnUser(successor)) return successor;
+            successor.Dispose();
+        }
+        catch (SocketException)
+        {
+            // It gave up, or this process is out of descriptors for now.
+            Task.Delay(TickEvery, TimeProvider.System).Wait();
+        }
+
+        return null;
+    }
+
+    private bool HoldsCommands()
+    {
+        var mayBeAdopted = !isTerminated && listener is not null && File.Exists(address!.Path);
+        lock (gate)
+        {
+            if (!isTerminated) return (mayBeAdopted ? held.Count : running.Count) > 0;
+            foreach (var command in running.ToList()) command.Stop.Request(Outcome.Lost, CutOff.Reason(init.Node));
+            return running.Count > 0;
+        }
+    }
+
+    private void Serve(ShimChannel channel, string whyNoSocket, bool isOwner)
+    {
+        lock (gate)
+        {
+            // Attaching alone must not lift the fence: a successor may crash again and again without ever reaching a scheduler.
+            (node, isConfirmed) = (channel, isOwner);
+            foreach (var command in held.Values.Where(command => command.IsAdoptable)) command.Introduce(channel);
+            channel.Send(new Frame { Welcome = new() { Owner = init.Owner, WhyNoSocket = whyNoSocket } });
+        }
+
+        while (channel.Receive() is { } frame)
+        {
+            lock (gate) Obey(frame, channel);
+        }
+
+        lock (gate) (node, isConfirmed) = (null, false);
+        channel.Close();
+    }
+
+    private void Obey(Frame frame, ShimChannel from)
+    {
+        switch (frame.KindCase)
+        {
+            case Frame.KindOneofCase.Start: Start(frame.Start); break;
+            case Frame.KindOneofCase.Stop: held.GetValueOrDefault(frame.Stop.Key)?.Stop.Request((Outcome)frame.Stop.Outcome, frame.Stop.Reason); break;
+            case Frame.KindOneofCase.Kill: held.GetValueOrDefault(frame.Kill)?.Stop.Kill(); break;
+            case Frame.KindOneofCase.Confirm: (isConfirmed, heardAt) = (true, frame.Confirm); break;
+            case Frame.KindOneofCase.Forget:
+                foreach (var key in frame.Forget.Keys) held.Remove(key);
+                break;
+            case Frame.KindOneofCase.Ping:
+                if (isConfirmed) heardAt = frame.Ping;
+                from.Send(new Frame { Pong = true });
+                break;
+        }
+    }
+
+    private void Start(Start start)
+    {
+        var command = new HeldCommand(start, clock);
+        held.Add(command.Key, command);
+        running.Add(command);
+        tick ??= clock.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        if (!isTicking) SetTick();
+        // This process may have been frozen since the order, and the scheduler may have given the attempt up.
+        if (start.Fence > 0) command.EnforceFence(heardAt, bootClock.Milliseconds, init.Node);
+        // Starting a process blocks its thread, on a hung file system indefinitely.
+        _ = Task.Run(async () => Finish(command, await command.RunAsync(start, CgroupsIn)));
+    }
+
+    private void SetTick() => isTicking = running.Count > 0 && tick!.Change(TickEvery, Timeout.InfiniteTimeSpan);
+
+    private Cgroups CgroupsIn(string folder) => cgroups.GetOrAdd(folder, static its => Cgroups.In(its.Length > 0 ? its : Cgroups.OfThisProcess()));
+
+    private void Finish(HeldCommand command, Ended result)
+    {
+        lock (gate)
+        {
+            command.Result = result;
+            running.Remove(command);
+            if (!command.IsAdoptable) held.Remove(command.Key);
+            if (node is not null) command.Report(node);
+            if (command.OutputClosed.IsCompleted) return;
+            leftBehind.RemoveWhere(closed => closed.IsCompleted);
+            leftBehind.Add(command.OutputClosed);
+        }
+    }
+
+    private void Tick()
+    {
+        var now = bootClock.Milliseconds;
+        lock (gate)
+        {
+            foreach (var command in running.ToList())
+            {
+                command.EnforceTimeout();
+                if (!isConfirmed) command.EnforceFence(heardAt, now, init.Node);
+                if (command.Result is null && node is { HasBacklog: false }) command.Report(node);
+            }
+
+            SetTick();
+        }
+    }
+}

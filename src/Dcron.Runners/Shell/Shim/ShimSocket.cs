@@ -1,0 +1,82 @@
+using System.Globalization;
+using System.Net.Sockets;
+using System.Runtime.Versioning;
+using System.Text;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Shell.Shim;
+
+/// <summary>The socket on which a shim waits for the next process of its node. Its name identifies the shim's process.</summary>
+internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
+{
+    private const string Extension = ".sock";
+
+    // sun_path holds 108 bytes on Linux and 104 on macOS.
+    private const int LongestPath = 100;
+
+    public string Path => System.IO.Path.Combine(Folder, Name);
+
+    private string Name => string.Create(CultureInfo.InvariantCulture, $"{Shim.Pid}-{Shim.Started}{Extension}");
+
+    public static IReadOnlyList<ShimSocket> In(string folder) => !Directory.Exists(folder) ? [] :
+    [
+        .. from file in Directory.EnumerateFiles(folder, "*" + Extension)
+           let parts = System.IO.Path.GetFileNameWithoutExtension(file).Split('-')
+           where parts.Length == 2 && int.TryParse(parts[0], out _) && long.TryParse(parts[1], out _)
+           select new ShimSocket(folder, new(int.Parse(parts[0], CultureInfo.InvariantCulture), long.Parse(parts[1], CultureInfo.InvariantCulture))),
+    ];
+
+    /// <summary>Whether the other process runs as this one's user. Where the system does not tell, the folder's mode has to do.</summary>
+    public static bool IsOfOwnUser(Socket connected)
+    {
+        if (!OperatingSystem.IsLinux()) return true;
+        const int socketLevel = 1, peerCredentials = 17; // SOL_SOCKET, SO_PEERCRED
+        Span<byte> credentials = stackalloc byte[12];
+        connected.GetRawSocketOption(socketLevel, peerCredentials, credentials);
+        return BitConverter.ToUInt32(credentials[4..]) == LibC.geteuid();
+    }
+
+    [UnsupportedOSPlatform("windows")]
+    public Socket Listen()
+    {
+        const UnixFileMode ownerOnly = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute;
+        Directory.CreateDirectory(Folder, ownerOnly);
+        File.SetUnixFileMode(Folder, ownerOnly);
+        return Open((socket, address) =>
+        {
+            socket.Bind(address);
+            socket.Listen();
+        });
+    }
+
+    /// <summary>Null: its shim has ended, and the file was removed.</summary>
+    public Socket? Connect()
+    {
+        try
+        {
+            return Open((socket, address) => socket.Connect(address));
+        }
+        catch (SocketException refused) when (refused.SocketErrorCode == SocketError.ConnectionRefused || !File.Exists(Path))
+        {
+            File.Delete(Path);
+            return null;
+        }
+    }
+
+    private Socket Open(Action<Socket, UnixDomainSocketEndPoint> use)
+    {
+        using var folder = Encoding.UTF8.GetByteCount(Path) > LongestPath && Unix.Current.HasProc ? LibC.OpenFolder(Folder) : null;
+        var address = new UnixDomainSocketEndPoint(folder is null ? Path : $"/proc/self/fd/{folder.DangerousGetHandle()}/{Name}");
+        var socket = new Socket(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+        try
+        {
+            use(socket, address);
+            return socket;
+        }
+        catch
+        {
+            socket.Dispose();
+            throw;
+        }
+    }
+}

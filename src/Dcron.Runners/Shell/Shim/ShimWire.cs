@@ -1,0 +1,92 @@
+using System.Text;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Limits;
+using Dcron.Runners.Secrets;
+using Google.Protobuf;
+
+namespace Dcron.Runners.Shell.Shim;
+
+/// <summary>Commands and their results as they travel between a node and a shim.</summary>
+internal static class ShimWire
+{
+    public static long Milliseconds(this TimeSpan duration) => (long)duration.TotalMilliseconds;
+
+    /// <param name="hasScope">The shim is not in the node's cgroup, and divides its own instead.</param>
+    public static Proto.Start ToProto(this Command command, bool hasScope)
+    {
+        var start = new Proto.Start { Launch = ToProto(command.Launch), KillGrace = command.KillGrace.Milliseconds() };
+        if (command.Limits is var limits && limits != AttemptLimits.None)
+        {
+            start.Limits = new() { Memory = limits.Memory, CpuPercent = limits.CpuPercent, CpuTime = limits.CpuTime.Milliseconds() };
+            start.Limits.Processes = limits.Processes;
+            if (limits.Cgroups is { } cgroups) start.Limits.Cgroup = hasScope && cgroups.IsOfThisProcess ? "" : cgroups.Folder;
+        }
+
+        if (command.Masking is not { } masking) return start;
+        start.Secrets.AddRange(masking.Forms.Select(ByteString.CopyFrom));
+        start.MaskingNotice = masking.Notice;
+        return start;
+    }
+
+    /// <param name="cgroupsIn">Takes <see cref="Proto.Limits.Cgroup"/>.</param>
+    public static Command ToCommand(this Proto.Start start, Func<string, Cgroups> cgroupsIn)
+    {
+        var limits = start.Limits is not { } given ? AttemptLimits.None
+            : new(given.Memory, given.CpuPercent, TimeSpan.FromMilliseconds(given.CpuTime), given.Processes)
+            {
+                Cgroups = given.HasCgroup ? cgroupsIn(given.Cgroup) : null,
+            };
+        return new Command(ToLaunch(start.Launch), limits, TimeSpan.FromMilliseconds(start.KillGrace))
+        {
+            Masking = start.HasMaskingNotice ? new Masking([.. start.Secrets.Select(form => form.ToByteArray())], start.MaskingNotice) : null,
+        };
+    }
+
+    public static Proto.Ended ToProto(this RunEnd end, ulong key, DateTimeOffset at, ResourceUsage? usage)
+    {
+        var ended = new Proto.Ended { Key = key, Outcome = (int)end.Outcome, Reason = end.Reason, At = at.ToUnixTimeMilliseconds() };
+        if (end.ExitCode is { } code) ended.ExitCode = code;
+        if (usage is not null) ended.Cpu = usage.Cpu.Milliseconds();
+        if (usage?.PeakMemory is { } peak) ended.PeakMemory = peak;
+        return ended;
+    }
+
+    public static RunEnd ToRunEnd(this Proto.Ended ended) =>
+        new((Outcome)ended.Outcome, ended.HasExitCode ? ended.ExitCode : null, ended.Reason) { At = DateTimeOffset.FromUnixTimeMilliseconds(ended.At) };
+
+    public static ResourceUsage? ToUsage(this Proto.Ended ended) =>
+        ended.HasCpu ? new(TimeSpan.FromMilliseconds(ended.Cpu), ended.HasPeakMemory ? ended.PeakMemory : null) : null;
+
+    private static Proto.Launch ToProto(Launch launch)
+    {
+        var proto = new Proto.Launch { Program = launch.Program, WorkingDirectory = launch.WorkingDirectory, MarkStderr = launch.MarkStderr };
+        foreach (var argument in launch.Arguments) proto.Arguments.Add(argument);
+        foreach (var (name, value) in launch.Environment)
+        {
+            proto.Environment.Add(name);
+            proto.Environment.Add(value);
+        }
+
+        if (launch.Stdin is { } stdin) proto.Stdin = stdin;
+        if (launch.RunAsUser is { } account) proto.RunAsUser = account;
+        if (launch.StreamsOf is var (user, group)) (proto.StreamsUser, proto.StreamsGroup) = (user, group);
+        if (launch.MemoryLimit is { } limit) proto.MemoryLimit = limit;
+        if (launch.OutputEncoding is not UTF8Encoding) proto.OutputEncoding = launch.OutputEncoding.WebName;
+        return proto;
+    }
+
+    private static Launch ToLaunch(Proto.Launch proto)
+    {
+        var environment = new Dictionary<string, string>(proto.Environment.Count / 2, StringComparer.Ordinal);
+        for (var i = 0; i < proto.Environment.Count; i += 2) environment[proto.Environment[i]] = proto.Environment[i + 1];
+        return new Launch(proto.Program, [.. proto.Arguments], null, proto.WorkingDirectory, environment, proto.HasStdin ? proto.Stdin : null)
+        {
+            RunAsUser = proto.HasRunAsUser ? proto.RunAsUser : null,
+            StreamsOf = proto.HasStreamsUser ? (proto.StreamsUser, proto.StreamsGroup) : null,
+            MemoryLimit = proto.HasMemoryLimit ? proto.MemoryLimit : null,
+            OutputEncoding = proto.HasOutputEncoding ? TextEncodings.Find(proto.OutputEncoding)! : Encoding.UTF8,
+            MarkStderr = proto.MarkStderr,
+        };
+    }
+}

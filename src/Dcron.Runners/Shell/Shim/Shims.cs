@@ -1,0 +1,193 @@
+using System.Net.Sockets;
+using Dcron.Core.Executions;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim.Proto;
+using Google.Protobuf;
+
+namespace Dcron.Runners.Shell.Shim;
+
+/// <summary>
+/// The shims of one executor process: its own, which starts all its commands, and those of its predecessors until their commands are
+/// settled. A shim is never upgraded or reconfigured, because each executor process starts a new one. Thread-safe.
+/// </summary>
+public sealed class Shims
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    private readonly Lock gate = new();
+    private readonly ShimOptions options;
+    private readonly TimeProvider clock;
+    private readonly IBootClock bootClock;
+    private readonly Action<string> warn;
+    private readonly List<ShimConnection> earlier = [];
+    private readonly Dictionary<AttemptId, ShimCommand> unsettled = [];
+    private readonly List<ShimCommand> settled = [];
+    private readonly ITimer pings;
+    private List<ShimCommand> adopted = [];
+    private Task<ShimConnection>? own;
+    private bool isDetached;
+
+    public Shims(ShimOptions options, TimeProvider clock, IBootClock bootClock, Action<string> warn)
+    {
+        (this.options, this.clock, this.bootClock, this.warn) = (options, clock, bootClock, warn);
+        pings = clock.CreateTimer(_ => All().ForEach(shim => shim.Ping(bootClock.Milliseconds)), null, Second, Second);
+    }
+
+    /// <summary>How many commands run in shims that a successor can attach to.</summary>
+    public int Adoptable
+    {
+        get { lock (gate) return unsettled.Values.Count(command => !command.HasEnded); }
+    }
+
+    /// <summary>Ends the commands of a node that will not return. Its process must have detached.</summary>
+    public static void TerminateAll(string socketFolder)
+    {
+        foreach (var socket in ShimSocket.In(socketFolder))
+        {
+            using var connected = socket.Connect();
+            if (connected is not null && socket.Shim.IsAlive) _ = LibC.kill(socket.Shim.Pid, LibC.SigTerm);
+        }
+    }
+
+    /// <summary>Attaches to the shims of earlier processes, and starts this one's. The caller holds the lock of the node's start ledger.</summary>
+    public async Task OpenAsync()
+    {
+        var attached = await Task.WhenAll((options.SocketFolder is { } folder ? ShimSocket.In(folder) : []).Select(AttachAsync));
+        lock (gate)
+        {
+            earlier.AddRange(attached.OfType<ShimConnection>());
+            foreach (var command in earlier.SelectMany(shim => shim.Held)) unsettled[command.Id] = command;
+            adopted = [.. unsettled.Values];
+        }
+
+        _ = Own();
+    }
+
+    /// <summary>The commands of earlier processes, running or ended. They are given out once.</summary>
+    public IReadOnlyList<ShimCommand> TakeAdopted() => Interlocked.Exchange(ref adopted, []);
+
+    /// <summary>The scheduler knows that this process has the adopted commands, so their shims need not fence them.</summary>
+    public void Confirm() => All().ForEach(shim => shim.Send(new Frame { Confirm = bootClock.Milliseconds }));
+
+    /// <summary>The scheduler and the history have the attempt's result. Its shim is told by <see cref="ForgetSettled"/>.</summary>
+    public void Settle(AttemptId id)
+    {
+        lock (gate)
+        {
+            if (unsettled.Count > 0 && unsettled.Remove(id, out var command)) settled.Add(command);
+        }
+    }
+
+    /// <summary>Lets the shims drop settled results, and lets go of earlier shims that hold nothing else.</summary>
+    public void ForgetSettled()
+    {
+        lock (gate)
+        {
+            foreach (var ofShim in settled.GroupBy(command => command.Shim))
+                ofShim.Key.Send(new Frame { Forget = new() { Keys = { ofShim.Select(command => command.Key) } } });
+            settled.Clear();
+            foreach (var done in earlier.FindAll(shim => !unsettled.Values.Any(command => command.Shim == shim)))
+            {
+                earlier.Remove(done);
+                _ = done.Detach();
+            }
+        }
+    }
+
+    /// <summary>Leaves all commands to their shims: nothing reaches them any more, and no result comes back. Completes when the shims can know.</summary>
+    public Task DetachAsync()
+    {
+        ForgetSettled();
+        pings.Dispose();
+        lock (gate) isDetached = true;
+        _ = own?.ContinueWith(started => started.IsCompletedSuccessfully ? started.Result.Detach() : null, TaskScheduler.Default);
+        return Task.WhenAll(All().ConvertAll(shim => shim.Detach()));
+    }
+
+    /// <exception cref="CannotStartException"/>
+    internal async Task<RunEnd> RunAsync(Command command, Run run, CancellationToken stop)
+    {
+        if (Own() is not { } starting) return new RunEnd(Outcome.Lost, null, CutOff.Reason(run.Node));
+        await ((Task)starting).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
+        var shim = await starting;
+        var start = command.ToProto(shim.HasScope);
+        Describe(start, run, shim.Listens);
+        ShimCommand? started;
+        lock (gate)
+        {
+            started = shim.Start(start, run);
+            if (started is not null && shim.Listens && run.Handover is not null) unsettled[started.Id] = started;
+        }
+
+        return await (started?.WaitAsync(run, stop) ?? RunAsync(command, run, stop));
+    }
+
+    private void Describe(Start start, Run run, bool isAdoptable)
+    {
+        start.Stamp = bootClock.Milliseconds;
+        start.Held = new Held { OutputLimit = run.Output.Capacity };
+        if (run.Attempt.Timeout is { } timeout) start.Timeout = timeout.Milliseconds();
+        if (run.Handover is not { } handover) return;
+        if (handover.Fence is { } grace) start.Fence = grace.Milliseconds();
+        if (!isAdoptable) return;
+        (start.Held.Attempt, start.Held.StartedAt) = (run.Attempt.Id.ToString(), handover.StartedAt.ToUnixTimeMilliseconds());
+        start.Held.Context = UnsafeByteOperations.UnsafeWrap(handover.Context);
+    }
+
+    /// <summary>Null: the node has detached.</summary>
+    private Task<ShimConnection>? Own()
+    {
+        lock (gate)
+        {
+            if (isDetached) return null;
+            if (own is null or { IsFaulted: true } or { IsCompletedSuccessfully: true, Result.IsDead: true }) own = Task.Run(StartOwnAsync);
+            return own;
+        }
+    }
+
+    private async Task<ShimConnection> StartOwnAsync()
+    {
+        try
+        {
+            return await new ShimLauncher(options, clock, warn).StartAsync();
+        }
+        catch (CannotStartException fault)
+        {
+            warn($"Cannot start the shim, so commands fail on this node: {fault.Message}. Check the installation, and restart the node.");
+            throw new CannotStartException($"node {options.Node} cannot start its shim: {fault.Message}", fault);
+        }
+    }
+
+    private async Task<ShimConnection?> AttachAsync(ShimSocket socket)
+    {
+        try
+        {
+            if (socket.Connect() is not { } connected) return null;
+            var shim = new ShimConnection(ShimChannel.Over(connected), KillShim, options.Node) { Listens = true };
+            if (await shim.OpenAsync(options.AttachTimeout, clock) is not null) return shim;
+            if (shim.IsDead) return null;
+            warn($"The shim of an earlier process (process {socket.Shim.Pid}) does not respond. Killing it; its commands are lost.");
+            await shim.Detach();
+            KillShim();
+            File.Delete(socket.Path);
+        }
+        catch (Exception fault) when (fault is IOException or UnauthorizedAccessException or SocketException or ArgumentException)
+        {
+            warn($"Cannot attach to the shim at {socket.Path}: {fault.Message}. Its commands are lost.");
+        }
+
+        return null;
+
+        void KillShim()
+        {
+            if (socket.Shim.IsAlive) _ = LibC.kill(socket.Shim.Pid, LibC.SigKill);
+        }
+    }
+
+    private List<ShimConnection> All()
+    {
+        lock (gate) return own is { IsCompletedSuccessfully: true } ? [.. earlier, own.Result] : [.. earlier];
+    }
+}

@@ -1,0 +1,54 @@
+using System.Diagnostics;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Shell.Shim;
+
+/// <summary>The systemd service whose main process the node is. When it stops, systemd kills everything in its cgroup unless told otherwise.</summary>
+internal sealed record SystemdService(string Unit, bool IsOfUser)
+{
+    private static readonly string[] Folders = ["/usr/bin", "/bin"];
+
+    /// <summary>Null: systemd did not start this process. Its descendants inherit the variables, so a node that a job started is not a service.</summary>
+    public static SystemdService? OfThisProcess() =>
+        OperatingSystem.IsLinux() && Directory.Exists("/run/systemd/system") && IsMainProcess() ? Find(File.ReadLines("/proc/self/cgroup")) : null;
+
+    /// <param name="memberships">As in /proc/self/cgroup.</param>
+    public static SystemdService? Find(IEnumerable<string> memberships)
+    {
+        var path = memberships.FirstOrDefault(line => line.StartsWith("0::", StringComparison.Ordinal) || line.Contains(":name=systemd:"));
+        var services = path?.Split('/').Where(part => part.EndsWith(".service", StringComparison.Ordinal)).ToList() ?? [];
+        return services.Count == 0 ? null : new(services[^1], IsOfUser: services.Count > 1);
+    }
+
+    /// <summary>What to put before a command line. The scope stops after the service, so that a reboot still drains the node first.</summary>
+    /// <param name="withOomPolicy">Older versions of systemd refuse it for a scope. Newer ones otherwise stop the scope after one out-of-memory kill.</param>
+    /// <exception cref="CannotStartException"/>
+    public IEnumerable<string> InNewScope(bool withOomPolicy)
+    {
+        if (!IsOfUser && !Environment.IsPrivilegedProcess) throw new CannotStartException("only root may create one");
+        var run = Program("systemd-run") ?? throw new CannotStartException("systemd-run is not installed");
+        return
+        [
+            run, Manager, "--scope", "--quiet", "--collect", $"--unit={ShimProgram.ProcessName}-{Guid.NewGuid():n}", $"--description=Commands of {Unit}",
+            "--property=Delegate=yes", $"--property=Before={Unit}", .. withOomPolicy ? ["--property=OOMPolicy=continue"] : Array.Empty<string>(), "--",
+        ];
+    }
+
+    public bool SparesChildren() =>
+        Program("systemctl") is { } control && Ask(control, Manager, "show", "--property=KillMode", "--", Unit).Trim() is "KillMode=process" or "KillMode=none";
+
+    private string Manager => IsOfUser ? "--user" : "--system";
+
+    // SYSTEMD_EXEC_PID exists since systemd 248.
+    private static bool IsMainProcess() => Environment.GetEnvironmentVariable("SYSTEMD_EXEC_PID") is { } main
+        ? main == $"{Environment.ProcessId}"
+        : Environment.GetEnvironmentVariable("INVOCATION_ID") is not null && File.ReadLines("/proc/self/status").Contains("PPid:\t1");
+
+    private static string? Program(string name) => Folders.Select(folder => Path.Combine(folder, name)).FirstOrDefault(File.Exists);
+
+    private static string Ask(string program, params string[] arguments)
+    {
+        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
+        return process.StandardOutput.ReadToEnd();
+    }
+}

@@ -1,0 +1,196 @@
+using System.Text;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Limits;
+using Dcron.Runners.Output;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Secrets;
+
+namespace Dcron.Runners.Shell;
+
+/// <summary>
+/// Runs one command in a session of its own, in a shim or, on Windows, in the node. The attempt ends when the main process ends: what it
+/// left in the background is not waited for and, unless the attempt was stopped, lives on as it would under cron.
+/// </summary>
+internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvider clock)
+{
+    /// <summary>
+    /// How long output is still taken after the main process has ended, where something in the background keeps it open. What comes later
+    /// is read and thrown away, so that whoever writes it lives on.
+    /// </summary>
+    public static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
+
+    /// <summary>How often memory is looked at.</summary>
+    public static readonly TimeSpan MemoryInterval = TimeSpan.FromSeconds(1);
+
+    // A timer of .NET takes about 49 days at most.
+    private static readonly TimeSpan LongestGrace = TimeSpan.FromDays(40);
+
+    /// <inheritdoc cref="Run.Began"/>
+    public Action<int>? Began { get; init; }
+
+    /// <inheritdoc cref="Run.Used"/>
+    public Action<ResourceUsage>? Used { get; init; }
+
+    /// <summary>After the run: nothing that the command left behind can write to its output any more.</summary>
+    public Task OutputClosed { get; private set; } = Task.CompletedTask;
+
+    /// <param name="kill">What was told to stop has no more time.</param>
+    public async Task<RunEnd> RunAsync(CancellationToken stop, CancellationToken kill)
+    {
+        if (command.Masking is not { } masking) return await StartAsync(stop, kill);
+        output.BeginMasking(new SecretMask(masking.Forms));
+        var end = await StartAsync(stop, kill);
+        output.EndMasking();
+        output.Append(masking.Notice);
+        return end with { Reason = SecretMask.Hide(masking.Forms, end.Reason) };
+    }
+
+    private async Task<RunEnd> StartAsync(CancellationToken stop, CancellationToken kill)
+    {
+        if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
+        try
+        {
+            using var child = ChildProcess.Start(command.Launch);
+            Began?.Invoke(child.Pid);
+            using var cgroup = Confine(child, command.Limits);
+            var end = await AttendAsync(child, stop, kill);
+            if (stop.IsCancellationRequested && end.Outcome != Outcome.Succeeded) cgroup?.Kill();
+            return end.Outcome == Outcome.Failed && (cgroup?.Reached ?? OutOfTime(await child.Exited, command.Limits)) is { } limit
+                ? end with { Reason = $"{end.Reason}: {limit}" }
+                : end;
+        }
+        catch (CannotStartException fault)
+        {
+            return RunEnd.Failed($"not started: {fault.Message}");
+        }
+    }
+
+    private static AttemptCgroup? Confine(ChildProcess child, AttemptLimits limits)
+    {
+        try
+        {
+            return limits.Cgroups?.Confine(child.Pid, limits);
+        }
+        catch (CannotStartException)
+        {
+            foreach (var unread in child.Output) unread.Dispose();
+            throw;
+        }
+    }
+
+    // A shell tells the signal that ended its command as a code.
+    private static string? OutOfTime(ChildExit exit, AttemptLimits limits) =>
+        limits.CpuSeconds > 0 && exit is { Signal: LibC.SigXCpu } or { Code: 128 + LibC.SigXCpu }
+            ? $"it used up the {limits.CpuSeconds} s of {AttemptLimits.Section}.cpu-time"
+            : null;
+
+    private async Task<RunEnd> AttendAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
+    {
+        var launch = command.Launch;
+        using var ended = new CancellationTokenSource();
+        var pipes = child.Output.Select((stream, i) => new OutputPipe(stream, OutputOf(launch, isStderr: i > 0), clock)).ToList();
+        OutputClosed = pipes is [var only] ? only.Closed : Task.WhenAll(pipes.Select(pipe => pipe.Closed));
+        var watching = WatchMemoryAsync(child, launch.MemoryLimit, clock, ended.Token);
+        var feeding = child.Input is { } input ? FeedAsync(input, launch.Stdin!, ended.Token) : Task.CompletedTask;
+
+        var stopped = await WaitAsync(child, stop, kill);
+        var exit = await child.Exited;
+        if (exit.Usage is { } usage) Used?.Invoke(usage);
+        await FinishReadingAsync(pipes);
+        await ended.CancelAsync();
+        await feeding;
+        // What ended well just before it was to be killed has ended well.
+        return await watching is { } overuse && exit.Code is not 0 ? RunEnd.Failed(overuse, exit.Code) : End(exit, stopped, launch, output);
+    }
+
+    private EncodedOutput OutputOf(Launch launch, bool isStderr) =>
+        new(launch.OutputEncoding, launch.MarkStderr ? [] : [output])
+        {
+            Lines = launch.MarkStderr ? new MarkedLines(output, isStderr ? ShellWork.StderrMark : "") : null,
+            Mask = output.NewMask(),
+            Console = launch.CodePage is { } codePage ? new ConsoleText(codePage) : null,
+        };
+
+    /// <summary>Kills all of it once it holds too much. Returns why; null: it did not have to.</summary>
+    private static async Task<string?> WatchMemoryAsync(ChildProcess child, long? limit, TimeProvider clock, CancellationToken ended)
+    {
+        if (limit is not { } most) return null;
+        using var timer = new PeriodicTimer(MemoryInterval, clock);
+        try
+        {
+            while (await timer.WaitForNextTickAsync(ended))
+            {
+                if (child.Memory is not { } held || held <= most) continue;
+                child.Kill();
+                return $"killed: it held {held / (1 << 20)} MiB of memory, and its limit is {ByteSizeText.Format(most)}";
+            }
+        }
+        catch (OperationCanceledException)
+        {
+            // It has ended within its limit.
+        }
+
+        return null;
+    }
+
+    /// <summary>Waits for the main process. Returns what was done to stop it; null: it ended by itself.</summary>
+    private async Task<string?> WaitAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
+    {
+        await Task.WhenAny(child.Exited, WhenAsked(stop, out var registration));
+        await registration.DisposeAsync();
+        if (child.Exited.IsCompleted || !child.Terminate()) return null;
+
+        var grace = command.KillGrace < LongestGrace ? command.KillGrace : LongestGrace;
+        try
+        {
+            await child.Exited.WaitAsync(grace, clock, kill);
+            return "when it was stopped";
+        }
+        catch (Exception late) when (late is TimeoutException or OperationCanceledException)
+        {
+            child.Kill();
+            await child.Exited;
+            return late is TimeoutException ? $"{grace.TotalSeconds:0.###} s after it was told to stop" : "since its node could not wait any longer";
+        }
+    }
+
+    private static Task WhenAsked(CancellationToken stop, out CancellationTokenRegistration registration)
+    {
+        var asked = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        registration = stop.UnsafeRegister(static state => ((TaskCompletionSource)state!).TrySetResult(), asked);
+        return asked.Task;
+    }
+
+    private async Task FinishReadingAsync(List<OutputPipe> pipes)
+    {
+        // Something in the background may keep the pipe open. The attempt has ended all the same.
+        await OutputClosed.WaitAsync(OutputGrace, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        foreach (var pipe in pipes) pipe.Forget();
+    }
+
+    private static async Task FeedAsync(Stream to, string text, CancellationToken ended)
+    {
+        try
+        {
+            await to.WriteAsync(Encoding.UTF8.GetBytes(text), ended);
+        }
+        catch (Exception fault) when (fault is OperationCanceledException or IOException or ObjectDisposedException)
+        {
+            // It did not want (all of) its input. That is its right: `head -1` does it.
+        }
+        finally
+        {
+            await to.DisposeAsync();
+        }
+    }
+
+    private static RunEnd End(ChildExit exit, string? stopped, Launch launch, OutputBuffer output)
+    {
+        if (stopped is not null) return RunEnd.Failed($"{(exit.Code is 0 ? "ended" : exit.Reason)} {stopped}", exit.Code);
+        if (exit.Code is 0) return RunEnd.Succeeded(0);
+        return launch.RunAsUser is { } user && RunAs.Failure(exit, output) is { } failure
+            ? RunEnd.Failed($"not started as '{user}': {failure}")
+            : RunEnd.Failed(exit.Reason, exit.Code);
+    }
+}
