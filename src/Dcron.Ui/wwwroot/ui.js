@@ -114,6 +114,26 @@
   // A link does not load the page anew, so the menu of a phone would stay open.
   document.addEventListener('click', e => e.target.closest('#places a')?.closest(':popover-open')?.hidePopover());
 
+  // A dialog, or its [autofocus] element, gets the focus as it appears, and the opener gets it back. The node could move it only round trips
+  // later, and would take it from a field or button that the user has chosen by then.
+  const dialogs = document.getElementsByClassName('mud-dialog');
+  const openers = new Map();
+  const focusedOnce = new WeakSet();
+  new MutationObserver(() => {
+    for (const [dialog, opener] of openers) {
+      if (dialog.isConnected) continue;
+      openers.delete(dialog);
+      if (document.activeElement === document.body) opener.focus();
+    }
+    for (const dialog of dialogs) {
+      if (!openers.has(dialog)) openers.set(dialog, document.activeElement);
+      const first = dialog.querySelector('[autofocus]') ?? dialog.querySelector('.mud-focus-trap > [tabindex="-1"]');
+      if (!first || focusedOnce.has(first)) continue;
+      focusedOnce.add(first);
+      first.focus();
+    }
+  }).observe(html, { childList: true, subtree: true });
+
   const daysOfKey = { ArrowLeft: -1, ArrowRight: 1, ArrowUp: -7, ArrowDown: 7, PageUp: -28, PageDown: 28 };
   document.addEventListener('keydown', e => {
     if (!daysOfKey[e.key] || e.altKey || e.ctrlKey || e.metaKey || !e.target.matches('.year button')) return;

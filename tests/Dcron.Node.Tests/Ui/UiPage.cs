@@ -121,6 +121,13 @@ public sealed class UiPage : IAsyncDisposable
         }
         """));
 
+    /// <summary>Changes the system's color scheme, and waits until the node has redrawn the page in it.</summary>
+    public async Task UseThemeAsync(bool dark)
+    {
+        await Page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light });
+        await Page.WaitForFunctionAsync("dark => (getComputedStyle(document.body).backgroundColor.match(/\\d+/)[0] < 128) === dark", dark);
+    }
+
     /// <summary>Puts a picture of the whole page among the screenshots.</summary>
     public Task ShootAsync(string name) =>
         Page.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(UiCluster.Screenshots, name + ".png"), Animations = ScreenshotAnimations.Disabled });
@@ -134,8 +141,7 @@ public sealed class UiPage : IAsyncDisposable
         foreach (var (width, dark) in new[] { (390, false), (390, true), (720, true), (1440, true), (1440, false) })
         {
             await Page.SetViewportSizeAsync(width, width == 720 ? 450 : 900);
-            await Page.EmulateMediaAsync(new PageEmulateMediaOptions { ColorScheme = dark ? ColorScheme.Dark : ColorScheme.Light });
-            await Page.WaitForFunctionAsync("dark => (getComputedStyle(document.body).backgroundColor.match(/\\d+/)[0] < 128) === dark", dark);
+            await UseThemeAsync(dark);
             var path = Path.Combine(UiCluster.Screenshots, $"{name}-{width}-{(dark ? "dark" : "light")}.png");
             var whole = new PageScreenshotOptions { Path = path, FullPage = true, Animations = ScreenshotAnimations.Disabled };
             var isChecked = (width, dark) is (390, true) or (1440, false);
