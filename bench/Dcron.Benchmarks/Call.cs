@@ -10,7 +10,7 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
     private static string Help => $"""
         usage: ./build.sh bench [NAME...] [OPTION...]
 
-        Measures real nodes on loopback. Without a name: all of these.
+        Measures real nodes on loopback. The CPU and memory of a node include its shims. Without a name: all of these.
 
         {Listed(onlyByName: false)}
 
@@ -26,7 +26,7 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
           --seconds S     measure for this long
           --settle S      wait for this long before; below the 15 s that are armed ahead a rate flatters
           --events N      this many events
-          --set P=V       a setting of the node, as dcrond takes it: to see what it changes
+          --set P=V       a setting of the node, as dcrond takes it: to see what it changes. For example dcron.executor.orphans=adopt
 
         Exit code: 0 all was measured, whatever the figures; 1 something could not be measured; 64 a wrong call.
         """;

@@ -2,40 +2,56 @@ using System.Globalization;
 
 namespace Dcron.Benchmarks;
 
-/// <summary>What Linux says of processes and of the machine.</summary>
+/// <summary>What Linux says of processes and of the machine. The figures of a node include its shims.</summary>
 internal static class Measures
 {
     // USER_HZ: the unit of times in /proc, the same on every architecture that .NET runs on.
     private const double TicksPerSecond = 100;
 
-    /// <summary>CPU seconds of a process so far, all threads, user and system.</summary>
-    public static double CpuSeconds(int process)
-    {
-        var fields = Stat(process);
-        return (fields[11] + fields[12]) / TicksPerSecond;
-    }
+    private const string ShimName = "dcron-shim";
+
+    /// <summary>CPU seconds of a process so far, all threads, user and system. Commands are not included.</summary>
+    public static double CpuSeconds(int process) => WithShims(process).Sum(one => Stat(one)[11..13].Sum()) / TicksPerSecond;
 
     /// <summary>The same, with its children that have ended.</summary>
-    public static double CpuSecondsWithChildren(int process)
-    {
-        var fields = Stat(process);
-        return (fields[11] + fields[12] + fields[13] + fields[14]) / TicksPerSecond;
-    }
+    public static double CpuSecondsWithChildren(int process) => WithShims(process).Sum(one => Stat(one)[11..15].Sum()) / TicksPerSecond;
 
     /// <summary>Memory of a process that is in RAM now, in MiB.</summary>
-    public static double ResidentMiB(int process) => StatusKiB(process, "VmRSS:") / 1024;
+    public static double ResidentMiB(int process) => MiB(process, "status", "VmRSS:");
 
-    /// <summary>The most that was in RAM at any time.</summary>
-    public static double PeakResidentMiB(int process) => StatusKiB(process, "VmHWM:") / 1024;
+    /// <summary>The same, with each shared page divided among the processes that map it (PSS).</summary>
+    public static double ProportionalMiB(int process) => MiB(process, "smaps_rollup", "Pss:");
+
+    /// <summary>The most that was in RAM at any time. For a node with a shim, the sum of both peaks.</summary>
+    public static double PeakResidentMiB(int process) => MiB(process, "status", "VmHWM:");
 
     /// <summary>Of what is in RAM, all but the pages of files, which processes share and the system takes back when it needs them.</summary>
-    public static double OwnMiB(int process) => ResidentMiB(process) - (StatusKiB(process, "RssFile:") / 1024);
+    public static double OwnMiB(int process) => ResidentMiB(process) - MiB(process, "status", "RssFile:");
 
     /// <summary>Bytes that a process has had written to the disk, with its children that have ended.</summary>
-    public static double Written(int process) => double.Parse(
-        File.ReadLines($"/proc/{process}/io").First(l => l.StartsWith("write_bytes:", StringComparison.Ordinal)).Split(' ')[1], CultureInfo.InvariantCulture);
+    public static double Written(int process) => Sum(process, "io", "write_bytes:");
 
-    public static int ParentOf(int process) => (int)Stat(process)[1];
+    /// <summary>Empty for a release without a shim, and for any other program.</summary>
+    public static IReadOnlyList<int> ShimsOf(int node) => [.. ChildrenOf(node).Where(child => child.Name == ShimName).Select(child => child.Id)];
+
+    public static IReadOnlyList<(int Id, string Name)> ChildrenOf(int parent)
+    {
+        List<(int, string)> children = [];
+        foreach (var folder in Directory.EnumerateDirectories("/proc"))
+        {
+            try
+            {
+                if (int.TryParse(Path.GetFileName(folder), out var process) && (int)Stat(process)[1] == parent)
+                    children.Add((process, File.ReadAllText($"{folder}/comm").TrimEnd()));
+            }
+            catch (IOException)
+            {
+                // It has ended meanwhile.
+            }
+        }
+
+        return children;
+    }
 
     /// <summary>Seconds in which the cores of the machine did something for anybody, another virtual machine included.</summary>
     public static double BusySeconds()
@@ -56,8 +72,13 @@ internal static class Measures
         return [.. text[(text.LastIndexOf(')') + 2)..].Split(' ').Select(f => double.TryParse(f, CultureInfo.InvariantCulture, out var number) ? number : 0)];
     }
 
-    private static double StatusKiB(int process, string name) =>
-        double.Parse(File.ReadLines($"/proc/{process}/status").First(l => l.StartsWith(name, StringComparison.Ordinal))[name.Length..].Replace("kB", "").Trim(), CultureInfo.InvariantCulture);
+    private static IEnumerable<int> WithShims(int process) => [process, .. ShimsOf(process)];
+
+    private static double MiB(int process, string file, string name) => Sum(process, file, name) / 1024;
+
+    private static double Sum(int process, string file, string name) => WithShims(process)
+        .SelectMany(one => File.ReadLines($"/proc/{one}/{file}").Where(line => line.StartsWith(name, StringComparison.Ordinal)))
+        .Sum(line => double.Parse(line[name.Length..].Replace("kB", "").Trim(), CultureInfo.InvariantCulture));
 }
 
 /// <summary>CPU seconds, and bytes written to the disk.</summary>
@@ -69,11 +90,11 @@ internal readonly record struct Spent(double CpuSeconds, double Written)
     public static Spent ByFamily(int parent)
     {
         List<Spent> all = [By(parent)];
-        foreach (var folder in Directory.EnumerateDirectories("/proc"))
+        foreach (var (child, _) in Measures.ChildrenOf(parent))
         {
             try
             {
-                if (int.TryParse(Path.GetFileName(folder), out var process) && Measures.ParentOf(process) == parent) all.Add(By(process));
+                all.Add(By(child));
             }
             catch (IOException)
             {

@@ -135,7 +135,15 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
+        // A shim outlives its node, and its commands would disturb the next measurement.
+        var shims = ProcessId is { } running ? Measures.ShimsOf(running) : [];
         await KillAsync();
+        foreach (var shim in shims)
+        {
+            using var kill = Process.Start(new ProcessStartInfo("kill", ["-KILL", $"{shim}"]) { UseShellExecute = false, RedirectStandardError = true })!;
+            await kill.WaitForExitAsync();
+        }
+
         process?.Dispose();
         Http.Dispose();
         Directory.Delete(folder, recursive: true);

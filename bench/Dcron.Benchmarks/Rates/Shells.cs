@@ -25,11 +25,24 @@ internal sealed class Shells(int most, Timing timing) : Scenario
         var window = timing.NextWindow();
         await window.BeginsAsync();
         var (first, own, all) = (await Metrics.ReadAsync(node), new CpuMeter(node.RunningId), Measures.CpuSecondsWithChildren(node.RunningId));
+        var shims = Measures.ShimsOf(node.RunningId);
+        var ofShims = shims.Select(shim => new CpuMeter(shim)).ToList();
         await window.EndsAsync();
         var rate = (await Metrics.ReadAsync(node)).RateSince(first, Ended, "Succeeded");
         report.Add("node", rate, "/s");
         report.Add("node: CPU a run, the shell included", (Measures.CpuSecondsWithChildren(node.RunningId) - all) * 1000 / rate / timing.Seconds, "ms");
-        report.Add("node: of that its own", own.Cores * 1000 / rate, "ms");
+        report.Add("node: of that its own and its shims'", own.Cores * 1000 / rate, "ms");
+        report.Add("node: RSS, shims included", Measures.ResidentMiB(node.RunningId), "MiB");
+        report.Add("node: PSS, shims included", Measures.ProportionalMiB(node.RunningId), "MiB");
+        report.Add("shims", shims.Count);
+        if (shims.Count > 0)
+        {
+            report.Add("shims: their own CPU a run", ofShims.Sum(meter => meter.Cores) * 1000 / rate, "ms");
+            report.Add("shims: RSS", shims.Sum(Measures.ResidentMiB), "MiB");
+            // RSS counts the runtime's files again, which the node has already mapped.
+            report.Add("shims: PSS", shims.Sum(Measures.ProportionalMiB), "MiB", below: 40);
+        }
+
         report.Add("node to bare loop", rate / bare * 100, "%", atLeast: 85);
     }
 }
