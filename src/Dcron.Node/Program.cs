@@ -1,4 +1,5 @@
 using System.Text;
+using Dcron.Actors.Settings;
 using Dcron.Node;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
@@ -42,6 +43,6 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
         return (int)NodeExitCode.Ok;
     }
 
-    if (FirstProcess.IsThis) return await FirstProcess.RunNodeAsync(args);
+    if (FirstProcess.IsThis) return await FirstProcess.RunNodeAsync(args, adopts: DcronSettings.From(config.Hocon).Orphans == OrphanPolicy.Adopt);
     return (int)await NodeProcess.RunAsync(config, service);
 }

@@ -6,35 +6,93 @@ using Dcron.Runners.Platform;
 namespace Dcron.Runners.Shell;
 
 /// <summary>
-/// In a container a program is often process 1, which inherits every process whose parent has died. There the runtime collects all that
-/// end, also the jobs of this node, and nobody would learn how they ended. So process 1 does nothing but start the node as its child,
-/// pass on signals, and end as it does.
+/// In a container a program is often process 1, which inherits every orphaned process. There the runtime reaps all children, and nobody
+/// would learn how a job ended. So process 1 only starts the node as its child, forwards signals, and exits with the node's exit code.
+/// Its exit kills every process of the container, so it restarts a node whose commands are meant to outlive it.
 /// </summary>
 public static class FirstProcess
 {
-    // The numbers that Linux gives them. A terminal interrupts the node as well, which ends at once when it is interrupted twice.
-    private static readonly (PosixSignal Signal, int Number)[] PassedOn =
-        [(PosixSignal.SIGHUP, 1), (PosixSignal.SIGINT, LibC.SigTerm), (PosixSignal.SIGQUIT, 3), (PosixSignal.SIGTERM, LibC.SigTerm)];
-
     [SupportedOSPlatformGuard("linux")]
     public static bool IsThis => OperatingSystem.IsLinux() && Environment.ProcessId == 1;
 
     /// <param name="arguments">Of this program.</param>
-    /// <returns>The exit code of the node.</returns>
+    /// <param name="adopts">The node adopts the commands of its predecessor, so it is restarted as <see cref="NodeRestarts"/> decides.</param>
+    /// <returns>The exit code of the last node.</returns>
     [SupportedOSPlatform("linux")]
-    public static async Task<int> RunNodeAsync(IEnumerable<string> arguments)
+    public static async Task<int> RunNodeAsync(IEnumerable<string> arguments, bool adopts)
     {
         // Started as 'dotnet dcrond.dll', the program is the runtime.
         var program = Environment.ProcessPath!;
         string[] itself = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [Environment.GetCommandLineArgs()[0]] : [];
-        using var node = Process.Start(new ProcessStartInfo(program, [.. itself, .. arguments]) { UseShellExecute = false })!;
-        var registrations = PassedOn.Select(s => PosixSignalRegistration.Create(s.Signal, context =>
+        var start = new ProcessStartInfo(program, [.. itself, .. arguments]) { UseShellExecute = false };
+        var (clock, restarts, exitCode) = (TimeProvider.System, new NodeRestarts(), 0);
+        using var node = new SignalledNode();
+        while (true)
         {
-            context.Cancel = true;
-            _ = LibC.kill(node.Id, s.Number);
-        })).ToList();
-        await node.WaitForExitAsync();
-        registrations.ForEach(r => r.Dispose());
-        return node.ExitCode;
+            var started = clock.GetTimestamp();
+            if (await node.RunAsync(start) is not { } ended) return exitCode;
+            exitCode = ended.ExitCode;
+            if (!adopts || node.Stopped.IsCompleted) return exitCode;
+            if (restarts.After(exitCode, clock.GetElapsedTime(started), ended.WasRestartRequested) is not { } pause) return exitCode;
+            if (pause == TimeSpan.Zero) continue;
+            await Console.Error.WriteLineAsync($"dcrond: the node exited with code {exitCode}. Restarting it in {pause.TotalSeconds:0} s.");
+            await Task.WhenAny(node.Stopped, Task.Delay(pause, clock));
+        }
+    }
+
+    /// <summary>Forwards signals to the current node process, and remembers a stop that arrives between two of them.</summary>
+    [SupportedOSPlatform("linux")]
+    private sealed class SignalledNode : IDisposable
+    {
+        private const int SigHup = 1, SigQuit = 3;
+
+        // A terminal sends SIGINT to the node as well, and the node exits immediately on a second one.
+        private static readonly (PosixSignal Signal, int Number)[] Forwarded =
+        [
+            (PosixSignal.SIGTERM, LibC.SigTerm), (PosixSignal.SIGINT, LibC.SigTerm), (PosixSignal.SIGQUIT, SigQuit), (PosixSignal.SIGHUP, SigHup),
+            ((PosixSignal)Unix.Current.SigUsr1, Unix.Current.SigUsr1), ((PosixSignal)Unix.Current.SigUsr2, Unix.Current.SigUsr2),
+        ];
+
+        private readonly Lock gate = new();
+        private readonly TaskCompletionSource stopped = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        private readonly List<PosixSignalRegistration> registrations;
+        private int? pid;
+        private bool isRestartRequested;
+
+        public SignalledNode() => registrations = [.. Forwarded.Select(s => PosixSignalRegistration.Create(s.Signal, signal => Forward(signal, s.Number)))];
+
+        public Task Stopped => stopped.Task;
+
+        /// <returns>Null: the container is stopping, and no node was started.</returns>
+        public async Task<(int ExitCode, bool WasRestartRequested)?> RunAsync(ProcessStartInfo start)
+        {
+            using var process = new Process { StartInfo = start };
+            lock (gate)
+            {
+                if (Stopped.IsCompleted) return null;
+                process.Start();
+                (pid, isRestartRequested) = (process.Id, false);
+            }
+
+            await process.WaitForExitAsync();
+            lock (gate)
+            {
+                pid = null;
+                return (process.ExitCode, isRestartRequested);
+            }
+        }
+
+        public void Dispose() => registrations.ForEach(registration => registration.Dispose());
+
+        private void Forward(PosixSignalContext signal, int number)
+        {
+            signal.Cancel = true;
+            lock (gate)
+            {
+                if (number is LibC.SigTerm or SigQuit) stopped.TrySetResult();
+                isRestartRequested |= number == Unix.Current.SigUsr2;
+                if (pid is { } node) _ = LibC.kill(node, number);
+            }
+        }
     }
 }

@@ -1,0 +1,29 @@
+using Dcron.Core.Primitives;
+
+namespace Dcron.Runners.Shell;
+
+/// <summary>Decides whether process 1 of a container starts its node again. It follows the shipped systemd unit, but gives up on a crash loop.</summary>
+internal sealed class NodeRestarts
+{
+    public const int MaxFailures = 5;
+
+    public static readonly TimeSpan Pause = TimeSpan.FromSeconds(2);
+
+    /// <summary>A node that has run this long was not part of a crash loop.</summary>
+    public static readonly TimeSpan StableAfter = TimeSpan.FromMinutes(1);
+
+    private int failures;
+
+    /// <param name="wasRequested">The node was sent SIGUSR2.</param>
+    /// <returns>The pause before the next start; null: the container ends.</returns>
+    public TimeSpan? After(int exitCode, TimeSpan uptime, bool wasRequested)
+    {
+        if (uptime >= StableAfter) failures = 0;
+        return (NodeExitCode)exitCode switch
+        {
+            NodeExitCode.Ok => wasRequested ? TimeSpan.Zero : null,
+            NodeExitCode.Usage or NodeExitCode.Configuration or NodeExitCode.Interrupted => null,
+            _ => ++failures < MaxFailures ? Pause : null,
+        };
+    }
+}
