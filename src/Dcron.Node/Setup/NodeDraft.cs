@@ -23,7 +23,11 @@ internal sealed class NodeDraft
 {
     private const string Origin = "setup";
     private const string InsecureKey = "dcron.security.allow-insecure";
+    private const string OrphansKey = "dcron.executor.orphans";
     private const string ServiceFolder = "/var/lib/dcron";
+
+    // A new node gets other values than the defaults for these, so a file that asks for the default has made a choice.
+    private static readonly string[] ChosenForNewNodes = [OrphansKey, InheritedVariables.Key];
 
     private readonly SetupCall call;
     private readonly Settings settings = new();
@@ -36,7 +40,8 @@ internal sealed class NodeDraft
         var ofFiles = new Settings();
         ofFiles.Set(call.Files.SelectMany(HoconFile.Load));
         overlays = NodeConfig.OverlaysOf(call.Options, call.Environment);
-        Take(ConfigLayers.BeyondDefaults(ofFiles).Where(setting => setting.Path != InsecureKey));
+        Take(ConfigLayers.BeyondDefaults(ofFiles).Where(setting => setting.Path != InsecureKey)
+            .Concat(ofFiles.All.Where(setting => ChosenForNewNodes.Contains(setting.Path))));
         DataDir = ConfigLayers.DataDirOf(settings.All);
     }
 
@@ -128,6 +133,7 @@ internal sealed class NodeDraft
     {
         var (folder, file, aside) = (TrustFiles.FolderIn(DataDir), NodeFile.In(DataDir), $".before-{call.Clock.GetUtcNow():yyyyMMdd-HHmmss-fff}");
         if (!Has(InheritedVariables.Key) && !HasRunBefore()) Set(InheritedVariables.Key, InheritedVariables.Minimal);
+        if (!Has(OrphansKey) && config.Has(NodeRoles.Executor) && !OperatingSystem.IsWindows()) Set(OrphansKey, "adopt");
         PrivateFile.CreateFolder(DataDir);
         if (Directory.Exists(folder))
         {

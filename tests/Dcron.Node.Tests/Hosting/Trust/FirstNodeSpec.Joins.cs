@@ -40,6 +40,14 @@ public sealed partial class FirstNodeSpec
     }
 
     [Fact]
+    public async Task A_node_that_joins_adopts_commands_where_the_platform_can()
+    {
+        Done(await JoinAsync(await first.InviteAsync()));
+
+        Assert.Equal(OperatingSystem.IsWindows() ? "kill" : "adopt", (await next.LoadAsync()).Hocon.GetString("dcron.executor.orphans"));
+    }
+
+    [Fact]
     public async Task Says_what_is_wrong_with_a_join_and_keeps_the_invitation()
     {
         var good = await first.InviteAsync();

@@ -92,6 +92,34 @@ public sealed class InitSpec : IAsyncDisposable
         Assert.Equal((inheritsAll, inheritsPath), (listed.Contains("*"), listed.Contains("*") || listed.Contains("PATH")));
     }
 
+    [Theory]
+    [InlineData("", "", "adopt")]
+    [InlineData("", "dcron.executor.orphans=wait", "wait")]
+    [InlineData("", "akka.cluster.roles=scheduler,api", "kill")]
+    [InlineData("dcron.executor.orphans = kill", "", "kill")]
+    public async Task Turns_adoption_on_for_an_executor_unless_the_settings_choose(string inFile, string option, string orphans)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows cannot adopt commands.");
+        Done(await machine.InitAsync(["--config", await FileWithAsync(inFile), .. option == "" ? [] : new[] { "--set", option }]));
+
+        Assert.Equal(orphans, (await machine.LoadAsync()).Hocon.GetString("dcron.executor.orphans"));
+    }
+
+    [Fact]
+    public async Task Keeps_a_full_environment_that_a_file_asks_for()
+    {
+        Done(await machine.InitAsync("--config", await FileWithAsync("dcron.executor.inherit-environment = [\"*\"]")));
+
+        Assert.Equal(["*"], (await machine.LoadAsync()).Hocon.GetStringList("dcron.executor.inherit-environment"));
+    }
+
+    private async Task<string> FileWithAsync(string line)
+    {
+        var file = Path.Combine(machine.Home, "own.conf");
+        await File.WriteAllTextAsync(file, $"include \"single.conf\"\n{line}\n");
+        return file;
+    }
+
     [Fact]
     public async Task Makes_a_node_on_SQLite_that_waits_for_none_of_its_old_seeds()
     {
