@@ -29,7 +29,13 @@ public sealed partial class DcronClient
     public async Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel) =>
         peers.Directory(node) is { } asked && await TryAskAsync<Departing>(asked, new LeaveCluster(rejoin, why), cancel) is not null;
 
-    public Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel) => directory.Ask<Departing>(new DownNodes(nodes, why), DirectoryTimeout, cancel);
+    public async Task DownAsync(IReadOnlyCollection<string> nodes, string why, CancellationToken cancel)
+    {
+        var down = new DownNodes(nodes, why);
+        await directory.Ask<Departing>(down, DirectoryTimeout, cancel);
+        // No answer is awaited: downing has to work without a scheduler, and one of an earlier release ignores this.
+        scheduler.Tell(down, ActorRefs.NoSender);
+    }
 
     /// <summary>Null: it does not answer.</summary>
     private static async Task<T?> TryAskAsync<T>(ICanTell asked, object message, CancellationToken cancel)

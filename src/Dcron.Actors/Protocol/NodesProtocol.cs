@@ -24,6 +24,6 @@ public sealed record Departing;
 
 /// <summary>
 /// Client to the directory of its own node, which passes it on to one that can write the list of scheduler nodes, where there is one: these
-/// members count as dead. Answered by <see cref="Departing"/>.
+/// members count as dead. Answered by <see cref="Departing"/>. Also client to scheduler, unanswered: stop awaiting their attempts.
 /// </summary>
 internal sealed record DownNodes(IReadOnlyCollection<string> Nodes, string Why);

@@ -16,6 +16,9 @@ public sealed record PartitionEvents(ImmutableArray<JobEvent> Events)
     /// <summary>How executors stood when this was decided, as far as that changed since the entry before.</summary>
     public ImmutableArray<RosterChange> Roster { get; init; } = [];
 
+    /// <summary>The return graces that have changed since the entry before.</summary>
+    public ImmutableArray<AdoptingProcess> Adopting { get; init; } = [];
+
     /// <summary>Somebody outside of the cluster is to hear of the executions that end here.</summary>
     public bool OwesEnds { get; init; }
 
@@ -40,6 +43,9 @@ public sealed record PartitionSnapshot(
 
     /// <summary>Which executors its jobs could have gone to, and when.</summary>
     public Roster Roster { get; init; } = Roster.None;
+
+    /// <summary>The return graces of the processes that are connected or have open attempts.</summary>
+    public ImmutableArray<AdoptingProcess> Adopting { get; init; } = [];
 
     /// <summary>Executions that ended shortly before.</summary>
     public ImmutableArray<EndedExecution> Ended { get; init; } = [];

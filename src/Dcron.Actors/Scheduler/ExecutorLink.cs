@@ -114,11 +114,13 @@ internal sealed class ExecutorLink : UntypedActor
         else if (!isLinked) log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);
         wasUp = true;
         var parts = entries.ToLookup(e => e.Id.Execution.Job.PartitionOf(partitions.Count));
-        for (var i = 0; i < partitions.Count; i++)
-            partitions[i].Tell(new NodeReady(node, Self, [.. parts[i]], report.PreviousTerm, session, report.Predecessors));
-        Context.Parent.Tell(new NodeReady(node, Self, [], report.PreviousTerm, session, report.Predecessors));
+        var ready = new NodeReady(node, Self, [], report.PreviousTerm, session, report.Predecessors) { ReturnGrace = report.ReturnGrace };
+        for (var i = 0; i < partitions.Count; i++) partitions[i].Tell(ready with { Entries = [.. parts[i]] });
+        Context.Parent.Tell(ready);
         if (isLinked && !reachable) TellPartitions(new NodeUnavailable(node.Incarnation));
         if (draining) TellPartitions(new NodeLeaving(node.Incarnation));
+        // The first batch tells the executor that the scheduler knows of its adopted commands, so the shim may lift its fence.
+        if (entries.Any(entry => entry.Adopted)) Send([], 0);
     }
 
     private void Enqueue(ImmutableArray<Order> orders)
@@ -147,12 +149,16 @@ internal sealed class ExecutorLink : UntypedActor
             var orders = ImmutableArray.CreateBuilder<Order>(Math.Min(waiting.Count, MaxOrders));
             var budget = new MessageBudget();
             while (orders.Count < MaxOrders && waiting.TryPeek(out var next) && budget.TryAdd(next.Bytes)) orders.Add(waiting.Dequeue().Order);
-
-            var batch = new OrderBatch(term, node.Incarnation, ++number, orders.DrainToImmutable());
-            inFlight.Enqueue((batch, budget.Bytes));
-            executor.Tell(batch, Self);
-            repeat.At(clock.Now() + RepeatAfter);
+            Send(orders.DrainToImmutable(), budget.Bytes);
         }
+    }
+
+    private void Send(ImmutableArray<Order> orders, int bytes)
+    {
+        var batch = new OrderBatch(term, node.Incarnation, ++number, orders);
+        inFlight.Enqueue((batch, bytes));
+        executor.Tell(batch, Self);
+        repeat.At(clock.Now() + RepeatAfter);
     }
 
     private void Taken(long through)

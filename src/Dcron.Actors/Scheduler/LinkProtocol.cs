@@ -27,7 +27,12 @@ internal sealed record SendOrders(long Session, ImmutableArray<Order> Orders);
 
 /// <summary>Link to partitions: the executor answered with its ledger; it can take work. Entries are those of the partition's jobs.</summary>
 /// <param name="Predecessors">Earlier processes of the node: what is planned there and not among the entries they never started.</param>
-internal sealed record NodeReady(NodeInfo Node, IActorRef Link, ImmutableArray<LedgerEntry> Entries, long PreviousTerm, long Session, ImmutableArray<Incarnation> Predecessors);
+internal sealed record NodeReady(
+    NodeInfo Node, IActorRef Link, ImmutableArray<LedgerEntry> Entries, long PreviousTerm, long Session, ImmutableArray<Incarnation> Predecessors)
+{
+    /// <inheritdoc cref="LedgerReport.ReturnGrace"/>
+    public TimeSpan ReturnGrace { get; init; }
+}
 
 /// <summary>To partitions: plan nothing more there; what is armed stays armed.</summary>
 /// <param name="Removed">It is no member any more; else it does not answer.</param>

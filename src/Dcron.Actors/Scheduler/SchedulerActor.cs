@@ -197,6 +197,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             // From clients, about the cluster.
             case DrainNode m: Change(DrainRules.Decide(state.Drains, m, clock.Now())); break;
             case UndrainNode m: Change(DrainRules.Decide(state.Drains, m)); break;
+            case DownNodes m: TellPartitions(m); break;
             case ReadBackup { Part: BackupPart.Drains }: Sender.Tell(new BackupPage { Drains = state.Drains.Nodes }); break;
             case ShowScheduler: Sender.Tell(Show()); break;
             case AskQueue m: Sender.Tell(Slots.Show(m, clock.Now())); break;

@@ -88,6 +88,9 @@ internal static partial class WireMapper
     public static partial Proto.RosterChange ToProto(this RosterChange model);
     public static partial RosterChange ToCore(this Proto.RosterChange proto);
 
+    public static partial Proto.AdoptingProcess ToProto(this AdoptingProcess model);
+    public static partial AdoptingProcess ToCore(this Proto.AdoptingProcess proto);
+
     private static Proto.NodeStanding Convert(NodeStanding word) => (Proto.NodeStanding)(int)Known(word);
     private static NodeStanding Convert(Proto.NodeStanding word) => Known((NodeStanding)(int)word);
     private static int Convert(ListChangeKind word) => (int)Known(word);

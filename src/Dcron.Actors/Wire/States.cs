@@ -37,6 +37,7 @@ internal static partial class WireMapper
     {
         Events = { entry.Events.Write(ToProto) },
         Roster = { entry.Roster.Write(ToProto) },
+        Adopting = { entry.Adopting.Write(ToProto) },
         OwesEnds = entry.OwesEnds,
         EndsTold = { entry.EndsTold.Select(id => id.ToProto()) },
     };
@@ -44,6 +45,7 @@ internal static partial class WireMapper
     public static PartitionEvents ToCore(this Proto.PartitionEvents entry) => new(entry.Events.Read(ToCore))
     {
         Roster = entry.Roster.Read(ToCore),
+        Adopting = entry.Adopting.Read(ToCore),
         OwesEnds = entry.OwesEnds,
         EndsTold = [.. entry.EndsTold.Select(id => id.ToCore())],
     };
@@ -56,6 +58,7 @@ internal static partial class WireMapper
         Calendars = snapshot.Calendars?.ToProto(),
         PauseRules = snapshot.PauseRules.Version == 0 ? null : snapshot.PauseRules.ToProto(),
         Roster = snapshot.Roster.ToProto(),
+        Adopting = { snapshot.Adopting.Write(ToProto) },
         Ended = { snapshot.Ended.Write(e => new Proto.EndedExecution { Execution = ToProto(e.Execution, default), At = Millis(e.At) }) },
         Deleted = { snapshot.Deleted.Write(ToProto) },
         Term = snapshot.Term,
@@ -68,6 +71,7 @@ internal static partial class WireMapper
             Calendars = snapshot.Calendars?.ToCore(),
             PauseRules = snapshot.PauseRules?.ToCore() ?? PauseRules.None,
             Roster = snapshot.Roster.ToCore(),
+            Adopting = snapshot.Adopting.Read(ToCore),
             Ended = snapshot.Ended.Read(ended => new EndedExecution(ToCore(ended.Execution, default), Instant(ended.At))),
             Deleted = snapshot.Deleted.Read(ToCore),
             Term = snapshot.Term,

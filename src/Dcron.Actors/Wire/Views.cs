@@ -157,6 +157,7 @@ internal static partial class WireMapper
         };
         if (view.StartedAt is { } started) proto.StartedAt = Millis(started);
         if (view.PlannedAt is { } planned) proto.PlannedAt = Millis(planned);
+        if (view.AwaitedUntil is { } until) proto.AwaitedUntil = Millis(until);
         return proto;
     }
 
@@ -165,7 +166,12 @@ internal static partial class WireMapper
         State(view.State),
         Instant(view.StartAt),
         Instant(view.HasStartedAt, view.StartedAt),
-        view.Result is null ? null : view.Result.ToCore()) { Reason = view.Reason, PlannedAt = Instant(view.HasPlannedAt, view.PlannedAt) };
+        view.Result is null ? null : view.Result.ToCore())
+    {
+        Reason = view.Reason,
+        PlannedAt = Instant(view.HasPlannedAt, view.PlannedAt),
+        AwaitedUntil = Instant(view.HasAwaitedUntil, view.AwaitedUntil),
+    };
 
     private static Proto.AttemptView? ToProto(AttemptView view)
     {
@@ -183,6 +189,7 @@ internal static partial class WireMapper
         if (view.Result?.Usage is { } usage) proto.Usage = usage.ToProto();
         if (view.Result?.ExitCode is { } code) proto.ExitCode = code;
         if (view.Output is { } output) proto.Output = output;
+        if (view.AwaitedUntil is { } until) proto.AwaitedUntil = Millis(until);
         return proto;
     }
 
@@ -200,6 +207,7 @@ internal static partial class WireMapper
             Reason = view.Reason,
             Output = view.HasOutput ? view.Output : null,
             OutputCut = view.OutputCut,
+            AwaitedUntil = Instant(view.HasAwaitedUntil, view.AwaitedUntil),
         };
     }
 }

@@ -62,7 +62,8 @@ public sealed record RunTimes(ExecutionId Id, Outcome? Outcome, TimeSpan? Delay,
 
     public static RunTimes Of(ExecutionView run, JobDefinition job, DateTimeOffset now)
     {
-        DateTimeOffset? certain = run.Outcome is null ? now - ReportWithin : null;
+        // An awaited attempt may have started, and may have ended, without a report.
+        DateTimeOffset? certain = run.Outcome is null && run.Attempts.All(attempt => attempt.AwaitedUntil is null) ? now - ReportWithin : null;
         var wanted = run.Trigger switch
         {
             Trigger.Schedule or Trigger.CatchUp => job.StartOf(run.Id.Due),

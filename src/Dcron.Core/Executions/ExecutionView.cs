@@ -39,6 +39,9 @@ public sealed record AttemptView(AttemptId Id, AttemptState State, DateTimeOffse
     /// <summary>Why it ended as it did, or has not started; empty where there is nothing to say.</summary>
     public string Reason { get => Result?.Reason ?? field; init; } = "";
 
+    /// <summary>Its node is away and its command may still be running: it is lost unless the node returns by then. Null: it is not awaited.</summary>
+    public DateTimeOffset? AwaitedUntil { get; init; }
+
     /// <summary>Null: it is not known yet, or not told, as in lists.</summary>
     public string? Output { get; init; }
 

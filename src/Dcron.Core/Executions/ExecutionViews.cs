@@ -42,7 +42,7 @@ public static class ExecutionViews
 
     /// <summary>Whether an attempt is armed though it should have started.</summary>
     public static bool IsLate(AttemptView attempt, DateTimeOffset now) =>
-        attempt is { State: AttemptState.Armed, StartedAt: null } && attempt.StartAt < now - StartUnderWay;
+        attempt is { State: AttemptState.Armed, StartedAt: null, AwaitedUntil: null } && attempt.StartAt < now - StartUnderWay;
 
     private static readonly TimeSpan StartUnderWay = TimeSpan.FromSeconds(1);
 

@@ -12,7 +12,7 @@ namespace Dcron.Core.Health;
 /// <param name="Since">When the partition took over. It knows of no start before the executors report again.</param>
 /// <param name="Started">The attempts that their executors reported as started.</param>
 /// <param name="Nodes">Those that can take work.</param>
-/// <param name="IsInDoubt">Whether a process is gone and its work waits for the doubt grace, which ends by itself.</param>
+/// <param name="IsInDoubt">Whether a process is gone and its work waits for the doubt grace or its return grace, which ends by itself.</param>
 public sealed record SampleContext(
     DateTimeOffset Now,
     DateTimeOffset Since,

@@ -115,11 +115,24 @@ public static class Why
 
     private static void AddOpen(ImmutableArray<string>.Builder said, JobView job, ExecutionView open, Func<ExecutionId, int?> placeOf)
     {
-        var waits = open.Attempts.Where(a => a.Reason.Length > 0 && a.Result is null).Select(a => a.Reason).Distinct().ToList();
+        foreach (var attempt in open.Attempts)
+            if (attempt.AwaitedUntil is { } until) said.Add(Awaited(job, attempt, until));
+        var waits = open.Attempts.Where(a => a is { Reason.Length: > 0, Result: null, AwaitedUntil: null }).Select(a => a.Reason).Distinct().ToList();
         var place = placeOf(open.Id) is { } number ? $"; position {number} in the queue" : "";
         if (waits.Count > 0) said.Add($"{open.Id} has not started: {string.Join("; ", waits)}{place}.");
-        else if (job.Definition.Overlap == OverlapPolicy.Skip && open.Attempts.FirstOrDefault(a => a.State == AttemptState.Running) is { } running)
+        else if (job.Definition.Overlap == OverlapPolicy.Skip && open.Attempts.FirstOrDefault(IsRunning) is { } running)
             said.Add($"{open.Id} has been running on {running.Id.Node} since {Text(running.Since)}. The overlap policy 'skip' skips runs until it finishes.");
+    }
+
+    private static bool IsRunning(AttemptView attempt) => attempt is { State: AttemptState.Running, AwaitedUntil: null };
+
+    private static string Awaited(JobView job, AttemptView attempt, DateTimeOffset until)
+    {
+        var meanwhile = attempt.State == AttemptState.Revoking ? " No further runs are planned until then."
+            : job.Definition.Overlap == OverlapPolicy.Skip ? " The overlap policy 'skip' skips runs meanwhile."
+            : "";
+        return $"{attempt.Id.Execution} may still be running on {attempt.Id.Node}, which is away. It is awaited until {Text(until)}, and then recorded as lost."
+            + $"{meanwhile} If the node will not return, run 'dcron cluster down {attempt.Id.Node}'.";
     }
 
     private static void AddNodes(ImmutableArray<string>.Builder said, JobView job, CandidateHistory book, DateTimeOffset now)

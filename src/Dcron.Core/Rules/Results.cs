@@ -50,11 +50,10 @@ public static class Results
 
     /// <summary>
     /// The executor <paramref name="on"/> is gone, and nothing armed there can start any more. What was to start after it stopped moves
-    /// to another node; what had started is lost. What may have started is lost too, unless its node may yet come back and say.
+    /// to another node. What had started, or may have, is lost unless <paramref name="doubt"/> leaves it open for <see cref="NodeIsBack"/>.
     /// </summary>
     /// <param name="stoppedBy">By its own clock: it started nothing after. Null: not known, up to now.</param>
-    /// <param name="waits">What is in doubt is left as it is, where it is to run once at most: see <see cref="NodeIsBack"/>.</param>
-    public static void NodeGone(Decision decision, Incarnation on, DateTimeOffset? stoppedBy, bool waits)
+    public static void NodeGone(Decision decision, Incarnation on, DateTimeOffset? stoppedBy, Doubt doubt)
     {
         var doubtfulThrough = stoppedBy ?? decision.Now + ClockTolerance;
         foreach (var open in decision.State?.Open ?? [])
@@ -62,13 +61,10 @@ public static class Results
             foreach (var attempt in open.Attempts)
             {
                 if (attempt.On != on || attempt.Phase is not (AttemptPhase.Armed or AttemptPhase.Revoking)) continue;
-                if (attempt.StartAt > doubtfulThrough && !decision.Context.HasStarted(attempt.Id)) LeaveNode(decision, attempt);
-                else if (decision.Context.HasStarted(attempt.Id) || !waits || attempt.Phase == AttemptPhase.Revoking || decision.Job.Definition.OnLost == OnLost.Rerun)
-                {
-                    var hasStarted = decision.Context.HasStarted(attempt.Id);
-                    if (hasStarted || !Rollbacks.EndIfInDoubt(decision, attempt)) Finish(decision, attempt.Id, Lost(attempt, hasStarted, decision.Now));
-                }
-
+                var hasStarted = decision.Context.HasStarted(attempt.Id);
+                if (attempt.StartAt > doubtfulThrough && !hasStarted) LeaveNode(decision, attempt);
+                else if (StaysOpen(decision.Job, attempt, hasStarted, doubt)) continue;
+                else if (hasStarted || !Rollbacks.EndIfInDoubt(decision, attempt)) Finish(decision, attempt.Id, Lost(attempt, hasStarted, decision.Now));
                 if (decision.State is null) return;
             }
         }
@@ -112,6 +108,9 @@ public static class Results
         Finish(decision, attempt.Id, new AttemptResult(Outcome.Skipped, null, reason, null, decision.Now));
         return false;
     }
+
+    private static bool StaysOpen(JobState job, OpenAttempt attempt, bool hasStarted, Doubt doubt) => doubt == Doubt.AwaitsAll
+        || (doubt == Doubt.AwaitsUnconfirmed && !hasStarted && attempt.Phase == AttemptPhase.Armed && job.Definition.OnLost != OnLost.Rerun);
 
     private static void LeaveNode(Decision decision, OpenAttempt attempt)
     {

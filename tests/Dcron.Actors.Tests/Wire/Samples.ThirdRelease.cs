@@ -5,6 +5,7 @@ using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Health;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
 
 namespace Dcron.Actors.Tests.Wire;
@@ -13,6 +14,9 @@ namespace Dcron.Actors.Tests.Wire;
 internal static partial class Samples
 {
     private static RunOverrides Inherited => new(RunOverrides.None.Environment.Add("DCRON_INPUT_DAY", "monday"), []);
+
+    private static ExecutionView Awaited =>
+        new(First.Execution, Trigger.Schedule, 4, [new AttemptView(First, AttemptState.Running, Noon, Noon, null) { AwaitedUntil = At }]);
 
     private static (string, object)[] OfThirdRelease() =>
     [
@@ -43,6 +47,10 @@ internal static partial class Samples
             new Order.Arm(new ArmedAttempt(First, Noon, Trigger.Schedule, 4, Arguments.Work, null, TimeSpan.Zero, HistoryPolicy.Default) { Exclusive = true }),
             new Order.CutOff(Second),
         ])),
+        ("pe.adopting", new PartitionEvents([]) { Adopting = [new AdoptingProcess(new Incarnation(7), "node-1", TimeSpan.FromMinutes(1), Process)] }),
+        ("ps.adopting", new PartitionSnapshot([], [], []) { Adopting = [new AdoptingProcess(Process, "node-1", TimeSpan.FromMinutes(1), Process)] }),
+        ("of.awaited", new OpenFound(Awaited)),
+        ("vx.awaited", Awaited),
         ("dn.stopped", new DrainNotice(3, Process) { StoppedBy = At }),
         ("tb.rollback", new TermBegan(3, "node-1", At) { Rollback = new StoreRollback(At, Noon) }),
         ("sn.stalls", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Stalls = [new Stall("node-2", "slots", At, "200 of 200", [Backup])] }),

@@ -76,7 +76,7 @@ public sealed class RollbacksSpec
 
         if (how == "unknown to its executor") Assert.False(Results.ArmAgain(decision, attempt));
         else if (how == "revoked by a drain") Results.Disarmed(decision, attempt.Id);
-        else if (how == "on a node that is gone") Results.NodeGone(decision, attempt.On, stoppedBy: null, waits: false);
+        else if (how == "on a node that is gone") Results.NodeGone(decision, attempt.On, stoppedBy: null, Doubt.Expired);
         else Results.NodeIsBack(decision, attempt.On, _ => false);
 
         Assert.Empty(decision.State!.Open);

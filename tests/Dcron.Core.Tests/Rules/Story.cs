@@ -137,7 +137,7 @@ internal sealed class Story
     {
         var gone = Nodes.Single(n => n.Name == node);
         Nodes.Remove(gone);
-        Rule(d => Results.NodeGone(d, gone.Incarnation, stoppedBy: null, waits: false));
+        Rule(d => Results.NodeGone(d, gone.Incarnation, stoppedBy: null, Doubt.Expired));
     }
 
     /// <summary>The node lives, and is to start nothing more.</summary>

@@ -71,9 +71,16 @@ internal static class JobViews
             AttemptPhase.Disarmed or AttemptPhase.Ended => AttemptState.Ended,
             _ => throw new InvalidOperationException($"Unknown attempt phase {attempt.Phase}."),
         };
-        var reason = waits ?? (attempt.Phase == AttemptPhase.Unplaced ? PendingPlacement.Why(job, partition.Context(now), open, attempt)
+        var awaited = attempt.Phase is AttemptPhase.Armed or AttemptPhase.Revoking ? partition.AwaitedUntil(attempt.On) : null;
+        var reason = awaited is { } until ? $"node {attempt.Id.Node} is away; the attempt is awaited until {Instants.Text(until)}" : waits ?? (
+            attempt.Phase == AttemptPhase.Unplaced ? PendingPlacement.Why(job, partition.Context(now), open, attempt)
             : attempt.Phase == AttemptPhase.Armed && started is null && partition.UncertainNodes.IsAbout(attempt.On) ? InDoubt
             : "");
-        return new AttemptView(attempt.Id, state, attempt.StartAt, started, attempt.Result) { Reason = reason, PlannedAt = attempt.PlannedAt };
+        return new AttemptView(attempt.Id, state, attempt.StartAt, started, attempt.Result)
+        {
+            Reason = reason,
+            PlannedAt = attempt.PlannedAt,
+            AwaitedUntil = awaited,
+        };
     }
 }

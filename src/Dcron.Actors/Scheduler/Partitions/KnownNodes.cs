@@ -77,6 +77,11 @@ internal sealed class KnownNodes
     /// <summary>The node of a process, unless it is drained; null: that, or the process is not known.</summary>
     public NodeInfo? Working(Incarnation on) => slots.TryGetValue(on, out var slot) && !drained.Contains(slot.Node.Name) ? slot.Node : null;
 
+    public bool Knows(Incarnation on) => slots.ContainsKey(on);
+
+    /// <summary>Whether the process is reachable and not stopping. Its node may be drained.</summary>
+    public bool IsEligible(Incarnation on) => slots.TryGetValue(on, out var slot) && slot.Eligible;
+
     public bool IsDrained(Incarnation on) => slots.TryGetValue(on, out var slot) && drained.Contains(slot.Node.Name);
 
     /// <summary>It is no longer. Returns whose work it answered for: nobody does now.</summary>
@@ -96,8 +101,8 @@ internal sealed class KnownNodes
     /// <summary>The process to talk to about what was started on this one: itself, or a later one that answers for it.</summary>
     public Incarnation Answering(Incarnation on)
     {
-        // A process that is dead may be known still when the next one answers already.
-        return byPredecessor.TryGetValue(on, out var later) ? later[^1].Node.Incarnation : on;
+        // A dead process may still be known when its successor answers, and its ledger may even arrive last.
+        return byPredecessor.GetValueOrDefault(on)?.FindLast(slot => !IsAnsweredFor(slot.Node.Incarnation))?.Node.Incarnation ?? on;
     }
 
     /// <summary>An order for a process that is not known is dropped: its ledger, when it comes, tells what it lacks.</summary>

@@ -101,6 +101,8 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public UncertainNodes UncertainNodes { get; } = new();
 
+    public ReturnGraces ReturnGraces { get; } = new();
+
     public WorkSampler Sampler { get; } = new(new StallTimes(settings.StallAfter));
 
     public PresumedResults PresumedResults { get; } = new();
@@ -151,11 +153,19 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public bool HasStarted(AttemptId id) => Started.ContainsKey(id);
 
+    /// <summary>Until when the attempts of a process that is gone stay open for a successor to adopt; null: they do not.</summary>
+    public DateTimeOffset? AwaitedUntil(Incarnation on) => UncertainNodes.Until(on) is { } until && ReturnGraces.Of(on) > TimeSpan.Zero ? until : null;
+
+    /// <summary>The journal entry for these events, with what has to be durable no later than they are.</summary>
+    public PartitionEvents NewEntry(ImmutableArray<JobEvent> events) =>
+        new(events) { Roster = Roster.TakeUnsaved(), Adopting = ReturnGraces.TakeUnsaved(), OwesEnds = Settings.Notifies };
+
     /// <summary>Applies one journal entry during recovery, and notes what the history may not have been told.</summary>
     /// <param name="followsGap">The journal lacks entries before this one: what builds on them is left out, so that all else goes on.</param>
     public void Recover(PartitionEvents entry, bool followsGap = false)
     {
         Roster.Recover(entry.Roster);
+        ReturnGraces.Recover(entry.Adopting);
         Ends.Apply(entry);
         foreach (var e in entry.Events)
         {
@@ -194,6 +204,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
         foreach (var ended in snapshot.Ended) Closed.Add(ended.Execution, ended.At);
         PauseRules = snapshot.PauseRules;
         Roster.Recover(snapshot.Roster);
+        ReturnGraces.Recover(snapshot.Adopting);
         Ends.Recover(snapshot.OwedEnds);
     }
 
@@ -205,6 +216,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
             Calendars = Calendars,
             PauseRules = PauseRules,
             Roster = Roster.Saved,
+            Adopting = ReturnGraces.Snapshot(Nodes, Jobs),
             Ended = Closed.Snapshot(now),
             Deleted = Deleted.Snapshot(now),
             OwedEnds = Settings.Notifies ? Ends.All : [],

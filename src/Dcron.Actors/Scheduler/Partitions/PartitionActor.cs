@@ -205,7 +205,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         round.TakeDoubts();
         round.TakeDue(partition.Queue.TakeDue(now));
         RepeatRevocations(round, now);
-        if (round.Events.Count == 0 && round.Calendars is null && round.NewRules is null && endsTold.Count == 0)
+        if (round.Events.Count == 0 && round.Calendars is null && round.NewRules is null && endsTold.Count == 0 && !partition.ReturnGraces.MustSave)
         {
             Conclude(round);
             return;
@@ -213,8 +213,8 @@ internal sealed class PartitionActor : UntypedPersistentActor
 
         (inFlight, inFlightSince) = (round, now);
         List<object> entries = [];
-        foreach (var part in round.Events.InParts(MaxEventsInEntry))
-            entries.Add(new PartitionEvents(part) { Roster = partition.Roster.TakeUnsaved(), OwesEnds = partition.Settings.Notifies }.Through(Formats));
+        foreach (var part in round.Events.InParts(MaxEventsInEntry)) entries.Add(partition.NewEntry(part).Through(Formats));
+        if (partition.ReturnGraces.MustSave) entries.Add(partition.NewEntry([]));
         if (endsTold.Count > 0) entries.Add(new PartitionEvents([]) { EndsTold = [.. endsTold] });
         endsTold.Clear();
         if (round.Calendars is { } calendars) entries.Add(calendars);

@@ -17,6 +17,7 @@ internal sealed partial class PartitionRound
             case NodeUnavailable m: Take(m); break;
             case NodeLeaving m: Take(m); break;
             case NodeGone m: Take(m); break;
+            case DownNodes m: Take(m); break;
             case Drains m: Take(m); break;
             case NodesAwaited m: Take(m); break;
             case NodesKnown m: Take(m); break;

@@ -53,15 +53,26 @@ internal sealed partial class PartitionRound
 
     private void Take(NodeGone gone)
     {
-        // Its node has come back and answers for it.
-        if (partition.Nodes.IsAnsweredFor(gone.On)) return;
+        // Otherwise its node has come back and answers for it.
+        if (!partition.Nodes.IsAnsweredFor(gone.On)) Settle(gone);
+        foreach (var earlier in partition.ReturnGraces.InheritedBy(gone.On).ToList())
+        {
+            // Its commands were supervised until now, so their grace starts again.
+            partition.UncertainNodes.Settled(earlier);
+            Take(gone with { On = earlier });
+        }
+    }
+
+    private void Settle(NodeGone gone)
+    {
         partition.Stopped.Gone(gone.On, now);
         MakeUnavailable(gone.On, NodeStanding.Gone);
         var hasWork = HasOpenOn(gone.On);
         var predecessors = partition.Nodes.Gone(gone.On);
         context = partition.Context(now);
-        if (hasWork) ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, waits: true));
-        if (hasWork && HasOpenOn(gone.On)) partition.UncertainNodes.Add(gone, now + partition.Settings.DoubtGrace);
+        if (hasWork) ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, DoubtAbout(gone.On)));
+        if (hasWork && HasOpenOn(gone.On)) partition.UncertainNodes.Add(gone, now + WaitFor(gone.On));
+        else partition.ReturnGraces.Forget(gone.On);
         foreach (var predecessor in predecessors) Take(new NodeGone(predecessor, gone.StoppedBy));
     }
 
@@ -70,13 +81,18 @@ internal sealed partial class PartitionRound
     {
         if (hasNewNodes && !(context.AwaitsNodes && partition.Nodes.Awaited > FewNodes)) TakeDue([.. partition.Waiting]);
         foreach (var gone in partition.UncertainNodes.TakeDue(now))
-            ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, waits: false));
+        {
+            ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, Doubt.Expired));
+            partition.ReturnGraces.Forget(gone.On);
+        }
     }
 
     private void Take(NodesKnown known)
     {
         var gone = partition.Jobs.All.SelectMany(j => j.Open).SelectMany(o => o.Attempts)
             .Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking && !known.Members.Contains(a.On)).Select(a => a.On).ToHashSet();
+        // A successor that has not reported to this scheduler yet may still supervise their commands. They are gone when it is.
+        gone.RemoveWhere(process => known.Members.Contains(partition.ReturnGraces.SupervisorOf(process)));
         foreach (var incarnation in gone) Take(known.List?.IsFree(incarnation) != false ? new NodeGone(incarnation) : NodeGone.WithoutWord(incarnation));
     }
 

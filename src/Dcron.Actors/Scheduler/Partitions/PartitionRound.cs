@@ -69,7 +69,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     private void Take(ClusterStarted _)
     {
         foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList())
-            Decide(job.Name, before => JobDecisions.ClusterStarted(before!, context, partition.Settings.DoubtGrace + SettledAfter));
+            Decide(job.Name, before => JobDecisions.ClusterStarted(before!, context, LongestWait(job) + SettledAfter));
     }
 
     private void Take(NodeReports reports)
@@ -98,9 +98,11 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         partition.Nodes.Ready(ready.Node, ready.Link, ready.Session, ready.Predecessors);
         partition.Stopped.Ready(ready.Node);
         NoteStanding(ready.Node.Incarnation);
+        NoteReturnGrace(ready, there);
         context = partition.Context(now);
         var held = ready.Entries.ToDictionary(e => e.Id);
         DisarmForgotten(ready);
+        CutOffUnwanted(ready);
         foreach (var job in there)
         {
             foreach (var attempt in job.Open.SelectMany(o => o.Attempts))

@@ -3,8 +3,8 @@ using Dcron.Core.Nodes;
 namespace Dcron.Actors.Scheduler.Partitions;
 
 /// <summary>
-/// Nodes that are gone and may have started something without having said so, each until it comes back and tells, or for a grace. Not
-/// durable: a scheduler that takes over finds the same attempts on a process that is no member, and waits again.
+/// Processes that are gone and whose attempts stay open until their node returns, or for the doubt grace or their return grace. Not
+/// durable: after a failover the scheduler finds the same attempts on a process that is not a member, and waits again.
 /// </summary>
 internal sealed class UncertainNodes
 {
@@ -25,6 +25,15 @@ internal sealed class UncertainNodes
     public bool IsAbout(Incarnation on) => open.ContainsKey(on);
 
     public void Add(NodeGone gone, DateTimeOffset until) => open.TryAdd(gone.On, (gone, until));
+
+    /// <summary>Null: it is not waited for.</summary>
+    public DateTimeOffset? Until(Incarnation on) => open.TryGetValue(on, out var wait) ? wait.Until : null;
+
+    /// <summary>Ends the wait for it, if there is one.</summary>
+    public void Expire(Incarnation on, DateTimeOffset now)
+    {
+        if (open.TryGetValue(on, out var wait)) open[on] = (wait.Gone, now);
+    }
 
     /// <summary>It has come back.</summary>
     public void Settled(Incarnation on) => open.Remove(on);

@@ -1,0 +1,59 @@
+using Dcron.Actors.Protocol;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Rules;
+
+namespace Dcron.Actors.Scheduler.Partitions;
+
+// Nodes whose commands outlive their process: how long their attempts are awaited, and which adopted commands must not go on.
+internal sealed partial class PartitionRound
+{
+    /// <param name="there">The jobs with open attempts on the process or on its predecessors.</param>
+    private void NoteReturnGrace(NodeReady ready, List<JobState> there)
+    {
+        var self = ready.Node.Incarnation;
+        // The ledger of a dead process may arrive after that of its successor.
+        if (partition.Nodes.IsAnsweredFor(self)) return;
+        partition.ReturnGraces.Note(self, ready.Node, ready.ReturnGrace, hasWork: there.Exists(job => JobTable.IsOn(job, self)));
+        foreach (var predecessor in ready.Predecessors)
+        {
+            if (there.Exists(job => JobTable.IsOn(job, predecessor))) partition.ReturnGraces.Note(predecessor, ready.Node, ready.ReturnGrace, hasWork: true);
+            else partition.ReturnGraces.Forget(predecessor);
+        }
+    }
+
+    // Nobody would take the result of such a command, and the next run of its job may have started.
+    private void CutOffUnwanted(NodeReady ready)
+    {
+        foreach (var entry in ready.Entries.Where(e => e is { Adopted: true, Phase: LedgerPhase.Running }))
+        {
+            var isWanted = FindOpen(entry.Id) is { Phase: AttemptPhase.Armed or AttemptPhase.Revoking } attempt
+                && MaySpeakOf(ready.Node.Incarnation, attempt, null);
+            if (!isWanted) partition.Nodes.Order(ready.Node.Incarnation, new Order.CutOff(entry.Id));
+        }
+    }
+
+    // An operator says that these nodes will not return. One that still takes work has returned meanwhile, or will be restarted and adopt.
+    private void Take(DownNodes down)
+    {
+        foreach (var record in partition.ReturnGraces.OfNodes(down.Nodes))
+        {
+            if (partition.Nodes.IsEligible(record.Supervisor)) continue;
+            partition.ReturnGraces.Withdraw(record);
+            // The end of its successor would no longer lead to it.
+            if (record.Supervisor != record.Process) Take(new NodeGone(record.Process));
+            partition.UncertainNodes.Expire(record.Process, now);
+        }
+    }
+
+    /// <summary>How long the attempts of a process stay open once it is gone.</summary>
+    private TimeSpan WaitFor(Incarnation on) =>
+        partition.ReturnGraces.Of(on) is var grace && grace > partition.Settings.DoubtGrace ? grace : partition.Settings.DoubtGrace;
+
+    private TimeSpan LongestWait(JobState job) =>
+        job.Open.SelectMany(open => open.Attempts).Select(attempt => WaitFor(attempt.On)).Append(partition.Settings.DoubtGrace).Max();
+
+    private Doubt DoubtAbout(Incarnation on) => partition.ReturnGraces.Of(on) > TimeSpan.Zero ? Doubt.AwaitsAll : Doubt.AwaitsUnconfirmed;
+}
