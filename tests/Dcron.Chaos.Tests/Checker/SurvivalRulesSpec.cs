@@ -41,9 +41,9 @@ public sealed class SurvivalRulesSpec
     {
         var evidence = Struck(Adopting(Lost()), "kill", 12);
 
-        Assert.Equal(["survival"], Broken(evidence with { ReturnGrace = TimeSpan.FromSeconds(20) }));
-        Assert.Empty(Broken(evidence with { ReturnGrace = TimeSpan.FromSeconds(19) }));
-        Assert.Equal(LossCause.AwayTooLong, Assert.Single(Losses.Of(evidence with { ReturnGrace = TimeSpan.FromSeconds(19) })).Cause);
+        Assert.Equal(["survival"], Broken(evidence with { ReturnGrace = TimeSpan.FromSeconds(21) }));
+        Assert.Empty(Broken(evidence with { ReturnGrace = TimeSpan.FromSeconds(20) }));
+        Assert.Equal(LossCause.AwayTooLong, Assert.Single(Losses.Of(evidence with { ReturnGrace = TimeSpan.FromSeconds(20) })).Cause);
     }
 
     [Fact]

@@ -26,6 +26,7 @@ public sealed class LeftoversSpec
     {
         var shim = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", "setsid env -i /bin/sh -c 'echo ready; sleep 300; :' & wait"])
         {
+            UseShellExecute = false,
             RedirectStandardOutput = true,
             Environment = { [Leftovers.Variable] = folder },
         })!;

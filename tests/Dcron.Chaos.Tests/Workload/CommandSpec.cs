@@ -21,6 +21,7 @@ public sealed class CommandSpec
 
         using var shell = Process.Start(new ProcessStartInfo("/bin/sh", ["-c", command])
         {
+            UseShellExecute = false,
             RedirectStandardOutput = true,
             Environment =
             {

@@ -31,8 +31,8 @@ internal sealed class Survival(CaseFile file)
     /// <summary>The default of dcron.executor.return-grace.</summary>
     public static readonly TimeSpan ReturnGrace = TimeSpan.FromSeconds(60);
 
-    // The shim's fence ends commands shortly before the grace is over.
-    private static readonly TimeSpan FenceMargin = TimeSpan.FromSeconds(10);
+    // The shim's fence ends commands 10 s before the grace is over. It counts from the node's last ping, which is up to 1 s old.
+    private static readonly TimeSpan FenceMargin = TimeSpan.FromSeconds(11);
 
     // Covers shifted clocks, and a start that the shim had queued when its node died.
     private static readonly TimeSpan Moment = TimeSpan.FromSeconds(1);
