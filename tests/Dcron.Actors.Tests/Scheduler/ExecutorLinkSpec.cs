@@ -70,6 +70,18 @@ public sealed class ExecutorLinkSpec : TestKit
     }
 
     [Fact]
+    public async Task Passes_on_the_return_grace_and_confirms_adopted_entries_with_an_empty_batch()
+    {
+        Assert.True((await HelloAsync()).AwaitsReturn);
+
+        link.Tell(Ledger([Entry(0) with { Adopted = true }]) with { ReturnGrace = TimeSpan.FromMinutes(1) });
+
+        foreach (var partition in partitions) Assert.Equal(TimeSpan.FromMinutes(1), (await partition.ExpectMsgAsync<NodeReady>()).ReturnGrace);
+        var batch = await executor.ExpectMsgAsync<OrderBatch>();
+        Assert.Equal((1, 0), (batch.Number, batch.Orders.Length));
+    }
+
+    [Fact]
     public async Task Takes_no_answer_of_another_term_or_another_process()
     {
         await HelloAsync();

@@ -82,6 +82,21 @@ public sealed class PartitionRosterSpec(ITestOutputHelper output) : PartitionTes
     }
 
     [Fact]
+    public async Task Saves_a_return_grace_without_waiting_for_events_if_work_is_already_there()
+    {
+        var partition = await StartAsync();
+        var armed = await ArmedAsync(partition, Job("a"));
+        var grace = TimeSpan.FromMinutes(1);
+
+        partition.Tell(new NodeReady(N1, Link1.Ref, [new LedgerEntry(armed.Id, LedgerPhase.Armed, null)], 0, Session, []) { ReturnGrace = grace });
+        await FindAsync(partition, "a");
+
+        var entry = Assert.IsType<PartitionEvents>(Entries[^1]);
+        Assert.Empty(entry.Events);
+        Assert.Equal(new AdoptingProcess(N1.Incarnation, "n1", grace, N1.Incarnation), Assert.Single(entry.Adopting));
+    }
+
+    [Fact]
     public async Task Tells_an_executor_when_it_was_chosen_and_what_a_run_was_asked_for_with()
     {
         var overrides = new RunOverrides(ImmutableSortedDictionary<string, string>.Empty.Add("LEVEL", "debug"), []);

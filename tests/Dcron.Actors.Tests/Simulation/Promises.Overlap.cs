@@ -26,7 +26,9 @@ internal sealed partial class Promises
         if (others.Count > 0 && Forbids(attempt) && !IsForced(id.Execution))
         {
             foreach (var other in others)
-                Require(IsForced(other.Execution) || HasFinished(other), $"{id} started at {now:O} while {other} ran, and the job forbids overlap ({Definition(attempt).Overlap}, nodes {Definition(attempt).Target.Nodes}):\n{Story(id.Execution)}\nand\n{Story(other.Execution)}");
+                Require(
+                    IsForced(other.Execution) || (!fenced.Contains(other) && HasFinished(other)),
+                    $"{id} started at {now:O} while {other} ran, and the job forbids overlap:\n{Story(id.Execution)}\nand\n{Story(other.Execution)}");
         }
 
         running[id] = attempt;

@@ -87,6 +87,7 @@ internal sealed partial class Promises(List<PartitionEvents> journal)
     {
         CheckKills();
         CheckStops();
+        CheckAdoption();
         foreach (var name in Events().Select(e => e.Job).Distinct().ToList()) CheckAccounts(name, jobs.Find(name));
     }
 

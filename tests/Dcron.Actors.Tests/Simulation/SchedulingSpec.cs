@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using CsCheck;
 using Dcron.Core.Definitions;
@@ -22,6 +23,13 @@ public sealed class SchedulingSpec
     private static readonly Gen<Step[]> Scenarios =
         Gen.Select(Gen.Int[0, 2500], Gen.Int[0, 30], Gen.Int[0, 6], Gen.Int[0, 47], (wait, what, deliveries, which) => new Step(wait, what, deliveries, which)).Array[1, 50];
 
+    private static readonly Gen<Step[]> AdoptionScenarios = Gen
+        .Select(Gen.Int[0, 2500], Gen.Int[0, 58], Gen.Int[0, 6], Gen.Int[0, 47], (wait, what, deliveries, which) => new Step(wait, what, deliveries, which))
+        .Array[10, 50];
+
+    // Below and above the doubt grace. The third node starts without adopt.
+    private static readonly TimeSpan[] ReturnGraces = [TimeSpan.FromSeconds(12), TimeSpan.FromSeconds(5), TimeSpan.Zero];
+
     private static readonly TimeSpan[] ClockErrors = [.. new[] { 0, 400, -400, 900, -900 }.Select(ms => TimeSpan.FromMilliseconds(ms))];
 
     private static readonly AfterSchedule AfterC = new([JobId.Of("a")], AfterOn.Done, AfterJoin.All);
@@ -31,19 +39,31 @@ public sealed class SchedulingSpec
 
     /// <summary>The same thousand scenarios each time, so that a failure is one of the change at hand.</summary>
     [Fact]
-    public void Keeps_its_promises_in_a_thousand_scenarios() => RunMany(1000, followers: false);
+    public void Keeps_its_promises_in_a_thousand_scenarios() => RunMany(Scenarios, 1000, scenario => Run(scenario, followers: false));
 
     /// <summary>The same with jobs that run after others.</summary>
     [Fact]
-    public void Keeps_its_promises_to_followers() => RunMany(40, followers: true);
+    public void Keeps_its_promises_to_followers() => RunMany(Scenarios, 40, scenario => Run(scenario, followers: true));
 
-    private static void RunMany(int scenarios, bool followers) =>
-        Parallel.For(1, scenarios + 1, number =>
+    /// <summary>The same with commands that outlive their node's process.</summary>
+    [Fact]
+    public void Keeps_its_promises_where_nodes_adopt()
+    {
+        var reached = new ConcurrentBag<AdoptionCoverage>();
+
+        RunMany(AdoptionScenarios, 150, scenario => reached.Add(RunWithAdoption(scenario)));
+
+        var (survived, fenced, cutOff) = (reached.Sum(r => r.Survived), reached.Sum(r => r.Fenced), reached.Sum(r => r.CutOff));
+        Assert.True(survived >= 100 && fenced >= 5 && cutOff >= 5, $"Too few cases: {survived} survived, {fenced} fenced, {cutOff} cut off.");
+    }
+
+    private static void RunMany(Gen<Step[]> scenarios, int count, Action<Step[]> run) =>
+        Parallel.For(1, count + 1, number =>
         {
-            var scenario = Scenarios.Generate(new PCG((uint)number, (ulong)number), null, out _);
+            var scenario = scenarios.Generate(new PCG((uint)number, (ulong)number), null, out _);
             try
             {
-                Run(scenario, followers);
+                run(scenario);
             }
             catch (BrokenPromise e)
             {
@@ -53,13 +73,19 @@ public sealed class SchedulingSpec
 
     /// <summary>New scenarios each time, for as long as CsCheck_Time says in seconds; what it finds is shrunk. Run by <c>build.sh explore</c>.</summary>
     [Fact(Explicit = true)]
-    public void Keeps_its_promises_whatever_happens() => Scenarios.Sample(scenario => Run(scenario, followers: scenario.Length % 4 == 0), iter: 1000, print: Describe);
+    public void Keeps_its_promises_whatever_happens()
+    {
+        Scenarios.Sample(scenario => { Run(scenario, followers: scenario.Length % 4 == 0); }, iter: 1000, print: Describe);
+        AdoptionScenarios.Sample(scenario => { RunWithAdoption(scenario); }, iter: 1000, print: Describe);
+    }
+
+    private static AdoptionCoverage RunWithAdoption(Step[] scenario) => Run(scenario, followers: scenario.Length % 20 == 0, ReturnGraces).Coverage;
 
     private static string Describe(Step[] scenario) => string.Join('\n', scenario.Select(step => step.ToString()));
 
-    private static void Run(Step[] scenario, bool followers)
+    private static Promises Run(Step[] scenario, bool followers, params TimeSpan[] returnGraces)
     {
-        var world = new World(ClockErrors, followers ? Follows : new DependencyGraph());
+        var world = new World(ClockErrors, followers ? Follows : new DependencyGraph(), returnGraces);
         world.Ask(new JobCommand.Put(Definition("a", 0)));
         world.Ask(new JobCommand.Put(Definition("b", scenario.Length)));
         if (followers)
@@ -76,6 +102,7 @@ public sealed class SchedulingSpec
 
         world.Settle();
         world.CheckSettled();
+        return world.Promises;
     }
 
     private static DependencyGraph GraphOf(params (JobId Job, AfterSchedule After)[] jobs)
@@ -111,6 +138,15 @@ public sealed class SchedulingSpec
             case 22 or 23: world.ChangeCalendars(step.Which); break;
             case 24: world.ChangePauses(step.Which); break;
             case 25: world.StopExecutor(step.Which); break;
+            case 31 or 32 or 33 or 34: world.CrashExecutor(step.Which); break;
+            case >= 35 and <= 41: world.RestartDead($"n{step.Which % 3}", remembers: step.Which % 8 != 0); break;
+            case 42 or 43: world.StopForRestart(step.Which); break;
+            case 44: world.LoseMachine(step.Which); break;
+            case 45: world.Down($"n{step.Which % 3}"); break;
+            case 46: world.SetReturnGrace($"n{step.Which % 3}", ReturnGraces[step.Which / 3 % 3]); break;
+            case 47 or 48: world.CrashScheduler(written: step.Which % 2 == 0); break;
+            case 49 or 50 or 51 or 52: world.Run(TimeSpan.FromSeconds(step.Which % 6 == 0 ? 16 : 2)); break;
+            case >= 53 and <= 58: world.CrashBusyNode(TimeSpan.FromSeconds(step.Which % 8 == 0 ? 18 : step.Which % 5), failsOver: step.What == 58); break;
             default: world.Persist(); break;
         }
     }

@@ -7,9 +7,10 @@ using Dcron.Core.Primitives;
 namespace Dcron.Actors.Tests.Simulation;
 
 /// <summary>An executor process: the real ledger, with the order numbering, the refusal of old terms and the warrant of the actor around it.</summary>
-internal sealed class SimulatedExecutor
+internal sealed partial class SimulatedExecutor
 {
     private readonly NodeInfo node;
+    private readonly World world;
     private readonly Promises promises;
     private readonly ExecutorLedger ledger = new();
     private readonly Dictionary<AttemptId, ArmedAttempt> starts = [];
@@ -20,12 +21,13 @@ internal sealed class SimulatedExecutor
     private SimulatedLink? scheduler;
     private long lastOrders;
 
-    /// <param name="before">The node's last process, where its file of starts is still there.</param>
-    public SimulatedExecutor(NodeInfo node, TimeSpan clockError, Promises promises, SimulatedExecutor? before, DateTimeOffset now)
+    /// <param name="before">The node's last process on the same machine.</param>
+    /// <param name="remembers">Its start ledger is still there.</param>
+    public SimulatedExecutor(NodeInfo node, TimeSpan clockError, TimeSpan returnGrace, World world, SimulatedExecutor? before, bool remembers)
     {
-        (this.node, ClockError, this.promises) = (node, clockError, promises);
-        predecessors = before is null ? [] : [.. before.predecessors, before.node.Incarnation];
-        foreach (var entry in before?.ledger.Entries().Where(e => e.StartedAt is not null) ?? []) Adopt(before!, entry, now);
+        (this.node, ClockError, ReturnGrace, this.world, promises) = (node, clockError, returnGrace, world, world.Promises);
+        predecessors = before is null || !remembers ? [] : [.. before.predecessors, before.node.Incarnation];
+        if (before is not null) TakeOver(before, remembers, world.Now);
     }
 
     public NodeInfo Node => node;
@@ -40,12 +42,6 @@ internal sealed class SimulatedExecutor
 
     /// <summary>As real time goes; null: confirmed all the time.</summary>
     public DateTimeOffset? WarrantEnds { get; set; }
-
-    public void Crash()
-    {
-        Alive = false;
-        foreach (var id in ends.Keys) promises.Stopped(id);
-    }
 
     public void Stop() => Stopping = true;
 
@@ -79,6 +75,7 @@ internal sealed class SimulatedExecutor
         {
             promises.Started(attempt, node, now);
             starts[attempt.Id] = attempt;
+            NoteCommand(attempt);
             ends[attempt.Id] = now + Duration(attempt.Id);
             reports.Add(new Report.Started(attempt.Id, ledger.StartedAt(attempt.Id)));
         }
@@ -89,6 +86,7 @@ internal sealed class SimulatedExecutor
         ends.Remove(id);
         promises.Stopped(id);
         var (outcome, reason) = told.TryGetValue(id, out var why) ? why : (Fails(id) ? Outcome.Failed : Outcome.Succeeded, "");
+        promises.Ended(id, outcome);
         Conclude(id, new AttemptResult(outcome, null, reason, ledger.StartedAt(id), end + ClockError));
     }
 
@@ -130,10 +128,11 @@ internal sealed class SimulatedExecutor
         SendReports();
     }
 
-    private void Adopt(SimulatedExecutor before, LedgerEntry entry, DateTimeOffset now)
+    private void Adopt(SimulatedExecutor before, LedgerEntry entry, bool supervised, DateTimeOffset now)
     {
         starts[entry.Id] = before.starts[entry.Id];
-        ledger.Adopt(before.starts[entry.Id], entry.StartedAt!.Value);
+        ledger.Adopt(before.starts[entry.Id], entry.StartedAt!.Value, supervised);
+        if (ends.ContainsKey(entry.Id)) return;
         var ended = before.ledger.Unacknowledged(DateTimeOffset.MaxValue).FirstOrDefault(r => r.Attempt == entry.Id)?.Result;
         ledger.Finish(entry.Id, ended ?? new AttemptResult(Outcome.Lost, null, "", entry.StartedAt, now + ClockError));
         ledger.AcknowledgedByHistory(entry.Id);
@@ -145,7 +144,8 @@ internal sealed class SimulatedExecutor
         if (!ledger.Accept(hello.Term)) return;
         scheduler = from;
         lastOrders = 0;
-        from.ToScheduler.Enqueue(new LedgerReport(hello.Term, node.Incarnation, before, [.. ledger.Entries()], hello.Session) { Predecessors = predecessors });
+        var report = new LedgerReport(hello.Term, node.Incarnation, before, [.. ledger.Entries()], hello.Session);
+        from.ToScheduler.Enqueue(report with { Predecessors = predecessors, ReturnGrace = ReturnGrace });
         reports.Clear();
         RepeatReports();
     }
@@ -156,6 +156,7 @@ internal sealed class SimulatedExecutor
         if (batch.Number == lastOrders + 1)
         {
             lastOrders = batch.Number;
+            fences.Clear();
             foreach (var order in batch.Orders) Obey(order, now);
             Work(now);
         }
@@ -170,12 +171,20 @@ internal sealed class SimulatedExecutor
             case Order.Arm x: ledger.Arm(x.Attempt); break;
             case Order.Disarm x: reports.Add(ledger.Disarm(x.Attempt, x.Revocation)); break;
             case Order.Kill x: End(x.Attempt, Outcome.Cancelled, x.Reason, now); break;
+            case Order.CutOff x:
+                if (ledger.IsRunning(x.Attempt)) EndRunning(x.Attempt, Outcome.Lost, "cut off", now);
+                promises.Coverage.CutOff++;
+                break;
             case Order.Acknowledge x: ledger.AcknowledgedByScheduler(x.Attempt); break;
             default: throw new InvalidOperationException($"Unknown order {order}.");
         }
     }
 
-    private static TimeSpan Duration(AttemptId id) => TimeSpan.FromMilliseconds(20 + StableHash.Of(id.ToString()) % 2500);
+    private TimeSpan Duration(AttemptId id)
+    {
+        var hash = StableHash.Of(id.ToString());
+        return TimeSpan.FromMilliseconds(world.HasLongCommands && hash % 3 == 0 ? 3000 + hash % 25_000 : 20 + hash % 2500);
+    }
 
     private static bool Fails(AttemptId id) => StableHash.Of(id.ToString()) % 5 == 0;
 }

@@ -94,7 +94,8 @@ internal sealed class SimulatedLink
         {
             case LedgerReport m when m.Term == term && m.Session == session && !IsUp:
                 IsUp = true;
-                toPartition(new NodeReady(Executor.Node, Self, m.Entries, m.PreviousTerm, session, m.Predecessors));
+                toPartition(new NodeReady(Executor.Node, Self, m.Entries, m.PreviousTerm, session, m.Predecessors) { ReturnGrace = m.ReturnGrace });
+                if (m.Entries.Any(entry => entry.Adopted)) Send(new SendOrders(session, []));
                 if (Executor.Stopping) toPartition(new NodeLeaving(Executor.Node.Incarnation));
                 break;
             case LedgerReport: break;

@@ -72,7 +72,7 @@ internal sealed class SimulatedScheduler
     {
         if (inFlight is not { } round) return;
         inFlight = null;
-        if (round.Events.Count > 0) journal.Add(new PartitionEvents([.. round.Events]));
+        if (round.Events.Count > 0 || Partition.ReturnGraces.MustSave) journal.Add(Partition.NewEntry([.. round.Events]));
         if (round.Calendars is { } changed) calendars.Add(changed);
         if (round.NewRules is { } rules) pauses.Add(rules);
         if (!conclude) return;

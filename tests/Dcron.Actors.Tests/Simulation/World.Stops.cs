@@ -23,11 +23,11 @@ internal sealed partial class World
 
     private void Stop(SimulatedExecutor executor, DateTimeOffset at)
     {
-        if (Now >= at - StopTakes + CutOffAfter) executor.CutOff(Now);
+        if (Now >= at - StopTakes + CutOffAfter && !restarting.Contains(executor)) executor.CutOff(Now);
         if (Now < at) return;
         stops.Remove(executor);
         if (!executor.Alive || links.All(l => l.Executor != executor)) return;
-        executor.Crash();
+        executor.Crash(Now);
         certainlyDead[executor] = Now + executor.ClockError;
         removals[executor] = Now;
     }

@@ -39,8 +39,11 @@ internal sealed partial class World
 
     /// <param name="clockErrors">How wrong the clocks of the executors are, in turn.</param>
     /// <param name="follows">Who follows whom, all the time.</param>
-    public World(TimeSpan[] clockErrors, DependencyGraph follows)
+    /// <param name="graces">The return graces of the first nodes; none: no node adopts.</param>
+    public World(TimeSpan[] clockErrors, DependencyGraph follows, params TimeSpan[] graces)
     {
+        HasLongCommands = graces.Length > 0;
+        foreach (var (i, grace) in graces.Index()) SetReturnGrace($"n{i}", grace);
         (this.clockErrors, this.follows) = (clockErrors, follows);
         Promises = new Promises(journal);
         scheduler = new SimulatedScheduler(1, journal, calendarJournal, pauseJournal, follows, Now);
@@ -55,6 +58,7 @@ internal sealed partial class World
     public void Pass(TimeSpan time, int deliveries)
     {
         Now += time;
+        foreach (var executor in latest.Values) executor.Supervise(Now);
         foreach (var (executor, at) in stops) Stop(executor, at);
         foreach (var (executor, at) in removals.Where(r => r.Value <= Now).ToList()) Remove(executor, at);
         foreach (var (executor, _) in gone.Where(g => g.Value <= Now).ToList())
@@ -153,7 +157,7 @@ internal sealed partial class World
     public void CrashExecutor(int which)
     {
         if (Pick(which) is not { Executor.Alive: true } link) return;
-        link.Executor.Crash();
+        link.Executor.Crash(Now);
         // Some deaths are found out about, and then it is known by when; of others there is only silence.
         if (which % 2 == 0) certainlyDead[link.Executor] = Now + link.Executor.ClockError + TimeSpan.FromMilliseconds(which);
         removals.TryAdd(link.Executor, Now + RemovedAfter);
@@ -211,6 +215,7 @@ internal sealed partial class World
     /// <summary>Everything heals, and goes on for long enough that whatever can end has ended.</summary>
     public void Settle()
     {
+        HasLongCommands = false;
         Heal();
         drains = Drains.None;
         scheduler.Tell(drains);
@@ -261,9 +266,10 @@ internal sealed partial class World
     {
         // Two processes of one node cannot be: the earlier one is dead by now, if it was not before.
         latest.TryGetValue(name, out var before);
-        before?.Crash();
+        before?.Crash(Now);
         var node = new NodeInfo(name, new Incarnation(++incarnations), ImmutableSortedDictionary<string, string>.Empty);
-        var executor = new SimulatedExecutor(node, clockErrors[incarnations % clockErrors.Length], Promises, remembers ? before : null, Now);
+        var (clockError, grace) = (clockErrors[incarnations % clockErrors.Length], returnGraces.GetValueOrDefault(name));
+        var executor = new SimulatedExecutor(node, clockError, grace, this, before is { HasMachine: true } ? before : null, remembers);
         latest[name] = executor;
         links.Add(new SimulatedLink(scheduler.Term, executor, scheduler.Tell));
     }
@@ -272,6 +278,7 @@ internal sealed partial class World
     private void Remove(SimulatedExecutor executor, DateTimeOffset at)
     {
         removals.Remove(executor);
+        if (executor.Alive) executor.GiveUp();
         Promises.Left(executor.Node.Incarnation, Now);
         links.RemoveAll(l => l.Executor == executor);
         scheduler.Tell(new NodeUnavailable(executor.Node.Incarnation));

@@ -39,6 +39,18 @@ public sealed class ExecutorLedgerSpec
         Assert.True(ledger.IsQuiet);
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 0)]
+    public void Only_a_supervised_attempt_is_reported_as_adopted_and_holds_a_slot(bool supervised, int slots)
+    {
+        ledger.Adopt(At(5), Noon, supervised);
+
+        Assert.Equal((supervised, slots), (Assert.Single(ledger.Entries()).Adopted, ledger.SlotsInUse));
+        ledger.Finish(At(5).Id, new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon));
+        Assert.Equal(0, ledger.SlotsInUse);
+    }
+
     [Fact]
     public void Reports_again_what_the_scheduler_has_not_acknowledged()
     {

@@ -78,6 +78,22 @@ public sealed class WhySpec
     public void Says_that_what_runs_keeps_a_job_that_skips_overlap_from_running() =>
         Assert.Contains("has been running on n1", Assert.Single(NotNow(With(d => d with { Overlap = OverlapPolicy.Skip }) with { Open = [Open(1)] })));
 
+    [Theory]
+    [InlineData(AttemptState.Running, OverlapPolicy.Allow, "")]
+    [InlineData(AttemptState.Running, OverlapPolicy.Skip, " The overlap policy 'skip' skips runs meanwhile.")]
+    [InlineData(AttemptState.Armed, OverlapPolicy.Queue, "")]
+    [InlineData(AttemptState.Revoking, OverlapPolicy.Allow, " No further runs are planned until then.")]
+    public void Says_until_when_an_attempt_is_awaited(AttemptState state, OverlapPolicy overlap, string meanwhile)
+    {
+        var open = Open(1, state);
+        var awaited = open with { Attempts = [open.Attempts[0] with { Reason = "node n1 is away", AwaitedUntil = Now.AddMinutes(1) }] };
+
+        Assert.Equal(
+            "backup.20261124T120100Z may still be running on n1, which is away. It is awaited until 2026-11-24T12:31:00Z, and then recorded as lost."
+                + $"{meanwhile} If the node will not return, run 'dcron cluster down n1'.",
+            Assert.Single(NotNow(With(d => d with { Overlap = overlap }) with { Open = [awaited] })));
+    }
+
     [Fact]
     public void Says_that_a_job_which_it_runs_after_does_not_exist()
     {

@@ -1,0 +1,282 @@
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler;
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using static Dcron.Actors.Tests.Scheduler.ReturnGraceStory;
+
+namespace Dcron.Actors.Tests.Scheduler;
+
+/// <summary>Attempts of a node that adopts stay open for its return grace. The doubt grace is 15 s.</summary>
+public sealed class ReturnGraceSpec
+{
+    [Theory]
+    [InlineData("started", 60, 60)]
+    [InlineData("started", 5, 15)]
+    [InlineData("started", 0, 0)]
+    [InlineData("unconfirmed", 60, 60)]
+    [InlineData("unconfirmed", 0, 15)]
+    [InlineData("revoking", 60, 60)]
+    [InlineData("revoking", 0, 0)]
+    [InlineData("rerun", 60, 60)]
+    [InlineData("rerun", 0, 0)]
+    public void An_attempt_is_lost_only_when_the_wait_for_its_node_is_over(string state, int grace, int lostAt)
+    {
+        var story = new ReturnGraceStory(grace, change: job => job with { OnLost = state == "rerun" ? OnLost.Rerun : OnLost.Mark });
+        if (state == "started") story.Start();
+        if (state == "revoking") story.Ask(new JobCommand.Pause(Job, ""));
+
+        story.Gone(A);
+
+        AssertLostAt(story, lostAt);
+        Assert.Equal(state == "rerun" ? [Due.AddSeconds(lostAt)] : [], story.Events.OfType<JobEvent.AttemptPlanned>().Select(e => e.At));
+    }
+
+    [Fact]
+    public void What_is_due_later_moves_at_once()
+    {
+        var story = new ReturnGraceStory(schedule: "0,9 0 12 * * *");
+
+        story.Gone(A);
+
+        Assert.Equal([Idle], story.Events.OfType<JobEvent.AttemptMoved>().Select(e => e.To!.On));
+        Assert.Null(story.Outcome);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_scheduler_that_never_saw_the_process_waits_for_it(bool fromSnapshot)
+    {
+        var story = Crashed();
+        story.Until(20);
+
+        story.FailOver(fromSnapshot);
+
+        AssertLostAt(story, 80);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void A_successor_that_answers_ends_the_wait_and_reports_the_true_outcome(bool failsOver)
+    {
+        var story = Crashed();
+        if (failsOver) story.FailOver(fromSnapshot: false, B);
+        story.Until(59);
+
+        story.Ready(B, 60, [A], Adopted);
+        story.Until(300);
+
+        Assert.Equal((AttemptState.Running, null), (story.View.State, story.View.AwaitedUntil));
+        story.Finish(B, Outcome.Failed);
+        Assert.Equal(Outcome.Failed, story.Outcome);
+        Assert.DoesNotContain(story.Orders, sent => sent.Order is Order.CutOff);
+    }
+
+    // A grace never shrinks, also not to zero: the shim of the first process may still count by its own.
+    [Theory]
+    [InlineData(60, "", 160)]
+    [InlineData(90, "", 190)]
+    [InlineData(20, "", 160)]
+    [InlineData(0, "", 160)]
+    [InlineData(90, "journal", 190)]
+    [InlineData(90, "snapshot", 190)]
+    public void The_grace_starts_again_when_the_successor_is_gone(int successorsGrace, string recoversFrom, int lostAt)
+    {
+        var story = Crashed();
+        story.Ready(B, successorsGrace, [A], Adopted);
+        // The new scheduler knows B as a member, and never hears from it.
+        if (recoversFrom != "") story.FailOver(recoversFrom == "snapshot", B);
+        story.Until(100);
+
+        story.Gone(B);
+
+        AssertLostAt(story, lostAt);
+    }
+
+    [Fact]
+    public void A_kill_goes_to_the_last_process_of_a_chain_even_if_its_ledger_came_first()
+    {
+        var story = Crashed();
+        story.Ready(C, 60, [A, B], Adopted);
+        story.Ready(B, 60, [A], Adopted);
+        story.Gone(B);
+        story.Until(200);
+
+        story.Ask(new JobCommand.Kill(Attempt.Execution, "enough"));
+
+        Assert.Equal((C, new Order.Kill(Attempt, "enough")), story.Orders[^1]);
+    }
+
+    [Theory]
+    [InlineData("kill", true)]
+    [InlineData("replace", true)]
+    [InlineData("delete", false)]
+    public void What_was_ordered_during_the_gap_takes_effect_on_return_without_a_retry(string what, bool isKilled)
+    {
+        var story = Crashed(what == "replace" ? "0,20 0 12 * * *" : "0 0 12 * * *", OverlapPolicy.Replace);
+        if (what == "kill") story.Ask(new JobCommand.Kill(Attempt.Execution, "enough"));
+        if (what == "delete") story.Ask(new JobCommand.Delete(Job));
+        story.Until(30);
+        Assert.Null(story.Outcome);
+
+        story.Ready(B, 60, [A], Adopted);
+        story.Finish(B, Outcome.Failed);
+
+        Assert.Equal(isKilled, story.Orders.Exists(sent => sent.To == B && sent.Order is Order.Kill));
+        Assert.Equal(Outcome.Failed, story.Outcome);
+        Assert.Empty(story.Events.OfType<JobEvent.AttemptPlanned>());
+    }
+
+    [Theory]
+    [InlineData(OverlapPolicy.Allow, true, true)]
+    [InlineData(OverlapPolicy.Skip, false, false)]
+    [InlineData(OverlapPolicy.Queue, false, true)]
+    [InlineData(OverlapPolicy.Replace, false, true)]
+    public void A_due_time_during_the_gap_follows_the_overlap_policy(OverlapPolicy policy, bool duringGap, bool inTheEnd)
+    {
+        var story = Crashed("0,20 0 12 * * *", policy);
+
+        story.Until(30);
+        Assert.Equal(duringGap, IsArmed());
+        story.Ready(B, 60, [A], Adopted);
+        story.Finish(B, Outcome.Succeeded);
+
+        Assert.Equal(inTheEnd, IsArmed());
+
+        bool IsArmed() => story.Orders.Exists(sent => sent.Order is Order.Arm arm && arm.Attempt.Id.Execution.Due == Due.AddSeconds(20));
+    }
+
+    [Theory]
+    [InlineData(59, true, true, false)]
+    [InlineData(60, true, true, true)]
+    [InlineData(10, false, true, true)]
+    [InlineData(60, true, false, false)]
+    public void An_adopted_command_is_cut_off_if_it_is_closed_or_its_reporter_may_not_answer(int returnsAt, bool answers, bool adopted, bool isCutOff)
+    {
+        var story = Crashed();
+        story.Until(returnsAt);
+
+        story.Ready(B, 60, answers ? [A] : [], Adopted with { Adopted = adopted });
+
+        Assert.Equal(isCutOff, story.Orders.Contains((B, new Order.CutOff(Attempt))));
+    }
+
+    // The same name does not prove the same machine, nor that the commands are dead.
+    [Fact]
+    public void A_node_that_returns_without_its_start_ledger_does_not_end_the_wait()
+    {
+        var story = Crashed();
+
+        story.Ready(B, 60);
+
+        AssertLostAt(story, 60);
+    }
+
+    [Theory]
+    [InlineData("removed", "n1", 10)]
+    [InlineData("removed", "n2", 60)]
+    [InlineData("unreachable", "n1", 10)]
+    [InlineData("unreachable, then a failover", "n1", 25)]
+    [InlineData("reachable", "n1", 70)]
+    public void Downing_a_node_ends_the_wait(string state, string downed, int lostAt)
+    {
+        var story = new ReturnGraceStory();
+        story.Start();
+        if (state == "removed") story.Gone(A);
+        else if (state != "reachable") story.Tell(new NodeUnavailable(A));
+        story.Until(10);
+
+        story.Tell(new DownNodes([downed], ""));
+        if (state.EndsWith("failover", StringComparison.Ordinal)) story.FailOver(fromSnapshot: false);
+        else if (state != "removed") story.Gone(A);
+
+        AssertLostAt(story, lostAt);
+    }
+
+    [Fact]
+    public void Downing_a_successor_that_this_scheduler_never_heard_ends_the_wait()
+    {
+        var story = Crashed();
+        story.Ready(B, 60, [A], Adopted);
+        story.FailOver(fromSnapshot: false, B);
+
+        story.Tell(new DownNodes(["n1"], ""));
+
+        Assert.Equal(Outcome.Lost, story.Outcome);
+    }
+
+    [Theory]
+    [InlineData(false, AttemptState.Running)]
+    [InlineData(true, AttemptState.Armed)]
+    public void An_awaited_attempt_says_until_when_and_is_neither_a_stall_nor_late_nor_too_long(bool failsOver, AttemptState state)
+    {
+        var story = new ReturnGraceStory(grace: 3600);
+        story.Start();
+        story.Gone(A);
+        if (failsOver) story.FailOver(fromSnapshot: false);
+        story.Until(1800);
+
+        var view = story.View;
+        var times = RunTimes.Of(new ExecutionView(Attempt.Execution, Trigger.Schedule, 1, [view]), story.Definition, story.Now);
+
+        Assert.Equal((state, Due.AddHours(1)), (view.State, view.AwaitedUntil));
+        Assert.Equal("node n1 is away; the attempt is awaited until 2026-11-24T13:00:00Z", view.Reason);
+        Assert.False(ExecutionViews.IsLate(view, story.Now));
+        Assert.Empty(story.Partition.SampleWork(story.Now).Items);
+        Assert.Null(times.Length);
+        Assert.Equal(failsOver ? null : TimeSpan.Zero, times.Delay);
+    }
+
+    [Fact]
+    public void A_snapshot_keeps_no_grace_of_a_process_that_is_gone_and_has_no_open_attempt()
+    {
+        var story = Crashed();
+        story.Ready(B, 60, [A], Adopted);
+        Assert.Equal([A, B], Kept());
+
+        story.Finish(B, Outcome.Succeeded);
+
+        Assert.Equal([B], Kept());
+
+        IEnumerable<Core.Nodes.Incarnation> Kept() => story.Partition.Snapshot(1, story.Now).Adopting.Select(a => a.Process).OrderBy(p => p.Value);
+    }
+
+    [Fact]
+    public void A_reboot_job_that_skips_overlap_runs_after_the_wait_for_its_run_from_before_the_reboot()
+    {
+        var story = new ReturnGraceStory(schedule: "@reboot", change: job => job with { Overlap = OverlapPolicy.Skip });
+        story.Tell(new ClusterStarted());
+        story.Until(100);
+        story.FailOver(fromSnapshot: false);
+        var before = Assert.Single(Assert.Single(story.Partition.Jobs.Find(Job)!.Open).Attempts);
+        story.Gone(Idle);
+        story.Ready(B, 60);
+
+        story.Tell(new ClusterStarted());
+        story.Until(170);
+
+        Assert.Equal([(before.Id, Outcome.Lost)], story.Events.OfType<JobEvent.AttemptFinished>().Select(e => (e.Attempt, e.Result.Outcome)));
+        Assert.Contains(story.Orders, sent => sent.To == B && sent.Order is Order.Arm);
+    }
+
+    private static ReturnGraceStory Crashed(string schedule = "0 0 12 * * *", OverlapPolicy overlap = OverlapPolicy.Allow)
+    {
+        var story = new ReturnGraceStory(60, schedule, job => job with { Overlap = overlap, Retry = RetryPolicy.None with { Attempts = 3 } });
+        story.Start();
+        story.Gone(A);
+        return story;
+    }
+
+    private static void AssertLostAt(ReturnGraceStory story, int second)
+    {
+        story.Until(second);
+
+        var finished = Assert.Single(story.Events.OfType<JobEvent.AttemptFinished>(), e => e.Attempt == Attempt);
+        Assert.Equal((Outcome.Lost, Due.AddSeconds(second)), (finished.Result.Outcome, finished.At));
+    }
+}

@@ -1,0 +1,72 @@
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler;
+
+namespace Dcron.Actors.Tests.Simulation;
+
+// What happens to nodes whose commands outlive their process.
+internal sealed partial class World
+{
+    private static readonly TimeSpan RestartStopTakes = TimeSpan.FromMilliseconds(700);
+
+    private readonly Dictionary<string, TimeSpan> returnGraces = [];
+    private readonly HashSet<SimulatedExecutor> restarting = [];
+
+    /// <summary>Some commands outlast a restart, and some the return grace.</summary>
+    public bool HasLongCommands { get; private set; }
+
+    /// <summary>The setting for the node's next process. Zero turns adoption off.</summary>
+    public void SetReturnGrace(string name, TimeSpan grace) => returnGraces[name] = grace;
+
+    public void LoseMachine(int which)
+    {
+        var executor = latest[$"n{which % 3}"];
+        executor.LoseMachine();
+        if (links.Exists(link => link.Executor == executor)) removals.TryAdd(executor, Now + RemovedAfter);
+    }
+
+    /// <summary>A service manager restarts a dead process, perhaps before the cluster has removed it.</summary>
+    public void RestartDead(string name, bool remembers)
+    {
+        if (!latest[name].Alive) StartExecutor(name, remembers);
+    }
+
+    /// <summary>The case that adoption is for, which single steps rarely add up to: a node dies under a command and is restarted.</summary>
+    public void CrashBusyNode(TimeSpan away, bool failsOver)
+    {
+        Run(TimeSpan.FromSeconds(1));
+        if (links.FindIndex(link => link.Executor.RunsCommands) is not (>= 0 and var busy)) return;
+        var name = links[busy].Executor.Node.Name;
+        CrashExecutor(busy);
+        Run(away);
+        if (failsOver) CrashScheduler(written: true);
+        RestartDead(name, remembers: true);
+    }
+
+    /// <summary>A node leaves gracefully, and its commands run on.</summary>
+    public void StopForRestart(int which)
+    {
+        if (Pick(which) is not { Executor: { Alive: true, Stopping: false } executor, Reachable: true } || executor.ReturnGrace == TimeSpan.Zero) return;
+        executor.Stop();
+        restarting.Add(executor);
+        stops[executor] = Now + RestartStopTakes;
+        scheduler.Tell(new NodeLeaving(executor.Node.Incarnation));
+    }
+
+    /// <summary>An operator declares a dead node down, whether or not its commands still run.</summary>
+    public void Down(string name)
+    {
+        if (latest[name].Alive) return;
+        latest[name].GiveUp();
+        scheduler.Tell(new DownNodes([name], ""));
+    }
+
+    /// <summary>The cluster works normally for a while, and dead nodes stay away.</summary>
+    public void Run(TimeSpan time)
+    {
+        for (var until = Now + time; Now < until;)
+        {
+            Pass(TimeSpan.FromMilliseconds(500), 100);
+            Persist();
+        }
+    }
+}
