@@ -32,6 +32,8 @@ internal static class DeparturesApi
                 nodes. If the node is still alive, it exits when it learns that it was downed. The cluster normally does this automatically after a
                 few seconds; use this request when it cannot decide.
 
+                It also ends the wait for the node's awaited attempts (`awaitedUntil`), even if the node has already been removed from the cluster.
+
                 Rejected for a reachable node. Also rejected if half or more of the scheduler nodes are unreachable, because they may be the surviving
                 side of a network partition.
                 """)

@@ -43,5 +43,5 @@ internal static class ExecutionResponses
     private static AttemptResponse ToResponse(AttemptView attempt, bool withOutput) => new(
         attempt.Id.Node, attempt.Id.Number, attempt.State.Word(), attempt.StartAt, attempt.StartedAt, attempt.Result?.FinishedAt,
         attempt.Result?.Outcome.ToString(), attempt.Result?.ExitCode, attempt.Reason, (long?)attempt.Result?.Usage?.Cpu.TotalMilliseconds,
-        attempt.Result?.Usage?.PeakMemory, withOutput ? attempt.Output : null, withOutput ? attempt.OutputCut : null);
+        attempt.Result?.Usage?.PeakMemory, withOutput ? attempt.Output : null, withOutput ? attempt.OutputCut : null, attempt.AwaitedUntil);
 }

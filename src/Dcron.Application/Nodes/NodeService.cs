@@ -55,6 +55,12 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     public async Task<string[]> DownAsync(string? name, OperatorNote note, bool force, CancellationToken cancel)
     {
         var (why, nodes) = (Why(note), await client.ListNodesAsync(cancel));
+        if (name is not null && nodes.All(node => node.Name != name) && IsAwaited(name))
+        {
+            await client.DownAsync([name], why, cancel);
+            return [name];
+        }
+
         NodeView[] down = name is null ? [.. nodes.Where(node => node.Status == "unreachable")] : [nodes.Named(name)];
         RefuseHarm(Departures.WhyNotDown(down, nodes), force);
         var names = Array.ConvertAll(down, node => node.Name);
@@ -105,6 +111,10 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
         if (answer.Drain is null) _ = (await client.ListNodesAsync(cancel)).Named(name);
         return answer;
     }
+
+    // A node that has been removed from the cluster is still named by its awaited attempts.
+    private bool IsAwaited(string node) =>
+        jobs.Current.Open.SelectMany(open => open.Attempts).Any(attempt => attempt.Id.Node == node && attempt.AwaitedUntil is not null);
 
     private static void RefuseHarm(string? harm, bool force)
     {

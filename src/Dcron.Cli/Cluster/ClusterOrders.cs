@@ -25,7 +25,8 @@ internal static class ClusterOrders
     public static Verb Down(GlobalOptions options) => OfNode(
         options,
         "down",
-        "Marks an unreachable node as down immediately. Its running attempts become Lost, and its pending attempts move to other nodes.",
+        "Marks an unreachable node as down immediately. Its running attempts become Lost, and its pending attempts move to other nodes. "
+            + "Also ends the wait for the awaited attempts of a node that has already been removed.",
         "dcron cluster down worker-3",
         "Mark {0} as down?",
         "is marked as down",

@@ -46,7 +46,9 @@ public sealed record AttemptResponse(
     [OmitEmpty, Description("The highest observed memory usage. Usually absent for attempts shorter than a second.")] long? PeakMemoryBytes,
     [OmitEmpty(With = nameof(AttemptResponse.OutputCut)), Description("Truncated to head and tail if over the limit. Only returned for a single execution.")]
     string? Output,
-    [OmitEmpty, Description("The number of bytes omitted between head and tail.")] long? OutputCut);
+    [OmitEmpty, Description("The number of bytes omitted between head and tail.")] long? OutputCut,
+    [OmitEmpty, Description("Only while its node is away and its command may still be running. Unless the node returns by then, the attempt becomes `Lost`.")]
+    DateTimeOffset? AwaitedUntil = null);
 
 /// <summary>The <c>data</c> of an event of an attempt's output. <c>Skipped</c> counts the bytes left out before it.</summary>
 public sealed record OutputEvent(long Offset, long Skipped, string Text);

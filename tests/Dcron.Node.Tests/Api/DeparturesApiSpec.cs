@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
+using Dcron.Core.Executions;
 using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Node.Tests.Api;
 
@@ -42,6 +44,20 @@ public sealed class DeparturesApiSpec : ApiSpec
         Client.Nodes = [Node("a", "up")];
         Assert.Equal("""{"nodes":[]}""", (await PostAsync("down-unreachable")).Text);
         Assert.Equal(2, Client.Departures.Count);
+    }
+
+    [Fact]
+    public async Task Shows_an_awaited_attempt_and_downs_its_node_although_it_is_no_member()
+    {
+        await Host.PutJobAsync("backup", """{"schedule": "0 2 * * *", "work": {"kind": "noop"}}""");
+        var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
+        var attempt = new AttemptView(new AttemptId(id, "gone", 1), AttemptState.Running, id.Due, id.Due, null) { AwaitedUntil = id.Due.AddMinutes(1) };
+        (await PostAsync("down", """{"node": "gone"}""")).AssertProblem(404, "node-not-found");
+        Client.Keep((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { Open = [new ExecutionView(id, Trigger.Schedule, 1, [attempt])] });
+
+        Assert.Contains("\"awaitedUntil\":\"2026-11-24T07:01:00Z\"", (await Host.GetAsync("/api/jobs/backup")).Text);
+        Assert.Equal("""{"nodes":["gone"]}""", (await PostAsync("down", """{"node": "gone"}""")).Text);
+        Assert.Equal(["gone downed: requested by an operator"], Client.Departures);
     }
 
     [Fact]
