@@ -8,6 +8,7 @@ using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Connectors;
 using Dcron.Runners.Http;
+using Dcron.Runners.Output;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Policy;
 using Dcron.Runners.Secrets;
@@ -79,8 +80,9 @@ public sealed class RunnerSet
     private async ValueTask<RunEnd> SetUpAndRunAsync(IWorkRunner runner, Run run, CancellationToken stop)
     {
         var secrets = new Dictionary<string, string>();
+        IReadOnlyList<OutputFile> files = [];
         var work = await SetUp(run, CheckAndResolve, stop);
-        var resolved = run with { Attempt = run.Attempt with { Work = work } };
+        var resolved = run with { Attempt = run.Attempt with { Work = work }, OutputFiles = files };
         foreach (var (name, value) in SecretInputs(run.Attempt)) secrets[name] = value;
         var forms = SecretForms.Of(secrets.Values.Concat(LiteralSecrets(work)));
         if (secrets.Count == 0 && forms.Length == 0) return await runner.RunAsync(resolved, stop);
@@ -89,6 +91,7 @@ public sealed class RunnerSet
         WorkSpec CheckAndResolve()
         {
             run.Rules.Allow.CheckWork(run.Attempt);
+            if (!run.Attempt.CopyOutput.IsEmpty) files = OutputFile.AllOf(run.Attempt, run.Rules.Allow);
             return SecretReferences.Resolve(
                 run.Attempt.Work, name => secrets.GetValueOrDefault(name) ?? (secrets[name] = run.Rules.Secrets.Read(name, run.Attempt, run.Node)));
         }

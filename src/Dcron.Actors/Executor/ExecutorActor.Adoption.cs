@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Event;
+using Dcron.Actors.Executor.Copies;
 using Dcron.Actors.Executor.Starts;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
@@ -66,9 +67,11 @@ internal sealed partial class ExecutorActor
             if (command.Process is { } process) starts.Began(attempt.Id, process.Pid);
             running.Adopt(attempt, command);
         }
-        // Its output has been copied, and the job may not want it in the history.
-        else if (attempt.CopyOutput.Any(copy => !copy.InHistory)) Conclude(attempt, recorded, "", 0);
-        else Conclude(attempt, recorded, command.Output.ToText(), command.Output.Cut);
+        else
+        {
+            var output = OutputCopier.AfterEarlierCopy(attempt, command.Output, command.Files);
+            Conclude(attempt, recorded, output.ToText(), output.Cut);
+        }
     }
 
     private void AdoptOrphan(StartedAttempt before)

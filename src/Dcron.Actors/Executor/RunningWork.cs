@@ -86,7 +86,11 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         {
             ResourceUsage? usage = null;
             var end = stop.Explain(await perform(run with { Kill = stop.Killed, StopReason = () => stop.Reason, Used = used => usage = used }, stop.Requested));
-            var over = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, end.At ?? clock.Now(), run.Output) { Usage = usage };
+            var over = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, end.At ?? clock.Now(), run.Output)
+            {
+                Usage = usage,
+                Files = end.Files,
+            };
             ended(await copier.CopyAsync(over, runners.Rules.Allow, stop.Killed));
         });
     }
@@ -134,4 +138,7 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
 internal readonly record struct WorkEnded(ArmedAttempt Attempt, Outcome Outcome, int? ExitCode, string Reason, DateTimeOffset At, OutputBuffer Output)
 {
     public ResourceUsage? Usage { get; init; }
+
+    /// <inheritdoc cref="RunEnd.Files"/>
+    public IReadOnlyList<OutputFileResult>? Files { get; init; }
 }

@@ -72,7 +72,8 @@ public static class BlockingCalls
         return false;
     }
 
-    private static void Enqueue(Action call)
+    /// <summary>Makes a call that nobody waits for. It must not throw.</summary>
+    internal static void Enqueue(Action call)
     {
         lock (Waiting)
         {

@@ -46,6 +46,9 @@ public sealed record Run(ArmedAttempt Attempt, string Node, OutputBuffer Output,
     internal NodeRules Rules { get; init; } = NodeRules.Default;
 
     internal Masking? Masking { get; init; }
+
+    /// <summary>For a runner that can stream its output. The files of other work are written when it has ended.</summary>
+    internal IReadOnlyList<OutputFile> OutputFiles { get; init; } = [];
 }
 
 /// <summary>How work ended as its runner sees it.</summary>
@@ -56,6 +59,9 @@ public readonly record struct RunEnd(Outcome Outcome, int? ExitCode, string Reas
 {
     /// <summary>Null: just now.</summary>
     public DateTimeOffset? At { get; init; }
+
+    /// <summary>The files that a shim streamed the output to. One without an entry lost its shim. Null: no shim wrote any.</summary>
+    public IReadOnlyList<OutputFileResult>? Files { get; init; }
 
     public static RunEnd Succeeded(int? exitCode = null) => new(Outcome.Succeeded, exitCode, "");
 

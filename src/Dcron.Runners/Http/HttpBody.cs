@@ -27,6 +27,8 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
                 held += count;
                 if (decoders is null && held < MarkLength) continue;
                 Pass();
+                foreach (var output in outputs)
+                    if (output.Files is { } files) await files.RoomAsync().WaitAsync(stop);
             }
         }
         finally

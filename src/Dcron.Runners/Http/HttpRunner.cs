@@ -21,6 +21,7 @@ public sealed class HttpRunner : IWorkRunner
     public async ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
         var work = (HttpWork)run.Attempt.Work;
+        run.Output.StreamTo(run.OutputFiles, run.Clock);
         try
         {
             using var request = HttpRequests.Of(work, run);
@@ -50,7 +51,10 @@ public sealed class HttpRunner : IWorkRunner
     private static async Task<RunEnd> JudgeAsync(HttpWork work, HttpResponseMessage response, OutputBuffer output, CancellationToken stop)
     {
         var status = (int)response.StatusCode;
+        // A job that wants to see the headers gets them, and their status line, in every copy.
+        output.Files?.IsInStatusLine = !work.Verbose;
         output.Append($"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{(work.Verbose ? HttpHeads.Of(response, work) : "")}\n");
+        output.Files?.IsInStatusLine = false;
         var matched = new OutputBuffer(work.ExpectedBody is null ? 0 : 2 * MatchedBytes);
         var body = new HttpBody(response.Content, output, matched);
         try

@@ -31,6 +31,15 @@ public sealed class OutputBuffer
     /// <summary>Bytes left out between head and tail.</summary>
     public long Cut => this.kept?.Cut ?? 0;
 
+    /// <summary>They get everything that is written, masked and without the cap; null: there are none in this process.</summary>
+    public OutputFiles? Files { get; private set; }
+
+    /// <summary>To be called before anything is written. A writer then awaits <see cref="OutputFiles.RoomAsync"/> between its pieces.</summary>
+    internal void StreamTo(IReadOnlyList<OutputFile> files, TimeProvider clock)
+    {
+        if (files.Count > 0) Files = new OutputFiles(files, clock);
+    }
+
     public void Append(ReadOnlySpan<byte> bytes)
     {
         if (mask is not { } masking) Keep(bytes);
@@ -53,7 +62,9 @@ public sealed class OutputBuffer
 
     private void Keep(ReadOnlySpan<byte> bytes)
     {
-        if (!bytes.IsEmpty) Storage().Append(bytes);
+        if (bytes.IsEmpty) return;
+        Storage().Append(bytes);
+        Files?.Append(bytes);
     }
 
     private Kept Storage()
@@ -224,7 +235,7 @@ public sealed class OutputBuffer
             for (var i = 0; i < to.Length; i++) to[i] = Printable(from[i]);
         });
 
-    private static char Printable(char c) => c switch
+    internal static char Printable(char c) => c switch
     {
         '\t' or '\n' or '\r' => c,
         < ' ' => (char)('\u2400' + c),

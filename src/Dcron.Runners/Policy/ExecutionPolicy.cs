@@ -20,11 +20,14 @@ public sealed class ExecutionPolicy
     {
         ofNode = new AllowLists(Section, options.Allow, own);
         ofLabels = [.. options.AllowByLabel.Select(one => (one.Label, new AllowLists($"{LabelSection}.\"{one.Label}\"", one.Lists, [])))];
-        PrivateOutputFiles = options.PrivateOutputFiles;
+        (PrivateOutputFiles, OutputFileLimit) = (options.PrivateOutputFiles, options.OutputFileLimit);
     }
 
     /// <summary>Only the job's account may read the files that its output is copied to.</summary>
     public bool PrivateOutputFiles { get; }
+
+    /// <inheritdoc cref="RunnerOptions.OutputFileLimit"/>
+    public long OutputFileLimit { get; }
 
     /// <inheritdoc cref="AllowLists.CheckJob"/>
     public void CheckJob(ArmedAttempt attempt)

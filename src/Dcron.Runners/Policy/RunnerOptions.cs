@@ -16,6 +16,9 @@ public sealed record RunnerOptions
 
     public bool PrivateOutputFiles { get; init; }
 
+    /// <summary>Bytes of output that a file copy takes; 0: no limit.</summary>
+    public long OutputFileLimit { get; init; } = 1L << 30;
+
     public IReadOnlyList<string> InheritEnvironment { get; init; } = [AllowRule.Any];
 
     /// <summary>Patterns of the variables that hold the node's own credentials. Jobs never inherit them.</summary>

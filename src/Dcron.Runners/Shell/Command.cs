@@ -1,4 +1,5 @@
 using Dcron.Runners.Limits;
+using Dcron.Runners.Output;
 using Dcron.Runners.Secrets;
 
 namespace Dcron.Runners.Shell;
@@ -8,4 +9,6 @@ internal sealed record Command(Launch Launch, AttemptLimits Limits, TimeSpan Kil
 {
     /// <summary>Null: it has no secrets.</summary>
     public Masking? Masking { get; init; }
+
+    public IReadOnlyList<OutputFile> OutputFiles { get; init; } = [];
 }

@@ -18,11 +18,13 @@ internal sealed class OutputPipe
 
     private readonly Lock gate = new();
     private readonly TimeProvider clock;
+    private readonly OutputFiles? files;
     private EncodedOutput? output;
 
-    public OutputPipe(Stream from, EncodedOutput output, TimeProvider clock)
+    /// <param name="files">Where the output also goes. Reading waits for them.</param>
+    public OutputPipe(Stream from, EncodedOutput output, OutputFiles? files, TimeProvider clock)
     {
-        (this.output, this.clock) = (output, clock);
+        (this.output, this.files, this.clock) = (output, files, clock);
         Closed = ReadAsync(from);
     }
 
@@ -57,7 +59,10 @@ internal sealed class OutputPipe
     {
         var buffer = new byte[Small];
         while (await from.ReadAsync(buffer) is var count and > 0 && Keep(buffer.AsSpan(0, count)))
+        {
             if (count == buffer.Length && count < Large) buffer = new byte[Large];
+            if (files is not null) await files.RoomAsync();
+        }
     }
 
     private async Task DiscardAsync(Stream from)

@@ -32,5 +32,9 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
     }
 
     private Command CommandOf(Run run) =>
-        new(Launch.Of((ShellWork)run.Attempt.Work, run, environment, Unix), run.Rules.Limits, run.Attempt.KillGrace) { Masking = run.Masking };
+        new(Launch.Of((ShellWork)run.Attempt.Work, run, environment, Unix), run.Rules.Limits, run.Attempt.KillGrace)
+        {
+            Masking = run.Masking,
+            OutputFiles = run.OutputFiles,
+        };
 }

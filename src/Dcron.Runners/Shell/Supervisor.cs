@@ -35,9 +35,11 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     /// <summary>After the run: nothing that the command left behind can write to its output any more.</summary>
     public Task OutputClosed { get; private set; } = Task.CompletedTask;
 
+    /// <summary>Leaves <see cref="OutputBuffer.Files"/> open, so that a slow disk changes neither the outcome nor the time of the end.</summary>
     /// <param name="kill">What was told to stop has no more time.</param>
     public async Task<RunEnd> RunAsync(CancellationToken stop, CancellationToken kill)
     {
+        output.StreamTo(command.OutputFiles, clock);
         if (command.Masking is not { } masking) return await StartAsync(stop, kill);
         output.BeginMasking(new SecretMask(masking.Forms));
         var end = await StartAsync(stop, kill);
@@ -89,7 +91,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     {
         var launch = command.Launch;
         using var ended = new CancellationTokenSource();
-        var pipes = child.Output.Select((stream, i) => new OutputPipe(stream, OutputOf(launch, isStderr: i > 0), clock)).ToList();
+        var pipes = child.Output.Select((stream, i) => new OutputPipe(stream, OutputOf(launch, isStderr: i > 0), output.Files, clock)).ToList();
         OutputClosed = pipes is [var only] ? only.Closed : Task.WhenAll(pipes.Select(pipe => pipe.Closed));
         var watching = WatchMemoryAsync(child, launch.MemoryLimit, clock, ended.Token);
         var feeding = child.Input is { } input ? FeedAsync(input, launch.Stdin!, ended.Token) : Task.CompletedTask;
@@ -164,6 +166,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
 
     private async Task FinishReadingAsync(List<OutputPipe> pipes)
     {
+        output.Files?.ExpectRest();
         // Something in the background may keep the pipe open. The attempt has ended all the same.
         await OutputClosed.WaitAsync(OutputGrace, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         foreach (var pipe in pipes) pipe.Forget();

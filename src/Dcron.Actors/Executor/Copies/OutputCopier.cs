@@ -1,17 +1,15 @@
-using System.Text;
 using Akka.Event;
 using Dcron.Core.Executions;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Output;
-using Dcron.Runners.Platform;
 using Dcron.Runners.Policy;
 
 namespace Dcron.Actors.Executor.Copies;
 
 /// <summary>
-/// Carries the output of an attempt that has ended to where its job wants it besides the history. What cannot be carried there stays in the
-/// history, whatever the job says, with the reason.
+/// Completes the copies of an ended attempt's output, and makes those that were not streamed while it ran. If a copy fails, the output stays
+/// in the history with the reason, whatever the job says.
 /// </summary>
 internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, SystemLog systemLog)
 {
@@ -23,48 +21,76 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
     public async Task<WorkEnded> CopyAsync(WorkEnded ended, ExecutionPolicy allow, CancellationToken hurry)
     {
         if (ended.Attempt.CopyOutput.IsEmpty) return ended;
+        var streamed = ended.Output.Files is { } open ? await open.CloseAsync(hurry) : ended.Files;
         var text = ended.Output.ToText();
-        var (left, elsewhere) = (false, new List<string>());
+        var results = new List<CopyResult>();
         foreach (var copy in ended.Attempt.CopyOutput)
         {
-            try
-            {
-                using var patience = new CancellationTokenSource(Patience, clock);
-                using var both = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, hurry);
-                var place = await CopyAsync(copy, ended, allow, copy.BodyOnly ? HttpOutput.WithoutStatus(text, ended.ExitCode) : text, both.Token);
-                if (!copy.InHistory) elsewhere.Add(place);
-            }
-            catch (Exception fault)
-            {
-                var reason = fault is not OperationCanceledException ? fault.Message
-                    : hurry.IsCancellationRequested ? "the node is shutting down"
-                    : $"it took longer than {Patience.TotalSeconds:0} s";
-                log.Warning("The output of {0} was not copied to {1}: {2}", ended.Attempt.Id, Name(copy), reason);
-                ended.Output.Append($"\n[not copied to {Name(copy)}: {reason}]\n");
-                left = true;
-            }
+            var result = copy.To == OutputPlace.File && streamed is not null ? Streamed(copy, streamed) : await TryCopyAsync(copy, ended, allow, text, hurry);
+            if (result.Failure is { } reason) log.Warning("The output of {0} was not copied to {1}: {2}", ended.Attempt.Id, Name(copy), reason);
+            results.Add(result);
         }
 
-        if (left || elsewhere.Count == 0) return ended;
-        var note = new OutputBuffer();
-        note.Append(string.Join('\n', elsewhere));
-        return ended with { Output = note };
+        return ended with { Output = ForHistory(ended.Output, results) };
     }
 
-    /// <returns>For people: where it is now.</returns>
-    private async Task<string> CopyAsync(OutputCopy copy, WorkEnded ended, ExecutionPolicy allow, string text, CancellationToken cancel)
+    /// <summary>
+    /// The output that the history is to keep of a command whose copies an earlier process of the node has made. The shim knows how its files
+    /// ended. Any other copy is not repeated, and its failure is only in that process's log.
+    /// </summary>
+    public static OutputBuffer AfterEarlierCopy(ArmedAttempt attempt, OutputBuffer output, IReadOnlyList<OutputFileResult>? streamed) =>
+        ForHistory(output, [.. attempt.CopyOutput.Select(copy => copy.To == OutputPlace.File ? Streamed(copy, streamed ?? []) : Delivered(copy))]);
+
+    private static OutputBuffer ForHistory(OutputBuffer output, List<CopyResult> results)
     {
+        var failed = results.FindAll(result => result.Failure is not null);
+        foreach (var result in failed) output.Append($"\n[not copied to {Name(result.Copy)}: {result.Failure}]\n");
+        if (failed.Count > 0 || results.TrueForAll(result => result.Copy.InHistory)) return output;
+        var note = new OutputBuffer();
+        note.Append(string.Join('\n', results.Where(result => !result.Copy.InHistory).Select(result => result.Place)));
+        return note;
+    }
+
+    // Never written again: what a dead shim has left is more than the history has.
+    private static CopyResult Streamed(OutputCopy copy, IReadOnlyList<OutputFileResult> streamed) =>
+        streamed.FirstOrDefault(file => file.Folder == copy.Folder) is { } written
+            ? new(copy, written.FullPath, written.Failure)
+            : new(copy, "", "the shim ended while it wrote the file, which may be incomplete");
+
+    private static CopyResult Delivered(OutputCopy copy) => new(copy, $"Output in {Name(copy)}", null);
+
+    private async Task<CopyResult> TryCopyAsync(OutputCopy copy, WorkEnded ended, ExecutionPolicy allow, string text, CancellationToken hurry)
+    {
+        try
+        {
+            using var patience = new CancellationTokenSource(Patience, clock);
+            using var both = CancellationTokenSource.CreateLinkedTokenSource(patience.Token, hurry);
+            return await CopyAsync(copy, ended, allow, copy.BodyOnly ? HttpOutput.WithoutStatus(text, ended.ExitCode) : text, both.Token);
+        }
+        catch (Exception fault)
+        {
+            return new(copy, "", fault is not OperationCanceledException ? fault.Message
+                : hurry.IsCancellationRequested ? "the node is shutting down"
+                : $"it took longer than {Patience.TotalSeconds:0} s");
+        }
+    }
+
+    private async Task<CopyResult> CopyAsync(OutputCopy copy, WorkEnded ended, ExecutionPolicy allow, string text, CancellationToken cancel)
+    {
+        var job = ended.Attempt.Id.Execution.Job;
         switch (copy.To)
         {
             case OutputPlace.Log:
                 WriteLog(ended, text);
-                return "Output in the node's log";
+                return Delivered(copy);
             case OutputPlace.File:
                 cancel.ThrowIfCancellationRequested();
-                return await BlockingCalls.RunAsync(ended.Attempt.Id.Execution.Job, clock, () => WriteFile(copy.Folder!, ended.Attempt, allow, text), cancel);
+                // The policy is checked once more: the attempt may have been refused for this very folder.
+                var file = await BlockingCalls.RunAsync(job, clock, () => OutputFile.Of(ended.Attempt, copy, allow), cancel);
+                return new(copy, file.FullPath, (await OutputFiles.WriteAsync(file, text, clock, cancel)).Failure);
             case OutputPlace.Syslog:
-                await systemLog.WriteAsync(ended.Attempt.Id.Execution.Job.Value, text, cancel);
-                return "Output in syslog";
+                await systemLog.WriteAsync(job.Value, text, cancel);
+                return Delivered(copy);
             default:
                 throw new InvalidOperationException($"this release of Dcron does not support the destination {copy.To}");
         }
@@ -78,32 +104,6 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         else log.Warning("Output of {0}, which ended as {1}:\n{2}", ended.Attempt.Id, ended.Outcome, text);
     }
 
-    private static string WriteFile(string folder, ArmedAttempt attempt, ExecutionPolicy allow, string text)
-    {
-        // Once more: the attempt may have been refused for this very folder, or have made a link of it.
-        allow.CheckOutputFolder(attempt, folder);
-        Directory.CreateDirectory(folder);
-        var name = string.Concat(attempt.Id.ToString().Replace('/', '.').Split(Path.GetInvalidFileNameChars()));
-        var path = Path.Combine(folder, name + ".log");
-        // A job knows this name, and may have left a link under it.
-        File.Delete(path);
-        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.Write };
-        if (allow.PrivateOutputFiles && !OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
-        using var file = new FileStream(path, options);
-        // A process that the job left behind may have replaced the folder by a link since the check.
-        if (SmallFile.PathOf(file.SafeFileHandle) is { } created) allow.CheckOutputFolder(attempt, Path.GetDirectoryName(created)!);
-        if (allow.PrivateOutputFiles && attempt.Work is ShellWork { User: { } user }) ChangeOwner(file, user);
-        file.Write(Encoding.UTF8.GetBytes(text));
-        return path;
-    }
-
-    private static void ChangeOwner(FileStream file, string user)
-    {
-        if (OperatingSystem.IsWindows() || !Account.NodeIsRoot || Account.Find(user) is not { } account) return;
-        if (LibC.fchown((int)file.SafeFileHandle.DangerousGetHandle(), account.Uid, account.Gid) != 0)
-            throw new IOException($"the owner of '{file.Name}' cannot be changed to '{user}'");
-    }
-
     private static string Name(OutputCopy copy) => copy.To switch
     {
         OutputPlace.Log => "the node's log",
@@ -111,4 +111,8 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
         OutputPlace.Syslog => "syslog",
         _ => copy.To.ToString(),
     };
+
+    /// <param name="Place">For people: where the output is now.</param>
+    /// <param name="Failure">Null: it has arrived.</param>
+    private readonly record struct CopyResult(OutputCopy Copy, string Place, string? Failure);
 }

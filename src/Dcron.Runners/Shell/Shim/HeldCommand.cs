@@ -58,7 +58,9 @@ internal sealed class HeldCommand
             end = RunEnd.Failed($"the shim failed with {fault.GetType().Name}: {fault.Message}");
         }
 
-        return Stop.Explain(end).ToProto(Key, clock.Now(), usage);
+        var (explained, at) = (Stop.Explain(end), clock.Now());
+        if (output.Files is { } files) explained = explained with { Files = await files.CloseAsync(Stop.Killed) };
+        return explained.ToProto(Key, at, usage);
     }
 
     public void EnforceTimeout()

@@ -31,6 +31,9 @@ public sealed class ShimCommand
 
     public bool HasEnded => ended.Task.IsCompleted;
 
+    /// <inheritdoc cref="RunEnd.Files"/>
+    public IReadOnlyList<OutputFileResult>? Files => HasEnded ? ended.Task.Result.End.Files : null;
+
     /// <summary>Null: the shim has not reported it yet.</summary>
     public ProcessIdentity? Process { get; private set; }
 

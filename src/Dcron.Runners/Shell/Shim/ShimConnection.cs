@@ -131,7 +131,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         {
             if ((command.Process ?? unreported.Find(command.Id)) is { } process && Session.HasRemains(process, Unix.Current))
                 Session.Signal(process.Pid, LibC.SigKill, Unix.Current);
-            command.End(new RunEnd(Outcome.Lost, null, $"killed because the shim of node {node} ended while it ran"), null);
+            command.End(new RunEnd(Outcome.Lost, null, $"killed because the shim of node {node} ended while it ran") { Files = [] }, null);
         }
     }
 }

@@ -2,6 +2,7 @@ using System.Text;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Limits;
+using Dcron.Runners.Output;
 using Dcron.Runners.Secrets;
 using Google.Protobuf;
 
@@ -23,6 +24,7 @@ internal static class ShimWire
             if (limits.Cgroups is { } cgroups) start.Limits.Cgroup = hasScope && cgroups.IsOfThisProcess ? "" : cgroups.Folder;
         }
 
+        if (command.OutputFiles.Count > 0) start.OutputFiles.AddRange(command.OutputFiles.Select(ToProto));
         if (command.Masking is not { } masking) return start;
         start.Secrets.AddRange(masking.Forms.Select(ByteString.CopyFrom));
         start.MaskingNotice = masking.Notice;
@@ -40,6 +42,7 @@ internal static class ShimWire
         return new Command(ToLaunch(start.Launch), limits, TimeSpan.FromMilliseconds(start.KillGrace))
         {
             Masking = start.HasMaskingNotice ? new Masking([.. start.Secrets.Select(form => form.ToByteArray())], start.MaskingNotice) : null,
+            OutputFiles = start.OutputFiles.Count == 0 ? [] : start.OutputFiles.Select(ToOutputFile).ToArray(),
         };
     }
 
@@ -49,14 +52,43 @@ internal static class ShimWire
         if (end.ExitCode is { } code) ended.ExitCode = code;
         if (usage is not null) ended.Cpu = usage.Cpu.Milliseconds();
         if (usage?.PeakMemory is { } peak) ended.PeakMemory = peak;
+        if (end.Files is { } files) ended.Files.AddRange(files.Select(ToProto));
         return ended;
     }
 
     public static RunEnd ToRunEnd(this Proto.Ended ended) =>
-        new((Outcome)ended.Outcome, ended.HasExitCode ? ended.ExitCode : null, ended.Reason) { At = DateTimeOffset.FromUnixTimeMilliseconds(ended.At) };
+        new((Outcome)ended.Outcome, ended.HasExitCode ? ended.ExitCode : null, ended.Reason)
+        {
+            At = DateTimeOffset.FromUnixTimeMilliseconds(ended.At),
+            Files = ended.Files.Count == 0 ? null : ended.Files.Select(ToResult).ToArray(),
+        };
 
     public static ResourceUsage? ToUsage(this Proto.Ended ended) =>
         ended.HasCpu ? new(TimeSpan.FromMilliseconds(ended.Cpu), ended.HasPeakMemory ? ended.PeakMemory : null) : null;
+
+    private static Proto.FileCopy ToProto(OutputFile file)
+    {
+        var proto = new Proto.FileCopy { Job = file.Job.Value, Folder = file.Folder, FullPath = file.FullPath, RealFolder = file.RealFolder };
+        (proto.Limit, proto.IsPrivate) = (file.Limit, file.IsPrivate);
+        if (file.Owner is var (user, group)) (proto.OwnerUser, proto.OwnerGroup) = (user, group);
+        return proto;
+    }
+
+    private static OutputFile ToOutputFile(Proto.FileCopy proto) => new(JobId.Of(proto.Job), proto.Folder, proto.FullPath, proto.RealFolder)
+    {
+        Limit = proto.Limit,
+        IsPrivate = proto.IsPrivate,
+        Owner = proto.HasOwnerUser ? (proto.OwnerUser, proto.OwnerGroup) : null,
+    };
+
+    private static Proto.FileResult ToProto(OutputFileResult result)
+    {
+        var proto = new Proto.FileResult { Folder = result.Folder, FullPath = result.FullPath };
+        if (result.Failure is { } failure) proto.Failure = failure;
+        return proto;
+    }
+
+    private static OutputFileResult ToResult(Proto.FileResult proto) => new(proto.Folder, proto.FullPath, proto.HasFailure ? proto.Failure : null);
 
     private static Proto.Launch ToProto(Launch launch)
     {

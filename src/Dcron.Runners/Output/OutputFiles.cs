@@ -1,0 +1,51 @@
+using System.Text;
+
+namespace Dcron.Runners.Output;
+
+/// <summary>The files that one attempt's output is being streamed to. Whoever reports the attempt's end closes them.</summary>
+public sealed class OutputFiles
+{
+    private readonly IReadOnlyList<OutputFile> files;
+    private readonly OutputFileWriter[] writers;
+
+    internal OutputFiles(IReadOnlyList<OutputFile> files, TimeProvider clock)
+    {
+        this.files = files;
+        // Copies to one folder are one file, and the last decides what it holds.
+        writers = [.. files.GroupBy(file => file.RealFolder).Select(same => new OutputFileWriter(same.Last(), clock))];
+    }
+
+    /// <summary>What is appended meanwhile is left out of the files that take only the body of an HTTP response.</summary>
+    internal bool IsInStatusLine { get; set; }
+
+    /// <summary>Writes the file of an attempt that has ended without streaming its output.</summary>
+    /// <inheritdoc cref="CloseAsync"/>
+    public static async Task<OutputFileResult> WriteAsync(OutputFile file, string text, TimeProvider clock, CancellationToken hurry)
+    {
+        var only = new OutputFiles([file], clock);
+        only.Append(Encoding.UTF8.GetBytes(text));
+        return (await only.CloseAsync(hurry))[0];
+    }
+
+    /// <summary>Writes the rest, and gives up on a file system that does not respond. Never throws.</summary>
+    /// <param name="hurry">Shortens the wait to a second.</param>
+    public async Task<IReadOnlyList<OutputFileResult>> CloseAsync(CancellationToken hurry)
+    {
+        var failures = await Task.WhenAll(writers.Select(writer => writer.CloseAsync(hurry)));
+        return [.. files.Select(file => new OutputFileResult(file.Folder, file.FullPath, failures[WriterOf(file)]))];
+
+        int WriterOf(OutputFile file) => Array.FindIndex(writers, writer => writer.File.RealFolder == file.RealFolder);
+    }
+
+    internal void Append(ReadOnlySpan<byte> masked)
+    {
+        foreach (var writer in writers)
+            if (!(IsInStatusLine && writer.File.BodyOnly)) writer.Append(masked);
+    }
+
+    /// <inheritdoc cref="OutputFileWriter.RoomAsync"/>
+    internal Task RoomAsync() => writers is [var only] ? only.RoomAsync() : Task.WhenAll(writers.Select(writer => writer.RoomAsync()));
+
+    /// <inheritdoc cref="OutputFileWriter.ExpectRest"/>
+    internal void ExpectRest() => Array.ForEach(writers, writer => writer.ExpectRest());
+}

@@ -1,0 +1,292 @@
+using System.Runtime.Versioning;
+using Akka.Event;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Executor.Copies;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Output;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell;
+using Dcron.Runners.Shell.Shim;
+using Dcron.Runners.Tests.Http;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Runners.Tests.Output;
+
+[UnsupportedOSPlatform("windows")]
+public sealed class OutputFileSpec : IDisposable
+{
+    private const string NotCopied = "\n[not copied to a file in ";
+
+    private static readonly string Numbers = string.Concat(Enumerable.Range(1, 200_000).Select(number => $"{number}\n"));
+
+    private readonly RuledNode node = new();
+    private readonly ManualResetEventSlim disk = new();
+
+    private string Folder => Path.Combine(node.Data, "logs");
+
+    private string Log => Path.Combine(Folder, "backup.20261124T070000Z.n1.2.log");
+
+    public void Dispose()
+    {
+        disk.Set();
+        node.Dispose();
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("output-file-limit = 0B")]
+    [InlineData("output-file-limit = 1288895B")]
+    public async Task The_file_has_the_whole_output_and_the_history_its_limit(string settings)
+    {
+        var ended = await RunAsync(Shell("seq 200000"), settings);
+
+        Assert.Equal(Numbers, File.ReadAllText(Log));
+        Assert.Equal(Numbers.Length - OutputBuffer.DefaultCapacity, ended.Output.Cut);
+    }
+
+    [Fact]
+    public async Task The_history_names_the_file_if_it_is_not_to_keep_the_output() =>
+        Assert.Equal(Log, (await RunAsync(Shell("seq 200000", inHistory: false))).Output.ToText());
+
+    [Fact]
+    public async Task The_file_grows_while_the_command_runs_and_never_has_part_of_a_secret()
+    {
+        node.Variables["DCRON_SECRET_A"] = "zq1zq2zq3zq4";
+        var command = $"printf 'before zq1zq2'; until [ -e {node.Data}/go ]; do sleep 0.02; done; printf 'zq3zq4 after zq1zq2zq3'";
+        var running = RunAsync(Of(new ShellWork { Command = command, Environment = RuledNode.Map("S=${secret:a}") }));
+
+        await Runs.Until(() => File.Exists(Log) && new FileInfo(Log).Length > 0, "the first output is in the file");
+        var early = File.ReadAllText(Log);
+        node.Write("go", "");
+        await running;
+
+        Assert.Equal(("before ", "before *** after ***"), (early, File.ReadAllText(Log)));
+    }
+
+    [Fact]
+    public async Task Control_characters_and_invalid_bytes_are_replaced_as_in_the_history()
+    {
+        var ended = await RunAsync(Shell(@"printf '\033[1m\000\t\377'; yes € | head -20000 | tr -d '\n'; printf '\342'"));
+
+        Assert.Equal($"\u241b[1m\u2400\t\ufffd{new string('€', 20_000)}\ufffd", File.ReadAllText(Log));
+        Assert.Equal(ended.Output.ToText(), File.ReadAllText(Log));
+    }
+
+    [Fact]
+    public async Task At_the_limit_the_file_says_so_and_the_command_continues()
+    {
+        var ended = await RunAsync(Shell("yes € | head -200000 | tr -d '\\n'; echo end", inHistory: false), "output-file-limit = 1KiB");
+
+        const string cut = "cut at 1KiB by dcron.executor.output-file-limit";
+        Assert.Equal(Outcome.Succeeded, ended.Outcome);
+        Assert.Equal($"{new string('€', 341)}\n[... {cut} ...]\n", File.ReadAllText(Log));
+        Assert.EndsWith($"€end\n{NotCopied}{Folder}: '{Log}' is {cut}]\n", ended.Output.ToText(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, "HTTP/1.1 200 OK\n\n")]
+    [InlineData(true, "")]
+    public async Task The_file_has_the_whole_body_of_an_HTTP_response(bool bodyOnly, string head)
+    {
+        await using var server = new OneAnswerServer(OneAnswerServer.Answer(Numbers));
+
+        await RunAsync(Of(new HttpWork { Url = server.Url }, new OutputCopy(OutputPlace.File, Folder) { BodyOnly = bodyOnly }));
+
+        Assert.Equal(head + Numbers, File.ReadAllText(Log));
+    }
+
+    [Fact]
+    public async Task Two_names_of_one_folder_share_the_file()
+    {
+        var link = Directory.CreateSymbolicLink(Path.Combine(node.Data, "link"), Directory.CreateDirectory(Folder).FullName).FullName;
+
+        var ended = await RunAsync(Of(new ShellWork { Command = "seq 200000" }, new(OutputPlace.File, Folder, false), new(OutputPlace.File, link, false)));
+
+        Assert.Equal(Numbers, File.ReadAllText(Log));
+        Assert.Equal($"{Log}\n{Path.Combine(link, Path.GetFileName(Log))}", ended.Output.ToText());
+    }
+
+    [Fact]
+    public async Task A_link_under_the_name_is_replaced_and_not_followed()
+    {
+        var other = node.Write("logs/other", "as it was");
+        File.CreateSymbolicLink(Log, other);
+
+        await RunAsync(Shell("echo output"));
+
+        Assert.Equal(("as it was", "output\n"), (File.ReadAllText(other), File.ReadAllText(Log)));
+    }
+
+    [Fact]
+    public async Task A_folder_that_became_a_link_after_the_check_is_not_touched()
+    {
+        var run = Shell("echo output", inHistory: false);
+        var files = OutputFile.AllOf(run.Attempt, node.Rules("allow.folders = [\"DATA/logs\"]").Allow);
+        var other = node.Write($"other/{Path.GetFileName(Log)}", "as it was");
+        Directory.CreateSymbolicLink(Folder, Path.GetDirectoryName(other)!);
+
+        var ended = await CopyAsync(run, await Runs.EndOf(new ShellRunner(), run with { OutputFiles = files }));
+
+        Assert.Equal("as it was", File.ReadAllText(other));
+        Assert.StartsWith($"output\n{NotCopied}{Folder}: the folder is no longer '{Folder}'", ended.Output.ToText(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_file_that_was_deleted_meanwhile_leaves_the_output_in_the_history()
+    {
+        var ended = await RunAsync(Shell($"echo output; until [ -s {Log} ]; do sleep 0.02; done; rm {Log}", inHistory: false));
+
+        Assert.Equal($"output\n{NotCopied}{Folder}: '{Log}' was moved or deleted while the attempt ran]\n", ended.Output.ToText());
+    }
+
+    [Fact]
+    public async Task A_private_file_belongs_to_the_user_of_the_job_from_its_first_byte()
+    {
+        Assert.SkipUnless(Account.NodeIsRoot, "needs root");
+        File.SetUnixFileMode(node.Data, File.GetUnixFileMode(node.Data) | UnixFileMode.OtherExecute);
+        var work = new ShellWork { Command = $"echo; until [ -s {Log} ]; do sleep 0.02; done; stat -c '%U %a' {Log}", User = "daemon" };
+
+        await RunAsync(Of(work), "private-output-files = on");
+
+        Assert.Equal("\ndaemon 600\n", File.ReadAllText(Log));
+    }
+
+    [Fact]
+    public async Task A_full_disk_leaves_the_output_in_the_history()
+    {
+        var run = OnDisk(Shell("seq 200000", inHistory: false), (_, _) => throw new IOException("No space left on device"));
+
+        var ended = await CopyAsync(run, await Runs.EndOf(new ShellRunner(), run));
+
+        Assert.Equal(Outcome.Succeeded, ended.Outcome);
+        Assert.EndsWith($"200000\n{NotCopied}{Folder}: No space left on device]\n", ended.Output.ToText(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_slow_disk_holds_the_command_back_and_loses_nothing()
+    {
+        var run = OnHungDisk("seq 200000");
+        var running = Runs.EndOf(new ShellRunner(), run);
+
+        await UntilHeldBackAsync(run);
+        Assert.InRange(run.Output.Written, 0, 512 * 1024);
+        disk.Set();
+        await CopyAsync(run, await running);
+
+        Assert.Equal(Numbers, File.ReadAllText(Log));
+    }
+
+    [Fact]
+    public async Task A_hung_disk_is_given_up_and_the_command_continues()
+    {
+        var run = OnHungDisk("seq 200000");
+        var running = Runs.EndOf(new ShellRunner(), run);
+
+        await UntilHeldBackAsync(run);
+        ((FakeTimeProvider)run.Clock).Advance(OutputFileWriter.Patience);
+        var ended = await CopyAsync(run, await running);
+
+        Assert.Equal(Outcome.Succeeded, ended.Outcome);
+        Assert.EndsWith($"200000\n{NotCopied}{Folder}: the file system did not respond within 10 s]\n", ended.Output.ToText(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_hung_disk_does_not_delay_a_stop()
+    {
+        using var stop = new CancellationTokenSource();
+        var run = OnHungDisk("yes");
+        var running = Runs.EndOf(new ShellRunner(), run, stop.Token);
+
+        await UntilHeldBackAsync(run);
+        await stop.CancelAsync();
+        var copying = CopyAsync(run, await running);
+        ((FakeTimeProvider)run.Clock).Advance(OutputFileWriter.Patience);
+
+        Assert.EndsWith("did not respond within 10 s]\n", (await copying).Output.ToText(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task The_file_of_a_shim_that_died_is_kept()
+    {
+        var run = Shell("", inHistory: false);
+        node.Write(Log, "what the shim wrote");
+
+        var ended = await CopyAsync(run, new RunEnd(Outcome.Lost, null, "") { Files = [] });
+
+        Assert.Equal("what the shim wrote", File.ReadAllText(Log));
+        Assert.StartsWith($"{NotCopied}{Folder}: the shim ended", ended.Output.ToText(), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(null, "/logs/a.log")]
+    [InlineData("full", $"output{NotCopied}/logs: full]\n")]
+    public void A_result_that_an_earlier_process_recorded_gets_the_same_history(string? failure, string expected)
+    {
+        var run = Of(new ShellWork(), new OutputCopy(OutputPlace.File, "/logs", InHistory: false));
+        run.Output.Append("output");
+        var end = RunEnd.Succeeded() with { Files = [new OutputFileResult("/logs", "/logs/a.log", failure)] };
+
+        Assert.Equal(expected, OutputCopier.AfterEarlierCopy(run.Attempt, run.Output, end.ToProto(1, default, null).ToRunEnd().Files).ToText());
+    }
+
+    [Fact]
+    public void A_shim_is_told_everything_about_a_file()
+    {
+        var file = new OutputFile(Shell("").Attempt.Id.Execution.Job, "/a/", "/a/b.log", "/real") { Limit = 1L << 40, IsPrivate = true, Owner = (0, 2) };
+        var launch = new Launch("/bin/true", [], null, "/", new Dictionary<string, string>(), null);
+        var command = new Command(launch, Runners.Limits.AttemptLimits.None, TimeSpan.Zero) { OutputFiles = [file] };
+
+        Assert.Equal([file], command.ToProto(hasScope: false).ToCommand(_ => throw new InvalidOperationException()).OutputFiles);
+    }
+
+    [Fact]
+    public async Task A_shim_reports_the_end_once_the_file_is_complete()
+    {
+        var launch = new Launch("/bin/sh", ["-c", "seq 200000"], null, "/", new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" }, null);
+        var files = OutputFile.AllOf(Shell("").Attempt, NodeRules.Default.Allow);
+        var start = new Command(launch, Runners.Limits.AttemptLimits.None, TimeSpan.Zero) { OutputFiles = files }.ToProto(hasScope: false);
+        start.Held = new() { OutputLimit = 1000 };
+
+        var ended = await new HeldCommand(start, TimeProvider.System).RunAsync(start, _ => throw new InvalidOperationException());
+
+        Assert.Equal(Numbers, File.ReadAllText(Log));
+        Assert.Equal(new OutputFileResult(Folder, Log, null), Assert.Single(ended.ToRunEnd().Files!));
+    }
+
+    // The first batch hangs on the disk, so the queue behind it stays full.
+    private async Task UntilHeldBackAsync(Run run)
+    {
+        await Runs.Until(() => File.Exists(Path.Combine(node.Data, "hung")), "the disk hangs");
+        await Runs.Until(() => run.Output.Files?.RoomAsync().IsCompleted is false, "the queue is full");
+    }
+
+    private Run OnHungDisk(string command) => OnDisk(Shell(command) with { Clock = new FakeTimeProvider() }, (stream, bytes) =>
+    {
+        if (!disk.IsSet) node.Write("hung", "");
+        disk.Wait();
+        stream.Write(bytes.Span);
+    });
+
+    private static Run OnDisk(Run run, Action<FileStream, ReadOnlyMemory<byte>> write) =>
+        run with { OutputFiles = [OutputFile.AllOf(run.Attempt, NodeRules.Default.Allow)[0] with { Write = write }] };
+
+    private Run Shell(string command, bool inHistory = true) => Of(new ShellWork { Command = command }, new OutputCopy(OutputPlace.File, Folder, inHistory));
+
+    private Run Of(WorkSpec work, params OutputCopy[] copies)
+    {
+        var run = Runs.Of(work);
+        return run with { Attempt = run.Attempt with { CopyOutput = copies is [] ? [new OutputCopy(OutputPlace.File, Folder)] : [.. copies] } };
+    }
+
+    private async Task<WorkEnded> RunAsync(Run run, string settings = "") => await CopyAsync(
+        run, await RunnerSet.All(node.Rules(settings)).RunAsync(run, CancellationToken.None).AsTask().WaitAsync(Runs.Deadline, TimeProvider.System));
+
+    private Task<WorkEnded> CopyAsync(Run run, RunEnd end)
+    {
+        var ended = new WorkEnded(run.Attempt, end.Outcome, end.ExitCode, end.Reason, default, run.Output) { Files = end.Files };
+        return new OutputCopier(NoLogger.Instance, run.Clock, new SystemLog(Path.Combine(node.Data, "syslog")))
+            .CopyAsync(ended, NodeRules.Default.Allow, CancellationToken.None).WaitAsync(Runs.Deadline, TimeProvider.System);
+    }
+}
