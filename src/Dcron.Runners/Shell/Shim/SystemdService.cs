@@ -15,7 +15,9 @@ internal sealed record SystemdService(string Unit, bool IsOfUser)
     /// <param name="memberships">As in /proc/self/cgroup.</param>
     public static SystemdService? Find(IEnumerable<string> memberships)
     {
-        var path = memberships.FirstOrDefault(line => line.StartsWith("0::", StringComparison.Ordinal) || line.Contains(":name=systemd:"));
+        // A container on a cgroup v1 host has both hierarchies, and its systemd may use either.
+        var path = memberships.Where(line => line.StartsWith("0::", StringComparison.Ordinal) || line.Contains(":name=systemd:"))
+            .FirstOrDefault(line => line.Contains(".service", StringComparison.Ordinal));
         var services = path?.Split('/').Where(part => part.EndsWith(".service", StringComparison.Ordinal)).ToList() ?? [];
         return services.Count == 0 ? null : new(services[^1], IsOfUser: services.Count > 1);
     }
