@@ -70,13 +70,65 @@ every_tick_is_accounted_for() {
     and all(.items[] | select(.outcome == "Succeeded"); .due[0:19] as $due | $ticks | contains($due))' /share/accounting.json
 }
 
+main_pid() { systemctl show --value --property MainPID dcrond; }
+
+# starts_waiting NAME: a command that waits for /tmp/NAME.go.
+starts_waiting() {
+  local limit='cat /sys/fs/cgroup$(cut -c4- /proc/self/cgroup)/memory.max'
+  put_job "$1" "echo before; touch /tmp/$1.began; until [ -e /tmp/$1.go ]; do sleep 1; done; $limit; exit 3" &&
+    api POST "jobs/$1/run" | jq -er .executionId >"/root/$1.id" && until_true test -e "/tmp/$1.began"
+}
+
+has_output() { api GET "executions/$1" | jq -e '.outcome and .attempts[0].output'; }
+
+# has_true_result NAME: one attempt, with the command's exit code and all its output, which includes the memory limit that it was under at its end.
+has_true_result() {
+  touch "/tmp/$1.go"
+  until_true has_output "$(<"/root/$1.id")" || return
+  api GET "executions/$(<"/root/$1.id")" | tee /dev/stderr | jq -e '[.attempts[] | .exitCode, .output] == [3, "before\n33554432\n"]'
+}
+
+# replaces_node COMMAND...
+replaces_node() {
+  local before
+  before=$(main_pid)
+  "$@" && until_true has_other_node "$before" && ready
+}
+
+has_other_node() { (($(main_pid) != 0 && $(main_pid) != $1)); }
+
+has_tag() { api GET nodes | jq -e '.items[0].tags.rack == "r7"'; }
+
+reloads() {
+  local before
+  before=$(main_pid)
+  echo 'dcron.node.tags.rack = r7' >>/etc/dcron/node.conf
+  systemctl reload dcrond && until_true has_tag && (($(main_pid) == before))
+}
+
+# The daemon writes to the job's output pipe, so it would die of SIGPIPE without its shim.
+daemon_lives() { rm -f /tmp/daemon.alive && until_true test -e /tmp/daemon.alive && rm /tmp/daemon.alive && until_true test -e /tmp/daemon.alive; }
+
+# A unit that stops just before the node tells the job of the shutdown. The job then needs 10 s, which it gets only if the node drains.
+starts_job_for_shutdown() {
+  systemd-run --quiet --property After=dcrond.service --property RemainAfterExit=yes \
+    --property "ExecStop=/bin/touch /tmp/reboot.stopping" true &&
+    put_job reboot 'touch /tmp/reboot.began; until [ -e /tmp/reboot.stopping ]; do sleep 1; done; sleep 10; echo drained; exit 3' &&
+    api POST jobs/reboot/run | jq -er .executionId >/root/reboot.id && until_true test -e /tmp/reboot.began
+}
+
+was_drained() {
+  until_true has_output "$(</root/reboot.id)" || return
+  api GET "executions/$(</root/reboot.id)" | tee /dev/stderr | jq -e '[.attempts[] | .exitCode, .output] == [3, "drained\n"]'
+}
+
 databases_are_intact() {
   local database
   for database in /var/lib/dcron/*.db; do [[ $(sqlite3 -readonly "$database" 'pragma integrity_check') == ok ]] || return; done
 }
 
 phase_install() {
-  local in_cgroup='dcrond.service/attempt-' override=/etc/systemd/system/dcrond.service.d/test.conf
+  local in_cgroup='dcron-shim-.*scope/attempt-' override=/etc/systemd/system/dcrond.service.d/test.conf
   useradd --create-home app
   check 'apt installs the package and starts a node' installs
   check 'systemd accepts the unit' systemd-analyze verify dcrond.service
@@ -95,22 +147,42 @@ phase_install() {
   check 'jobs start in a cgroup after daemon-reload' runs reload 'cat /proc/self/cgroup' Succeeded "$in_cgroup"
   check 'limits hold after daemon-reload' runs memory 'dd if=/dev/zero of=/dev/null bs=100M count=1' Failed 'limits.memory'
 
-  mkdir -p "${override%/*}" && printf '[Service]\nDelegate=no\n' >"$override"
+  # Only a command in the service's own cgroup depends on the unit's Delegate=.
+  mkdir -p "${override%/*}" && printf '[Service]\nDelegate=no\nEnvironment=DCRON__EXECUTOR__ORPHANS=kill\n' >"$override"
   check 'the node restarts without Delegate=yes' restarts
   check 'the journal has a warning about the fallback to rlimits' warns_without_delegation
   systemctl daemon-reload && systemd-run --quiet --wait true
   check 'jobs start after daemon-reload without Delegate=yes' runs reload 'ulimit -d' Succeeded '^32768'
+  printf '[Service]\nEnvironment=DCRON__EXECUTOR__ORPHANS=kill\n' >"$override"
+  check 'the node restarts without adopt' restarts
+  check 'limits hold without adopt' runs memory 'dd if=/dev/zero of=/dev/null bs=100M count=1' Failed 'limits.memory'
   rm "$override"
+}
+
+phase_survival() {
+  check 'the node is ready after a reboot' ready
+  check 'a job leaves a daemon behind' runs daemon '(while sleep 1; do echo alive; touch /tmp/daemon.alive; done) &' Succeeded ''
+  check 'a long job starts' starts_waiting long
+  check 'the memory limit kills a job beside it' runs memory 'dd if=/dev/zero of=/dev/null bs=100M count=1' Failed 'limits.memory'
+  check 'the node reloads its tags under the job' reloads
+  check 'the node restarts under the job' replaces_node systemctl restart dcrond
+  check 'the daemon survives the restart' daemon_lives
+  check 'the package is upgraded under the job' replaces_node apt-get install --yes --reinstall /share/dcron.deb
+  check 'systemd restarts a killed node under the job' replaces_node systemctl kill --kill-whom main --signal KILL dcrond
+  check 'the job ends with its exit code and output, within its limits' has_true_result long
+  check 'the daemon survives the upgrade and the crash' daemon_lives
 
   # Starts are noted outside the guest's disk, which loses its cache in the power cut.
   install --mode 666 /dev/null /share/ticks
   put_job tick 'echo $DCRON_DUE_TIME >>/share/ticks' 'schedule: "* * * * * *"'
   check 'a job runs each second' ticks_go_on
+  check 'a job is running when the reboot begins' starts_job_for_shutdown
 }
 
 phase_after_reboot() {
   check 'jobs go on after a reboot' ticks_go_on
   check 'no due time ran twice across the reboot' no_tick_twice
+  check 'the reboot waited for the running job' was_drained
   touch /share/after_reboot.done /share/cut
   sleep infinity
 }

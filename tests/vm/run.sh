@@ -70,6 +70,7 @@ if said=$(lintian --allow-root --fail-on error,warning "$share/dcron.deb" 2>&1);
 else printf 'FAILED lintian finds nothing\n%s\n' "$said"; fi >"$share/results"
 
 boot install
+boot survival
 boot after_reboot
 boot after_power_cut
 touch "$share/finished"

@@ -3,7 +3,7 @@ using Dcron.Packages.Tests.Upgrades;
 namespace Dcron.Packages.Tests.Debian;
 
 /// <summary>Each test is the life of one machine, since an installation is too dear to repeat for every assertion.</summary>
-public sealed class DebSpec
+public sealed partial class DebSpec
 {
     private const string NextLine = "dcron crontab import /etc/crontab";
     private const string NodeId = "systemctl show --value -p MainPID dcrond";
@@ -13,7 +13,11 @@ public sealed class DebSpec
         # dcron: name=tick
         @every_second dcron echo $DCRON_EXECUTION_ID $(id -un) >>/tmp/ticks
         # dcron: name=long
-        @manually root touch /root/began; until [ -e /root/go ]; do sleep 0.2; done; touch /root/ended
+        @manually root echo before; touch /root/began; until [ -e /root/go ]; do sleep 0.2; done; echo after; exit 3
+        # dcron: name=daemon
+        @manually root (while sleep 0.2; do echo alive; touch /root/alive; done) &
+        # dcron: name=apt
+        @manually root /usr/sbin/dpkg-reconfigure -f noninteractive dcron
         END
         """;
 
@@ -42,7 +46,10 @@ public sealed class DebSpec
 
         await KeepsOtherAccountsOutAsync(machine);
         await OutlivesUpgradesThatFailAsync(machine);
-        await LetsWorkEndBeforeItUpgradesAsync(machine);
+        await UpgradesUnderARunningJobAsync(machine);
+        await CompletesCommandsAsync(machine);
+        await ReloadsAsync(machine, NodeId);
+        await UpgradesFromItsOwnJobAsync(machine);
         await KeepsItsDataAsync(machine);
         Assert.Equal("", await machine.DoAsync("sort /tmp/ticks | uniq -d"));
     }
@@ -60,6 +67,7 @@ public sealed class DebSpec
             dpkg-reconfigure dcron; rm /usr/sbin/policy-rc.d
             """));
         Assert.Matches("invalid configuration", await machine.FailAsync("service dcrond start"));
+        await InitScriptSparesOlderReleasesAsync(machine);
         Assert.Matches("(?s)127.0.0.1:8080 is in use.*dpkg-reconfigure dcron$", await machine.DoAsync("dpkg-reconfigure dcron"));
         await machine.DoAsync("echo 'dcron.http.port = 8081' >>/etc/dcron/node.conf; mount -t tmpfs -o size=4k data /var/lib/dcron");
         Assert.Matches("(?s)No space left.*dpkg-reconfigure dcron$", await machine.DoAsync("dpkg-reconfigure dcron"));
@@ -68,10 +76,9 @@ public sealed class DebSpec
         await TicksAsync(machine);
 
         // As unattended-upgrades does from cron.daily.
-        Assert.Matches("This upgrade runs as a Dcron job", await machine.DoAsync("""
-            printf '# dcron: name=apt\n@manually /usr/sbin/dpkg-reconfigure -f noninteractive dcron\n' | dcron crontab import -
-            dcron job run apt --follow
-            """));
+        Assert.Matches("This upgrade runs as a Dcron job", await machine.DoAsync("dcron job run apt --follow"));
+        await ReloadsAsync(machine, "cat /run/dcrond.pid");
+        await JobAndDaemonOutliveAsync(machine, "service dcrond restart", "cat /run/dcrond.pid");
 
         var forOthers = Manual.Blocks("docs/start/installation.md", "sh").Single(block => block.Contains("--address host1", StringComparison.Ordinal))
             .Replace("host1", "sandbox", StringComparison.Ordinal).Trim().Split('\n');
@@ -79,7 +86,7 @@ public sealed class DebSpec
         await TicksAsync(machine);
         await machine.UntilAsync($"line=$({forOthers[^1]}); $line --name second --data-dir /root/second --set akka.remote.dot-netty.tcp.port=4054");
 
-        await machine.DoAsync("dpkg --unpack /media/dcron.deb; dpkg --remove dcron");
+        await machine.DoAsync("grep -x dcron-shim /proc/[0-9]*/comm; dpkg --unpack /media/dcron.deb; dpkg --remove dcron");
         await machine.FailAsync("readlink /proc/[0-9]*/exe | grep dcrond");
 
         await machine.FailAsync("rm -f /var/lib/dcron/*-shm; cat /dev/zero >/var/lib/dcron/filler");
@@ -122,11 +129,12 @@ public sealed class DebSpec
 
         var said = await machine.DoAsync("apt install -y -o Dpkg::Options::=--force-confold /media/dcron.deb");
         Assert.Equal(old, await machine.DoAsync(NodeId));
-        await machine.DoAsync(said.Split('\n')[^1]);
+        await UnitSparesOlderReleasesAsync(machine, restart: said.Split('\n')[^1]);
 
         Assert.Matches("^/usr/lib/dcron/", await machine.DoAsync($"readlink /proc/$({NodeId})/exe"));
         await TicksAsync(machine);
         Assert.Equal("enabled", await machine.DoAsync("sort /tmp/ticks | uniq -d; systemctl is-enabled dcrond"));
+        await DrainsAtAnUpgradeWithoutAdoptAsync(machine);
     }
 
     private static async Task KeepsOtherAccountsOutAsync(Sandbox machine)
@@ -160,17 +168,7 @@ public sealed class DebSpec
         Assert.Equal(node, await machine.DoAsync(NodeId));
     }
 
-    private static async Task LetsWorkEndBeforeItUpgradesAsync(Sandbox machine)
-    {
-        await machine.DoAsync("dcron job run long");
-        await machine.UntilAsync("test -e /root/began");
-        var upgrade = machine.DoAsync("dpkg --configure -a");
-        await machine.UntilAsync("systemctl is-active dcrond | grep deactivating; touch /root/go");
-        await upgrade;
-
-        await machine.DoAsync($"test -e /root/ended; test /proc/$({NodeId})/exe -ef /usr/lib/dcron/unpacked/dcrond");
-        Assert.Equal("1", await machine.DoAsync("dpkg --verify dcron; ls -d /usr/lib/dcron/version.* | wc -l"));
-        await TicksAsync(machine);
+    private static async Task CompletesCommandsAsync(Sandbox machine) =>
         Assert.Equal("tick", await machine.DoAsync("""
             . /usr/share/bash-completion/completions/dcron
             COMP_LINE='dcron job resu' COMP_POINT=14 COMP_WORDS=(dcron job resu) COMP_CWORD=2
@@ -178,12 +176,12 @@ public sealed class DebSpec
             test "${COMPREPLY[*]}" = resume
             dcron job list -o name | grep tick
             """));
-    }
 
     private static async Task KeepsItsDataAsync(Sandbox machine)
     {
         await machine.DoAsync("apt remove -y dcron; test ! -e /usr/lib/dcron; test -e /etc/dcron/node.conf");
         await machine.FailAsync("systemctl is-active dcrond");
+        await machine.FailAsync("readlink /proc/[0-9]*/exe | grep dcrond");
         Assert.Matches("remain in /var/lib/dcron", await machine.DoAsync("apt purge -y dcron"));
         Assert.Equal("", await machine.DoAsync("find /etc /usr -name '*dcron*'"));
 
