@@ -10,7 +10,8 @@ function Assert-Done { if ($LASTEXITCODE -ne 0) { exit $LASTEXITCODE } }
 function Run {
     dotnet build src/Dcron.Node --configuration Release --verbosity quiet; Assert-Done
     dotnet build src/Dcron.Cli --configuration Release --verbosity quiet; Assert-Done
-    dotnet src/Dcron.Node/bin/Release/net10.0/dcrond.dll --config hocon/single.conf `
+    $adopt = @(if ($IsLinux -or $IsMacOS) { '--config', 'docs/examples/adopt.conf' })
+    dotnet src/Dcron.Node/bin/Release/net10.0/dcrond.dll --config hocon/single.conf @adopt `
         --set dcron.data-dir=data --set dcron.first-start.crontab=docs/examples/crontab @Rest
     exit $LASTEXITCODE
 }
@@ -27,7 +28,7 @@ function Spare-Processors {
 
 function Test {
     if ("$Rest" -ceq 'all') { $Rest = @(); Ci }
-    if ("$Rest" -ceq 'vm') { Test-Vm }
+    if ("$Rest" -cin 'vm', 'platforms') { Test-OnLinux }
     Spare-Processors
     if ($Rest) { Deps }
     dotnet build Dcron.sln --configuration Debug --verbosity quiet; Assert-Built
@@ -35,9 +36,9 @@ function Test {
     exit $LASTEXITCODE
 }
 
-function Test-Vm {
-    if (-not $IsLinux) { Write-Warning 'test vm runs on Linux only'; exit 2 }
-    bash ./build.sh test vm
+function Test-OnLinux {
+    if (-not $IsLinux) { Write-Warning "test $Rest runs on Linux only"; exit 2 }
+    bash ./build.sh test @Rest
     exit $LASTEXITCODE
 }
 

@@ -11,9 +11,10 @@ usage: ./build.sh VERB [arguments]
   run [arguments]    build dcrond and dcron, and start one node on 127.0.0.1:8080 with its data in ./data; the arguments go to dcrond
   test [what]        run the tests that need only the SDK. Or:
                        all       every test on the published build, with servers, browser, packages, chaos and a short benchmark
-                       vm        install the deb in a Debian guest, and test limits, daemon-reload, reboot and a power cut
+                       vm        install the deb in a Debian guest, and test limits, restarts, an upgrade, a reboot and a power cut
+                       platforms run a node of the arm64 build under qemu-user, and one of the musl build
                        NAME...   every test of the projects whose name contains NAME
-                     These three install the Debian packages that they need.
+                     These four install the Debian packages that they need.
   explore [seconds]  try new seeds for that long (300) in each of: the scheduler and membership simulations, the lists of jobs, and three parser fuzzers
   chaos [options]    run a real cluster under faults for two minutes and check what came of it; --help tells the options
   takeover [options] strike a real cluster again and again and measure its takeovers; --help tells the options
@@ -28,7 +29,7 @@ USAGE
 do_run() {
   dotnet build src/Dcron.Node --configuration Release --verbosity quiet
   dotnet build src/Dcron.Cli --configuration Release --verbosity quiet
-  exec dotnet src/Dcron.Node/bin/Release/net10.0/dcrond.dll --config hocon/single.conf \
+  exec dotnet src/Dcron.Node/bin/Release/net10.0/dcrond.dll --config hocon/single.conf --config docs/examples/adopt.conf \
     --set dcron.data-dir=data --set dcron.first-start.crontab=docs/examples/crontab "$@"
 }
 
@@ -47,7 +48,7 @@ spare_processors() {
 do_test() {
   case "$*" in
     all) do_ci ;;
-    vm) exec bash tests/vm/run.sh ;;
+    vm | platforms) exec bash "tests/$1/run.sh" ;;
   esac
   spare_processors
   if (($# > 0)); then do_deps "$@" & fi

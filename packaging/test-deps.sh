@@ -1,5 +1,5 @@
 # Sourced by build.sh: installs what the system tests need and is missing. Quiet when nothing is.
-# Arguments: parts of test project names, or chaos, or vm. Without any: all test projects and chaos.
+# Arguments: parts of test project names, or chaos, vm or platforms. Without any: all test projects and chaos.
 # Debian and what descends from it; elsewhere it says what to install.
 
 chosen=("$@")
@@ -8,7 +8,7 @@ chosen=("$@")
 wanted() {
   local project part
   for project; do
-    if ((${#chosen[@]} == 0)) && [[ $project != vm ]]; then return 0; fi
+    if ((${#chosen[@]} == 0)) && [[ $project != vm && $project != platforms ]]; then return 0; fi
     for part in ${chosen[@]+"${chosen[@]}"}; do
       if [[ $project == "$part" || ($project == *.Tests && $project == *"$part"*) ]]; then return 0; fi
     done
@@ -46,7 +46,7 @@ missing_packages() {
     command -v groff >/dev/null || echo groff-base
     [[ $(uname -m) != x86_64 ]] || command -v wine >/dev/null || printf '%s\n' wine wine64
   fi
-  if wanted Dcron.Runners.Tests; then
+  if wanted Dcron.Runners.Tests platforms; then
     # The headers of both C libraries of Linux.
     command -v musl-gcc >/dev/null || echo musl-tools
     [[ -e /usr/include/spawn.h ]] || echo libc6-dev
@@ -55,6 +55,12 @@ missing_packages() {
     command -v qemu-system-x86_64 >/dev/null || echo qemu-system-x86
     [[ -x /sbin/mke2fs ]] || echo e2fsprogs
     command -v lintian >/dev/null || echo lintian
+  fi
+  if wanted platforms; then
+    command -v qemu-aarch64-static >/dev/null || echo qemu-user-static
+    command -v ip >/dev/null || echo iproute2
+    command -v curl >/dev/null || echo curl
+    command -v jq >/dev/null || echo jq
   fi
 }
 
