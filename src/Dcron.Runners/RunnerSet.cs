@@ -35,6 +35,7 @@ public sealed class RunnerSet
         {
             Rules = rules,
             Shims = shims,
+            MeasureOpenFiles = maxRunning => FileDescriptors.MeasureWith(shims?.OwnPid, maxRunning),
         };
 
     /// <summary>A reload replaces them. An attempt keeps those of its start.</summary>

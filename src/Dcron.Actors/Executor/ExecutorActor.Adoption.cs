@@ -15,6 +15,7 @@ namespace Dcron.Actors.Executor;
 // What passes from one process of a node to the next: commands in shims, and orphans that no shim holds.
 internal sealed partial class ExecutorActor
 {
+    private readonly List<AttemptId> unconfirmedExclusive = [];
     private ImmutableArray<Incarnation> predecessors = [];
 
     /// <summary>False: the scheduler is of a release that records a gone node's attempts as Lost at once.</summary>
@@ -25,12 +26,24 @@ internal sealed partial class ExecutorActor
         if (settings.Adopts && schedulerAwaits && !hello.AwaitsReturn)
             log.Warning("The active scheduler runs an earlier release, so commands will not survive a restart of this node. Upgrade the scheduler nodes.");
         schedulerAwaits = hello.AwaitsReturn;
+        if (schedulerAwaits) return;
+        // Such a scheduler may have started them elsewhere already, and would not cut them off.
+        foreach (var id in unconfirmedExclusive) CutOffLate(id);
     }
+
+    // Its first orders show that the scheduler has the ledger.
+    private void ConfirmAdoption()
+    {
+        unconfirmedExclusive.Clear();
+        runners.Shims?.Confirm();
+    }
+
+    private void CutOffLate(AttemptId id) => running.Stop(id, Outcome.Lost, $"terminated because node {settings.NodeName} returned too late");
 
     private Handover? HandoverOf(ArmedAttempt attempt, DateTimeOffset startedAt)
     {
-        if (!settings.Adopts || attempt.Work is not ShellWork) return null;
-        TimeSpan? fence = !schedulerAwaits ? TimeSpan.Zero : attempt.Exclusive && !settings.IsOnlyScheduler ? settings.ReturnGrace : null;
+        if (!settings.Adopts || !schedulerAwaits || attempt.Work is not ShellWork) return null;
+        TimeSpan? fence = attempt.Exclusive && !settings.IsOnlyScheduler ? settings.ReturnGrace : null;
         return new Handover(AttemptContext.Encode(attempt), startedAt, fence);
     }
 
@@ -46,7 +59,7 @@ internal sealed partial class ExecutorActor
         foreach (var command in held.Values)
         {
             if (recorded.Remove(command.Id, out var before)) AdoptCommand(command, before.Result);
-            else if (command.HasEnded && !starts.Predecessors.IsEmpty) runners.Shims!.Settle(command.Id); // settled just before the crash
+            else if (command.HasEnded && starts.Predecessors.Contains(command.Owner)) runners.Shims!.Settle(command.Id); // settled before the crash
             else AdoptCommand(command, recorded: null);
         }
 
@@ -65,6 +78,7 @@ internal sealed partial class ExecutorActor
         if (recorded is null)
         {
             if (command.Process is { } process) starts.Began(attempt.Id, process.Pid);
+            if (attempt.Exclusive) unconfirmedExclusive.Add(attempt.Id);
             running.Adopt(attempt, command);
         }
         else

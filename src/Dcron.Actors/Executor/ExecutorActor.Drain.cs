@@ -18,6 +18,8 @@ internal sealed partial class ExecutorActor
     /// <summary>Running attempts that the drain does not wait for.</summary>
     private int LeftToSuccessor => leavesCommands ? runners.Shims!.Adoptable : 0;
 
+    private bool IsLeftToSuccessor(AttemptId id) => leavesCommands && runners.Shims!.IsAdoptable(id);
+
     private void OnDrain(StopWork stop)
     {
         (drainedTo, isUnheard) = (Sender, stop == StopWork.Unheard);
@@ -58,9 +60,15 @@ internal sealed partial class ExecutorActor
 
     private void EndAllWork()
     {
-        LeaveCommands();
-        running.CutOffAll();
+        running.CutOffAll(except: IsLeftToSuccessor);
         orphans.EndAll();
+        if (ledger.Running <= LeftToSuccessor) LeaveCommands();
+    }
+
+    private void KillAllWork()
+    {
+        running.KillAll(except: IsLeftToSuccessor);
+        LeaveCommands();
     }
 
     // Before the node leaves the cluster, so that the shims count their fences from before the scheduler counts the return grace.

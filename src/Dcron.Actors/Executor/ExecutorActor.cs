@@ -83,7 +83,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         timer.Dispose();
         everySecond.Dispose();
         meters.Dispose();
-        running.CutOffAll();
+        running.CutOffAll(except: IsLeftToSuccessor);
         orphans.Dispose();
         reports.FlushSettled();
         starts.Dispose();
@@ -105,7 +105,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             case StopWork m: OnDrain(m); break;
             case AskStopTime: TellStopTime(); break;
             case EndAll: EndAllWork(); break;
-            case KillAll: running.KillAll(); break;
+            case KillAll: KillAllWork(); break;
             case AskAttempts m: Sender.Tell(ShowAttempts(m)); break;
             case ExecutorMessage: break; // meant for another incarnation
             default: Unhandled(message); break;
@@ -163,7 +163,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         {
             lastOrders = batch.Number;
             foreach (var order in batch.Orders) Obey(order);
-            if (batch.Number == 1) runners.Shims?.Confirm();
+            if (batch.Number == 1) ConfirmAdoption();
             StartDue();
             ReportDrained();
         }
@@ -179,7 +179,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             case Order.Disarm x: Add(ledger.Disarm(x.Attempt, x.Revocation)); break;
             case Order.Acknowledge x: reports.Acknowledged(x.Attempt); break;
             case Order.Kill x: End(x.Attempt, Outcome.Cancelled, x.Reason); break;
-            case Order.CutOff x: running.Stop(x.Attempt, Outcome.Lost, $"terminated because node {settings.NodeName} returned too late"); break;
+            case Order.CutOff x: CutOffLate(x.Attempt); break;
             default: throw new InvalidOperationException($"Unknown order {order.GetType().Name}.");
         }
     }

@@ -107,15 +107,17 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     }
 
     /// <summary>The node stops, and none of this was to end.</summary>
-    public void CutOffAll()
+    public void CutOffAll(Func<AttemptId, bool> except)
     {
-        foreach (var work in running.Values) work.Request(Outcome.Lost, CutOff.Reason(settings.NodeName));
+        foreach (var (id, work) in running)
+            if (!except(id)) work.Request(Outcome.Lost, CutOff.Reason(settings.NodeName));
     }
 
     /// <summary>What was told to stop has no more time, nor has what is done with its output.</summary>
-    public void KillAll()
+    public void KillAll(Func<AttemptId, bool> except)
     {
-        foreach (var work in running.Values) work.Kill();
+        foreach (var (id, work) in running)
+            if (!except(id)) work.Kill();
     }
 
     public void Forget(AttemptId id)

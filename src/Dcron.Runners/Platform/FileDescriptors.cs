@@ -3,7 +3,7 @@ using Dcron.Core.Executor;
 
 namespace Dcron.Runners.Platform;
 
-/// <summary>The open file limit of this process, and its use. The runtime aborts the process when it cannot get a descriptor itself.</summary>
+/// <summary>The open file limit of the node and its shim, and its use. The runtime aborts the process when it cannot get a descriptor itself.</summary>
 public static class FileDescriptors
 {
     private const string LimitLine = "Max open files";
@@ -12,13 +12,24 @@ public static class FileDescriptors
     private const int Ample = 100_000;
 
     /// <summary>Null: the limit cannot be reached, or the system has no /proc. The limit is read each time, since prlimit can change it.</summary>
-    public static OpenFiles? Measure(int maxRunning)
+    public static OpenFiles? Measure(int maxRunning) => Measure(maxRunning, "self");
+
+    /// <summary>Of whichever has less to spare: this process, or the shim that holds the pipes of its commands.</summary>
+    public static OpenFiles? MeasureWith(int? shim, int maxRunning) =>
+        (Measure(maxRunning), shim is null ? null : Measure(maxRunning, $"{shim}")) switch
+        {
+            ({ } own, { } its) => its.Limit - its.Open < own.Limit - own.Open ? its : own,
+            var (own, its) => own ?? its,
+        };
+
+    private static OpenFiles? Measure(int maxRunning, string process)
     {
         if (!OperatingSystem.IsLinux()) return null;
         try
         {
-            return SoftLimit(File.ReadLines("/proc/self/limits")) is { } limit && limit < Ample + ((long)maxRunning * ExecutorCapacity.FilesPerAttempt)
-                ? new OpenFiles(limit, Directory.EnumerateFileSystemEntries("/proc/self/fd").Count())
+            return SoftLimit(File.ReadLines($"/proc/{process}/limits")) is { } limit
+                && limit < Ample + ((long)maxRunning * ExecutorCapacity.FilesPerAttempt)
+                ? new OpenFiles(limit, Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Count())
                 : null;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -34,6 +34,9 @@ public sealed record Launch(
     /// <summary>Bytes that all of its processes may hold; null: no limit.</summary>
     public long? MemoryLimit { get; init; }
 
+    /// <summary>Its peak memory is sampled, which takes a scan of all processes each second.</summary>
+    public bool IsWeighed { get; init; } = true;
+
     public Encoding OutputEncoding { get; init; } = Encoding.UTF8;
 
     /// <summary>On Windows, of lines that are no UTF-8; null: all is in <see cref="OutputEncoding"/>.</summary>

@@ -25,6 +25,9 @@ internal sealed class UnixChild : ChildProcess
     private UnixChild(int pid, AnonymousPipeServerStream output, AnonymousPipeServerStream? input, Unix unix) =>
         (Pid, this.output, this.input, this.unix) = (pid, output, input, unix);
 
+    /// <inheritdoc cref="Launch.IsWeighed"/>
+    public bool IsWeighed { get; private init; }
+
     public override int Pid { get; }
     public override IReadOnlyList<Stream> Output => this.errors is null ? [this.output] : [this.output, this.errors];
     public override Stream? Input => this.input;
@@ -42,7 +45,7 @@ internal sealed class UnixChild : ChildProcess
             errors = launch.MarkStderr ? new AnonymousPipeServerStream(PipeDirection.In) : null;
             input = launch.Stdin is null ? null : new AnonymousPipeServerStream(PipeDirection.Out);
             var pid = Spawn(launch, output, errors, input);
-            var child = new UnixChild(pid, output, input, launch.Unix) { errors = errors };
+            var child = new UnixChild(pid, output, input, launch.Unix) { errors = errors, IsWeighed = launch.IsWeighed };
             Reaper.Watch(child);
             if (child.Exited.IsCompleted) child.output = Drained(output);
             (output, errors, input) = (null, null, null);

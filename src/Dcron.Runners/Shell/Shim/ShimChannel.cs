@@ -14,6 +14,9 @@ internal sealed class ShimChannel
 {
     private const int BufferSize = 16 * 1024;
 
+    // The first four characters of any stray text make a larger number.
+    private const int MaxFrame = 500 * 1024 * 1024;
+
     private readonly object gate = new();
     private readonly BufferedStream input;
     private readonly Stream output;
@@ -60,13 +63,14 @@ internal sealed class ShimChannel
         }
     }
 
-    /// <summary>Blocks until a frame has arrived. Null: the other side has closed the channel or died.</summary>
+    /// <summary>Blocks until a frame has arrived. Null: the other side has closed the channel, died, or sent something else.</summary>
     public Frame? Receive()
     {
         try
         {
             input.ReadExactly(received.AsSpan(0, sizeof(int)));
             var size = BinaryPrimitives.ReadInt32LittleEndian(received);
+            if (size is < 0 or > MaxFrame) throw new IOException($"{size} is not the length of a frame");
             var bytes = (size <= BufferSize ? received : new byte[size]).AsSpan(0, size);
             input.ReadExactly(bytes);
             return Frame.Parser.ParseFrom(bytes);

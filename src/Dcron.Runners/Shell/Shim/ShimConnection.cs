@@ -21,6 +21,8 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
     private int unanswered;
     private bool isDetached, isDead;
 
+    public required int Pid { get; init; }
+
     public bool HasScope { get; init; }
 
     /// <summary>A successor can attach to it, so it keeps each result until it is told to forget it.</summary>
@@ -101,6 +103,9 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         }
 
         welcomed.TrySetResult(null);
+        if (abandoned.Count == 0) return;
+        // It may only have sent something unreadable, and must start nothing more.
+        killShim();
         Kill(abandoned);
     }
 
@@ -129,9 +134,18 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
         var unreported = new UnnotedWork();
         foreach (var command in abandoned)
         {
-            if ((command.Process ?? unreported.Find(command.Id)) is { } process && Session.HasRemains(process, Unix.Current))
-                Session.Signal(process.Pid, LibC.SigKill, Unix.Current);
-            command.End(new RunEnd(Outcome.Lost, null, $"killed because the shim of node {node} ended while it ran") { Files = [] }, null);
+            var reason = $"killed because the shim of node {node} ended while it ran";
+            try
+            {
+                if ((command.Process ?? unreported.Find(command.Id)) is { } process && Session.HasRemains(process, Unix.Current))
+                    Session.Signal(process.Pid, LibC.SigKill, Unix.Current);
+            }
+            catch (IOException fault)
+            {
+                reason = $"the shim of node {node} ended while it ran, and its processes could not be found: {fault.Message}";
+            }
+
+            command.End(new RunEnd(Outcome.Lost, null, reason) { Files = [] }, null);
         }
     }
 }

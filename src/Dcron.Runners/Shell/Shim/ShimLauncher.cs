@@ -45,13 +45,16 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
     {
         var environment = new NodeEnvironment(Environment.GetEnvironmentVariables()).CopyAll();
         foreach (var (name, value) in SmallRuntime) environment[name] = value;
-        var process = ChildProcess.Start(new Launch(command[0], [.. command.Skip(1)], null, "/", environment, Stdin: "") { MarkStderr = true });
+        // What a monitoring agent prints would end up in the channel.
+        environment.Remove("DOTNET_STARTUP_HOOKS");
+        var launch = new Launch(command[0], [.. command.Skip(1)], null, "/", environment, Stdin: "") { MarkStderr = true, IsWeighed = false };
+        var process = ChildProcess.Start(launch);
         var errors = ReadErrorsAsync(process.Output[1]);
         var channel = new ShimChannel(process.Output[0], process.Input!, process.Input!.Dispose);
         var init = new Init { Node = options.Node, Owner = options.Owner.Value, SocketFolder = Listens ? options.SocketFolder : "", HasScope = hasScope };
         channel.Send(new Frame { Init = init });
 
-        var connection = new ShimConnection(channel, process.Kill, options.Node) { HasScope = hasScope, Listens = Listens };
+        var connection = new ShimConnection(channel, process.Kill, options.Node) { Pid = process.Pid, HasScope = hasScope, Listens = Listens };
         if (await connection.OpenAsync(options.AttachTimeout, clock) is not { } welcome)
         {
             process.Kill();

@@ -18,6 +18,9 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     private static readonly TimeSpan TickEvery = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LookEvery = TimeSpan.FromMilliseconds(500);
 
+    // A node that ends its shim has just detached, which this process may notice after the signal.
+    private static readonly TimeSpan DetachesWithin = TimeSpan.FromSeconds(10);
+
     private readonly Lock gate = new();
     private readonly Dictionary<ulong, HeldCommand> held = [];
     private readonly HashSet<HeldCommand> running = [];
@@ -31,10 +34,14 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     private bool isTicking;
     private bool isConfirmed;
     private long heardAt;
+    private long terminatedAt;
     private volatile bool isTerminated;
 
-    /// <summary>Ends the commands once no node is attached. An attached node drains them itself.</summary>
-    public void Terminate() => isTerminated = true;
+    /// <summary>Ends the commands, unless a node is attached and stays so: it decides about them itself.</summary>
+    public void Terminate()
+    {
+        lock (gate) (terminatedAt, isTerminated) = (clock.GetTimestamp(), true);
+    }
 
     /// <summary>Returns when no node needs this shim, and no process writes to its pipes.</summary>
     public void Run(Init given, ShimChannel owner)
@@ -136,7 +143,12 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
             lock (gate) Obey(frame, channel);
         }
 
-        lock (gate) (node, isConfirmed) = (null, false);
+        lock (gate)
+        {
+            (node, isConfirmed) = (null, false);
+            if (clock.GetElapsedTime(terminatedAt) > DetachesWithin) isTerminated = false;
+        }
+
         channel.Close();
     }
 
@@ -194,11 +206,13 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         var now = bootClock.Milliseconds;
         lock (gate)
         {
+            // Asked once, or the first command that writes a lot would keep all later ones from reporting.
+            var listening = node is { HasBacklog: false } ? node : null;
             foreach (var command in running.ToList())
             {
                 command.EnforceTimeout();
                 if (!isConfirmed) command.EnforceFence(heardAt, now, init.Node);
-                if (command.Result is null && node is { HasBacklog: false }) command.Report(node);
+                if (command.Result is null && listening is not null) command.Report(listening);
             }
 
             SetTick();

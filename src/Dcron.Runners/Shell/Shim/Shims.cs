@@ -40,6 +40,15 @@ public sealed class Shims
         get { lock (gate) return unsettled.Values.Count(command => !command.HasEnded); }
     }
 
+    /// <summary>The process that holds the pipes of new commands; null: there is none just now.</summary>
+    public int? OwnPid => Volatile.Read(ref own) is { IsCompletedSuccessfully: true, Result: { IsDead: false } shim } ? shim.Pid : null;
+
+    /// <summary>Whether it is one of those that <see cref="Adoptable"/> counts.</summary>
+    public bool IsAdoptable(AttemptId id)
+    {
+        lock (gate) return unsettled.TryGetValue(id, out var command) && !command.HasEnded;
+    }
+
     /// <summary>Ends the commands of a node that will not return. Its process must have detached.</summary>
     public static void TerminateAll(string socketFolder)
     {
@@ -165,7 +174,7 @@ public sealed class Shims
         try
         {
             if (socket.Connect() is not { } connected) return null;
-            var shim = new ShimConnection(ShimChannel.Over(connected), KillShim, options.Node) { Listens = true };
+            var shim = new ShimConnection(ShimChannel.Over(connected), KillShim, options.Node) { Pid = socket.Shim.Pid, Listens = true };
             if (await shim.OpenAsync(options.AttachTimeout, clock) is not null) return shim;
             if (shim.IsDead) return null;
             warn($"The shim of an earlier process (process {socket.Shim.Pid}) does not respond. Killing it; its commands are lost.");
