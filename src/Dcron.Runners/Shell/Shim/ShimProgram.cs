@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
 using Dcron.Runners.Platform;
+using Google.Protobuf;
 using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Shell.Shim;
@@ -65,5 +66,7 @@ public static class ShimProgram
             "System.Diagnostics.Tracing", "System.ComponentModel.Primitives", "Microsoft.Win32.Primitives", "System.Threading.ThreadPool",
         ];
         foreach (var name in needed) Assembly.Load(name);
+        // What protobuf needs depends on the content: the first reason of a failure loads a library that no success does.
+        foreach (var name in typeof(IMessage).Assembly.GetReferencedAssemblies()) Assembly.Load(name);
     }
 }
