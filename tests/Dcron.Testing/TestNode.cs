@@ -35,6 +35,9 @@ public sealed class TestNode : IAsyncDisposable
 
     public string Log => earlierLog + process.Said;
 
+    /// <summary>Of this process and of those before it.</summary>
+    public TestShims Shims { get; } = new();
+
     public int Id => process.Id;
 
     public bool HasExited => process.HasEnded;
@@ -81,7 +84,7 @@ public sealed class TestNode : IAsyncDisposable
         return answer.IsSuccessStatusCode;
     }, () => Log);
 
-    /// <summary>kill -9: no word of farewell.</summary>
+    /// <summary>kill -9. Its shim and its commands run on, as after a real crash.</summary>
     public Task KillAsync() => process.KillAsync();
 
     /// <param name="name">Such as <c>STOP</c>.</param>
@@ -113,6 +116,7 @@ public sealed class TestNode : IAsyncDisposable
     {
         // With the jobs that it runs: a killed node leaves them behind, and some sleep for long.
         await process.DisposeAsync();
+        await Shims.DisposeAsync();
         Http.Dispose();
     }
 
@@ -135,6 +139,7 @@ public sealed class TestNode : IAsyncDisposable
         {
             // Jobs have the variables of their node, and this one is about the tests.
             ["DCRON_PUBLISHED"] = null,
+            [TestShims.Variable] = Shims.Value,
             // What goes wrong in the web UI, the browser's console then tells in full.
             ["ASPNETCORE_DETAILEDERRORS"] = "true",
         };

@@ -1,0 +1,48 @@
+using System.Diagnostics;
+
+namespace Dcron.Testing.Processes;
+
+/// <summary>
+/// The shims of one test's nodes. A shim outlives a killed node and is then no descendant of the test, so it is found by a variable that it
+/// inherits. Disposing kills them with their commands. Finds none outside Linux.
+/// </summary>
+public sealed class TestShims : IAsyncDisposable
+{
+    public const string Variable = "TEST_SHIM_OWNER";
+
+    public string Value { get; } = $"{Guid.NewGuid():n}";
+
+    /// <summary>The process IDs of those that run now.</summary>
+    public IReadOnlyList<int> Running => Visit(_ => { });
+
+    public Task UntilNoneAsync() => Until.SeenAsync("no shim remains", () => Task.FromResult(string.Join(' ', Running)), ids => ids.Length == 0);
+
+    public async ValueTask DisposeAsync() =>
+        await Until.TrueAsync("all shims are killed", Until.Patience, () => Visit(shim => shim.Kill(entireProcessTree: true)).Count == 0);
+
+    private List<int> Visit(Action<Process> action)
+    {
+        var found = new List<int>();
+        foreach (var shim in OperatingSystem.IsLinux() ? Process.GetProcessesByName("dcron-shim") : [])
+        {
+            using var disposing = shim;
+            if (!IsOurs(shim.Id)) continue;
+            found.Add(shim.Id);
+            action(shim);
+        }
+
+        return found;
+    }
+
+    private bool IsOurs(int pid)
+    {
+        try
+        {
+            return File.ReadAllText($"/proc/{pid}/environ").Split('\0').Contains($"{Variable}={Value}");
+        }
+        catch (Exception gone) when (gone is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}
