@@ -21,6 +21,28 @@ public sealed class ExecutorKeysSpec : IDisposable
         Assert.DoesNotContain("hunter2", string.Concat(problems), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("orphans=adopted", "adopt")]
+    [InlineData("return-grace=4999ms", "at least 5s")]
+    [InlineData("return-grace=0s", "at least 5s")]
+    [InlineData("return-grace=soon", "duration")]
+    public void Refuses_invalid_adoption_settings(string setting, string expected) =>
+        Assert.Matches($"^dcron.executor.{setting.Split('=')[0]}: .*expected .*{expected}", Assert.Single(loading.Set("dcron.executor." + setting).Problems()));
+
+    [Theory]
+    [InlineData("orphans=kill", false, 60)]
+    [InlineData("orphans=wait", false, 60)]
+    [InlineData("return-grace=2m", false, 120)]
+    [InlineData("orphans=adopt", true, 60)]
+    [InlineData("orphans=adopt return-grace=5s", true, 5)]
+    public void One_setting_turns_adoption_on(string settings, bool adopts, int graceSeconds)
+    {
+        Assert.SkipWhen(adopts && OperatingSystem.IsWindows(), "Windows refuses adopt");
+        var config = loading.Set([.. settings.Split(' ').Select(setting => "dcron.executor." + setting)]).Load() with { ShimProgram = ["dcrond", "shim"] };
+
+        Assert.Equal((adopts, TimeSpan.FromSeconds(graceSeconds)), (config.ActorSettings.Adopts, config.ActorSettings.ReturnGrace));
+    }
+
     [Fact]
     public void Takes_rules_for_brokers_and_gives_no_tag_without_the_connectors() =>
         Assert.Empty(loading.Set("dcron.executor.allow.kinds=nats,kafka", "dcron.executor.allow.urls=nats://bus,kafkas://*:9093").Load().Tags);
