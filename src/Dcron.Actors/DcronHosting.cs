@@ -29,6 +29,7 @@ using Dcron.Runners;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Connectors;
 using Dcron.Runners.Platform;
+using Dcron.Runners.Policy;
 using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors;
@@ -60,6 +61,7 @@ public static class DcronHosting
             if (!Cluster.Get(system).SelfRoles.Contains(NodeRoles.Scheduler))
                 system.ActorOf(Props.Create(() => new EvictionDetector(seeds, clock)), ClusterPeers.MembershipName);
             registry.Register<NodeDirectoryActor>(system.ActorOf(Props.Create(() => new NodeDirectoryActor(clock, membership)), ClusterPeers.DirectoryName));
+            system.ActorOf(Props.Create(() => new ProfileAnnouncer(clock)), "profile");
             var probe = settings.DeathCertificate ? new PortProbe(clock) : null;
             system.ActorOf(Props.Create(() => new CrashDetector(probe, clock)), ClusterPeers.CrashDetectorName);
         });
@@ -155,15 +157,18 @@ public static class DcronHosting
     {
         // A node that cannot keep this file, or that runs already, fails at its start and not at its first job.
         using var starts = StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log);
-        var rules = NodeRules.Of(RunnerSettings.Read(system.Settings.Config), Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
+        var rules = RulesOf(RunnerSettings.Read(system.Settings.Config));
         var connectors = ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key));
         var runners = RunnerSet.All(rules, connectors, settings.ShimProgram.IsEmpty ? null : OpenShims(system, settings, incarnation, clock));
         starts.Dispose();
+        ReloadedSettings.Of(system).Runners.Subscribe(reloaded => runners.Rules = reloaded is null ? rules : RulesOf(reloaded));
         _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimit, clock));
         var executor = system.ActorOf(
             Props.Create(() => new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces)), ClusterPeers.ExecutorName);
         Draining.Register(system, executor, settings, clock);
         return executor;
+
+        NodeRules RulesOf(RunnerOptions options) => NodeRules.Of(options, Environment.GetEnvironmentVariable, text => system.Log.Warning("{0}", text));
     }
 
     // Before the executor exists, which must have adopted everything when a scheduler asks for its ledger.

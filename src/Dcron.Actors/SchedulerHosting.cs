@@ -38,9 +38,8 @@ public static class SchedulerHosting
     public static AkkaConfigurationBuilder WithTrust(this AkkaConfigurationBuilder builder, NodeTrust? trust) =>
         trust is null ? builder : builder.WithFeature(TrustActor.Feature(trust));
 
-    /// <param name="alerting">Null: no channel is set up.</param>
-    public static AkkaConfigurationBuilder WithAlerts(this AkkaConfigurationBuilder builder, Alerting? alerting) =>
-        builder.WithFeature(alerting is null ? NoAlertsActor.Feature : AlertActor.Feature(alerting));
+    public static AkkaConfigurationBuilder WithAlerts(this AkkaConfigurationBuilder builder, Alerting alerting) =>
+        builder.WithFeature(AlertSwitch.Feature(alerting));
 
     public static AkkaConfigurationBuilder WithHealthMonitoring(this AkkaConfigurationBuilder builder) =>
         builder.WithFeature(SchedulerHeartbeat.Feature).WithFeature(StallMonitor.Feature);

@@ -29,19 +29,22 @@ internal static class NodeProcess
 
     private static readonly TimeSpan LastAnswers = TimeSpan.FromMilliseconds(500);
 
-    public static async Task<NodeExitCode> RunAsync(NodeConfig config, Supervision? service)
+    /// <param name="load">Reads the configuration again.</param>
+    public static async Task<NodeExitCode> RunAsync(NodeConfig config, Func<NodeConfig> load, ReloadSignals? hangUps, Supervision? service)
     {
         ThreadPool.GetMinThreads(out var threads, out var forInput);
         ThreadPool.SetMinThreads(Math.Max(threads, LeastThreads), forInput);
-        var ring = new LogRing();
+        var (ring, levels) = (new LogRing(), new LogLevels(config));
         await using var export = config.Telemetry is { } telemetry ? new OtlpExport(config, telemetry) : null;
-        await using var log = NodeLog.Create(config, ring, ofService: service is not null, export?.Lines);
+        await using var log = NodeLog.Create(config, ring, ofService: service is not null, export?.Lines, levels);
         export?.Start(log);
         log.Information(
             "Starting dcrond {Version:l}: node {Name:l}, roles {Roles:l}, data in {DataDir:l}",
             Release.Version, config.Name, string.Join(", ", config.Roles), Path.GetFullPath(config.DataDir));
         foreach (var warning in config.Warnings) log.Warning("{Warning}", warning);
         using var signals = new StopSignals(log, service?.Stop ?? default);
+        var reloader = new Reloader(config, load, levels, log);
+        hangUps?.Attach(reloader.Reload, log);
         try
         {
             DataFolderFormat.Check(config.DataDir);
@@ -63,7 +66,7 @@ internal static class NodeProcess
             service?.Started();
             while (true)
             {
-                var (reason, cause) = await RunHostAsync(config, log, ring, probes, signals);
+                var (reason, cause) = await RunHostAsync(config, reloader, log, ring, probes, signals);
                 var revoked = TrustAgent.RevocationOf(config);
                 if (reason is CoordinatedShutdown.ClusterDowningReason) revoked ??= await RevocationNotice.AskIfRevokedAsync(config, RevocationNotice.AskFor);
                 if (revoked is not null)
@@ -93,11 +96,12 @@ internal static class NodeProcess
 
     // Why its actors were shut down.
     private static async Task<(CoordinatedShutdown.Reason? Reason, string? Cause)> RunHostAsync(
-        NodeConfig config, ILogger log, LogRing ring, ProbePort? probes, StopSignals signals)
+        NodeConfig config, Reloader reloader, ILogger log, LogRing ring, ProbePort? probes, StopSignals signals)
     {
         var stop = signals.Told;
         if (config.SeedFinder is { } finder) await finder.WaitAsync(stop);
-        using var host = await LinkedHost.IsChosenAsync(config, log, stop) ? LinkedHost.Build(config, log) : NodeHost.Build(config, log, ring);
+        var isLinked = await LinkedHost.IsChosenAsync(config, log, stop);
+        using var host = reloader.Build(config, current => isLinked ? LinkedHost.Build(current, log) : NodeHost.Build(current, log, ring));
         probes?.Follow(host);
         await host.StartAsync();
         var system = host.Services.GetRequiredService<ActorSystem>();

@@ -20,13 +20,16 @@ return isService ? new NodeService(args, RunAsync).RunToEnd() : await RunAsync(a
 
 static async Task<int> RunAsync(string[] args, Supervision? service)
 {
+    // First of all, because SIGHUP would end a node that is still reading its configuration. A verb, such as init, keeps the default action.
+    using var hangUps = args is [] or [['-', ..], ..] ? new ReloadSignals() : null;
     var call = await NodeCommandLine.RunAsync(args, Environment.GetEnvironmentVariables(), new(), TimeProvider.System);
     if (call.Ended is { } ended) return (int)ended;
 
+    var load = () => NodeConfig.Load(call.Files, call.Settings, Environment.GetEnvironmentVariables());
     NodeConfig config;
     try
     {
-        config = NodeConfig.Load(call.Files, call.Settings, Environment.GetEnvironmentVariables());
+        config = load();
     }
     catch (ConfigException e)
     {
@@ -44,5 +47,5 @@ static async Task<int> RunAsync(string[] args, Supervision? service)
     }
 
     if (FirstProcess.IsThis) return await FirstProcess.RunNodeAsync(args, adopts: DcronSettings.From(config.Hocon).Orphans == OrphanPolicy.Adopt);
-    return (int)await NodeProcess.RunAsync(config, service);
+    return (int)await NodeProcess.RunAsync(config, load, hangUps, service);
 }

@@ -12,10 +12,10 @@ using Dcron.Core.Health;
 namespace Dcron.Actors.Alerts;
 
 /// <summary>
-/// Keeps the book of alerts, and has its messages sent; a child of the scheduler where a channel is set up. An alert is in the journal with the
+/// Keeps the book of alerts, and has its messages sent; <see cref="AlertSwitch"/> runs it. An alert is in the journal with the
 /// trouble that it begins or ends, and each try before it is made. When it dies, the next one looks at all jobs anew and sends what is owed.
 /// </summary>
-/// <param name="since">When the term began: a cluster that gets its first channel is not told of its past.</param>
+/// <param name="since">When the term began, or a reload added a channel: a cluster that gets its first channel is not told of its past.</param>
 internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock)
     : ClusterStateActor("alerts", term, clock)
 {
@@ -34,14 +34,11 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
 
     private AlertPolicy Policy => alerting.Policy;
 
-    public static SchedulerFeature Feature(Alerting alerting) => new(
-        "alerts",
-        term =>
-        {
-            var partitions = new PartitionAlertFacts(term.Partitions, term.Settings.ClientTimeout);
-            return Props.Create(() => new AlertActor(term.Number, term.Since, partitions, alerting, term.Clock)).Supervised();
-        },
-        message => message is AlertQuestion or ReadBackup { Part: BackupPart.Troubles } or JobsToEvaluate or StallsEvaluated or PartitionUp);
+    public static Props PropsOf(SchedulerTerm term, DateTimeOffset since, Alerting alerting)
+    {
+        var partitions = new PartitionAlertFacts(term.Partitions, term.Settings.ClientTimeout);
+        return Props.Create(() => new AlertActor(term.Number, since, partitions, alerting, term.Clock)).Supervised();
+    }
 
     protected override void PostStop()
     {
@@ -139,7 +136,7 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
             {
                 underWay.Add(delivery.Id);
                 var (message, cancel) = (book.MessageOf(delivery), life.Token);
-                _ = Task.Run(() => alerting.Post.SendAsync(message, cancel), cancel).PipeTo(
+                _ = Task.Run(() => alerting.Sender().SendAsync(message, cancel), cancel).PipeTo(
                     Self, Self, receipt => new Tried(delivery, receipt), _ => new Tried(delivery, new Receipt(DeliveryState.Sending, "it was interrupted")));
             }
         });

@@ -126,6 +126,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         scheduler = Sender;
         lastOrders = 0;
         NoteScheduler(hello);
+        NoteSession(hello);
         TellLedger(hello, before);
         if (reports.StartOver(clock.Now())) Self.Tell(Flush.Instance);
         SayIfNothingStarts(Sender);
@@ -139,6 +140,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             Sender.Tell(new LedgerReport(hello.Term, self, before, [.. entries], hello.Session, part, More: part < parts.Count - 1)
             {
                 Predecessors = predecessors,
+                Profile = profile.Value,
                 ReturnGrace = settings.Adopts ? settings.ReturnGrace : TimeSpan.Zero,
             });
         }
@@ -226,6 +228,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         ReviewSlots();
         meters.Note(ledger.Armed, ledger.Running, ledger.Term);
         AskForWarrant(now);
+        AskForHelloIfRetagged();
         WarnOfNoWarrant(now);
         if (reports.Repeat(now)) Self.Tell(Flush.Instance);
         reports.FlushSettled();
@@ -246,6 +249,8 @@ internal sealed partial class ExecutorActor : UntypedActor
         {
             Capacity = capacity,
             InheritsAllVariables = runners.Rules.Inherited.IsUnrestricted,
+            CouldAdopt = settings.Orphans != OrphanPolicy.Adopt && !settings.ShimProgram.IsEmpty,
+            Profile = peers.AreLinked ? profile.Value : null,
         };
         foreach (var directory in confirmers.Concat(coming)) directory.Tell(request with { RoundTrip = roundTrips.ShortestTo(AddressOf(directory)) }, Self);
     }

@@ -81,6 +81,8 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
         var stop = new AttemptStop();
         running.Add(run.Attempt.Id, stop);
         Outputs[run.Attempt.Id] = run.Output;
+        // A reload must not change the policy of an attempt that has started.
+        var policy = runners.Rules.Allow;
         // A process or a request takes its time to start: on another thread it does not hold up whatever else is due.
         _ = Task.Run(async () =>
         {
@@ -91,7 +93,7 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
                 Usage = usage,
                 Files = end.Files,
             };
-            ended(await copier.CopyAsync(over, runners.Rules.Allow, stop.Killed));
+            ended(await copier.CopyAsync(over, policy, stop.Killed));
         });
     }
 

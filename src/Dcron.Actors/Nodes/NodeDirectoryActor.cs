@@ -4,6 +4,7 @@ using Akka.Cluster;
 using Akka.Cluster.Tools.PublishSubscribe;
 using Akka.Event;
 using Akka.Util;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
@@ -21,13 +22,18 @@ public sealed class NodeDirectoryActor : UntypedActor
 {
     private static readonly Comparer<NodeView> ByName = Comparer<NodeView>.Create((a, b) => string.CompareOrdinal(a.Name, b.Name));
 
+    /// <summary>A node that joins sees the roles of a reloaded member before its profile, and must not warn about them.</summary>
+    private static readonly TimeSpan MismatchGrace = TimeSpan.FromSeconds(3);
+
     private readonly TimeProvider clock;
+    private readonly WakeTimer mismatchTimer;
     private readonly IActorRef? membership;
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly Dictionary<Address, Member> members = [];
     private readonly HashSet<Address> unreachable = [];
     private readonly Dictionary<Incarnation, Load> loads = [];
+    private readonly Dictionary<Incarnation, NodeProfile> profiles = [];
     private readonly ClockOffsets clocks = new();
     private readonly HashSet<string> disagreementsTold = new(StringComparer.Ordinal);
     private ImmutableArray<Disagreement> disagreements = [];
@@ -38,7 +44,8 @@ public sealed class NodeDirectoryActor : UntypedActor
     private Drains drains = Drains.None;
 
     /// <param name="membership">Keeps the list of scheduler nodes; null: this node has none.</param>
-    public NodeDirectoryActor(TimeProvider clock, IActorRef? membership = null) => (this.clock, this.membership) = (clock, membership);
+    public NodeDirectoryActor(TimeProvider clock, IActorRef? membership = null) =>
+        (this.clock, this.membership, mismatchTimer) = (clock, membership, new WakeTimer(clock, Self));
 
     protected override void PreStart()
     {
@@ -51,6 +58,7 @@ public sealed class NodeDirectoryActor : UntypedActor
     {
         cluster.Unsubscribe(Self);
         Context.System.EventStream.Unsubscribe(Self);
+        mismatchTimer.Dispose();
     }
 
     protected override void OnReceive(object message)
@@ -71,6 +79,8 @@ public sealed class NodeDirectoryActor : UntypedActor
             case LeaveCluster m: Leave(m); break;
             case DownNodes m: Down(m); break;
             case LinkedNodes m: Note(m); break;
+            case MemberReloaded m: Note(m); break;
+            case Wake: WarnOfMismatches(); break;
             case SubscribeAck or UnsubscribeAck: break;
             default: Unhandled(message); break;
         }
@@ -81,7 +91,7 @@ public sealed class NodeDirectoryActor : UntypedActor
         if (!members.Values.Any(x => x.UniqueAddress.Uid == m.From.Value && x.Status is MemberStatus.Up or MemberStatus.Leaving or MemberStatus.WeaklyUp)) return;
         var offset = clocks.Add(m.From, m.Clock - clock.Now());
         if (clocks.IsNewsOf(m.From, offset)) log.Warning("Node {0}: {1}.", m.Node, NodeView.ClockWarning(offset));
-        loads[m.From] = new Load(m.Armed, m.Running, m.Queued, offset, m.Capacity, m.InheritsAllVariables);
+        loads[m.From] = new Load(m.Armed, m.Running, m.Queued, offset, m.Capacity, m.InheritsAllVariables, m.CouldAdopt);
         Context.System.EventStream.Publish(new NodeClock(m.From, offset, m.RoundTrip));
         var pulse = new Pulse(term, m.From, m.Stamp);
         if (membership is null) Sender.Tell(pulse);
@@ -100,6 +110,7 @@ public sealed class NodeDirectoryActor : UntypedActor
             }
 
             loads.Remove(ProcessOf(e.Member));
+            profiles.Remove(ProcessOf(e.Member));
             clocks.Forget(ProcessOf(e.Member));
             if (!IsSelf(e.Member)) log.Info("Node {0} ({1}) left the cluster.", NameOf(e.Member), AddressOf(e.Member.Address));
             Publish(new Update.NodeGone(clock.Now(), NameOf(e.Member), AddressOf(e.Member.Address)));
@@ -121,10 +132,24 @@ public sealed class NodeDirectoryActor : UntypedActor
         (linked, linkedShown, term) = (told, null, Math.Max(term, told.Term));
     }
 
-    // Each is told once for as long as it lasts.
+    private void Note(MemberReloaded news)
+    {
+        if (news.Profile.Revision <= profiles.GetValueOrDefault(news.From)?.Revision || members.Values.All(m => ProcessOf(m) != news.From)) return;
+        profiles[news.From] = news.Profile;
+        CompareSettings();
+    }
+
+    private NodeProfile? ProfileOf(Member member) => profiles.GetValueOrDefault(ProcessOf(member));
+
     private void CompareSettings()
     {
-        disagreements = AgreedSettings.Find(members.Values.Select(m => (NameOf(m), NodeRoles.SettingsOf(m.Roles))));
+        disagreements = AgreedSettings.Find(members.Values.Select(m => (NameOf(m), ProfileOf(m)?.Settings ?? NodeRoles.SettingsOf(m.Roles))));
+        mismatchTimer.At(clock.Now() + MismatchGrace);
+    }
+
+    // Each is told once for as long as it lasts.
+    private void WarnOfMismatches()
+    {
         var now = disagreements.Select(d => d.Text).ToHashSet(StringComparer.Ordinal);
         disagreementsTold.IntersectWith(now);
         foreach (var text in now)
@@ -215,16 +240,17 @@ public sealed class NodeDirectoryActor : UntypedActor
         var name = NameOf(member);
         var differs = disagreements.Where(d => d.Concerns(name)).Select(d => d.OfNode(name)).ToList();
         return new NodeView(
-            name, AddressOf(member.Address), NodeRoles.PartsOf(member.Roles), NodeRoles.TagsOf(member.Roles), status,
+            name, AddressOf(member.Address), NodeRoles.PartsOf(member.Roles), ProfileOf(member)?.Tags ?? NodeRoles.TagsOf(member.Roles), status,
             load?.Armed, load?.Running, load?.Queued, load?.ClockOffset) 
         {
             MaxRunning = load?.Capacity is > 0 and var most ? most : null,
             InheritsAllVariables = load is { InheritsAllVariables: true },
+            CouldAdopt = load is { CouldAdopt: true },
             Drain = drains.Find(name),
             Version = member.AppVersion is { } version && !version.Equals(AppVersion.Zero) ? version.ToString() : null,
             Disagreement = differs.Count > 0 ? string.Join("; ", differs) : null,
         };
     }
 
-    private sealed record Load(int Armed, int Running, int Queued, TimeSpan ClockOffset, int Capacity, bool InheritsAllVariables);
+    private sealed record Load(int Armed, int Running, int Queued, TimeSpan ClockOffset, int Capacity, bool InheritsAllVariables, bool CouldAdopt);
 }

@@ -8,6 +8,9 @@ public sealed record AskNodes;
 
 public sealed record NodesShown(ImmutableArray<NodeView> Nodes);
 
+/// <summary>A member to the directories of other members, each second after a reload has changed its tags or agreed settings.</summary>
+public sealed record MemberReloaded(Incarnation From, NodeProfile Profile);
+
 /// <summary>Scheduler to the directory of its own node: a term has begun.</summary>
 public sealed record TermKnown(long Term);
 

@@ -90,6 +90,7 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
         TrustReport m => m.Node == node,
         OrdersTaken m => m.From == own,
         DrainNotice m => m.From == own,
+        MemberReloaded m => m.From == own,
         AskMembership m => m.From == own,
         PortRefused m => m.By == own,
         _ => true,

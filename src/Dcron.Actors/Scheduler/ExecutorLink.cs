@@ -23,7 +23,6 @@ internal sealed class ExecutorLink : UntypedActor
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromSeconds(1);
 
     private readonly long term;
-    private readonly NodeInfo node;
     private readonly IReadOnlyList<IActorRef> partitions;
     private readonly TimeProvider clock;
     private readonly ILoggingAdapter log = Context.GetLogger();
@@ -31,6 +30,7 @@ internal sealed class ExecutorLink : UntypedActor
     private readonly Queue<(OrderBatch Batch, int Bytes)> inFlight = new();
     private readonly List<LedgerReport> ledger = [];
     private readonly WakeTimer repeat;
+    private NodeInfo node;
     private ICanTell executor;
     private bool isLinked;
     private bool isRemote;
@@ -59,6 +59,7 @@ internal sealed class ExecutorLink : UntypedActor
             case SendOrders: break; // of an earlier session
             case Pump: SendWaiting(); break;
             case ExecutorMessage when isLinked && !executor.Equals(Sender): break; // by the hub of an earlier session
+            case OrdersTaken { WantsHello: true } m when up && m.From == node.Incarnation && m.Term == term: SayHello(); break;
             case OrdersTaken m when m.From == node.Incarnation && m.Term == term: Taken(m.Number); break;
             case ReportBatch m when m.From == node.Incarnation && m.Term == term: SpreadReports(m.Reports); break;
             case LedgerReport m when m.From == node.Incarnation && m.Term == term && m.Session == session: Gather(m); break;
@@ -109,6 +110,7 @@ internal sealed class ExecutorLink : UntypedActor
     private void ComeUp(LedgerReport report, ImmutableArray<LedgerEntry> entries)
     {
         up = true;
+        if (report.Profile is { } reloaded) node = node with { Tags = reloaded.Tags };
         isRemote = Sender is { } from && ForwardingRef.IsRemote(from);
         if (wasUp) log.Debug("Executor {0} resent its ledger: {1} attempts.", node.Name, entries.Length);
         else if (!isLinked) log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);

@@ -95,7 +95,14 @@ internal sealed record NodeLoads(ImmutableArray<NodeView> Nodes);
 /// <summary>Partition to scheduler, where there are limits: how jobs stand that have changed.</summary>
 /// <param name="Began">The partition has come up, with this entry of its journal: these are all. Null: it did so before.</param>
 /// <param name="HeardGrant">It has acted on every grant up to this one.</param>
-internal sealed record SlotsNoted(int Index, long? Began, long HeardGrant, ImmutableArray<JobSlots> Jobs);
+internal sealed record SlotsNoted(int Index, long? Began, long HeardGrant, ImmutableArray<JobSlots> Jobs)
+{
+    /// <summary>The limits by which the partition counted, compared by reference.</summary>
+    public SlotLimits? Limits { get; init; }
+}
+
+/// <summary>After a reload, to the scheduler and on to its partitions. Each of them answers with <see cref="SlotsNoted"/> for all of its jobs.</summary>
+internal sealed record LimitsChanged(SlotLimits Limits);
 
 /// <summary>Scheduler to partition: these have a slot now. Answered by <see cref="SlotsNoted"/>.</summary>
 /// <param name="Began">What the partition told last of that. If it has come up anew since, others may have got these slots.</param>

@@ -9,7 +9,6 @@ using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Settings;
-using Dcron.Actors.Telemetry;
 using Dcron.Core.Backups;
 using Dcron.Core.Health;
 using Dcron.Core.Jobs;
@@ -35,7 +34,6 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     private readonly IActorRef mediator = DistributedPubSub.Get(Context.System).Mediator;
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly WakeTimer timer;
-    private readonly SlotMeters meters = new();
 
     private readonly SchedulerState state = new();
     private readonly ExecutorMembers members = new();
@@ -60,12 +58,10 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         follows = new DependencyState(state.Parents);
         puts = new WaitingPuts(settings.ClientTimeout);
         timer = new WakeTimer(clock, Self);
+        limits = settings.Limits;
     }
 
     public override string PersistenceId => "scheduler";
-
-    // Made at its first use: then the journal has said how many partitions there are.
-    private SlotGrants Slots => field ??= new SlotGrants(settings.Limits, state.Partitions);
 
     private DateTimeOffset Since => state.Terms[^1].At;
 
@@ -80,6 +76,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         Context.System.EventStream.Unsubscribe(Self);
         timer.Dispose();
         meters.Dispose();
+        limitReloads?.Dispose();
         base.PostStop();
     }
 
@@ -137,6 +134,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         if (state.Partitions != settings.Partitions)
             log.Warning("This cluster was created with {0} partitions; dcron.scheduler.partitions = {1} is ignored.", state.Partitions, settings.Partitions);
         follows.TakeOver();
+        FollowLimits();
         partitions = [.. Enumerable.Range(0, state.Partitions).Select(StartPartition)];
         features.Start();
         if (initialPause is null) DeleteRollbackNotice();
@@ -156,9 +154,10 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         {
             Rollback = state.Terms[^1].Rollback,
             StartsPaused = initialPause is not null,
-            ReportsSetbacks = features.Accepts(new JobsToEvaluate([])),
+            ReportsSetbacks = () => features.Accepts(new JobsToEvaluate([])),
         };
-        var props = Props.Create(() => new PartitionActor(index, term, settings, ofTerm, self, history, mediator, clock));
+        var current = settings with { Limits = limits };
+        var props = Props.Create(() => new PartitionActor(index, term, current, ofTerm, self, history, mediator, clock));
         var partition = Context.ActorOf(props.Supervised(), $"partition-{index}");
         // Before it hears of any node.
         partition.Tell(state.Drains);
@@ -213,7 +212,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             case ParentEnds m: Route(m.Follower, m); break;
             case EndsHeard m: Route(m.Parent, m); break;
             case Inquiry m: Route(m.Next ?? m.Follower, m); break;
-            case SlotsNoted m: Slots.Note(m); GrantSlots(); meters.Note(Slots.Limits); break;
+            case SlotsNoted m: OnSlotsNoted(m); break;
+            case LimitsChanged m: OnLimitsChanged(m); break;
             case LoadsWanted: loads.Want(clock.Now()); SetTimer(); break;
 
             // About nodes.
@@ -291,15 +291,11 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         });
     }
 
-    private void GrantSlots()
-    {
-        foreach (var (partition, grants) in Slots.Take(clock.Now())) partitions[partition].Tell(grants);
-    }
-
     private void OnPartitionUp(PartitionUp up)
     {
         var partition = partitions[up.Index];
         partitionsUp.Add(up.Index);
+        partition.Tell(new LimitsChanged(limits));
         partition.Tell(state.Drains);
         if (follows.Take(up, partitions.Count)) Save();
         TellFollowers();

@@ -29,6 +29,10 @@ internal static partial class WireMapper
     public static partial LeaveCluster ToCore(this Proto.Depart proto);
     public static partial Proto.DownNodes ToProto(this DownNodes model);
     public static partial DownNodes ToCore(this Proto.DownNodes proto);
+    public static partial Proto.NodeProfile ToProto(this NodeProfile model);
+    public static partial NodeProfile ToCore(this Proto.NodeProfile proto);
+    public static partial Proto.MemberReloaded ToProto(this MemberReloaded model);
+    public static MemberReloaded ToCore(this Proto.MemberReloaded proto) => new(Process(proto.From), Require(proto.Profile).ToCore());
     public static partial Proto.SchedulerBeat ToProto(this SchedulerBeat model);
     public static partial SchedulerBeat ToCore(this Proto.SchedulerBeat proto);
 

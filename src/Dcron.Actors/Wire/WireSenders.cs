@@ -23,7 +23,7 @@ namespace Dcron.Actors.Wire;
 /// </summary>
 internal static class WireSenders
 {
-    private static readonly Type[] OfEveryNode = [typeof(PortRefused), typeof(AskMembership), typeof(Departing), typeof(TrustReport)];
+    private static readonly Type[] OfEveryNode = [typeof(PortRefused), typeof(AskMembership), typeof(Departing), typeof(TrustReport), typeof(MemberReloaded)];
 
     private static readonly Type[] OfExecutors =
     [

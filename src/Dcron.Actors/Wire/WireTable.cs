@@ -100,6 +100,9 @@ internal static class WireTable
         Row("nq", WireMapper.ToProto, Proto.AskAttempts.Parser, WireMapper.ToCore),
         Row("nw", WireMapper.ToProto, Proto.NodeAttempts.Parser, WireMapper.ToCore),
 
+        // Reloaded tags and settings.
+        Row("nrl", WireMapper.ToProto, Proto.MemberReloaded.Parser, WireMapper.ToCore),
+
         // Nodes that leave.
         Row("nx", WireMapper.ToProto, Proto.Depart.Parser, WireMapper.ToCore),
         Row("ny", WireMapper.ToProto, Proto.Departing.Parser, WireMapper.ToCore),

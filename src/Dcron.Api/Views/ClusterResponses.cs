@@ -15,6 +15,7 @@ internal static class ClusterResponses
     {
         Linked = node.IsLinked,
         InheritsAllVariables = node.InheritsAllVariables,
+        CouldAdopt = node.CouldAdopt,
     };
 
     /// <param name="attempts">Newer than the node's last counts. Null: the node has no executor, or does not respond.</param>

@@ -1,23 +1,27 @@
 using Dcron.Actors.Alerts;
+using Dcron.Actors.Primitives;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Core.Alerts;
 
 namespace Dcron.Application.Alerts;
 
 /// <summary>Calls an address for as long as scheduler and store work: when all nodes are down, only somebody outside can raise the alarm.</summary>
-public sealed partial class Heartbeat(AlertSettings settings, HttpSender http, IServiceProvider services, TimeProvider clock, ILogger<Heartbeat> log)
+public sealed partial class Heartbeat(
+    Reloadable<AlertSettings> settings, HttpSender http, IServiceProvider services, TimeProvider clock, ILogger<Heartbeat> log)
     : BackgroundService
 {
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var (probe, target) = (services.GetRequiredService<OutageProbe>(), new HttpTarget { Url = settings.Heartbeat!, Method = HttpMethod.Get });
-        using var timer = new PeriodicTimer(settings.HeartbeatEvery, clock);
+        var probe = services.GetRequiredService<OutageProbe>();
+        using var timer = new PeriodicTimer(settings.Value.HeartbeatEvery, clock);
+        using var reloads = settings.Subscribe(current => timer.Retime(current.HeartbeatEvery));
         do
         {
             try
             {
+                if (settings.Value.Heartbeat is not { } url) continue;
                 if (await probe.LookAsync(stoppingToken) is not { Scheduler: null, Store: null } || !probe.IsSpokesman) continue;
-                var receipt = await http.SendAsync(target, [], null, stoppingToken);
+                var receipt = await http.SendAsync(new HttpTarget { Url = url, Method = HttpMethod.Get }, [], null, stoppingToken);
                 AlertMeters.Beat(receipt.State == DeliveryState.Delivered);
                 if (receipt.State != DeliveryState.Delivered) Missed(log, receipt.Detail);
             }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Alerts;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Core.Alerts;
@@ -8,7 +9,8 @@ namespace Dcron.Application.Alerts;
 
 /// <summary>Tells what the scheduler cannot: that it is away, or its store. It needs neither, and has its messages recorded when both are back.</summary>
 public sealed partial class OutageWatch(
-    AlertSettings settings, DcronSettings node, OutageState own, IAlertSender post, IServiceProvider services, TimeProvider clock, ILogger<OutageWatch> log)
+    Reloadable<AlertSettings> settings, DcronSettings node, OutageState own, Alerting alerting, IServiceProvider services, TimeProvider clock,
+    ILogger<OutageWatch> log)
     : BackgroundService
 {
     // A node that has just started may have to join, and the scheduler to recover.
@@ -21,9 +23,11 @@ public sealed partial class OutageWatch(
     {
         // Asked for only now that the actors are up.
         var (probe, keeper) = (services.GetRequiredService<OutageProbe>(), services.GetRequiredService<IAlertClient>());
-        using var timer = new PeriodicTimer(TimeSpan.FromSeconds(Math.Min(5, settings.OutageGrace.TotalSeconds / 4)), clock);
+        using var timer = new PeriodicTimer(PeriodOf(settings.Value), clock);
+        using var reloads = settings.Subscribe(current => timer.Retime(PeriodOf(current)));
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
+            if (!alerting.HasChannels) continue;
             try
             {
                 var isIdle = wasWell && !probe.IsSpokesman && own.Book.Alerts.Count == 0;
@@ -42,10 +46,12 @@ public sealed partial class OutageWatch(
         }
     }
 
+    private static TimeSpan PeriodOf(AlertSettings current) => TimeSpan.FromSeconds(Math.Min(5, current.OutageGrace.TotalSeconds / 4));
+
     private void Judge(Outage outage, bool isSpokesman)
     {
         wasWell |= outage is { Scheduler: null, Store: null };
-        var grace = wasWell || settings.OutageGrace > FirstGrace ? settings.OutageGrace : FirstGrace;
+        var grace = wasWell || settings.Value.OutageGrace > FirstGrace ? settings.Value.OutageGrace : FirstGrace;
         var store = outage.Store ?? outage.Warning;
         Note(AlertKind.NoScheduler, outage.Scheduler);
         // That the journal takes writes again, only a scheduler can say.
@@ -55,7 +61,7 @@ public sealed partial class OutageWatch(
         {
             var now = clock.GetUtcNow();
             var found = troubles.Judge(own.Book, kind, node.ClusterName, isSpokesman || IsTold(kind) ? wrong : null, grace, now);
-            own.Write(Routing.Route(own.Book, found, settings.Policy, now));
+            own.Write(Routing.Route(own.Book, found, alerting.Policy, now));
             AlertMeters.Raised(found.Alerts);
         }
     }
@@ -64,7 +70,7 @@ public sealed partial class OutageWatch(
 
     private async Task SendAsync(CancellationToken cancel)
     {
-        var due = Dispatch.Due(own.Book, settings.Policy, ImmutableHashSet<string>.Empty, clock.GetUtcNow());
+        var due = Dispatch.Due(own.Book, alerting.Policy, ImmutableHashSet<string>.Empty, clock.GetUtcNow());
         own.Write(due);
         await foreach (var tried in Task.WhenEach([.. due.Deliveries.Select(TryAsync)]))
         {
@@ -75,7 +81,7 @@ public sealed partial class OutageWatch(
         }
 
         async Task<Delivery> TryAsync(Delivery delivery) =>
-            Dispatch.Settle(delivery, await post.SendAsync(own.Book.MessageOf(delivery), cancel), settings.Policy, clock.GetUtcNow());
+            Dispatch.Settle(delivery, await alerting.Sender().SendAsync(own.Book.MessageOf(delivery), cancel), alerting.Policy, clock.GetUtcNow());
     }
 
     [LoggerMessage(LogLevel.Error, "Failed to check the scheduler and store for outage alerts; retrying")]

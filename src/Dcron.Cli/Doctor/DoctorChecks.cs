@@ -15,7 +15,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         ("journal", "Check the store (disk, database or etcd) and the log of the active scheduler."),
         ("store", "See docs/operate/etcd.md for recovery steps."),
         ("history", "Check the history store (disk, database or etcd). Jobs still run, but their history is missing or incomplete."),
-        ("settings", "Use the same values for these settings on all nodes, and restart the nodes that you change."),
+        ("settings", "Use the same values for these settings on all nodes, and reload or restart the nodes that you change."),
         ("format", "Check the store (disk, database or etcd) and this node's connection to it."),
     ];
 
@@ -39,6 +39,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         yield return Clocks(nodes);
         yield return Versions(nodes);
         if (InheritedEnvironment(nodes) is { } inherited) yield return inherited;
+        if (Adoption(nodes) is { } adoption) yield return adoption;
         if (!hasScheduler) yield break;
 
         foreach (var finding in work) yield return finding;
@@ -153,7 +154,15 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
             ? Finding.Doubtful(
                 "environment",
                 $"jobs on {Names(open)} inherit the node's environment, including any passwords in it",
-                "List the variables that they need in dcron.executor.inherit-environment.")
+                "List the variables that they need in dcron.executor.inherit-environment.") with { IsAdvice = true }
+            : null;
+
+    private static Finding? Adoption(List<NodeResponse> nodes) =>
+        nodes.FindAll(node => node.CouldAdopt) is { Count: > 0 } exposed
+            ? Finding.Doubtful(
+                "adoption",
+                $"running commands on {Names(exposed)} lose their results when the node crashes or restarts",
+                "Set dcron.executor.orphans = adopt there, and restart the node.") with { IsAdvice = true }
             : null;
 
     private static bool IsExecutor(NodeResponse node) => node.Roles.Contains("executor");

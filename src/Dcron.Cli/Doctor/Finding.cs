@@ -9,6 +9,9 @@ internal sealed record Finding(string Check, string Status, string What, string 
     public const string Good = "ok";
     public const string Fail = "fail";
 
+    /// <summary>It recommends a setting, and says nothing about health: a node with default settings gets it.</summary>
+    public bool IsAdvice { get; init; }
+
     /// <summary>The finding and its remedy as one text.</summary>
     public string Text => Remedy.Length > 0 ? $"{What.TrimEnd('.')}. {Remedy}" : What;
 

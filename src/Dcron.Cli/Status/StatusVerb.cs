@@ -39,8 +39,7 @@ internal static class StatusVerb
             findings.Add(Finding.Bad("scheduler", failure.Message, ""));
         }
 
-        // Hardening advice is not about health, and a node with default settings gets it.
-        findings.RemoveAll(finding => finding.Check == "environment");
+        findings.RemoveAll(finding => finding.IsAdvice);
         if (findings is [{ Check: "endpoint", Status: Finding.Fail } unreachable]) throw Failure.Unreachable(unreachable.What);
         if (findings.Exists(finding => finding is { Check: "scheduler", Status: Finding.Fail })) return new(api.Connection.Endpoint, findings, null, null);
 

@@ -25,6 +25,9 @@ public record NodeResponse(
 
     [OmitEmpty, Description("True for an executor whose jobs inherit its environment without restriction; otherwise absent.")]
     public bool InheritsAllVariables { get; init; }
+
+    [OmitEmpty, Description("True for an executor that supports `dcron.executor.orphans = adopt` but does not use it; otherwise absent.")]
+    public bool CouldAdopt { get; init; }
 }
 
 [Schema("Node")]

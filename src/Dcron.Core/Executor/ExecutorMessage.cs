@@ -29,6 +29,9 @@ public sealed record LedgerReport(long Term, Incarnation From, long PreviousTerm
     /// <summary>Earlier processes of the node: what they had been handed and is not among the entries they never started, or it has been acknowledged.</summary>
     public ImmutableArray<Incarnation> Predecessors { get; init; } = [];
 
+    /// <summary>Null: no reload has changed the node's tags.</summary>
+    public NodeProfile? Profile { get; init; }
+
     /// <summary>How long its attempts stay open after this process is gone, so that a successor can adopt them. Zero: the node does not adopt.</summary>
     public TimeSpan ReturnGrace { get; init; }
 }
@@ -37,7 +40,11 @@ public sealed record LedgerReport(long Term, Incarnation From, long PreviousTerm
 public sealed record OrderBatch(long Term, Incarnation To, long Number, ImmutableArray<Order> Orders) : ExecutorMessage;
 
 /// <summary>Executor to scheduler: every batch up to this number has been taken.</summary>
-public sealed record OrdersTaken(long Term, Incarnation From, long Number) : ExecutorMessage;
+public sealed record OrdersTaken(long Term, Incarnation From, long Number) : ExecutorMessage
+{
+    /// <summary>The node's tags have changed since its ledger. Sent each second until a new <see cref="Hello"/> arrives. Earlier releases ignore it.</summary>
+    public bool WantsHello { get; init; }
+}
 
 /// <summary>Executor to scheduler: what happened. Finished attempts are repeated until acknowledged.</summary>
 public sealed record ReportBatch(long Term, Incarnation From, ImmutableArray<Report> Reports) : ExecutorMessage;
@@ -51,6 +58,12 @@ public sealed record PulseRequest(string Node, Incarnation From, long Stamp, Dat
 
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.InheritsAllVariables"/>
     public bool InheritsAllVariables { get; init; }
+
+    /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.CouldAdopt"/>
+    public bool CouldAdopt { get; init; }
+
+    /// <summary>Only from a linked executor whose tags a reload has changed.</summary>
+    public NodeProfile? Profile { get; init; }
 
     /// <summary>How long the quickest of the last few pulses between the two took there and back; null: not known.</summary>
     public TimeSpan? RoundTrip { get; init; }

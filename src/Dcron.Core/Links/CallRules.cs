@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Dcron.Core.Nodes;
 using Dcron.Core.Trust;
 
@@ -8,6 +9,9 @@ public static class CallRules
 {
     private const int MaxName = 64;
     private const int MaxBytes = 16_000;
+    private const string ControlCharacters = "its tags contain control characters";
+
+    private static readonly string TooLarge = $"its tags exceed {MaxBytes} bytes; shorten dcron.node.tags";
 
     /// <summary>By what it says of itself.</summary>
     /// <param name="certified">What its certificate says; null: the cluster is open.</param>
@@ -17,9 +21,13 @@ public static class CallRules
             ? $"its name '{node.Name}' does not match its certificate; set dcron.node.name = {certified.Name} on that node"
         : certified is not null && !certified.Has(NodeRoles.Executor) ? "its certificate lacks the executor role"
         : node.Process.Value < LinkedNode.FirstProcess ? "it claims the identity of another node"
-        : node.Bytes() > MaxBytes ? $"its tags exceed {MaxBytes} bytes; shorten dcron.node.tags"
-        : node.Tags.Keys.Concat(node.Tags.Values).Append(node.Version).Any(text => text.Any(char.IsControl)) ? "its tags contain control characters"
-        : null;
+        : node.Bytes() > MaxBytes ? TooLarge
+        : node.Version.Any(char.IsControl) ? ControlCharacters
+        : RefuseTags(node.Tags);
+
+    /// <summary>Also for the tags that a node reports after a reload.</summary>
+    public static string? RefuseTags(ImmutableSortedDictionary<string, string> tags) =>
+        LinkedNode.BytesOf(tags) > MaxBytes ? TooLarge : tags.Keys.Concat(tags.Values).Any(text => text.Any(char.IsControl)) ? ControlCharacters : null;
 
     /// <summary>By the roll, when it calls and whenever that changes.</summary>
     /// <param name="wasAdmitted">By this hub.</param>

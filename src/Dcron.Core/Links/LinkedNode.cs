@@ -22,7 +22,9 @@ public sealed record LinkedNode(
     public long ListNumber { get; init; }
 
     /// <summary>No less than it takes in a message.</summary>
-    public int Bytes() => 80 + Name.Length + Address.Length + Version.Length + Tags.Sum(t => 8 + t.Key.Length + Encoding.UTF8.GetByteCount(t.Value));
+    public int Bytes() => 80 + Name.Length + Address.Length + Version.Length + BytesOf(Tags);
+
+    public static int BytesOf(ImmutableSortedDictionary<string, string> tags) => tags.Sum(t => 8 + t.Key.Length + Encoding.UTF8.GetByteCount(t.Value));
 
     /// <summary>Whether scheduler nodes from before the cluster began anew may live behind a cut, and still confirm it.</summary>
     public bool MayFollowOthers(MemberList? list) =>

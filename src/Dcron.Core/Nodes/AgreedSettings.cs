@@ -23,7 +23,7 @@ public static class AgreedSettings
 public sealed record Disagreement(string Setting, ImmutableSortedDictionary<string, ImmutableArray<string>> Values)
 {
     /// <summary>A sentence without its full stop.</summary>
-    public string Text => $"{Setting} is {Said(Values)}; set the same value on all of these nodes and restart the ones you change";
+    public string Text => $"{Setting} is {Said(Values)}; set the same value on all of these nodes and reload or restart the ones you change";
 
     /// <summary>The same, of one node. Completes "node n1: ...".</summary>
     public string OfNode(string node)

@@ -44,6 +44,11 @@ public static class NodeRoles
 
     public static bool KnowsLinks(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{LinksKnown.Key}={LinksKnown.Value}");
 
+    /// <summary>A member with this role can receive another member's <see cref="NodeProfile"/>.</summary>
+    public static readonly KeyValuePair<string, string> ProfilesKnown = new("profiles", "on");
+
+    public static bool KnowsProfiles(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ProfilesKnown.Key}={ProfilesKnown.Value}");
+
     /// <summary>A scheduler node that says so reads compressed journal entries and packed history, and lets them be written.</summary>
     public static readonly KeyValuePair<string, string> NewFormats = new("formats-2", "on");
 

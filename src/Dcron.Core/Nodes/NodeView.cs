@@ -52,4 +52,7 @@ public sealed record NodeView(
 
     /// <summary>Its jobs inherit the node's environment without restriction. False where the node does not report it.</summary>
     public bool InheritsAllVariables { get; init; }
+
+    /// <summary>Its release and platform support <c>dcron.executor.orphans = adopt</c>, but it has another value.</summary>
+    public bool CouldAdopt { get; init; }
 }

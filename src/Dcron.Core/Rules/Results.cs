@@ -41,11 +41,15 @@ public static class Results
     }
 
     /// <summary>The executor <paramref name="on"/> is drained or about to stop: what it has not started is revoked there, and moves when it has confirmed.</summary>
-    public static void NodeLeaving(Decision decision, Incarnation on)
+    public static void NodeLeaving(Decision decision, Incarnation on) => RevokeUnstarted(decision, on, "its node is drained");
+
+    /// <summary>Revokes the armed attempts that have not started. Each is placed again when its executor has confirmed.</summary>
+    /// <param name="on">Only those on this process; null: all.</param>
+    public static void RevokeUnstarted(Decision decision, Incarnation? on, string reason)
     {
         var armed = decision.Job.Open.SelectMany(o => o.Attempts)
-            .Where(a => a.On == on && a.Phase == AttemptPhase.Armed && !decision.Context.HasStarted(a.Id)).Select(a => a.Id).ToImmutableArray();
-        if (!armed.IsEmpty) decision.Emit(new JobEvent.AttemptsRevoked(decision.Job.Name, decision.Now, armed, "its node is drained"));
+            .Where(a => a.On == (on ?? a.On) && a.Phase == AttemptPhase.Armed && !decision.Context.HasStarted(a.Id)).Select(a => a.Id).ToImmutableArray();
+        if (!armed.IsEmpty) decision.Emit(new JobEvent.AttemptsRevoked(decision.Job.Name, decision.Now, armed, reason));
     }
 
     /// <summary>
@@ -183,7 +187,7 @@ public static class Results
         var place = OverlapRules.PlaceOf(job, context, open, next);
         if (place.WaitsFor is not null) return null;
         if (place.Only is { } only) return taken.Contains(only.Name) ? null : only;
-        var same = SameNode(context, next) is { } own && !taken.Contains(own.Name) ? own : null;
+        var same = SameNode(context, next) is { } own && !taken.Contains(own.Name) && Targeting.Matches(job.Definition.Demand, own) ? own : null;
         return elsewhere
             ? Placement.ChooseOther(job, context, next.Execution, [next.Node, .. taken]) ?? same
             : same ?? Placement.ChooseOther(job, context, next.Execution, taken);

@@ -11,10 +11,19 @@ public sealed class SlotState(SlotLimits limits)
     private readonly Dictionary<AttemptId, DateTimeOffset> asked = [];
     private readonly Dictionary<JobId, JobSlots> told = [];
 
-    /// <summary>Whether a job is under any limit. Such a job is not armed ahead: who gets a slot is decided when it is due.</summary>
-    public bool IsLimited(JobDefinition job) => !limits.Of(job).IsEmpty;
+    /// <summary>After a change, call <see cref="Change"/> for each job whose limits differ.</summary>
+    public SlotLimits Limits { get; set; } = limits;
 
-    public ImmutableArray<string> LimitsOf(JobDefinition job) => limits.Of(job);
+    /// <summary>False: there are no limits, and no job is still counted under an earlier one.</summary>
+    public bool IsInUse => Limits.Cluster > 0 || !Limits.Labels.IsEmpty || told.Count > 0;
+
+    /// <summary>The latest <see cref="Change"/> of each job that holds a slot or waits for one.</summary>
+    public IEnumerable<JobSlots> Told => told.Values;
+
+    /// <summary>Whether a job is under any limit. Such a job is not armed ahead: who gets a slot is decided when it is due.</summary>
+    public bool IsLimited(JobDefinition job) => !Limits.Of(job).IsEmpty;
+
+    public ImmutableArray<string> LimitsOf(JobDefinition job) => Limits.Of(job);
 
     public bool IsGranted(AttemptId attempt) => granted.Contains(attempt);
 
@@ -45,7 +54,7 @@ public sealed class SlotState(SlotLimits limits)
 
     private JobSlots Of(JobId id, JobState? job, PlanningContext context)
     {
-        if (job is null || limits.Of(job.Definition) is not { IsEmpty: false } names) return new JobSlots(id, [], 0, 0, []);
+        if (job is null || Limits.Of(job.Definition) is not { IsEmpty: false } names) return new JobSlots(id, [], 0, 0, []);
         var taken = 0;
         var waiting = ImmutableArray.CreateBuilder<SlotRequest>();
         foreach (var open in job.Open)

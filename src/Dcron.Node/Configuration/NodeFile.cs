@@ -14,7 +14,7 @@ internal static class NodeFile
     public static bool IsItsMark(Setting setting) => setting.Path == TrustSettings.ClusterKey;
 
     public static void Write(string dataDir, Settings settings) => PrivateFile.Write(In(dataDir), $"""
-        # This node's settings, where they differ from the defaults. Restart the node after you edit this file.
+        # This node's settings, where they differ from the defaults. Reload or restart the node after you edit this file.
         # Keep it readable only by the node's user: it may contain the store's password.
         {settings.ToHocon()}
         """);

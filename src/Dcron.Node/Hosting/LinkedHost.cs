@@ -2,6 +2,7 @@ using System.Net;
 using Akka.Hosting;
 using Dcron.Actors;
 using Dcron.Actors.Links;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Remoting;
 using Dcron.Core.Trust;
 using Dcron.Node.Configuration;
@@ -44,13 +45,14 @@ internal static class LinkedHost
             .AddSerilog(log)
             .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)
             .AddSingleton(config)
+            .AddSingleton(new Reloadable<NodeConfig>(config))
             .AddSingleton(settings)
             .AddSingleton(readiness)
             .AddSingleton(TimeProvider.System)
-            .AddAkka("dcron", akka => akka
+            .AddAkka("dcron", (akka, services) => akka
                 .AddHocon(config.Hocon, HoconAddMode.Prepend)
-                .AddSetup(new AkkaLog.Target(log))
-                .ConfigureLoggers(loggers => loggers.ClearLoggers().AddLogger<AkkaLog>())
+                .WithNodeLog(log)
+                .WithReloads(config, services)
                 .WithLink(settings, new LinkedExecutor(ContactOf(config), config.Traces, config.Tags, port, SayReady, Follow), TimeProvider.System))
             .AddDcronTrust(config);
         var host = builder.Build();

@@ -9,6 +9,7 @@ using Dcron.Actors;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
@@ -93,6 +94,7 @@ internal static partial class NodeHost
             .AddSerilog(log)
             .Configure<HostOptions>(host => host.ShutdownTimeout = config.DrainTimeout + ShutdownMargin)
             .AddSingleton(config)
+            .AddSingleton(new Reloadable<NodeConfig>(config))
             .AddSingleton(config.Application)
             .AddSingleton(TimeProvider.System)
             // Not AddSystemd: it reports READY when the host has started, and a node is ready only as a member of its cluster.
@@ -128,12 +130,8 @@ internal static partial class NodeHost
         .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
         .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
         .AddSetup(new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new()))
-        .AddSetup(new AkkaLog.Target(log))
-        .ConfigureLoggers(loggers =>
-        {
-            loggers.ClearLoggers();
-            loggers.AddLogger<AkkaLog>();
-        })
+        .WithNodeLog(log)
+        .WithReloads(config, services)
         .WithActorsOfRoles(config, services)
         .AddStartup((system, registry) =>
         {
@@ -169,7 +167,7 @@ internal static partial class NodeHost
                 .WithPauses()
                 .WithExecutorRegistry(settings)
                 .WithTrust(config.Trust)
-                .WithAlerts(services.GetService<Alerting>())
+                .WithAlerts(services.GetRequiredService<Alerting>())
                 .WithHealthMonitoring()
                 .WithTokens()
                 .WithScheduler(settings, formats, traces, clock);

@@ -30,6 +30,7 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
     private void Write(LogEvent line)
     {
         var level = LevelOf(line);
+        if (!this.log.IsEnabled(level)) return;
         var log = this.log.ForContext(Constants.SourceContextPropertyName, SourceOf(line));
         if (line.LogLevel() == LogLevel.ErrorLevel && StoreOutageLog.OutageIn(line.Cause) is { } outage)
         {

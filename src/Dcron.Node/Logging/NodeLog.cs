@@ -18,27 +18,19 @@ internal static class NodeLog
     /// <param name="ring">Gets the same lines, for operators.</param>
     /// <param name="ofService">Nobody keeps the output of a service of Windows, so it writes files.</param>
     /// <param name="export">Gets the same lines, for a collector.</param>
-    public static Logger Create(NodeConfig config, LogRing ring, bool ofService = false, ILogEventSink? export = null)
+    /// <param name="levels">For a caller that changes them later.</param>
+    public static Logger Create(NodeConfig config, LogRing ring, bool ofService = false, ILogEventSink? export = null, LogLevels? levels = null)
     {
-        var level = config.LogLevel switch
-        {
-            "debug" => LogEventLevel.Debug,
-            "warning" => LogEventLevel.Warning,
-            "error" => LogEventLevel.Error,
-            _ => LogEventLevel.Information,
-        };
+        levels ??= new LogLevels(config);
         var log = new LoggerConfiguration()
-            .MinimumLevel.Is(level)
-            // The host and the web server tell little that a node's own lines do not.
-            .MinimumLevel.Override("Microsoft", AtLeastWarning(level))
+            .MinimumLevel.ControlledBy(levels.Own)
+            .MinimumLevel.Override("Microsoft", levels.Framework)
             // ASP.NET's handler logs under the name of our subclass.
-            .MinimumLevel.Override(typeof(OidcHandler).FullName!, AtLeastWarning(level))
+            .MinimumLevel.Override(typeof(OidcHandler).FullName!, levels.Framework)
             // Its keys guard nothing but the pages that are open, and lie where nobody else may read.
             .MinimumLevel.Override("Microsoft.AspNetCore.DataProtection", LogEventLevel.Error)
-            // What Akka does from minute to minute is for whoever asks for debug lines.
-            .MinimumLevel.Override("Akka", level == LogEventLevel.Debug ? level : AtLeastWarning(level))
-            // A node that died is news once, from the cluster, not with each attempt to reach it.
-            .MinimumLevel.Override("Akka.Remote", level == LogEventLevel.Debug ? level : LogEventLevel.Error)
+            .MinimumLevel.Override("Akka", levels.Akka)
+            .MinimumLevel.Override("Akka.Remote", levels.Remoting)
             .Enrich.FromLogContext()
             .Enrich.WithProperty("Node", config.Name)
             .WriteTo.Sink(ring);
@@ -60,8 +52,6 @@ internal static class NodeLog
             // Why it ends, which the service passes on to whoever started it and to the event log.
             .WriteTo.Console(LogEventLevel.Fatal, "{Message:lj}{NewLine}", standardErrorFromLevel: LogEventLevel.Fatal);
     }
-
-    private static LogEventLevel AtLeastWarning(LogEventLevel level) => level > LogEventLevel.Warning ? level : LogEventLevel.Warning;
 
     private static bool IsText(string format) => format == "text" || (format == "auto" && !Console.IsOutputRedirected);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Actors.Audit;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Trust;
 using Dcron.Api.Authentication;
@@ -19,12 +20,16 @@ using Microsoft.AspNetCore.Http.Features;
 namespace Dcron.Node.Trust;
 
 /// <summary>Answers <see cref="JoinProtocol"/> on a node with the roles scheduler and api. Its callers prove themselves by an invitation or a key.</summary>
-internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustClient keeper, FailedAttempts failures, TimeProvider clock, IAudit? audit = null)
+internal sealed class JoinService(
+    Reloadable<NodeConfig> current, TrustFolder folder, ITrustClient keeper, FailedAttempts failures, TimeProvider clock, IAudit? audit = null)
 {
     private const int LargestBody = 16 * 1024;
     private const int MostHosts = 32;
 
     private static readonly TimeSpan BodyWithin = TimeSpan.FromSeconds(10);
+
+    // A new scheduler node must get the limits that are in force, not those from the start.
+    private NodeConfig Config => current.Value;
 
     public Task AnswerAsync(HttpContext http, RequestDelegate next) => (http.Request.Method, http.Request.Path.Value) switch
     {
@@ -61,10 +66,10 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
     };
 
     private async Task<Offer> OfferAsync(HttpContext http, OfferRequest request) =>
-        new((await InvitationAsync(http, request.Token, request.Key)).Roles, config.Etcd?.Managed is not null, clock.GetUtcNow(),
-            SharedSettings.LocalOf(config))
+        new((await InvitationAsync(http, request.Token, request.Key)).Roles, Config.Etcd?.Managed is not null, clock.GetUtcNow(),
+            SharedSettings.LocalOf(Config))
         {
-            EtcdVersion = config.Etcd?.Managed?.Known.Last.Version,
+            EtcdVersion = Config.Etcd?.Managed?.Known.Last.Version,
         };
 
     private async Task<JoinAnswer> JoinAsync(HttpContext http, JoinRequest request)
@@ -77,7 +82,7 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
         if (await CallBack.TryAsync(remoting, request.Nonce, clock) is { } unreached)
         {
             throw new RefusalException(ProblemKind.ClusterRefused,
-                $"Node {config.Name} cannot reach the new node at {node.Remoting} ({unreached}). "
+                $"Node {Config.Name} cannot reach the new node at {node.Remoting} ({unreached}). "
                 + "Use --address to specify the address at which other nodes reach it, and open that port in its firewall. The invitation is still valid.");
         }
 
@@ -88,8 +93,8 @@ internal sealed class JoinService(NodeConfig config, TrustFolder folder, ITrustC
         if (answer.Refusal is { } refusal) throw new RefusalException(ProblemKind.ClusterRefused, refusal);
         folder.Follow(answer.Book.Cluster);
         var issued = folder.Issue(node.Key, request.Hosts, withKeys: true);
-        var grant = node.Roles.Contains(NodeRoles.Scheduler) ? StoreSetup.GrantOf(config.Storage) : null;
-        return new JoinAnswer(issued, SharedSettings.For(node, config, issued.Cluster).ToHocon(), grant);
+        var grant = node.Roles.Contains(NodeRoles.Scheduler) ? StoreSetup.GrantOf(Config.Storage) : null;
+        return new JoinAnswer(issued, SharedSettings.For(node, Config, issued.Cluster).ToHocon(), grant);
     }
 
     // Without the keeper, which may not be there after all nodes were off. What a node signs that has missed a revocation is refused by its key.

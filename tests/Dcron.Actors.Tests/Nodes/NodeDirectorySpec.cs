@@ -152,6 +152,21 @@ public sealed class NodeDirectorySpec(ITestOutputHelper output) : TestKit(Node.W
         Assert.Null(Assert.Single((await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes).Warning);
     }
 
+    [Fact]
+    public async Task Shows_and_compares_the_latest_profile_of_a_reloaded_member_in_place_of_its_roles()
+    {
+        var directory = await StartAsync();
+        var reloaded = new NodeProfile(2, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf(["setting:dcron.limits.cluster=20"]));
+
+        directory.Tell(new MemberReloaded(Here, reloaded));
+        directory.Tell(new MemberReloaded(Here, new NodeProfile(1, NodeRoles.TagsOf(Self.Roles), NodeRoles.SettingsOf(Self.Roles))));
+        directory.Tell(new ClusterEvent.MemberUp(MemberOf("scheduler", "name:restarted", "setting:dcron.limits.cluster=20")));
+
+        var nodes = (await directory.Ask<NodesShown>(new AskNodes(), Patience)).Nodes;
+        Assert.Equal("us", nodes[0].Tags["dc"]);
+        Assert.Equal([null, null], nodes.Select(n => n.Warning));
+    }
+
     // Akka makes members by itself only.
     private Member MemberOf(params string[] roles)
     {

@@ -42,6 +42,7 @@ public sealed class SendersSpec
         new Func<Incarnation, object>[]
         {
             i => new ReportBatch(1, i, []), i => new RecordAttempts(i, 1, []), i => new LedgerReport(1, i, 0, []), i => new OrdersTaken(1, i, 1),
+            i => new MemberReloaded(i, new NodeProfile(1, NodeRoles.TagsOf([]), NodeRoles.SettingsOf([]))),
             i => new DrainNotice(1, i), i => new AskMembership(i), i => new PortRefused(new Incarnation(3), i, null),
             i => new PulseRequest("web", i, 0, DateTimeOffset.UnixEpoch, 0, 0, 0), i => new LedgerReport(1, Web.Incarnation, 0, []) { Predecessors = [i] },
         },

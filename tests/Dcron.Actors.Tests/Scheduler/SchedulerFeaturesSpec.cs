@@ -2,7 +2,9 @@ using Akka.Actor;
 using Dcron.Actors.Access;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.ClusterState;
+using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
+using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
 using Dcron.Core.Links;
 using Dcron.Core.Membership;
@@ -66,7 +68,9 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(ou
     [Fact]
     public async Task Without_tokens_and_alert_channels_nothing_is_stored_for_them()
     {
-        Features.AddRange([TokenActor.Feature, NoAlertsActor.Feature]);
+        var silent = new Reloadable<AlertPolicy>(new AlertPolicy([], TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 0));
+        var alerting = new Alerting(silent, () => throw new InvalidOperationException("no channel"), () => throw new InvalidOperationException("no channel"));
+        Features.AddRange([TokenActor.Feature, AlertSwitch.Feature(alerting)]);
         await JoinAsync();
         var scheduler = StartScheduler();
 

@@ -18,6 +18,8 @@ internal static partial class Samples
     private static ExecutionView Awaited =>
         new(First.Execution, Trigger.Schedule, 4, [new AttemptView(First, AttemptState.Running, Noon, Noon, null) { AwaitedUntil = At }]);
 
+    private static NodeProfile Reloaded => new(2, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf(["setting:dcron.limits.cluster=7"]));
+
     private static (string, object)[] OfThirdRelease() =>
     [
         ("pe.inherited", new PartitionEvents([new JobEvent.ParentEnded(Backup, At, Manual, Outcome.Failed, 1, 2) { Inputs = Inherited }])),
@@ -51,6 +53,11 @@ internal static partial class Samples
         ("ps.adopting", new PartitionSnapshot([], [], []) { Adopting = [new AdoptingProcess(Process, "node-1", TimeSpan.FromMinutes(1), Process)] }),
         ("of.awaited", new OpenFound(Awaited)),
         ("vx.awaited", Awaited),
+        ("nrl", new MemberReloaded(Process, Reloaded)),
+        ("lr.reloaded", new LedgerReport(3, Process, 2, []) { Profile = Reloaded }),
+        ("ot.reloaded", new OrdersTaken(3, Process, 18) { WantsHello = true }),
+        ("pr.reloaded", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { CouldAdopt = true, Profile = Reloaded }),
+        ("vn.adoption", Stranger with { CouldAdopt = true }),
         ("dn.stopped", new DrainNotice(3, Process) { StoppedBy = At }),
         ("tb.rollback", new TermBegan(3, "node-1", At) { Rollback = new StoreRollback(At, Noon) }),
         ("sn.stalls", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Stalls = [new Stall("node-2", "slots", At, "200 of 200", [Backup])] }),

@@ -65,7 +65,7 @@ public sealed class CandidatesSpec
         var found = AgreedSettings.Find([("n1", alike), ("n2", alike), ("n3", Settings("dcron.limits.cluster=20 dcron.executor.warrant=3s")), ("old", Settings(""))]);
 
         var differs = Assert.Single(found);
-        Assert.Equal("dcron.limits.cluster is 10 on n1, n2 and 20 on n3; set the same value on all of these nodes and restart the ones you change",
+        Assert.Equal("dcron.limits.cluster is 10 on n1, n2 and 20 on n3; set the same value on all of these nodes and reload or restart the ones you change",
             differs.Text);
         Assert.Equal("its dcron.limits.cluster is 20, but 10 on n1, n2; set the same value on all of these nodes", differs.OfNode("n3"));
         Assert.True(differs.Concerns("n1"));

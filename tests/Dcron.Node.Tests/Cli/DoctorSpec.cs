@@ -38,6 +38,17 @@ public sealed class DoctorSpec
     }
 
     [Fact]
+    public async Task Recommends_adoption_only_for_the_nodes_that_report_that_they_could_use_it()
+    {
+        var able = Node("b", Own).Replace("\"status\"", "\"couldAdopt\":true,\"status\"", StringComparison.Ordinal);
+
+        var run = await RunAsync(200, Healthy, $"{Node("a", Own)},{able}", "");
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Matches(@"adoption +warning +running commands on b lose .* dcron\.executor\.orphans = adopt", run.Out);
+    }
+
+    [Fact]
     public async Task Advises_nodes_whose_jobs_inherit_the_whole_environment()
     {
         var open = Node("b", Own).Replace("\"status\"", "\"inheritsAllVariables\":true,\"status\"", StringComparison.Ordinal);

@@ -4,7 +4,9 @@ namespace Dcron.Node.Tests.Cli;
 
 public sealed class StatusSpec
 {
-    private const string Node = """{"name":"n1","roles":["executor"],"status":"up","clockOffset":"1ms","running":2,"inheritsAllVariables":true}""";
+    private const string Node =
+        """{"name":"n1","roles":["executor"],"status":"up","clockOffset":"1ms","running":2,"inheritsAllVariables":true,"couldAdopt":true}""";
+
     private const string Stall = """{"node":"n1","cause":"slots-full","detail":"all slots are taken","jobs":[],"remedy":"Kill them."}""";
 
     [Theory]

@@ -66,6 +66,12 @@ internal sealed partial class GatewayActor
             return;
         }
 
+        if (((message as PulseRequest)?.Profile ?? (message as LedgerReport)?.Profile) is { } reloaded && CallRules.RefuseTags(reloaded.Tags) is { } why)
+        {
+            Refuse(line, new LinkRefused(why, IsFinal: false));
+            return;
+        }
+
         switch (lane, message)
         {
             case (Lane.Scheduler, ExecutorMessage): caller.Scheduler.Tell(message); break;

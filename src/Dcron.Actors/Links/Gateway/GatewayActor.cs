@@ -171,18 +171,33 @@ internal sealed partial class GatewayActor : UntypedActor
         keeper.Tell(new ConnectionsReport(self, isBehind ? 0 : roll.Version, [.. calls], [.. absent], [.. downed.Values]));
     }
 
-    private void TellDirectory() => neighbours.Directory.Tell(new LinkedNodes(term, [.. roll.Admitted.Values.Select(ViewOf)]));
+    private void TellDirectory()
+    {
+        // The list must fit a message, and the registry has counted only the tags with which each node registered.
+        var (room, views) = (ExecutorRegistry.MaxBytes - roll.Bytes, ImmutableArray.CreateBuilder<NodeView>(roll.Admitted.Count));
+        foreach (var node in roll.Admitted.Values)
+        {
+            var tags = callers.GetValueOrDefault(node.Process)?.LastPulse?.Profile?.Tags;
+            var growth = tags is null ? 0 : LinkedNode.BytesOf(tags) - LinkedNode.BytesOf(node.Tags);
+            if (growth <= room) room -= growth;
+            else tags = null;
+            views.Add(ViewOf(node, tags ?? node.Tags));
+        }
 
-    private NodeView ViewOf(LinkedNode node)
+        neighbours.Directory.Tell(new LinkedNodes(term, views.MoveToImmutable()));
+    }
+
+    private NodeView ViewOf(LinkedNode node, ImmutableSortedDictionary<string, string> tags)
     {
         var caller = callers.GetValueOrDefault(node.Process);
         var (pulse, status) = (caller?.LastPulse, HeardOf(node.Process) is null ? "unreachable" : "up");
-        return new NodeView(node.Name, node.Address, Roles, node.Tags, status, pulse?.Armed, pulse?.Running, pulse?.Queued, caller?.ClockOffset)
+        return new NodeView(node.Name, node.Address, Roles, tags, status, pulse?.Armed, pulse?.Running, pulse?.Queued, caller?.ClockOffset)
         {
             IsLinked = true,
             Version = node.Version,
             MaxRunning = pulse?.Capacity,
             InheritsAllVariables = pulse is { InheritsAllVariables: true },
+            CouldAdopt = pulse is { CouldAdopt: true },
             Disagreement = node.Warrant == settings.Warrant ? null : $"its dcron.executor.warrant is {DurationText.Format(node.Warrant)}, "
                 + $"but {DurationText.Format(settings.Warrant)} on {settings.NodeName}; use the same value on all nodes",
         };

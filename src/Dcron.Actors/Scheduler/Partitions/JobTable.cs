@@ -53,6 +53,12 @@ internal sealed class JobTable
         return steady[id] = made;
     }
 
+    /// <summary>For a change of the context that a steady job would not notice.</summary>
+    public void LeaveFastPath(JobId id)
+    {
+        if (steady.Remove(id, out var job)) jobs[id] = job.State;
+    }
+
     public void Set(JobId id, JobState? state)
     {
         state = state?.Bind(Calendars);

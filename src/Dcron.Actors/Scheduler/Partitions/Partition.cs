@@ -65,8 +65,6 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     /// <summary>It has, or has had, a job that goes to the less busy nodes.</summary>
     public bool WantsLoads { get; private set; }
 
-    public bool HasLimits { get; } = settings.Limits.All.Any();
-
     /// <summary>What is known of slots under limits.</summary>
     public SlotState Slots { get; } = new(settings.Limits);
 

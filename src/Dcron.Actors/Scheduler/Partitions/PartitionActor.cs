@@ -128,7 +128,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
     {
         (up, partition.Began) = (true, LastSequenceNr);
         partition.TakeOver(clock.Now());
-        if (partition.HasLimits) scheduler.Tell(TellSlots());
+        if (partition.Slots.IsInUse) scheduler.Tell(TellSlots());
         scheduler.Tell(new PartitionUp(index) { Parents = partition.Parents });
         AskRound();
     });
@@ -136,7 +136,10 @@ internal sealed class PartitionActor : UntypedPersistentActor
     private SlotsNoted TellSlots()
     {
         var context = partition.Context(clock.Now());
-        return new SlotsNoted(index, partition.Began, 0, [.. partition.Jobs.All.Select(j => partition.Slots.Change(j.Name, j, context)).OfType<JobSlots>()]);
+        return new SlotsNoted(index, partition.Began, 0, [.. partition.Jobs.All.Select(j => partition.Slots.Change(j.Name, j, context)).OfType<JobSlots>()])
+        {
+            Limits = partition.Slots.Limits,
+        };
     }
 
     protected override void OnCommand(object message)
@@ -268,7 +271,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         foreach (var send in partition.Outbox.Due(now)) history.Tell(new RecordFromScheduler(send.Batch.Number, send.Batch.Attempts, send.Batch.Skips), Self);
         AskHistory(now);
         if (partition.Settings.Notifies) Notify(updates, now);
-        if (partition.Options.ReportsSetbacks && JobsToEvaluate.Of(round.Events) is { } news) scheduler.Tell(news);
+        if (partition.Options.ReportsSetbacks?.Invoke() == true && JobsToEvaluate.Of(round.Events) is { } news) scheduler.Tell(news);
         if (round.Revoked) repeatRevocationsAt ??= now + RepeatRevocationAfter;
         var untold = partition.Feed.Tell(partition, term, now, Self);
         timer.At(Instants.Earliest(partition.Queue.Next, partition.Feed.Next, partition.Held.NextDeadline, partition.UncertainNodes.Next, partition.Outbox.Count > 0 ? now + HistoryOutbox.AnswerWithin : null, repeatRevocationsAt, partition.UndeliveredEnds.RepeatAt, partition.Inquiries.Next, partition.Ends.RepeatAt, partition.Closed.Next));

@@ -29,6 +29,7 @@ internal sealed partial class PartitionRound
             case AskCalendarUsers m: Take(m); break;
             case SlotsGranted m when m.Began != partition.Began: break; // it came while this partition was away
             case SlotsGranted m: Take(m); break;
+            case LimitsChanged m: Take(m); break;
             case FollowPauses m: Take(m); break;
             // Answered at the end of the round, so that it sees nothing that is not durable.
             case PartitionQuery m: replies.Add(self => m.Asker.Tell(AnswerLimit.For(m.Asker, m.Answer(partition, now), partition.Log), self)); break;

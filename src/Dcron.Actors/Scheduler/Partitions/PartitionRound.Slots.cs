@@ -7,9 +7,13 @@ internal sealed partial class PartitionRound
 {
     private readonly List<JobSlots> slots = [];
     private long heardGrant;
+    private bool tellsAllSlots;
 
     /// <summary>What to tell of slots once the round is durable; null: nothing.</summary>
-    public SlotsNoted? Slots => slots.Count > 0 || heardGrant > 0 ? new SlotsNoted(partition.Index, Began: null, heardGrant, [.. slots]) : null;
+    public SlotsNoted? Slots =>
+        tellsAllSlots ? new SlotsNoted(partition.Index, partition.Began, heardGrant, [.. partition.Slots.Told]) { Limits = partition.Slots.Limits }
+        : slots.Count > 0 || heardGrant > 0 ? new SlotsNoted(partition.Index, Began: null, heardGrant, [.. slots]) { Limits = partition.Slots.Limits }
+        : null;
 
     /// <summary>Places what has got a slot. What cannot be placed after all waits again.</summary>
     private void Take(SlotsGranted granted)
@@ -22,6 +26,7 @@ internal sealed partial class PartitionRound
 
     private void NoteSlots(JobId id, JobState? after)
     {
-        if (partition.HasLimits && partition.Slots.Change(id, after, context, stands: partition.Quarantine.FaultOf(id) is not null) is { } changed) slots.Add(changed);
+        if (!partition.Slots.IsInUse) return;
+        if (partition.Slots.Change(id, after, context, stands: partition.Quarantine.FaultOf(id) is not null) is { } changed) slots.Add(changed);
     }
 }

@@ -125,6 +125,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
         }
 
         TakeBackIfDrained(ready.Node.Incarnation);
+        RevokeMismatched(ready.Node, there);
         var knownThere = ready.Entries.Select(e => e.Id).ToHashSet();
         foreach (var predecessor in ready.Predecessors)
         {

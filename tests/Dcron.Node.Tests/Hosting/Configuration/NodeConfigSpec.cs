@@ -79,7 +79,7 @@ public sealed class NodeConfigSpec : IDisposable
     [Fact]
     public void Tells_as_an_executor_only_what_a_scheduler_must_know() =>
         Assert.Equal(
-            ["setting:dcron.executor.warrant=3s", "setting:formats-3=on"],
+            ["setting:dcron.executor.warrant=3s", "setting:formats-3=on", "setting:profiles=on"],
             loading.Set("akka.cluster.roles=executor", "akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:4053").Load().Hocon.GetStringList("akka.cluster.roles").Where(r => r.StartsWith("setting:", StringComparison.Ordinal)));
 
     [Fact]

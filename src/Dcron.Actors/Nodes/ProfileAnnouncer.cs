@@ -1,0 +1,45 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Nodes;
+
+/// <summary>
+/// Publishes this member's reloaded tags and agreed settings, because its roles cannot change. It repeats them each second, so that a lost
+/// message or a member that joins later needs no handling. Until the first such reload it sends nothing.
+/// </summary>
+internal sealed class ProfileAnnouncer(TimeProvider clock) : UntypedActor
+{
+    private readonly Cluster cluster = Cluster.Get(Context.System);
+    private readonly Reloadable<NodeProfile?> profile = ReloadedSettings.Of(Context.System).Profile;
+    private readonly WakeTimer timer = new(clock, Context.Self);
+    private IDisposable? subscription;
+
+    protected override void PreStart()
+    {
+        var self = Self;
+        subscription = profile.Subscribe(_ => self.Tell(Wake.Instance, ActorRefs.NoSender));
+    }
+
+    protected override void PostStop()
+    {
+        subscription?.Dispose();
+        timer.Dispose();
+    }
+
+    protected override void OnReceive(object message)
+    {
+        if (profile.Value is not { } current) return;
+        var (news, state) = (new MemberReloaded(new Incarnation(cluster.SelfUniqueAddress.Uid), current), cluster.State);
+        foreach (var member in state.Members.Except(state.Unreachable).Where(IsRecipient))
+            Context.ActorSelection(new RootActorPath(member.Address) / "user" / ClusterPeers.DirectoryName).Tell(news);
+        timer.At(clock.Now().AddSeconds(1));
+    }
+
+    // Scheduler nodes answer for the node list, and every member compares their settings.
+    private bool IsRecipient(Member member) => NodeRoles.KnowsProfiles(member.Roles)
+        && (member.HasRole(NodeRoles.Scheduler) || cluster.SelfRoles.Contains(NodeRoles.Scheduler) || member.Address == cluster.SelfAddress);
+}

@@ -1,0 +1,42 @@
+namespace Dcron.Actors.Primitives;
+
+/// <summary>A value that a configuration reload replaces while the node runs. Thread-safe.</summary>
+public sealed class Reloadable<T>(T initial)
+    where T : class?
+{
+    private readonly Lock gate = new();
+    private readonly List<Subscription> subscriptions = [];
+    private volatile T current = initial;
+
+    public T Value => current;
+
+    public void Set(T value)
+    {
+        lock (gate)
+        {
+            current = value;
+            foreach (var subscription in subscriptions) subscription.Take(value);
+        }
+    }
+
+    /// <summary>Calls <paramref name="take"/> with the current value, and then with each new one, in order.</summary>
+    public IDisposable Subscribe(Action<T> take)
+    {
+        lock (gate)
+        {
+            take(current);
+            subscriptions.Add(new Subscription(this, take));
+            return subscriptions[^1];
+        }
+    }
+
+    private sealed class Subscription(Reloadable<T> source, Action<T> take) : IDisposable
+    {
+        public Action<T> Take => take;
+
+        public void Dispose()
+        {
+            lock (source.gate) source.subscriptions.Remove(this);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+using Akka.Actor;
+using Dcron.Actors.Settings;
+using Dcron.Actors.Telemetry;
+using Dcron.Core.Rules;
+
+namespace Dcron.Actors.Scheduler;
+
+// Concurrency limits. Those of this node apply, whatever the standbys have.
+internal sealed partial class SchedulerActor
+{
+    private readonly SlotMeters meters = new();
+    private SlotLimits limits;
+    private SlotGrants? grants;
+    private IDisposable? limitReloads;
+
+    // Made at its first use: then the journal has said how many partitions there are.
+    private SlotGrants Slots => grants ??= new SlotGrants(limits, state.Partitions);
+
+    private void FollowLimits()
+    {
+        var (self, reloaded) = (Self, ReloadedSettings.Of(Context.System).Limits);
+        limits = reloaded.Value ?? limits;
+        limitReloads = reloaded.Subscribe(next =>
+        {
+            if (next is not null) self.Tell(new LimitsChanged(next), ActorRefs.NoSender);
+        });
+    }
+
+    // As after a failover, the new queue grants nothing until every partition has reported what is running.
+    private void OnLimitsChanged(LimitsChanged changed)
+    {
+        if (ReferenceEquals(changed.Limits, limits)) return;
+        (limits, grants) = (changed.Limits, null);
+        TellPartitions(changed);
+    }
+
+    private void OnSlotsNoted(SlotsNoted noted)
+    {
+        // The partition reports everything again when it has the current limits.
+        if (!ReferenceEquals(noted.Limits, limits)) return;
+        Slots.Note(noted);
+        GrantSlots();
+        meters.Note(Slots.Limits);
+    }
+
+    private void GrantSlots()
+    {
+        foreach (var (partition, granted) in Slots.Take(clock.Now())) partitions[partition].Tell(granted);
+    }
+}

@@ -1,0 +1,24 @@
+using Akka.Actor;
+using Dcron.Actors.Primitives;
+using Dcron.Core.Nodes;
+using Dcron.Core.Rules;
+using Dcron.Runners.Policy;
+
+namespace Dcron.Actors.Settings;
+
+/// <summary>What reloads have changed since an actor system started. Null: the value from the start still applies.</summary>
+public sealed class ReloadedSettings : IExtension
+{
+    public Reloadable<NodeProfile?> Profile { get; } = new(null);
+
+    public Reloadable<SlotLimits?> Limits { get; } = new(null);
+
+    public Reloadable<RunnerOptions?> Runners { get; } = new(null);
+
+    public static ReloadedSettings Of(ActorSystem system) => system.WithExtension<ReloadedSettings, Provider>();
+
+    private sealed class Provider : ExtensionIdProvider<ReloadedSettings>
+    {
+        public override ReloadedSettings CreateExtension(ExtendedActorSystem system) => new();
+    }
+}

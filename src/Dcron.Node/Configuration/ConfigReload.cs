@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using Akka.Configuration;
+using Akka.Configuration.Hocon;
+using Dcron.Application.Alerts;
+using Dcron.Core.Links;
+using Dcron.Core.Nodes;
+using Dcron.Node.Hocon;
+using Dcron.Runners.Limits;
+using Dcron.Runners.Policy;
+
+namespace Dcron.Node.Configuration;
+
+/// <summary>Which settings a running node can take from a configuration that it has read again. Pure.</summary>
+internal static class ConfigReload
+{
+    public const string Limits = "dcron.limits";
+
+    private const string Tags = "dcron.node.tags";
+
+    public static readonly ImmutableArray<string> RunnerSections =
+    [
+        "dcron.executor.allow", "dcron.executor.allow-by-label", AttemptLimits.Section, InheritedVariables.Key, "dcron.executor.private-output-files",
+        ExecutorKeys.SecretsSection, "dcron.executor.secrets-require-rule", "dcron.executor.output-file-limit",
+    ];
+
+    private static readonly ImmutableArray<string> Sections = [Tags, Limits, AlertSettings.Section, "dcron.log.level", .. RunnerSections];
+
+    public static bool IsReloadable(string path) => Sections.Any(section => IsIn(path, section));
+
+    public static bool IsIn(string path, string section) => path == section || HoconPath.IsUnder(path, section);
+
+    /// <summary>The keys that were added, removed or changed, in order.</summary>
+    public static List<string> ChangedKeys(NodeConfig before, NodeConfig after) =>
+    [
+        .. before.Given.All.Concat(after.Given.All).Where(setting => !setting.IsEmptySection).Select(setting => setting.Path).Distinct()
+            .Where(path => before.Given.Find(path)?.ToHocon() != after.Given.Find(path)?.ToHocon()).Order(StringComparer.Ordinal),
+    ];
+
+    /// <summary>Refuses a configuration that is valid by itself, but not for this running node.</summary>
+    /// <exception cref="ConfigException"/>
+    public static void Check(NodeConfig running, NodeConfig read)
+    {
+        // Without its node.conf, a node would fall back to the default allow-lists, which allow everything.
+        if (running.Given.Find(TrustSettings.ClusterKey)?.Text != read.Given.Find(TrustSettings.ClusterKey)?.Text)
+        {
+            throw new ConfigException(TrustSettings.ClusterKey,
+                $"has changed, so these settings belong to another cluster. Check that {NodeFile.In(running.DataDir)} is intact, or restart the node");
+        }
+
+        if (!read.Tags.SequenceEqual(running.Tags) && CallRules.RefuseTags(read.Tags) is { } why) throw new ConfigException(Tags, why);
+    }
+
+    /// <summary><paramref name="running"/> with the reloadable settings of <paramref name="read"/>.</summary>
+    public static NodeConfig Merge(NodeConfig running, NodeConfig read)
+    {
+        var given = new Settings();
+        given.Set(running.Given.All.Where(setting => !IsReloadable(setting.Path)).Concat(read.Given.All.Where(setting => IsReloadable(setting.Path))));
+        var tags = TagsOf(running, read);
+        var agreed = AgreedOf(running).SetItems(AgreedKeys.Of(given, running.Roles).Where(setting => IsReloadable(setting.Key)));
+        var roles = new Setting(TrustSettings.RolesKey, null, [.. NodeRoles.Encode(running.Roles, running.Name, tags, agreed)], "derived");
+        var hocon = Sections.Add("akka.loglevel").Aggregate(running.Hocon.Root, (root, path) => Replace(root, path.Split('.'), read.Hocon.GetValue(path)));
+        return running with
+        {
+            Given = given,
+            Tags = tags,
+            Alerts = read.Alerts,
+            LogLevel = read.LogLevel,
+            Hocon = ConfigurationFactory.ParseString($"{roles.Path} = {roles.ToHocon()}").WithFallback(new Config(new HoconRoot(hocon))),
+        };
+    }
+
+    public static ImmutableSortedDictionary<string, string> AgreedOf(NodeConfig config) =>
+        NodeRoles.SettingsOf(config.Hocon.GetStringList(TrustSettings.RolesKey));
+
+    // Connectors are loaded at the start, so their tag must not follow what is installed now.
+    private static ImmutableSortedDictionary<string, string> TagsOf(NodeConfig running, NodeConfig read)
+    {
+        var tags = read.Tags.Remove(ConnectorTag.Name);
+        if (running.Tags.TryGetValue(ConnectorTag.Name, out var connectors)) tags = tags.Add(ConnectorTag.Name, connectors);
+        return tags.SequenceEqual(running.Tags) ? running.Tags : tags;
+    }
+
+    // A fallback would merge sections, and so keep the keys that were removed.
+    private static HoconValue Replace(HoconValue section, ReadOnlySpan<string> path, HoconValue value)
+    {
+        if (path.IsEmpty) return value;
+        var copy = new HoconObject();
+        foreach (var (key, child) in section.GetObject().Items) copy.Items[key] = key == path[0] ? Replace(child, path[1..], value) : child;
+        var replaced = new HoconValue();
+        replaced.AppendValue(copy);
+        return replaced;
+    }
+}

@@ -1,0 +1,41 @@
+using Akka.Hosting;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Settings;
+using Dcron.Application.Alerts;
+using Dcron.Core.Nodes;
+using Dcron.Node.Configuration;
+
+namespace Dcron.Node.Hosting;
+
+/// <summary>Passes a reloaded configuration on to the parts of one host.</summary>
+internal static class ReloadHosting
+{
+    /// <summary>Comes before the actors, so that they start with any reload that arrived after the host was built.</summary>
+    /// <param name="built">The configuration with which the host was built.</param>
+    public static AkkaConfigurationBuilder WithReloads(this AkkaConfigurationBuilder akka, NodeConfig built, IServiceProvider services) =>
+        akka.WithActors((system, _) =>
+        {
+            var (applied, actors, alerts) = (built, ReloadedSettings.Of(system), services.GetService<Reloadable<AlertSettings>>());
+            services.GetRequiredService<Reloadable<NodeConfig>>().Subscribe(next =>
+            {
+                Apply(applied, next, actors);
+                // Also if no key has changed: a file that one names may have.
+                alerts?.Set(next.Alerts);
+                applied = next;
+            });
+        });
+
+    internal static void Apply(NodeConfig before, NodeConfig next, ReloadedSettings actors)
+    {
+        var changed = ConfigReload.ChangedKeys(before, next);
+        // The policy comes first, so that it is in force for the jobs that new tags attract.
+        if (ConfigReload.RunnerSections.Any(HasChanged)) actors.Runners.Set(RunnerSettings.Read(next.Hocon));
+        if (HasChanged(ConfigReload.Limits)) actors.Limits.Set(DcronSettings.From(next.Hocon).Limits);
+        var agreed = ConfigReload.AgreedOf(next);
+        if (!next.Tags.SequenceEqual(before.Tags) || !agreed.SequenceEqual(ConfigReload.AgreedOf(before)))
+            actors.Profile.Set(new NodeProfile((actors.Profile.Value?.Revision ?? 0) + 1, next.Tags, agreed));
+
+        bool HasChanged(string section) => changed.Exists(path => ConfigReload.IsIn(path, section));
+    }
+}

@@ -1,0 +1,70 @@
+using Dcron.Actors.Primitives;
+using Dcron.Node.Configuration;
+using Dcron.Node.Hocon;
+using Dcron.Node.Logging;
+using Serilog.Events;
+using ILogger = Serilog.ILogger;
+
+namespace Dcron.Node.Hosting;
+
+/// <summary>Reloads the configuration of a process. It outlives the hosts, because a handover builds a new one.</summary>
+/// <param name="started">The configuration with which the process started.</param>
+/// <param name="load">Reads the same sources again.</param>
+internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLevels levels, ILogger log)
+{
+    private readonly Lock gate = new();
+    private NodeConfig? reloaded;
+    private Reloadable<NodeConfig>? ofHost;
+
+    /// <summary>Builds a host with the reloaded settings. Later reloads go to it.</summary>
+    public IHost Build(NodeConfig config, Func<NodeConfig, IHost> build)
+    {
+        lock (gate)
+        {
+            var host = build(reloaded is null ? config : ConfigReload.Merge(config, reloaded));
+            ofHost = host.Services.GetRequiredService<Reloadable<NodeConfig>>();
+            return host;
+        }
+    }
+
+    /// <summary>Never throws: a failed reload must not end the node.</summary>
+    public void Reload()
+    {
+        try
+        {
+            lock (gate) Apply(load());
+        }
+        catch (ConfigException e)
+        {
+            log.Error("Reload failed, and the previous settings stay in effect. Invalid configuration: {Problems:l}", string.Join("; ", e.Problems));
+        }
+        catch (Exception e)
+        {
+            log.Error(e, "Reload failed: {Reason:l}. Restart the node to apply its configuration", e.Message);
+        }
+    }
+
+    private void Apply(NodeConfig read)
+    {
+        var before = reloaded ?? started;
+        ConfigReload.Check(before, read);
+        var next = ConfigReload.Merge(before, read);
+        ofHost?.Set(ConfigReload.Merge(ofHost.Value, read));
+        reloaded = next;
+
+        // The outcome is logged if either level allows it.
+        var level = LogLevels.LevelOf(next);
+        levels.Set((LogEventLevel)Math.Min((int)level, (int)levels.Own.MinimumLevel));
+        Report(ConfigReload.ChangedKeys(before, next), ConfigReload.ChangedKeys(next, read));
+        foreach (var warning in read.Warnings.Except(started.Warnings)) log.Warning("{Warning}", warning);
+        levels.Set(level);
+    }
+
+    // Keys only: a value may be a secret.
+    private void Report(List<string> applied, List<string> pending)
+    {
+        if (applied.Count > 0) log.Information("Reloaded the configuration and applied {Settings:l}", string.Join(", ", applied));
+        else log.Information("Reloaded the configuration: no reloadable setting has changed");
+        if (pending.Count > 0) log.Warning("Restart the node to apply {Settings:l}", string.Join(", ", pending));
+    }
+}

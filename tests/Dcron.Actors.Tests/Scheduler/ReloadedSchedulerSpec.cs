@@ -1,0 +1,96 @@
+using Akka.Actor;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Settings;
+using Dcron.Core.Definitions;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+
+namespace Dcron.Actors.Tests.Scheduler;
+
+/// <summary>Reloaded limits and tags, with the real scheduler, link and executor.</summary>
+public sealed class ReloadedSchedulerSpec(ITestOutputHelper output) : OneNode(output)
+{
+    private ReloadedSettings Reloaded => ReloadedSettings.Of(Sys);
+
+    [Fact]
+    public async Task Raises_lowers_and_removes_a_limit_within_one_term_and_keeps_counting_what_runs()
+    {
+        Settings = Settings with { Limits = new SlotLimits(1, []) };
+        var scheduler = await StartAsync();
+        for (var i = 0; i < 5; i++) await PutAsync(scheduler, Job($"a{i}", "0 * * * * *"));
+        await UntilLimitAsync(scheduler, new LimitView("cluster", 1, 1, 4));
+
+        Reloaded.Limits.Set(new SlotLimits(3, []));
+        await UntilLimitAsync(scheduler, new LimitView("cluster", 3, 3, 2));
+        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 3), "three run");
+        Reloaded.Limits.Set(new SlotLimits(2, []));
+        (await Runner.StartedAsync()).End(RunEnd.Succeeded(0));
+        await UntilLimitAsync(scheduler, new LimitView("cluster", 2, 2, 2));
+        Assert.Equal(3, Runner.Count);
+        Reloaded.Limits.Set(SlotLimits.None);
+
+        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count == 5), "the rest run");
+        Assert.Equal(1, (await ShowAsync(scheduler)).Term);
+    }
+
+    [Fact]
+    public async Task A_first_limit_also_holds_for_attempts_that_were_armed_ahead_and_in_the_next_term()
+    {
+        Settings = Settings with { ArmAhead = TimeSpan.FromSeconds(15) };
+        var scheduler = await StartAsync();
+        await PutAsync(scheduler, Job("frequent", "* * * * * *"));
+        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count > 0), "it runs");
+
+        Reloaded.Limits.Set(new SlotLimits(1, []));
+        await UntilAsync(scheduler, async () => (await LimitsAsync(scheduler)) is [{ Waiting: > 0 } limit] && limit.Taken == Runner.Count, "it waits");
+        var started = Runner.Count;
+        await StopAsync(scheduler);
+        scheduler = StartScheduler();
+        await PassAsync(scheduler, TimeSpan.FromSeconds(5));
+
+        Assert.InRange(started, 1, 2);
+        Assert.Equal((started, 1), (Runner.Count, Assert.Single(await LimitsAsync(scheduler)).Max));
+    }
+
+    [Fact]
+    public async Task Plans_with_reloaded_tags_and_so_does_the_next_scheduler()
+    {
+        var scheduler = await StartAsync();
+        var job = Job("a", "* * * * * *");
+        await PutAsync(scheduler, job with { Target = job.Target with { Tags = NodeRoles.TagsOf(["tag:dc=us"]) } });
+        await PassAsync(scheduler, TimeSpan.FromSeconds(2));
+        Assert.Equal(0, Runner.Count);
+
+        Reloaded.Profile.Set(new NodeProfile(1, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf([])));
+        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count > 0), "the node has the tag");
+        await StopAsync(scheduler);
+        scheduler = StartScheduler();
+
+        var beyondArmed = Runner.Count + 6;
+        await UntilAsync(scheduler, () => Task.FromResult(Runner.Count > beyondArmed), "the next scheduler plans there");
+    }
+
+    private async Task<IActorRef> StartAsync()
+    {
+        await JoinAsync();
+        await StartDirectoryAsync();
+        StartExecutor();
+        return StartScheduler();
+    }
+
+    private Task UntilLimitAsync(IActorRef scheduler, LimitView limit) =>
+        UntilAsync(scheduler, async () => await LimitsAsync(scheduler) is [var shown] && shown == limit, limit.ToString());
+
+    private static async Task<LimitView[]> LimitsAsync(IActorRef scheduler) => [.. (await scheduler.Ask<QueueShown>(new AskQueue(1), Until.Patience)).Limits];
+
+    private static JobDefinition Job(string name, string schedule) => new()
+    {
+        Name = JobId.Of(name),
+        Schedule = ScheduleParser.Parse(schedule, null, JobId.Of(name)),
+        Work = new ShellWork { Command = "true" },
+    };
+}
