@@ -45,7 +45,7 @@ public sealed class RunnerSet
     public Shims? Shims { get; private init; }
 
     /// <summary>Runs an attempt's set-up. Tests that advance a fake clock replace it, since that clock would not wait for another thread.</summary>
-    internal Func<Run, Func<WorkSpec>, CancellationToken, Task<WorkSpec>> SetUp { get; init; } = BlockingCalls.SetUpAsync;
+    internal Func<Run, Func<WorkSpec>, CancellationToken, Task<WorkSpec>> SetUp { get; init; } = SetUpStep.RunAsync;
 
     /// <summary>Takes the executor's limit of running attempts; gives null if the open file limit need not be watched.</summary>
     public Func<int, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.Measure;

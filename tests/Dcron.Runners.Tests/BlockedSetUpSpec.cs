@@ -5,6 +5,7 @@ using Dcron.Core.Connectors;
 using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Runners.Tests;

@@ -2,6 +2,7 @@ using Dcron.Core.Connectors;
 using Dcron.Core.Documents;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Http;
+using Dcron.Runners.Platform;
 using Dcron.Runners.Policy;
 
 namespace Dcron.Runners.Connectors;
@@ -31,7 +32,7 @@ internal sealed class ConnectorRunner(IConnector connector) : IWorkRunner
 
         try
         {
-            if (work.FileFields().Any()) work = await BlockingCalls.SetUpAsync(run, () => WithFiles(work, run), stop);
+            if (work.FileFields().Any()) work = await SetUpStep.RunAsync(run, () => WithFiles(work, run), stop);
         }
         catch (CannotSendException fault)
         {

@@ -36,7 +36,7 @@ internal sealed class HttpClients
     {
         var (ca, certificate, key) = JobFile.Of(tls);
         if ((ca ?? certificate ?? key) is null) return Get(tls, Pems.None, run.Node);
-        return await BlockingCalls.SetUpAsync(run, () => Get(tls, new Pems(ca?.Read(run), certificate?.Read(run), key?.Read(run)), run.Node), stop);
+        return await SetUpStep.RunAsync(run, () => Get(tls, new Pems(ca?.Read(run), certificate?.Read(run), key?.Read(run)), run.Node), stop);
     }
 
     private HttpMessageInvoker Get(HttpTls tls, Pems pems, string node)

@@ -1,7 +1,7 @@
 using System.Buffers;
 using System.Text;
 using Dcron.Core.Work;
-using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
 
 namespace Dcron.Runners.Output;
 

@@ -20,7 +20,7 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
         if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
         try
         {
-            var command = await BlockingCalls.SetUpAsync(run, () => CommandOf(run), stop);
+            var command = await SetUpStep.RunAsync(run, () => CommandOf(run), stop);
             return await (shims is not null
                 ? shims.RunAsync(command, run, stop)
                 : new Supervisor(command, run.Output, run.Clock) { Began = run.Began, Used = run.Used }.RunAsync(stop, run.Kill));

@@ -1,8 +1,8 @@
 using Akka.Event;
 using Dcron.Core.Executions;
 using Dcron.Core.Work;
-using Dcron.Runners.Attempts;
 using Dcron.Runners.Output;
+using Dcron.Runners.Platform;
 using Dcron.Runners.Policy;
 
 namespace Dcron.Actors.Executor.Copies;

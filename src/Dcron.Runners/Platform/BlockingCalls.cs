@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
-using Dcron.Runners.Platform;
 
-namespace Dcron.Runners.Attempts;
+namespace Dcron.Runners.Platform;
 
 /// <summary>
 /// Makes the calls of an attempt that cannot be cancelled and may never return, such as a lookup on an unresponsive NFS mount or LDAP server.
@@ -44,22 +43,6 @@ public static class BlockingCalls
         Abandoned[result.Task] = job;
         _ = result.Task.ContinueWith(ended => Abandoned.TryRemove(ended, out _), TaskScheduler.Default);
         throw new CannotStartException("a file system or the account database did not respond");
-    }
-
-    /// <summary>Runs a step that precedes the work itself.</summary>
-    /// <exception cref="CannotStartException"/>
-    public static async Task<T> SetUpAsync<T>(Run run, Func<T> step, CancellationToken stop)
-    {
-        try
-        {
-            return await RunAsync(run.Attempt.Id.Execution.Job, run.Clock, step, stop);
-        }
-        catch (CannotStartException fault) when (stop.IsCancellationRequested)
-        {
-            // The reason of a stopped attempt only names the timeout or the cancellation.
-            run.Output.Append($"[not started: {fault.Message}]\n");
-            throw;
-        }
     }
 
     /// <summary>Waits for the task, but at most <paramref name="grace"/> after <paramref name="stop"/>. Returns whether it has ended.</summary>
