@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Akka.Actor;
 using Dcron.Actors.Membership;
 using Dcron.Actors.Nodes;
@@ -51,6 +52,7 @@ internal static class NodeProcess
             await using var probes = config.Hocon.GetInt(NodePorts.ProbePortKey) > 0 ? await ProbePort.OpenAsync(config) : null;
             using var certificate = config.Trust is { } trust ? new CertificateMeter(trust, TimeProvider.System) : null;
             NodePorts.Check(config);
+            if (TrustAgent.RevocationOf(config) is not null) EndCommands(config, log);
             await TrustAgent.PrepareAsync(config, log, signals.Told);
             SqliteFolder.CheckStart(config.Storage);
             await using var etcd = await ManagedEtcd.StartAsync(config.Storage, Revocations.Of(config.Storage), log, TimeProvider.System);
@@ -72,7 +74,7 @@ internal static class NodeProcess
                 if (revoked is not null)
                 {
                     config.TrustFiles?.SaveRevocation();
-                    if (config.ActorSettings.ShimFolder is { } shims) Shims.TerminateAll(shims);
+                    EndCommands(config, log);
                     log.Error("dcrond is exiting: {Reason:l}", revoked);
                     return NodeExitCode.Configuration;
                 }
@@ -91,6 +93,19 @@ internal static class NodeProcess
             if (start is null) log.Fatal(e, "dcrond is exiting: {Reason}", e.Message);
             else log.Fatal("dcrond cannot start: {Reason}", start.Message);
             return start?.Code ?? NodeExitCode.Internal;
+        }
+    }
+
+    // A revoked node does not return to adopt them.
+    private static void EndCommands(NodeConfig config, ILogger log)
+    {
+        try
+        {
+            if (config.ActorSettings.ShimFolder is { } folder) Shims.TerminateAll(folder);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or SocketException or ArgumentException)
+        {
+            log.Warning("Cannot reach this node's shims: {Reason:l}. To end their commands, send SIGTERM to {Shim:l}.", e.Message, ShimProgram.ProcessName);
         }
     }
 
