@@ -21,6 +21,8 @@ internal sealed partial class ExecutorActor
     /// <summary>False: the scheduler is of a release that records a gone node's attempts as Lost at once.</summary>
     private bool schedulerAwaits = true;
 
+    private bool MayLeaveCommands => settings.Adopts && schedulerAwaits;
+
     private void NoteScheduler(Hello hello)
     {
         if (settings.Adopts && schedulerAwaits && !hello.AwaitsReturn)
@@ -42,7 +44,7 @@ internal sealed partial class ExecutorActor
 
     private Handover? HandoverOf(ArmedAttempt attempt, DateTimeOffset startedAt)
     {
-        if (!settings.Adopts || !schedulerAwaits || attempt.Work is not ShellWork) return null;
+        if (!MayLeaveCommands || attempt.Work is not ShellWork) return null;
         TimeSpan? fence = attempt.Exclusive && !settings.IsOnlyScheduler ? settings.ReturnGrace : null;
         return new Handover(AttemptContext.Encode(attempt), startedAt, fence);
     }

@@ -23,7 +23,7 @@ internal sealed partial class ExecutorActor
     private void OnDrain(StopWork stop)
     {
         (drainedTo, isUnheard) = (Sender, stop == StopWork.Unheard);
-        leavesCommands = stop != StopWork.Instance && settings.Adopts && schedulerAwaits;
+        leavesCommands = stop != StopWork.Instance && MayLeaveCommands;
         giveUpArmedAt = clock.Now() + GiveBackWithin;
         var left = LeftToSuccessor;
         var others = ledger.Running - left;

@@ -250,6 +250,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             Capacity = capacity,
             InheritsAllVariables = runners.Rules.Inherited.IsUnrestricted,
             CouldAdopt = settings.Orphans != OrphanPolicy.Adopt && !settings.ShimProgram.IsEmpty,
+            Adoptable = MayLeaveCommands ? runners.Shims!.Adoptable : 0,
             Profile = peers.AreLinked ? profile.Value : null,
         };
         foreach (var directory in confirmers.Concat(coming)) directory.Tell(request with { RoundTrip = roundTrips.ShortestTo(AddressOf(directory)) }, Self);

@@ -62,6 +62,9 @@ public sealed record PulseRequest(string Node, Incarnation From, long Stamp, Dat
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.CouldAdopt"/>
     public bool CouldAdopt { get; init; }
 
+    /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.Adoptable"/>
+    public int Adoptable { get; init; }
+
     /// <summary>Only from a linked executor whose tags a reload has changed.</summary>
     public NodeProfile? Profile { get; init; }
 

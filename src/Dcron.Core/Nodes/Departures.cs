@@ -28,8 +28,8 @@ public static class Departures
     {
         if (!nodes.Any(n => n.Name != scheduler.Name && IsScheduler(n) && IsUp(n)))
             return $"No standby scheduler node is up to take over from '{scheduler.Name}'.";
-        if (scheduler.Running is null or 0) return null;
-        return $"'{scheduler.Name}' will leave and rejoin the cluster, and it has running attempts ({scheduler.Running}). "
+        if (scheduler.Running - scheduler.Adoptable is not (> 0 and var atRisk)) return null;
+        return $"'{scheduler.Name}' will leave and rejoin the cluster, and it has running attempts ({atRisk}). "
             + "They are killed if they outlast its dcron.node.drain-timeout. Drain it first.";
     }
 

@@ -55,4 +55,7 @@ public sealed record NodeView(
 
     /// <summary>Its release and platform support <c>dcron.executor.orphans = adopt</c>, but it has another value.</summary>
     public bool CouldAdopt { get; init; }
+
+    /// <summary>How many of its running attempts would survive a restart or a handover.</summary>
+    public int Adoptable { get; init; }
 }

@@ -30,6 +30,12 @@ public sealed class DeparturesSpec
     public void Tells_why_the_scheduler_should_not_move(string cluster, int running, string? why) =>
         Says(why, Departures.WhyNotHandOver(Find(cluster, "s1") with { Running = running }, Nodes(cluster)));
 
+    [Theory]
+    [InlineData(3, null)]
+    [InlineData(2, "it has running attempts (1)")]
+    public void Commands_that_will_be_adopted_do_not_stand_in_the_way_of_a_handover(int adoptable, string? why) =>
+        Says(why, Departures.WhyNotHandOver(Find("s1 s2", "s1") with { Running = 3, Adoptable = adoptable }, Nodes("s1 s2")));
+
     private static void Says(string? expected, string? said)
     {
         if (expected is null) Assert.Null(said);

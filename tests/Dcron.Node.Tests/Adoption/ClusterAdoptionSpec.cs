@@ -50,11 +50,12 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
         await b.KillAsync();
         // The member sees it end, but exits before any history has its output.
         gates.Open("unreported");
-        Assert.Equal((int)NodeExitCode.Downed, await member.ExitCodeAsync());
         Assert.All((string[])["exclusive", "ticking", "killed", "member", "linked"], job => Assert.True(gates.Runs(job), job));
         gates.Open("linked");
         (asked = a).Restart();
         await a.UntilReadyAsync();
+        // It finds that the cluster has formed again without it.
+        Assert.Equal((int)NodeExitCode.Downed, await member.ExitCodeAsync());
 
         // The new scheduler has never heard from the member, and knows of its return grace from the journal.
         await jobs.UntilAttemptAsync("member", "is awaited", attempt => attempt["awaitedUntil"] is not null);
@@ -87,7 +88,7 @@ public sealed class ClusterAdoptionSpec : IAsyncDisposable
 
     private async Task HandOverAsync(TestNode active)
     {
-        await jobs.DcronAsync("cluster handover --yes --force");
+        await jobs.DcronAsync("cluster handover --yes");
         await jobs.UntilLoggedAsync(active, Ready, times: 2);
         gates.Open("handed");
         await jobs.EndsWithAsync("handed", "Failed 7 before\nafter\n");
