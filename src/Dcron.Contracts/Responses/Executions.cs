@@ -48,7 +48,7 @@ public sealed record AttemptResponse(
     string? Output,
     [OmitEmpty, Description("The number of bytes omitted between head and tail.")] long? OutputCut,
     [OmitEmpty, Description("Only while its node is away and its command may still be running. Unless the node returns by then, the attempt becomes `Lost`.")]
-    DateTimeOffset? AwaitedUntil = null);
+    DateTimeOffset? AwaitedUntil);
 
 /// <summary>The <c>data</c> of an event of an attempt's output. <c>Skipped</c> counts the bytes left out before it.</summary>
 public sealed record OutputEvent(long Offset, long Skipped, string Text);

@@ -38,9 +38,12 @@ internal sealed partial class Promises
 
     private void CheckAdoption()
     {
-        foreach (var e in Events().OfType<JobEvent.AttemptFinished>())
+        var ends = Events().OfType<JobEvent.AttemptFinished>().ToList();
+        foreach (var (index, e) in ends.Index())
         {
             if (!keepsOutcome.TryGetValue(e.Attempt, out var outcome)) continue;
+            // A withdrawn execution is planned again with the same IDs, also that of an attempt that was skipped before its due time.
+            if (e.Result is { Outcome: Outcome.Skipped, StartedAt: null } && ends.Skip(index + 1).Any(later => later.Attempt == e.Attempt)) continue;
             Require(e.Result.Outcome == outcome, $"{e.Attempt} ended as {outcome} and its node returned in time, yet:\n{Story(e.Attempt.Execution)}");
             if (adopted.Contains(e.Attempt)) Coverage.Survived++;
         }

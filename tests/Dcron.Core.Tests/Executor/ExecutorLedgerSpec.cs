@@ -44,7 +44,7 @@ public sealed class ExecutorLedgerSpec
     [InlineData(false, 0)]
     public void Only_a_supervised_attempt_is_reported_as_adopted_and_holds_a_slot(bool supervised, int slots)
     {
-        ledger.Adopt(At(5), Noon, supervised);
+        ledger.Adopt(At(5) with { Work = new ShellWork { Command = "backup" } }, Noon, supervised);
 
         Assert.Equal((supervised, slots), (Assert.Single(ledger.Entries()).Adopted, ledger.SlotsInUse));
         ledger.Finish(At(5).Id, new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon));

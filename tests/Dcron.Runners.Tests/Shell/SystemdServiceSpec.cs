@@ -11,6 +11,7 @@ public sealed class SystemdServiceSpec
     [InlineData("0::/user.slice/user-1000.slice/user@1000.service/app.slice/dcrond.service", "dcrond.service", true)]
     [InlineData("5:memory:/other.service|1:name=systemd:/system.slice/dcrond.service", "dcrond.service", false)]
     [InlineData("1:name=systemd:/system.slice/dcrond.service|0::/", "dcrond.service", false)]
+    [InlineData("9:name=systemd:/|0::/system.slice/dcrond.service", "dcrond.service", false)]
     public void Finds_the_unit_in_the_cgroup_path(string lines, string unit, bool isOfUser) =>
         Assert.Equal(new SystemdService(unit, isOfUser), SystemdService.Find(lines.Split('|')));
 
