@@ -34,7 +34,9 @@ public static class ShimProgram
         LoadLibraries();
 
         var server = new ShimServer(TimeProvider.System, new BootClock());
-        PosixSignal[] signals = [PosixSignal.SIGTERM, PosixSignal.SIGHUP, (PosixSignal)Unix.Current.SigUsr1, (PosixSignal)Unix.Current.SigUsr2];
+        PosixSignal[] signals = [PosixSignal.SIGTERM, PosixSignal.SIGHUP, (PosixSignal)Unix.Current.SigUsr2];
+        // On macOS, the runtime uses SIGUSR1 itself.
+        if (OperatingSystem.IsLinux()) signals = [.. signals, (PosixSignal)Unix.Current.SigUsr1];
         var registrations = Array.ConvertAll(signals, signal => PosixSignalRegistration.Create(signal, received =>
         {
             received.Cancel = true;
