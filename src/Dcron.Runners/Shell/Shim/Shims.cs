@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using Dcron.Core.Executions;
 using Dcron.Runners.Attempts;
@@ -70,7 +71,7 @@ public sealed class Shims
             adopted = [.. unsettled.Values];
         }
 
-        _ = Own();
+        TryGetOwn(out _);
     }
 
     /// <summary>The commands of earlier processes, running or ended. They are given out once.</summary>
@@ -110,14 +111,14 @@ public sealed class Shims
         ForgetSettled();
         pings.Dispose();
         lock (gate) isDetached = true;
-        _ = own?.ContinueWith(started => started.IsCompletedSuccessfully ? started.Result.Detach() : null, TaskScheduler.Default);
+        _ = own?.ContinueWith(started => started.IsCompletedSuccessfully ? started.Result.Detach() : Task.CompletedTask, TaskScheduler.Default);
         return Task.WhenAll(All().ConvertAll(shim => shim.Detach()));
     }
 
     /// <exception cref="CannotStartException"/>
     internal async Task<RunEnd> RunAsync(Command command, Run run, CancellationToken stop)
     {
-        if (Own() is not { } starting) return new RunEnd(Outcome.Lost, null, CutOff.Reason(run.Node));
+        if (!TryGetOwn(out var starting)) return new RunEnd(Outcome.Lost, null, CutOff.Reason(run.Node));
         await ((Task)starting).WaitAsync(stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
         var shim = await starting;
@@ -145,14 +146,14 @@ public sealed class Shims
         start.Held.Context = UnsafeByteOperations.UnsafeWrap(handover.Context);
     }
 
-    /// <summary>Null: the node has detached.</summary>
-    private Task<ShimConnection>? Own()
+    /// <summary>Starts a shim if there is none. False: the node has detached.</summary>
+    private bool TryGetOwn([NotNullWhen(true)] out Task<ShimConnection>? shim)
     {
         lock (gate)
         {
-            if (isDetached) return null;
-            if (own is null or { IsFaulted: true } or { IsCompletedSuccessfully: true, Result.IsDead: true }) own = Task.Run(StartOwnAsync);
-            return own;
+            if (!isDetached && own is null or { IsFaulted: true } or { IsCompletedSuccessfully: true, Result.IsDead: true }) own = Task.Run(StartOwnAsync);
+            shim = own;
+            return !isDetached && shim is not null;
         }
     }
 

@@ -50,7 +50,7 @@ internal sealed record SystemdService(string Unit, bool IsOfUser)
 
     private static string Ask(string program, params string[] arguments)
     {
-        using var process = Process.Start(new ProcessStartInfo(program, arguments) { RedirectStandardOutput = true })!;
+        using var process = Process.Start(new ProcessStartInfo(program, arguments) { UseShellExecute = false, RedirectStandardOutput = true })!;
         return process.StandardOutput.ReadToEnd();
     }
 }
