@@ -113,21 +113,6 @@ public sealed class ShimFenceSpec : IAsyncDisposable
         Assert.Equal(0, Gates.Starts("job"));
     }
 
-    // An executor sets this fence while the scheduler is of a release that does not wait.
-    [Fact]
-    public async Task A_fence_of_zero_lets_a_command_run_until_its_node_is_gone()
-    {
-        var node = await machine.StartAsync();
-        var run = RunOf("job", Gates.Command("job"));
-        await node.Start(run with { Handover = run.Handover! with { Fence = TimeSpan.Zero } }).UntilOutputAsync("before\n");
-        await Gates.UntilBegunAsync("job");
-        Assert.True(Gates.Runs("job"));
-
-        await node.CrashAsync();
-
-        await Gates.UntilEndedAsync("job");
-    }
-
     private static Run Exclusive(string job, string command)
     {
         var run = RunOf(job, command);

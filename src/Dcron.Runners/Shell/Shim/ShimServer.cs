@@ -178,7 +178,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         tick ??= clock.CreateTimer(_ => Tick(), null, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
         if (!isTicking) SetTick();
         // This process may have been frozen since the order, and the scheduler may have given the attempt up.
-        if (start.Fence > 0) command.EnforceFence(heardAt, bootClock.Milliseconds, init.Node);
+        command.EnforceFence(heardAt, bootClock.Milliseconds, init.Node);
         // Starting a process blocks its thread, on a hung file system indefinitely.
         _ = Task.Run(async () => Finish(command, await command.RunAsync(start, CgroupsIn)));
     }
