@@ -21,10 +21,8 @@ public static class FirstProcess
     [SupportedOSPlatform("linux")]
     public static async Task<int> RunNodeAsync(IEnumerable<string> arguments, bool adopts)
     {
-        // Started as 'dotnet dcrond.dll', the program is the runtime.
-        var program = Environment.ProcessPath!;
-        string[] itself = Path.GetFileNameWithoutExtension(program) == "dotnet" ? [Environment.GetCommandLineArgs()[0]] : [];
-        var start = new ProcessStartInfo(program, [.. itself, .. arguments]) { UseShellExecute = false };
+        var own = OwnProgram.CommandLine;
+        var start = new ProcessStartInfo(own[0], [.. own.Skip(1), .. arguments]) { UseShellExecute = false };
         var (clock, restarts, exitCode) = (TimeProvider.System, new NodeRestarts(), 0);
         using var node = new SignalledNode();
         while (true)

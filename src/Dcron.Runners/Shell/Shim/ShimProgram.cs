@@ -19,10 +19,7 @@ public static class ShimProgram
     /// <summary>Starting a process blocks a thread, and many may be due in the same second.</summary>
     private const int LeastThreads = 16;
 
-    /// <summary>Started as <c>dotnet dcrond.dll</c>, the process's program is the runtime.</summary>
-    public static ImmutableArray<string> CommandLine => Path.GetFileNameWithoutExtension(Environment.ProcessPath) == "dotnet"
-        ? [Environment.ProcessPath!, Path.GetFullPath(Environment.GetCommandLineArgs()[0]), Verb]
-        : [Environment.ProcessPath!, Verb];
+    public static ImmutableArray<string> CommandLine => OwnProgram.CommandLine.Add(Verb);
 
     [UnsupportedOSPlatform("windows")]
     public static int Run()
