@@ -165,6 +165,32 @@ public sealed class ShimFailureSpec : IAsyncDisposable
         Assert.Equal(0, Gates.Starts("job"));
     }
 
+    [Fact]
+    public async Task A_command_that_floods_its_output_does_not_keep_later_ones_from_reporting()
+    {
+        var node = await machine.StartAsync();
+        var flood = node.Start("flood", $"{Gates.Begin("flood")}; exec yes");
+        await Gates.UntilBegunAsync("flood");
+
+        await node.Start("quiet", Gates.Command("quiet")).UntilOutputAsync("before\n");
+
+        Assert.False(flood.HasEnded);
+        flood.Stop.Request(Outcome.Cancelled, "enough");
+        await flood.EndAsync();
+    }
+
+    [Fact]
+    public async Task The_open_file_limit_of_the_shim_counts_when_it_is_the_lower_one()
+    {
+        Assert.SkipUnless(File.Exists("/usr/bin/prlimit"), "needs prlimit");
+        machine.Program = ["/usr/bin/prlimit", "--nofile=300", .. machine.Program];
+
+        var node = await machine.StartAsync();
+        await node.Start("job", "true").EndAsync();
+
+        Assert.Equal(300, node.Runners.MeasureOpenFiles(1000)?.Limit);
+    }
+
     private static Task AdvanceUntilAsync(ShimClient node, TimeSpan step, Func<bool> holds) => Until.TrueAsync("the node gives up", Until.Patience, () =>
     {
         node.Clock.Advance(step);
