@@ -251,6 +251,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             InheritsAllVariables = runners.Rules.Inherited.IsUnrestricted,
             CouldAdopt = settings.Orphans != OrphanPolicy.Adopt && !settings.ShimProgram.IsEmpty,
             Adoptable = MayLeaveCommands ? runners.Shims!.Adoptable : 0,
+            ShimProblem = runners.Shims?.Problem,
             Profile = peers.AreLinked ? profile.Value : null,
         };
         foreach (var directory in confirmers.Concat(coming)) directory.Tell(request with { RoundTrip = roundTrips.ShortestTo(AddressOf(directory)) }, Self);

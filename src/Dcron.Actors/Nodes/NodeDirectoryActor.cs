@@ -91,7 +91,7 @@ public sealed class NodeDirectoryActor : UntypedActor
         if (!members.Values.Any(x => x.UniqueAddress.Uid == m.From.Value && x.Status is MemberStatus.Up or MemberStatus.Leaving or MemberStatus.WeaklyUp)) return;
         var offset = clocks.Add(m.From, m.Clock - clock.Now());
         if (clocks.IsNewsOf(m.From, offset)) log.Warning("Node {0}: {1}.", m.Node, NodeView.ClockWarning(offset));
-        loads[m.From] = new Load(m.Armed, m.Running, m.Queued, offset, m.Capacity, m.InheritsAllVariables, m.CouldAdopt, m.Adoptable);
+        loads[m.From] = new Load(m.Armed, m.Running, m.Queued, offset, m.Capacity, m.InheritsAllVariables, m.CouldAdopt, m.Adoptable, m.ShimProblem);
         Context.System.EventStream.Publish(new NodeClock(m.From, offset, m.RoundTrip));
         var pulse = new Pulse(term, m.From, m.Stamp);
         if (membership is null) Sender.Tell(pulse);
@@ -247,6 +247,7 @@ public sealed class NodeDirectoryActor : UntypedActor
             InheritsAllVariables = load is { InheritsAllVariables: true },
             CouldAdopt = load is { CouldAdopt: true },
             Adoptable = load?.Adoptable ?? 0,
+            ShimProblem = load?.ShimProblem,
             Drain = drains.Find(name),
             Version = member.AppVersion is { } version && !version.Equals(AppVersion.Zero) ? version.ToString() : null,
             Disagreement = differs.Count > 0 ? string.Join("; ", differs) : null,
@@ -254,5 +255,5 @@ public sealed class NodeDirectoryActor : UntypedActor
     }
 
     private sealed record Load(
-        int Armed, int Running, int Queued, TimeSpan ClockOffset, int Capacity, bool InheritsAllVariables, bool CouldAdopt, int Adoptable);
+        int Armed, int Running, int Queued, TimeSpan ClockOffset, int Capacity, bool InheritsAllVariables, bool CouldAdopt, int Adoptable, string? ShimProblem);
 }

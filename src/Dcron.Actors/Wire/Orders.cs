@@ -33,7 +33,11 @@ internal static partial class WireMapper
 
     public static partial Proto.PulseRequest ToProto(this PulseRequest model);
 
-    public static PulseRequest ToCore(this Proto.PulseRequest pulse) => Plain(pulse) with { RoundTrip = pulse.HasRoundTrip ? Duration(pulse.RoundTrip) : null };
+    public static PulseRequest ToCore(this Proto.PulseRequest pulse) => Plain(pulse) with
+    {
+        RoundTrip = pulse.HasRoundTrip ? Duration(pulse.RoundTrip) : null,
+        ShimProblem = pulse.HasShimProblem ? pulse.ShimProblem : null,
+    };
 
     [UserMapping(Default = false)]
     private static partial PulseRequest Plain(Proto.PulseRequest proto);

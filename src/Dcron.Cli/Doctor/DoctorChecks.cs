@@ -39,6 +39,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         yield return Clocks(nodes);
         yield return Versions(nodes);
         if (InheritedEnvironment(nodes) is { } inherited) yield return inherited;
+        if (Shim(nodes) is { } shim) yield return shim;
         if (Adoption(nodes) is { } adoption) yield return adoption;
         if (!hasScheduler) yield break;
 
@@ -155,6 +156,11 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
                 "environment",
                 $"jobs on {Names(open)} inherit the node's environment, including any passwords in it",
                 "List the variables that they need in dcron.executor.inherit-environment.") with { IsAdvice = true }
+            : null;
+
+    private static Finding? Shim(List<NodeResponse> nodes) =>
+        nodes.FindAll(node => node.ShimProblem is not null) is [var first, ..] broken
+            ? Finding.Doubtful("shim", $"commands on {Names(broken)} cannot start, or would not survive a restart", $"On {first.Name}: {first.ShimProblem}")
             : null;
 
     private static Finding? Adoption(List<NodeResponse> nodes) =>

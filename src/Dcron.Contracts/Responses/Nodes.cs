@@ -28,6 +28,9 @@ public record NodeResponse(
 
     [OmitEmpty, Description("True for an executor that supports `dcron.executor.orphans = adopt` but does not use it; otherwise absent.")]
     public bool CouldAdopt { get; init; }
+
+    [OmitEmpty, Description("Why its commands cannot start or cannot be adopted, with the remedy. Absent if its shim works.")]
+    public string? ShimProblem { get; init; }
 }
 
 [Schema("Node")]

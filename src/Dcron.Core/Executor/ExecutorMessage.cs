@@ -65,6 +65,9 @@ public sealed record PulseRequest(string Node, Incarnation From, long Stamp, Dat
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.Adoptable"/>
     public int Adoptable { get; init; }
 
+    /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.ShimProblem"/>
+    public string? ShimProblem { get; init; }
+
     /// <summary>Only from a linked executor whose tags a reload has changed.</summary>
     public NodeProfile? Profile { get; init; }
 

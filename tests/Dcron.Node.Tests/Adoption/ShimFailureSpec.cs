@@ -117,6 +117,7 @@ public sealed class ShimFailureSpec : IAsyncDisposable
 
         Assert.Equal(0, node.Shims.Adoptable);
         Assert.Matches("cannot listen in .*Commands cannot be adopted", Assert.Single(node.Warnings));
+        Assert.Equal(node.Warnings.Single(), node.Shims.Problem);
         Gates.Open("job");
         Assert.Equal(Outcome.Succeeded, (await command.EndAsync()).Outcome);
     }
@@ -133,9 +134,11 @@ public sealed class ShimFailureSpec : IAsyncDisposable
 
         Assert.Equal((Outcome.Failed, "not started: node n1 cannot start its shim: '/usr/bin/env' failed: The runtime is missing"), (outcome, reason));
         Assert.Contains(node.Warnings, warning => warning.StartsWith("Cannot start the shim", StringComparison.Ordinal));
+        Assert.StartsWith("Cannot start the shim", node.Shims.Problem, StringComparison.Ordinal);
         Gates.Open("repaired");
         Assert.Equal(Outcome.Succeeded, (await node.Start("later", "true").EndAsync()).Outcome);
         Assert.Equal(0, Gates.Starts("early"));
+        Assert.Null(node.Shims.Problem);
     }
 
     [Fact]

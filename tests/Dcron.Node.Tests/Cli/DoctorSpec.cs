@@ -49,6 +49,16 @@ public sealed class DoctorSpec
     }
 
     [Fact]
+    public async Task Warns_of_a_node_whose_shim_does_not_work()
+    {
+        var broken = Node("b", Own).Replace("\"status\"", "\"shimProblem\":\"Cannot start the shim.\",\"status\"", StringComparison.Ordinal);
+
+        var run = await RunAsync(200, Healthy, $"{Node("a", Own)},{broken}", "");
+
+        Assert.Matches(@"(?s)shim +warning +commands on b cannot start.*On b: Cannot start the shim\.", run.Out);
+    }
+
+    [Fact]
     public async Task Advises_nodes_whose_jobs_inherit_the_whole_environment()
     {
         var open = Node("b", Own).Replace("\"status\"", "\"inheritsAllVariables\":true,\"status\"", StringComparison.Ordinal);

@@ -17,6 +17,9 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         ["DOTNET_EnableDiagnostics"] = "0",
     };
 
+    /// <summary>After the start: why the shim's commands would not survive the node although they should; null: they would.</summary>
+    public string? Problem { get; private set; }
+
     private bool Listens => options is { Adopts: true, SocketFolder: not null };
 
     /// <exception cref="CannotStartException"/>
@@ -36,7 +39,7 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         {
             if (withOomPolicy) return await StartInScopeAsync(service, withOomPolicy: false);
             if (!service.SparesChildren())
-                warn($"The shim has no systemd scope: {fault.Message}. To let commands survive a restart, set KillMode=process in {service.Unit}.");
+                warn(Problem = $"The shim has no systemd scope: {fault.Message}. To let commands survive a restart, set KillMode=process in {service.Unit}.");
             return null;
         }
     }
@@ -63,7 +66,11 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         }
 
         if (welcome.WhyNoSocket.Length > 0)
-            warn($"The shim cannot listen in {options.SocketFolder}: {welcome.WhyNoSocket}. Commands cannot be adopted. Fix that, and restart the node.");
+        {
+            Problem = $"The shim cannot listen in {options.SocketFolder}: {welcome.WhyNoSocket}. Commands cannot be adopted. Fix that, and restart the node.";
+            warn(Problem);
+        }
+
         _ = WarnOfDeathAsync(process, errors);
         return connection;
     }

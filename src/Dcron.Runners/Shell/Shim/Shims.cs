@@ -27,6 +27,7 @@ public sealed class Shims
     private readonly ITimer pings;
     private List<ShimCommand> adopted = [];
     private Task<ShimConnection>? own;
+    private volatile string? problem;
     private bool isDetached;
 
     public Shims(ShimOptions options, TimeProvider clock, IBootClock bootClock, Action<string> warn)
@@ -40,6 +41,9 @@ public sealed class Shims
     {
         get { lock (gate) return unsettled.Values.Count(command => !command.HasEnded); }
     }
+
+    /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.ShimProblem"/>
+    public string? Problem => problem;
 
     /// <summary>The process that holds the pipes of new commands; null: there is none just now.</summary>
     public int? OwnPid => Volatile.Read(ref own) is { IsCompletedSuccessfully: true, Result: { IsDead: false } shim } ? shim.Pid : null;
@@ -161,11 +165,14 @@ public sealed class Shims
     {
         try
         {
-            return await new ShimLauncher(options, clock, warn).StartAsync();
+            var launcher = new ShimLauncher(options, clock, warn);
+            var shim = await launcher.StartAsync();
+            problem = launcher.Problem;
+            return shim;
         }
         catch (CannotStartException fault)
         {
-            warn($"Cannot start the shim, so commands fail on this node: {fault.Message}. Check the installation, and restart the node.");
+            warn(problem = $"Cannot start the shim, so commands fail on this node: {fault.Message}. Check the installation, and restart the node.");
             throw new CannotStartException($"node {options.Node} cannot start its shim: {fault.Message}", fault);
         }
     }
