@@ -26,7 +26,7 @@ internal sealed class StopSignals : IDisposable
     /// <summary>Cancelled: the process is to end.</summary>
     public CancellationToken Told => told.Token;
 
-    /// <summary>It was told so by SIGUSR2: another process is about to take its place.</summary>
+    /// <summary>The stop came from SIGUSR2, so a new process is about to replace this one.</summary>
     public bool IsRestart { get; private set; }
 
     public void Dispose()

@@ -147,7 +147,7 @@ public sealed class NodeDirectoryActor : UntypedActor
         mismatchTimer.At(clock.Now() + MismatchGrace);
     }
 
-    // Each is told once for as long as it lasts.
+    // Each mismatch is logged once while it lasts.
     private void WarnOfMismatches()
     {
         var now = disagreements.Select(d => d.Text).ToHashSet(StringComparer.Ordinal);

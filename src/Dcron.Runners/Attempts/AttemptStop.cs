@@ -1,6 +1,6 @@
 namespace Dcron.Runners.Attempts;
 
-/// <summary>Why an attempt is told to stop, and the outcome that it then has.</summary>
+/// <summary>The reason for stopping an attempt, and the resulting outcome.</summary>
 public sealed record StopReason(Outcome Outcome, string Text);
 
 /// <summary>The means to stop one running attempt. The first reason counts. Thread-safe.</summary>

@@ -37,7 +37,7 @@ public sealed record Run(ArmedAttempt Attempt, string Node, OutputBuffer Output,
     /// <summary>The trace that the work belongs to, as W3C Trace Context writes it; null: the node traces nothing.</summary>
     public string? TraceParent { get; init; }
 
-    /// <summary>Asked once the work is told to stop. A shim records the reason, since the node may be gone when the command ends.</summary>
+    /// <summary>Read when a stop is requested. A shim records the reason, since the node may be gone when the command ends.</summary>
     public Func<StopReason?>? StopReason { get; init; }
 
     /// <summary>Null: no later process of the node will adopt it.</summary>

@@ -6,7 +6,7 @@ using Dcron.Runners.Policy;
 namespace Dcron.Runners.Output;
 
 /// <summary>
-/// A file that an attempt's output is copied to. The node checks its folder against the policy. Whoever creates it, possibly a shim
+/// A file that an attempt's output is copied to. The node checks its folder against the policy. Its creator, possibly a shim
 /// without the policy, verifies that it is in the folder that was checked.
 /// </summary>
 /// <param name="Folder">As the job names it.</param>

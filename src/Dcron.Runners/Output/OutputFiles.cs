@@ -2,7 +2,7 @@ using System.Text;
 
 namespace Dcron.Runners.Output;
 
-/// <summary>The files that one attempt's output is being streamed to. Whoever reports the attempt's end closes them.</summary>
+/// <summary>The files that one attempt's output is being streamed to. They are closed before its result is reported.</summary>
 public sealed class OutputFiles
 {
     private readonly IReadOnlyList<OutputFile> files;

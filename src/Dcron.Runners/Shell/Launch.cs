@@ -35,7 +35,7 @@ public sealed record Launch(
     public long? MemoryLimit { get; init; }
 
     /// <summary>Its peak memory is sampled, which takes a scan of all processes each second.</summary>
-    public bool IsWeighed { get; init; } = true;
+    public bool SamplesMemory { get; init; } = true;
 
     public Encoding OutputEncoding { get; init; } = Encoding.UTF8;
 

@@ -36,7 +36,7 @@ internal static class Reaper
         using var timer = new PeriodicTimer(Supervisor.MemoryInterval, TimeProvider.System);
         while (await timer.WaitForNextTickAsync().ConfigureAwait(false))
         {
-            if (!Children.Any(child => child.Value.IsWeighed)) continue;
+            if (!Children.Any(child => child.Value.SamplesMemory)) continue;
             try
             {
                 foreach (var (session, bytes) in Session.MemoryOf(Children.ContainsKey)) Children.GetValueOrDefault(session)?.Held(bytes);

@@ -16,7 +16,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
 {
     /// <summary>
     /// How long output is still taken after the main process has ended, where something in the background keeps it open. What comes later
-    /// is read and thrown away, so that whoever writes it lives on.
+    /// is read and discarded, so that the background process does not get SIGPIPE.
     /// </summary>
     public static readonly TimeSpan OutputGrace = TimeSpan.FromSeconds(1);
 
@@ -36,7 +36,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     public Task OutputClosed { get; private set; } = Task.CompletedTask;
 
     /// <summary>Leaves <see cref="OutputBuffer.Files"/> open, so that a slow disk changes neither the outcome nor the time of the end.</summary>
-    /// <param name="kill">What was told to stop has no more time.</param>
+    /// <param name="kill">Ends the grace period of a stopped command.</param>
     public async Task<RunEnd> RunAsync(CancellationToken stop, CancellationToken kill)
     {
         output.StreamTo(command.OutputFiles, clock);

@@ -25,8 +25,8 @@ internal sealed class UnixChild : ChildProcess
     private UnixChild(int pid, AnonymousPipeServerStream output, AnonymousPipeServerStream? input, Unix unix) =>
         (Pid, this.output, this.input, this.unix) = (pid, output, input, unix);
 
-    /// <inheritdoc cref="Launch.IsWeighed"/>
-    public bool IsWeighed { get; private init; }
+    /// <inheritdoc cref="Launch.SamplesMemory"/>
+    public bool SamplesMemory { get; private init; }
 
     public override int Pid { get; }
     public override IReadOnlyList<Stream> Output => this.errors is null ? [this.output] : [this.output, this.errors];
@@ -45,7 +45,7 @@ internal sealed class UnixChild : ChildProcess
             errors = launch.MarkStderr ? new AnonymousPipeServerStream(PipeDirection.In) : null;
             input = launch.Stdin is null ? null : new AnonymousPipeServerStream(PipeDirection.Out);
             var pid = Spawn(launch, output, errors, input);
-            var child = new UnixChild(pid, output, input, launch.Unix) { errors = errors, IsWeighed = launch.IsWeighed };
+            var child = new UnixChild(pid, output, input, launch.Unix) { errors = errors, SamplesMemory = launch.SamplesMemory };
             Reaper.Watch(child);
             if (child.Exited.IsCompleted) child.output = Drained(output);
             (output, errors, input) = (null, null, null);

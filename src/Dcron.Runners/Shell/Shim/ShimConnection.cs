@@ -25,7 +25,7 @@ internal sealed class ShimConnection(ShimChannel channel, Action killShim, strin
 
     public bool HasScope { get; init; }
 
-    /// <summary>A successor can attach to it, so it keeps each result until it is told to forget it.</summary>
+    /// <summary>A successor can attach to it, so it keeps each result until the node releases it.</summary>
     public bool Listens { get; set; }
 
     public Incarnation Owner { get; private set; }

@@ -50,7 +50,7 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
         foreach (var (name, value) in SmallRuntime) environment[name] = value;
         // What a monitoring agent prints would end up in the channel.
         environment.Remove("DOTNET_STARTUP_HOOKS");
-        var launch = new Launch(command[0], [.. command.Skip(1)], null, "/", environment, Stdin: "") { MarkStderr = true, IsWeighed = false };
+        var launch = new Launch(command[0], [.. command.Skip(1)], null, "/", environment, Stdin: "") { MarkStderr = true, SamplesMemory = false };
         var process = ChildProcess.Start(launch);
         var errors = ReadErrorsAsync(process.Output[1]);
         var channel = new ShimChannel(process.Output[0], process.Input!, process.Input!.Dispose);

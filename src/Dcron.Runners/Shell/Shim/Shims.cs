@@ -84,7 +84,7 @@ public sealed class Shims
     /// <summary>The scheduler knows that this process has the adopted commands, so their shims need not fence them.</summary>
     public void Confirm() => All().ForEach(shim => shim.Send(new Frame { Confirm = bootClock.Milliseconds }));
 
-    /// <summary>The scheduler and the history have the attempt's result. Its shim is told by <see cref="ForgetSettled"/>.</summary>
+    /// <summary>The scheduler and the history have the attempt's result. <see cref="ForgetSettled"/> then notifies its shim.</summary>
     public void Settle(AttemptId id)
     {
         lock (gate)
