@@ -80,7 +80,9 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         machine.Rules = machine.Rules with { Cgroup = cgroup, Limits = new AttemptLimits(64 << 20, 150, TimeSpan.Zero, 20_000) };
         var node = await machine.StartAsync();
 
-        var command = node.Start("limited", $"cd {cgroup}/attempt-* && [ $(cat cgroup.procs) = $$ ] && grep -h . memory.max cpu.max pids.max");
+        // The folder of the probe is still there, because a plain folder with files cannot be removed.
+        var enter = $"own=$(grep -lx $$ {cgroup}/attempt-*/cgroup.procs) && cd $(dirname $own)";
+        var command = node.Start("limited", $"{enter} && grep -h . memory.max cpu.max pids.max");
 
         Assert.Equal((Outcome.Succeeded, 0, "67108864\n150000 100000\n20000\n"), await command.ResultAsync());
     }
