@@ -64,8 +64,13 @@ public static class ShimProgram
             "System.Net.Sockets", "System.Net.Primitives", "System.Text.Encoding.CodePages", "System.Text.Encoding.Extensions", "System.Diagnostics.Process",
             "System.Diagnostics.Tracing", "System.ComponentModel.Primitives", "Microsoft.Win32.Primitives", "System.Threading.ThreadPool",
         ];
-        foreach (var name in needed) Assembly.Load(name);
-        // What protobuf needs depends on the content: the first reason of a failure loads a library that no success does.
-        foreach (var name in typeof(IMessage).Assembly.GetReferencedAssemblies()) Assembly.Load(name);
+        // With their dependencies, since which of those the warm-up loads depends on its timing and its messages.
+        var pending = new Stack<Assembly>([typeof(IMessage).Assembly, .. needed.Select(name => Assembly.Load(name))]);
+        var seen = new HashSet<Assembly>();
+        while (pending.TryPop(out var library))
+        {
+            if (!seen.Add(library)) continue;
+            foreach (var dependency in library.GetReferencedAssemblies()) pending.Push(Assembly.Load(dependency));
+        }
     }
 }
