@@ -5,13 +5,14 @@ using Akka.Remote;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
+using Dcron.Core.Membership;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Membership;
 
 /// <summary>
-/// Ends a node without role scheduler that does not belong any more, so that it can join anew: scheduler nodes answer or refuse it, and none knows it as
-/// a member. It was cut off and taken out, or has outlived all scheduler nodes that there were.
+/// Ends a node without the scheduler role that no longer belongs to the cluster, so that it can join again. It asks the scheduler nodes every
+/// second, and <see cref="EvictionRule"/> judges their answers.
 /// </summary>
 /// <param name="seeds">Where scheduler nodes may be besides those that gossip names, each as host:port.</param>
 internal sealed class EvictionDetector : UntypedActor
@@ -26,8 +27,7 @@ internal sealed class EvictionDetector : UntypedActor
     private readonly Cluster cluster = Cluster.Get(Context.System);
     private readonly ILoggingAdapter log = Context.GetLogger();
     private readonly WakeTimer timer;
-    private bool isKnown;
-    private bool isUnknown;
+    private readonly List<MembershipAnswer> answers = [];
     private bool isRefused;
     private int roundsOutside;
 
@@ -54,14 +54,19 @@ internal sealed class EvictionDetector : UntypedActor
         switch (message)
         {
             case Wake: Ask(); break;
-            case MembershipSaid { IsMember: true }: (isKnown, isRefused) = (true, false); break;
-            case MembershipSaid: isUnknown = true; break;
+            case MembershipSaid m: OnAnswer(m); break;
             case ThisActorSystemQuarantinedEvent m: OnRefused(m.RemoteAddress); break;
             default: Unhandled(message); break;
         }
     }
 
     private bool IsMember => cluster.State.Members.Any(m => m.UniqueAddress == cluster.SelfUniqueAddress);
+
+    private void OnAnswer(MembershipSaid said)
+    {
+        answers.Add(new MembershipAnswer(ClusterMembers.AddressOf(Sender.Path.Address), said.IsMember));
+        if (said.IsMember) isRefused = false;
+    }
 
     private void OnRefused(Address by)
     {
@@ -75,15 +80,21 @@ internal sealed class EvictionDetector : UntypedActor
 
     private void Ask()
     {
-        var members = cluster.State.Members;
+        var state = cluster.State;
+        var schedulers = state.Members.Where(m => m.HasRole(NodeRoles.Scheduler)).ToList();
+        var known = schedulers.ConvertAll(m =>
+            new KnownScheduler(ClusterMembers.AddressOf(m.Address), m.Status == MemberStatus.Down, !state.Unreachable.Contains(m)));
+        var verdict = EvictionRule.Judge(known, answers, isRefused);
+        answers.Clear();
         var isMember = IsMember;
-        roundsOutside = isMember && (isUnknown || isRefused) && !isKnown ? roundsOutside + 1 : 0;
+        roundsOutside = isMember && verdict is EvictionVerdict.Removed or EvictionVerdict.Stranded ? roundsOutside + 1 : 0;
         // Seeds may have to be looked for, which a node that is known can do without.
-        var others = isKnown ? [] : seeds();
-        (isKnown, isUnknown) = (false, false);
+        var others = verdict == EvictionVerdict.Member ? [] : seeds();
         if (roundsOutside == Patience)
         {
-            log.Error("This node is shutting down: it was removed from the cluster, and no scheduler node recognizes it. Restart it to rejoin.");
+            log.Error("This node is shutting down: {0}. Restart it to rejoin.", verdict == EvictionVerdict.Removed
+                ? "it was removed from the cluster, and no scheduler node recognizes it"
+                : "the scheduler nodes that it knows are gone, and the new ones joined while it was out of contact");
             NodeRemoval.RemoveSelf(cluster);
             return;
         }
@@ -91,8 +102,8 @@ internal sealed class EvictionDetector : UntypedActor
         timer.At(clock.Now() + Apart);
         if (!isMember) return;
         var asked = new AskMembership(new Incarnation(cluster.SelfUniqueAddress.Uid));
-        var schedulers = members.Where(m => m.HasRole(NodeRoles.Scheduler)).Select(m => m.Address);
-        foreach (var address in schedulers.Union(others.Select(s => ClusterPeers.AddressAt(cluster.SelfAddress, s))).Where(a => a != cluster.SelfAddress))
+        var addresses = schedulers.Select(m => m.Address).Union(others.Select(s => ClusterPeers.AddressAt(cluster.SelfAddress, s)));
+        foreach (var address in addresses.Where(a => a != cluster.SelfAddress))
             Context.ActorSelection(new RootActorPath(address) / "user" / ClusterPeers.MembershipName).Tell(asked);
     }
 }

@@ -30,6 +30,7 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
 
     private readonly HeartbeatMonitor beats = new();
     private readonly Removals removals = new();
+    private readonly GossipSplit split = new(self);
     private readonly RevocationCheck revocations = new();
     private readonly ClusterDiscovery search = new(self, clusterName, seeds, mayPause);
     private readonly HashSet<Incarnation> seenInGossip = [];
@@ -45,7 +46,6 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
     private (ImmutableHashSet<Incarnation> Nodes, string Why)? wantedOut;
     private TimeSpan? memberSince;
     private TimeSpan? wantedSince;
-    private TimeSpan? apartSince;
 
     /// <summary>The latest that is known; null: none has been seen.</summary>
     public MemberList? List { get; private set; }
@@ -149,20 +149,11 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
         if (wentBack is not null) return wentBack;
         if (revocations.Known.IncludesSelf) return "its certificate is revoked";
         if (List is null || leaves) return null;
-        if (List.Has(self.Process)) return IsApart(List, now) ? "the cluster has split, and the first node in the membership table is on the other side" : null;
+        if (List.Has(self.Process)) return split.WhyEnd(List, gossip, beats, removals.IsQuiet, now);
         // Also before it was welcomed: no other node listens to this process any more.
         if (List.TakingOut(self.Process) is { } change) return $"node {change.By} removed it from the cluster: {change.Why}";
         if (wasOn) return "it is no longer in the membership table";
         return memberSince is { } since && now - since > UnlistedFor ? "it joined the losing side of a cluster split" : null;
-    }
-
-    // Two clusters of members of one list: no way leads there that is known, and none may stay.
-    private bool IsApart(MemberList list, TimeSpan now)
-    {
-        var first = list.Members.FirstOrDefault(m => gossip.Find(m.Process) is not null || now - beats.MovedAt(m.Process) < LookCounts);
-        if (!IsMember || first is null || gossip.Find(first.Process) is not null) apartSince = null;
-        else apartSince ??= now;
-        return now - apartSince > UnlistedFor;
     }
 
     // What the list says holds, whoever wrote it.
@@ -184,6 +175,9 @@ public sealed class MembershipCoordinator(ListedNode self, string clusterName, I
         if (Wanted(list, at) is { } wanted) return wanted;
         if (gossip.AllKeepList && removals.Of(list, self.Process, beats, look!, now) is { } removal)
             return TakenOut(list, removal.Why, removal.Nodes, at);
+        // Not free: they may not know this node either, and then never needed its word to start work.
+        if (split.Unseen(list, gossip, beats, removals.IsQuiet, now) is { IsEmpty: false } unseen && gossip.AllKeepList)
+            return list.With(New(ListChangeKind.TakenOut, ListChange.LostContact, unseen, at));
 
         ImmutableArray<ListedNode> gone = [.. list.Members.Where(HasLeft)];
         ImmutableArray<ListedNode> come = [.. gossip.Nodes.Where(n => IsNew(n, list)).Select(n => n.Node)];

@@ -1,0 +1,36 @@
+namespace Dcron.Core.Membership;
+
+/// <summary>Decides from one round of answers whether a member without the scheduler role still belongs to the cluster.</summary>
+public static class EvictionRule
+{
+    /// <param name="schedulers">The scheduler nodes in this node's own cluster state.</param>
+    /// <param name="answers">What scheduler nodes have answered in this round.</param>
+    /// <param name="isQuarantined">A scheduler node has quarantined this node, and none has confirmed it since.</param>
+    public static EvictionVerdict Judge(IReadOnlyList<KnownScheduler> schedulers, IReadOnlyList<MembershipAnswer> answers, bool isQuarantined)
+    {
+        var confirming = answers.Where(a => a.IsMember).Select(a => a.Address).ToHashSet();
+        if (confirming.Count == 0) return answers.Count > 0 || isQuarantined ? EvictionVerdict.Removed : EvictionVerdict.Undecided;
+        var live = schedulers.Where(s => !s.IsDown).ToList();
+        if (live.Exists(s => confirming.Contains(s.Address))) return EvictionVerdict.Member;
+        // Akka ignores gossip from unknown members, so only a node that this one knows can still introduce the new ones.
+        return live.Exists(s => s.IsReachable) ? EvictionVerdict.Undecided : EvictionVerdict.Stranded;
+    }
+}
+
+/// <param name="Address">As host:port.</param>
+public sealed record KnownScheduler(string Address, bool IsDown, bool IsReachable);
+
+/// <param name="Address">Of the scheduler node that answered, as host:port.</param>
+public sealed record MembershipAnswer(string Address, bool IsMember);
+
+public enum EvictionVerdict
+{
+    Undecided,
+    Member,
+
+    /// <summary>No scheduler node has it as a member.</summary>
+    Removed,
+
+    /// <summary>Only scheduler nodes that it will never learn of have it as a member. They cannot come up while it stays.</summary>
+    Stranded,
+}

@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Membership;
+
+/// <summary>
+/// Finds members that live and are reachable, but between which no gossip flows. Akka ignores gossip from unknown members, so this lasts for ever
+/// once the only node that knew both sides has died. The failure detector does not notice it, because heartbeats are answered to anybody.
+/// </summary>
+internal sealed class GossipSplit(ListedNode self)
+{
+    /// <summary>Gossip would have introduced a new member long before this.</summary>
+    private static readonly TimeSpan UnseenFor = TimeSpan.FromSeconds(10);
+
+    /// <summary>The last resort, so it leaves time for the other rules, and for slow convergence in a large cluster.</summary>
+    private static readonly TimeSpan JoiningFor = TimeSpan.FromSeconds(30);
+
+    private TimeSpan? apartSince;
+    private TimeSpan? unseenSince;
+    private TimeSpan? joiningSince;
+
+    /// <summary>Why this node, which is in the table, must end; null: it need not.</summary>
+    /// <param name="isQuiet">No member is silent or refuses connections.</param>
+    public string? WhyEnd(MemberList list, GossipView gossip, HeartbeatMonitor beats, bool isQuiet, TimeSpan now)
+    {
+        var own = gossip.Find(self.Process);
+        var first = list.Members.FirstOrDefault(m => gossip.Find(m.Process) is not null || IsAlive(m, beats, now));
+        apartSince = own is not null && first is not null && gossip.Find(first.Process) is null ? apartSince ?? now : null;
+        if (now - apartSince > UnseenFor) return "the cluster has split, and the first node in the membership table is on the other side";
+
+        joiningSince = Since(joiningSince, isQuiet && own is { Status: SeenStatus.Joining }, beats, now);
+        return now - joiningSince > JoiningFor
+            ? $"it is still joining after {JoiningFor.TotalSeconds:0} s although all members are reachable, so one of them ignores its gossip"
+            : null;
+    }
+
+    /// <summary>The live nodes of the table that this node is to remove because gossip has never shown them. Call it after <see cref="WhyEnd"/>.</summary>
+    public ImmutableArray<ListedNode> Unseen(MemberList list, GossipView gossip, HeartbeatMonitor beats, bool isQuiet, TimeSpan now)
+    {
+        ImmutableArray<ListedNode> unseen = [.. list.Members.Where(m => gossip.Find(m.Process) is null && IsAlive(m, beats, now))];
+        // Only the side of the first node stays. The others may know that node, and then see no reason to end by themselves.
+        unseenSince = Since(unseenSince, !unseen.IsEmpty && apartSince is null && isQuiet && gossip.Unheard.IsEmpty, beats, now);
+        return now - unseenSince > UnseenFor ? unseen : [];
+    }
+
+    private static bool IsAlive(ListedNode node, HeartbeatMonitor beats, TimeSpan now) => now - beats.MovedAt(node.Process) < MembershipCoordinator.LookCounts;
+
+    // Nothing is observed while the store is unavailable, so that time does not count.
+    private static TimeSpan? Since(TimeSpan? since, bool holds, HeartbeatMonitor beats, TimeSpan now) =>
+        !holds ? null : since is null || since < beats.BackAt ? now : since;
+}

@@ -1,0 +1,33 @@
+using Dcron.Core.Membership;
+
+namespace Dcron.Core.Tests.Membership;
+
+public sealed class EvictionRuleSpec
+{
+    // A scheduler node is reachable unless it is marked. An answer is "+" for "you are a member" and "-" for "you are not".
+    [Theory]
+    [InlineData("s1", "+s1", false, EvictionVerdict.Member)]
+    [InlineData("s1:unreachable", "+s1", false, EvictionVerdict.Member)] // others do not hear it
+    [InlineData("s1 s2", "+s1 -s2", false, EvictionVerdict.Member)] // gossip has not told s2 yet
+    [InlineData("s1:down s2", "+s2 +s3", false, EvictionVerdict.Member)]
+    [InlineData("s1", "", false, EvictionVerdict.Undecided)]
+    [InlineData("s1:unreachable", "", false, EvictionVerdict.Undecided)] // cut off, or no scheduler node runs
+    [InlineData("s1", "+s2", false, EvictionVerdict.Undecided)] // s2 has just joined, and s1 is briefly silent
+    [InlineData("s1:unreachable s2", "+s3 -s4", false, EvictionVerdict.Undecided)]
+    [InlineData("s1", "-s1", false, EvictionVerdict.Removed)]
+    [InlineData("s1:unreachable", "-s2", false, EvictionVerdict.Removed)]
+    [InlineData("s1", "", true, EvictionVerdict.Removed)]
+    [InlineData("s1:unreachable", "+s2 +s3", false, EvictionVerdict.Stranded)]
+    [InlineData("s1:unreachable", "+s2 -s3", false, EvictionVerdict.Stranded)]
+    [InlineData("s1:unreachable s2:down", "+s2", false, EvictionVerdict.Stranded)] // a new process has the address of s2
+    [InlineData("", "+s2", false, EvictionVerdict.Stranded)]
+    public void Judges_a_round_of_answers(string known, string answered, bool isQuarantined, EvictionVerdict verdict)
+    {
+        var schedulers = Words(known).Select(w => new KnownScheduler(w[..2], IsDown: w[2..] == ":down", IsReachable: w[2..] != ":unreachable"));
+        var answers = Words(answered).Select(w => new MembershipAnswer(w[1..], IsMember: w[0] == '+'));
+
+        Assert.Equal(verdict, EvictionRule.Judge([.. schedulers], [.. answers], isQuarantined));
+    }
+
+    private static string[] Words(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries);
+}
