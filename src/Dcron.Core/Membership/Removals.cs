@@ -52,10 +52,12 @@ internal sealed class Removals
         foreach (var (process, refusal) in refusals)
             if (!refusal.IsCertain && beats.MovedAt(process) > refusal.At + Still) refusals.Remove(process);
 
-        var there = gossip.Nodes.Where(n => n.Status != SeenStatus.Down && list.TakingOut(n.Node.Process) is null).Select(n => n.Node);
-        ImmutableArray<ListedNode> gone = [.. there.Where(n => IsOut(n.Process, beats))];
+        var there = gossip.Nodes.Where(n => n.Status != SeenStatus.Down && list.TakingOut(n.Node.Process) is null).ToList();
+        ImmutableArray<ListedNode> gone = [.. there.Select(n => n.Node).Where(n => IsOut(n.Process, beats))];
         // One that heard neither most others nor the store was cut off itself, and its connections take a moment to come back.
-        if (2 * gone.Count(g => !refusals.ContainsKey(g.Process)) >= there.Count() && now - beats.BackAt < Patience) return null;
+        // A node that is joining may have connected after the cut, so hearing it proves nothing.
+        var witnesses = there.Count(n => n.Status != SeenStatus.Joining || n.Node.Process == self || gone.Contains(n.Node));
+        if (2 * gone.Count(g => !refusals.ContainsKey(g.Process)) >= witnesses && now - beats.BackAt < Patience) return null;
         gone = gone.RemoveAll(g => MayBeHeardSoon(g.Process, beats, now));
         if (gone.IsEmpty) return null;
         var lost = gone.Select(g => g.Process).ToHashSet();

@@ -60,14 +60,18 @@ public sealed class ListKeeperSpec
         Assert.NotNull(story.WordOn(B).LookAge);
     }
 
-    [Fact]
-    public void Lets_its_connections_come_back_when_it_was_cut_off_from_everything_itself()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Lets_its_connections_come_back_when_it_was_cut_off_from_everything_itself(bool executorJoinsAfterTheCut)
     {
         var story = new ListStory(A) { List = ListOf(A, B), Gossip = Sees(A, B) };
         story.Until(1);
 
         story.WithoutStore(10);
         story.Gossip = story.Gossip with { Silent = [B.Process] };
+        var executor = new SeenNode(Node("e"), Schedules: false, KeepsList: false, SeenStatus.Joining);
+        if (executorJoinsAfterTheCut) story.Gossip = story.Gossip with { Nodes = [.. story.Gossip.Nodes, executor] };
 
         Assert.Null(story.Until(3.5));
         Assert.IsType<MembershipStep.Write>(story.Until(1)?.Step);
