@@ -88,8 +88,9 @@ internal static class SchedulerReasons
             "node {node} left the cluster; it is unknown whether the attempt had started by {time}"),
         new("node {node} was stopped while it ran", "node {node} was shut down while the attempt was running"),
         new("the node stopped before it had ended", "the node was shut down while the attempt was running"),
+        // Also stored for an attempt whose process was never recorded or found.
         new("the node's process crashed while it ran, and it has ended since, how is not known",
-            "the node crashed while the attempt was running; the attempt has since ended with an unknown result"),
+            "the node crashed; the attempt's result is unknown, and it may not have started"),
         new("the node's process crashed while it ran, and what was left of it was ended",
             "the node crashed while the attempt was running; its remaining processes were killed"),
         new("the node's process crashed while it ran, and it went on to its end, how is not known",

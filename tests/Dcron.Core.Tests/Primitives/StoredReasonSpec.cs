@@ -16,6 +16,9 @@ public sealed class StoredReasonSpec
     [InlineData(SavedJobs.SkipReason, "the job was restored from a backup that has no record of this due time; it may have run before the restore")]
     [InlineData("no record yet; it may still be written", "no record yet; it may still be written, unless it predates a restore from backup")]
     [InlineData("the node stopped before it had ended", "the node was shut down while the attempt was running")]
+    [InlineData(
+        "the node's process crashed while it ran, and it has ended since, how is not known",
+        "the node crashed; the attempt's result is unknown, and it may not have started")]
     [InlineData("overlap: a.20260302T120000Z was still open", "overlap: a.20260302T120000Z was still running or queued")]
     [InlineData("after: 'a' failed, so 'b' did not run", "'a' failed, so 'b' did not run")]
     [InlineData("after: 'a' succeeded, so 'b' did not run: it runs on failure", "'a' succeeded, so 'b' did not run: its dependency condition is 'failure'")]
