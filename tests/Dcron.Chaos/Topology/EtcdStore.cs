@@ -23,7 +23,7 @@ internal sealed class EtcdStore : IStore
             [
                 "etcd", "--name", machine.Name, "--data-dir", Path.Combine(folder, machine.Name), "--listen-client-urls", Client(machine), "--advertise-client-urls", Client(machine),
                 "--listen-peer-urls", Peer(machine), "--initial-advertise-peer-urls", Peer(machine), "--initial-cluster-state", "new", "--initial-cluster", cluster,
-                "--heartbeat-interval", "200", "--election-timeout", "2000", "--logger", "zap",
+                "--heartbeat-interval", "200", "--election-timeout", "2000", "--pre-vote", "--logger", "zap",
             ];
             store.members[machine] = new ManagedProcess(machine.Name, [.. network.On(machine, command)], new Dictionary<string, string>(), Path.Combine(logs, $"{machine.Name}.log"), events);
         }
