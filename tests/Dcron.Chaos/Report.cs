@@ -50,11 +50,12 @@ internal static class Report
     private static string TextOf(LossCause cause) => cause switch
     {
         LossCause.Killed => "ran on a node whose process was killed or restarted",
-        LossCause.MachineLost => "ran on a machine that was lost",
+        LossCause.MachineLost => "were running when they were killed with their machine",
+        LossCause.ResultLost => "had ended, but their result was lost with the machine",
         LossCause.Terminated => "ran on a node that got SIGTERM",
         LossCause.AwayTooLong => "ran on a node that was not back within the return grace",
         LossCause.TakenOut => "ran on a node that the cluster went on without",
-        LossCause.InDoubt => "never started, which their struck node did not say in time",
+        LossCause.InDoubt => "never started, but their struck node could not know that or did not report it in time",
         _ => "were on a node that nothing had struck",
     };
 

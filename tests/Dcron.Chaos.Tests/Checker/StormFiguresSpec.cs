@@ -43,14 +43,16 @@ public sealed class StormFiguresSpec
     [InlineData("kill", "a", true, nameof(LossCause.Killed))]
     [InlineData("restart", "a", true, nameof(LossCause.Killed))]
     [InlineData("crash", "a", true, nameof(LossCause.MachineLost))]
+    [InlineData("crash", "a", true, nameof(LossCause.ResultLost), 30.9)]
+    [InlineData("crash", "a", false, nameof(LossCause.InDoubt))]
     [InlineData("term", "a", true, nameof(LossCause.Terminated))]
     [InlineData("cut", "a", true, nameof(LossCause.TakenOut))]
     [InlineData("kill", "a", false, nameof(LossCause.InDoubt))]
     [InlineData("kill", "b", true, nameof(LossCause.NoFault))]
-    public void Tells_why_work_was_lost(string fault, string struck, bool hadStarted, string cause)
+    public void Tells_why_work_was_lost(string fault, string struck, bool hadStarted, string cause, double? endedAt = null)
     {
         var story = Clean().Forget(30).Recorded(30, "Lost", from: null, to: 34);
-        if (hadStarted) story.Started(30, 30, to: null);
+        if (hadStarted) story.Started(30, 30, endedAt);
         var evidence = story.Evidence() with { Faults = [new FaultSpan(fault, struck, At(31), At(31))], Deaths = [new NodeDeath(struck, At(31), "")] };
 
         Assert.Equal(cause, Assert.Single(Losses.Of(evidence)).Cause.ToString());

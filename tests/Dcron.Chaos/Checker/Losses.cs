@@ -26,7 +26,7 @@ internal static class Losses
         if (start is null) return LossCause.InDoubt;
         return file.Survival.Of(start) switch
         {
-            Exposure.MachineLost => LossCause.MachineLost,
+            Exposure.MachineLost => file.EndOf(start) is null ? LossCause.MachineLost : LossCause.ResultLost,
             Exposure.Terminated => LossCause.Terminated,
             Exposure.AwayTooLong => LossCause.AwayTooLong,
             Exposure.ProcessEnded when file.Survival.WasKilledOrRestarted(start) => LossCause.Killed,
@@ -42,8 +42,11 @@ internal enum LossCause
     /// <summary>It ran, and the nemesis killed or restarted only the process of its node.</summary>
     Killed,
 
-    /// <inheritdoc cref="Exposure.MachineLost"/>
+    /// <summary>It was running when the nemesis killed it with its machine: the ledger has no end line.</summary>
     MachineLost,
+
+    /// <summary>It had ended, but its result was lost with the machine.</summary>
+    ResultLost,
 
     /// <inheritdoc cref="Exposure.Terminated"/>
     Terminated,
@@ -54,7 +57,7 @@ internal enum LossCause
     /// <summary>It ran on a node that the cluster went on without.</summary>
     TakenOut,
 
-    /// <summary>It never started, and its node could not say so in time.</summary>
+    /// <summary>It never started. Its node could not know that after a crash, even if it was back at once, or did not report it in time.</summary>
     InDoubt,
 
     /// <summary>The nemesis had not struck its node.</summary>
