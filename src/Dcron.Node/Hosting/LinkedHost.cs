@@ -51,7 +51,7 @@ internal static class LinkedHost
             .AddSingleton(TimeProvider.System)
             .AddAkka("dcron", (akka, services) => akka
                 .AddHocon(config.Hocon, HoconAddMode.Prepend)
-                .WithNodeLog(log)
+                .WithNodeLog(log, services)
                 .WithReloads(config, services)
                 .WithLink(settings, new LinkedExecutor(ContactOf(config), config.Traces, config.Tags, port, SayReady, Follow), TimeProvider.System))
             .AddDcronTrust(config);

@@ -130,7 +130,7 @@ internal static partial class NodeHost
         .AddHocon(SqlPersistence.DefaultConfiguration, HoconAddMode.Append)
         .AddHocon(EtcdPersistence.DefaultConfiguration, HoconAddMode.Append)
         .AddSetup(new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new()))
-        .WithNodeLog(log)
+        .WithNodeLog(log, services)
         .WithReloads(config, services)
         .WithActorsOfRoles(config, services)
         .AddStartup((system, registry) =>

@@ -21,10 +21,16 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
     {
         switch (message)
         {
-            case InitializeLogger: Sender.Tell(new LoggerInitialized()); break;
+            case InitializeLogger: Initialize(); break;
             case LogEvent line: Write(line); break;
             default: Unhandled(message); break;
         }
+    }
+
+    private void Initialize()
+    {
+        Context.System.Settings.Setup.Get<Target>().Value.Logger = Self;
+        Sender.Tell(new LoggerInitialized());
     }
 
     private void Write(LogEvent line)
@@ -61,5 +67,8 @@ internal sealed class AkkaLog : UntypedActor, IRequiresMessageQueue<ILoggerMessa
     internal sealed class Target(ILogger log) : Akka.Actor.Setup.Setup
     {
         public ILogger Log { get; } = log;
+
+        /// <summary>Null until Akka has started it.</summary>
+        public IActorRef? Logger { get; set; }
     }
 }
