@@ -68,8 +68,8 @@ internal static class NodeProcess
             service?.Started();
             while (true)
             {
-                var (reason, cause) = await RunHostAsync(config, reloader, log, ring, probes, signals);
-                var revoked = TrustAgent.RevocationOf(config);
+                var (reason, cause, refusal) = await RunHostAsync(config, reloader, log, ring, probes, signals);
+                var revoked = TrustAgent.RevocationOf(config) ?? refusal;
                 if (reason is CoordinatedShutdown.ClusterDowningReason) revoked ??= await RevocationNotice.AskIfRevokedAsync(config, RevocationNotice.AskFor);
                 if (revoked is not null)
                 {
@@ -110,7 +110,7 @@ internal static class NodeProcess
     }
 
     // Why its actors were shut down.
-    private static async Task<(CoordinatedShutdown.Reason? Reason, string? Cause)> RunHostAsync(
+    private static async Task<(CoordinatedShutdown.Reason? Reason, string? Cause, string? Revocation)> RunHostAsync(
         NodeConfig config, Reloader reloader, ILogger log, LogRing ring, ProbePort? probes, StopSignals signals)
     {
         var stop = signals.Told;
@@ -123,6 +123,8 @@ internal static class NodeProcess
         var shutdown = CoordinatedShutdown.Get(system);
         var cause = ShutdownCause.Of(system);
         var lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
+        var readiness = host.Services.GetRequiredService<Readiness>();
+        var revocation = RevocationNotice.WatchJoinAsync(config, system, () => readiness.IsReady, lifetime.ApplicationStopping);
         using var stopping = stop.Register(() =>
         {
             if (signals.IsRestart) _ = shutdown.Run(Restarting.Instance);
@@ -134,7 +136,7 @@ internal static class NodeProcess
         var isDowned = shutdown.ShutdownReason is CoordinatedShutdown.ClusterDowningReason;
         using var patience = new CancellationTokenSource(isDowned ? LastAnswers : Timeout.InfiniteTimeSpan, TimeProvider.System);
         await host.StopAsync(patience.Token);
-        return (shutdown.ShutdownReason, cause.Reason);
+        return (shutdown.ShutdownReason, cause.Reason, await revocation);
     }
 
     internal static NodeExitCode ExitCodeOf(CoordinatedShutdown.Reason? reason, string? cause, NodeConfig config, ILogger log)
