@@ -14,6 +14,7 @@ using Dcron.Core.Work;
 using Dcron.Runners;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim;
 using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Actors.Tests.Executor;
@@ -38,12 +39,15 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
 
     private protected Func<int, OpenFiles?> MeasureOpenFiles { get; set; } = FileDescriptors.Measure;
 
+    /// <summary>If set, the executor has the real runners instead of <see cref="Runner"/>.</summary>
+    private protected Shims? Shims { get; set; }
+
     private protected IActorRef Start() => Start(Self);
 
     private protected IActorRef Start(Incarnation self)
     {
         var (settings, peers, clock, boot) = (Settings, new Peers([Directory.Ref], [History.Ref]), Clock, BootClock);
-        var runners = new RunnerSet(Runner, Noop) { MeasureOpenFiles = MeasureOpenFiles };
+        var runners = Shims is null ? new RunnerSet(Runner, Noop) { MeasureOpenFiles = MeasureOpenFiles } : RunnerSet.All(NodeRules.Default, [], Shims);
         return Sys.ActorOf(Props.Create(() => new ExecutorActor(settings, self, peers, runners, clock, boot)));
     }
 
@@ -55,10 +59,10 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
         return executor;
     }
 
-    private protected async Task<LedgerReport> HelloAsync(IActorRef executor, long term)
+    private protected async Task<LedgerReport> HelloAsync(IActorRef executor, long term, bool awaitsReturn = false)
     {
         batches = 0;
-        executor.Tell(new Hello(term, Self, Session: 11), Scheduler.Ref);
+        executor.Tell(new Hello(term, Self, Session: 11) { AwaitsReturn = awaitsReturn }, Scheduler.Ref);
         return await Scheduler.ExpectMsgAsync<LedgerReport>();
     }
 

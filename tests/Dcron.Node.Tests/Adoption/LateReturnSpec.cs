@@ -42,7 +42,8 @@ public sealed class LateReturnSpec : IAsyncDisposable
         var finished = await jobs.UntilAttemptAsync("finished", "has its real result", attempt => attempt["exitCode"] is not null);
         Assert.Equal((3, "before\nafter\n"), ((int)finished["exitCode"]!, $"{finished["output"]}"));
 
-        await jobs.RunAsync("revoked", gates.Command("revoked"), new { target, overlap = "allow" });
+        await RetagAsync(node, "reloaded");
+        await jobs.RunAsync("revoked", gates.Command("revoked"), new { target = new { tags = new { kind = "reloaded" } }, overlap = "allow" });
         await gates.UntilBegunAsync("revoked");
         await jobs.DcronAsync("node revoke worker --timeout 2m");
 
@@ -58,5 +59,15 @@ public sealed class LateReturnSpec : IAsyncDisposable
         await first.DisposeAsync();
         await worker.DisposeAsync();
         await Folders.DeleteAsync(gates.Folder);
+    }
+
+    // The other reload specs have no TLS, where the gateway also checks what a linked executor says against its certificate.
+    private async Task RetagAsync(TestNode node, string kind)
+    {
+        await File.AppendAllTextAsync(Path.Combine(worker.Data, "node.conf"), $"\ndcron.node.tags.kind = {kind}\n");
+        await node.SignalAsync("HUP");
+        await first.UntilAsync("lists the linked executor with its new tag", async () =>
+            await first.JsonAsync("node show worker") is var shown
+            && shown.GetProperty("linked").GetBoolean() && shown.GetProperty("tags").GetProperty("kind").GetString() == kind);
     }
 }

@@ -95,6 +95,23 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_stray_sigterm_ends_nothing_while_the_node_is_attached()
+    {
+        var node = await machine.StartAsync();
+        var command = node.Start("job", Gates.Command("job"));
+        await Gates.UntilBegunAsync("job");
+
+        Gates.Signal(Gates.Shim("job"), LibC.SigTerm);
+
+        await node.Start("next", Gates.Command("next")).UntilOutputAsync("before\n");
+        await Gates.UntilBegunAsync("next");
+        Assert.Equal(Gates.Shim("job"), Gates.Shim("next"));
+        Gates.Open("job");
+        Assert.Equal((Outcome.Succeeded, 0, "before\nafter\n"), await command.ResultAsync());
+        Assert.Empty(node.Warnings);
+    }
+
+    [Fact]
     public async Task A_shim_whose_data_folder_is_deleted_lets_its_commands_finish_and_ends()
     {
         await CrashUnderCommandAsync($"{Gates.Begin("job")}; {Gates.Wait("job")}; echo late && {Gates.Opens("finished")}");

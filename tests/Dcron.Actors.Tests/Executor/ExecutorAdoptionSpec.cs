@@ -1,0 +1,123 @@
+using System.Runtime.Versioning;
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Executor.Starts;
+using Dcron.Actors.Settings;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim;
+using Dcron.Runners.Tests;
+
+namespace Dcron.Actors.Tests.Executor;
+
+/// <summary>An executor with <c>orphans = adopt</c> that finds commands in the shim of an earlier process.</summary>
+[UnsupportedOSPlatform("windows")]
+public sealed class ExecutorAdoptionSpec(ITestOutputHelper output) : ExecutorTest(output)
+{
+    private static readonly Incarnation Owner = new(100);
+    private static readonly ArmedAttempt Free = Attempt("free", Noon), Exclusive = Attempt("exclusive", Noon) with { Exclusive = true };
+
+    private readonly string folder = System.IO.Directory.CreateTempSubdirectory("dcron-held").FullName;
+
+    [Fact]
+    public async Task It_answers_for_the_owner_of_a_live_command_that_the_start_ledger_has_forgotten_in_a_crash_loop()
+    {
+        var shim = Leave(Free);
+        for (var i = 1; i <= 60; i++) OpenLedger(new Incarnation(Owner.Value + i)).Dispose();
+        using (var last = OpenLedger(new Incarnation(Owner.Value + 61))) Assert.DoesNotContain(Owner, last.Predecessors);
+        var executor = await AdoptAsync();
+
+        var report = await HelloAsync(executor, 1, awaitsReturn: true);
+
+        Assert.Contains(Owner, report.Predecessors);
+        Assert.Equal([new LedgerEntry(Free.Id, LedgerPhase.Running, Noon) { Adopted = true }], report.Entries);
+        await RestartLeavesAllAsync(executor, shim);
+    }
+
+    [Fact]
+    public async Task With_a_scheduler_that_awaits_it_a_restart_leaves_all_commands_running()
+    {
+        var shim = Leave(Free, Exclusive);
+        var executor = await AdoptAsync();
+
+        await HelloAsync(executor, 1, awaitsReturn: true);
+
+        Assert.Equal(2, await AdoptableAsync(executor));
+        await RestartLeavesAllAsync(executor, shim);
+    }
+
+    [Fact]
+    public async Task With_an_older_scheduler_it_ends_what_forbids_overlap_and_may_run_elsewhere_by_now()
+    {
+        var shim = Leave(Free, Exclusive);
+        var executor = await AdoptAsync();
+
+        await HelloAsync(executor, 1, awaitsReturn: false);
+
+        var batch = await Scheduler.FishForMessageAsync<ReportBatch>(told => told.Reports.OfType<Report.Finished>().Any());
+        var finished = Assert.Single(batch.Reports.OfType<Report.Finished>());
+        Assert.Equal((Exclusive.Id, Outcome.Lost), (finished.Attempt, finished.Result.Outcome));
+        Assert.Equal([(Exclusive.Id, Outcome.Lost)], shim.Stops);
+    }
+
+    [Fact]
+    public async Task With_an_older_scheduler_a_restart_drains()
+    {
+        var shim = Leave(Free);
+        var executor = await AdoptAsync();
+        await HelloAsync(executor, 1, awaitsReturn: false);
+        Assert.Equal(0, await AdoptableAsync(executor));
+        var shutdown = CreateTestProbe();
+
+        executor.Tell(StopWork.ForRestart, shutdown.Ref);
+        await SettledAsync(executor);
+
+        await NothingCameAsync(shutdown);
+        executor.Tell(EndAll.Instance);
+        await Runs.Until(() => shim.Stops.Count > 0, "the command is stopped after the drain timeout");
+        Assert.Equal([(Free.Id, Outcome.Lost)], shim.Stops);
+    }
+
+    protected override void AfterAll()
+    {
+        _ = Shims?.DetachAsync();
+        base.AfterAll();
+        System.IO.Directory.Delete(folder, recursive: true);
+    }
+
+    private ScriptedShim Leave(params ArmedAttempt[] commands)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "needs shims");
+        // These specs start no command, so the executor's own shim need not work.
+        Settings = Settings with { StartsFile = Path.Combine(folder, "n1.starts"), Orphans = OrphanPolicy.Adopt, ShimProgram = ["/usr/bin/false"] };
+        using var ledger = OpenLedger(Owner);
+        ledger.Starting([.. commands.Select(command => new DueStart(command, Noon))]);
+        return new ScriptedShim(Settings.ShimFolder!, Owner, commands);
+    }
+
+    private StartLedger OpenLedger(Incarnation process) => StartLedger.Open(Settings.StartsFile, process, BootId.Current(Clock, BootClock), NoLogger.Instance);
+
+    private async Task<IActorRef> AdoptAsync()
+    {
+        Shims = new Shims(new ShimOptions(Settings.ShimProgram, "n1", Self, Settings.ShimFolder, Adopts: false), Clock, BootClock, _ => { });
+        await Shims.OpenAsync().WaitAsync(Runs.Deadline, TimeProvider.System);
+        return Start();
+    }
+
+    private async Task<int> AdoptableAsync(IActorRef executor)
+    {
+        await AdvanceAsync(executor, TimeSpan.FromSeconds(1));
+        return (await Directory.FishForMessageAsync<PulseRequest>(pulse => pulse.Clock > Noon)).Adoptable;
+    }
+
+    private async Task RestartLeavesAllAsync(IActorRef executor, ScriptedShim shim)
+    {
+        await executor.Ask<WorkStopped>(StopWork.ForRestart, Runs.Deadline);
+        await shim.Detached.WaitAsync(Runs.Deadline, TimeProvider.System);
+        Assert.Empty(shim.Stops);
+    }
+}
