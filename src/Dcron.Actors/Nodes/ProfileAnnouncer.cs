@@ -8,8 +8,8 @@ using Dcron.Core.Nodes;
 namespace Dcron.Actors.Nodes;
 
 /// <summary>
-/// Publishes this member's reloaded tags and agreed settings, because its roles cannot change. It repeats them each second, so that a lost
-/// message or a member that joins later needs no handling. Until the first such reload it sends nothing.
+/// Publishes this member's <see cref="NodeProfile"/>, because its roles cannot change. It repeats it each second, so that a lost message or a
+/// member that joins later needs no handling. It sends nothing until a reload fails, or changes tags or agreed settings.
 /// </summary>
 internal sealed class ProfileAnnouncer(TimeProvider clock) : UntypedActor
 {

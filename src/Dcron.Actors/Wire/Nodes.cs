@@ -29,8 +29,6 @@ internal static partial class WireMapper
     public static partial LeaveCluster ToCore(this Proto.Depart proto);
     public static partial Proto.DownNodes ToProto(this DownNodes model);
     public static partial DownNodes ToCore(this Proto.DownNodes proto);
-    public static partial Proto.NodeProfile ToProto(this NodeProfile model);
-    public static partial NodeProfile ToCore(this Proto.NodeProfile proto);
     public static partial Proto.MemberReloaded ToProto(this MemberReloaded model);
     public static MemberReloaded ToCore(this Proto.MemberReloaded proto) => new(Process(proto.From), Require(proto.Profile).ToCore());
     public static partial Proto.SchedulerBeat ToProto(this SchedulerBeat model);
@@ -38,6 +36,14 @@ internal static partial class WireMapper
 
     public static Proto.Departing ToProto(this Departing _) => new();
     public static Departing ToCore(this Proto.Departing _) => new();
+
+    public static partial Proto.NodeProfile ToProto(this NodeProfile model);
+
+    public static NodeProfile ToCore(this Proto.NodeProfile profile) =>
+        Plain(profile) with { ReloadProblem = profile.HasReloadProblem ? profile.ReloadProblem : null };
+
+    [UserMapping(Default = false)]
+    private static partial NodeProfile Plain(Proto.NodeProfile proto);
 
     public static partial Proto.DrainNode ToProto(this DrainNode model);
     public static DrainNode ToCore(this Proto.DrainNode asked) => new(asked.Node, asked.Reason, asked.By) { At = Instant(asked.HasAt, asked.At) };

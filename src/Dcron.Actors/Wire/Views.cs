@@ -140,7 +140,6 @@ internal static partial class WireMapper
         MaxRunning = view.HasMaxRunning ? view.MaxRunning : null,
         Disagreement = view.HasDisagreement ? view.Disagreement : null,
         Version = view.HasVersion ? view.Version : null,
-        ShimProblem = view.HasShimProblem ? view.ShimProblem : null,
     };
 
     [UserMapping(Default = false)]

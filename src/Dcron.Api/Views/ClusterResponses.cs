@@ -16,7 +16,7 @@ internal static class ClusterResponses
         Linked = node.IsLinked,
         InheritsAllVariables = node.InheritsAllVariables,
         CouldAdopt = node.CouldAdopt,
-        ShimProblem = node.ShimProblem,
+        Problems = node.Problems.IsEmpty ? null : node.Problems,
     };
 
     /// <param name="attempts">Newer than the node's last counts. Null: the node has no executor, or does not respond.</param>

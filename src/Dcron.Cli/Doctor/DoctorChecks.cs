@@ -39,7 +39,8 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         yield return Clocks(nodes);
         yield return Versions(nodes);
         if (InheritedEnvironment(nodes) is { } inherited) yield return inherited;
-        if (Shim(nodes) is { } shim) yield return shim;
+        if (Problem(nodes, "reload", names => $"the last reload failed on {names}, and a restart may fail too") is { } reload) yield return reload;
+        if (Problem(nodes, "shim", names => $"commands on {names} cannot start, or would not survive a restart") is { } shim) yield return shim;
         if (Adoption(nodes) is { } adoption) yield return adoption;
         if (!hasScheduler) yield break;
 
@@ -158,10 +159,13 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
                 "List the variables that they need in dcron.executor.inherit-environment.") with { IsAdvice = true }
             : null;
 
-    private static Finding? Shim(List<NodeResponse> nodes) =>
-        nodes.FindAll(node => node.ShimProblem is not null) is [var first, ..] broken
-            ? Finding.Doubtful("shim", $"commands on {Names(broken)} cannot start, or would not survive a restart", $"On {first.Name}: {first.ShimProblem}")
-            : null;
+    private static Finding? Problem(List<NodeResponse> nodes, string check, Func<string, string> summary)
+    {
+        var affected = nodes.FindAll(node => node.Problems?.ContainsKey(check) == true);
+        if (affected.Count == 0) return null;
+        var example = affected.Find(node => node.Problems![check].Length > 0);
+        return Finding.Doubtful(check, summary(Names(affected)), example is null ? "Check their logs." : $"On {example.Name}: {example.Problems![check]}");
+    }
 
     private static Finding? Adoption(List<NodeResponse> nodes) =>
         nodes.FindAll(node => node.CouldAdopt) is { Count: > 0 } exposed

@@ -29,8 +29,10 @@ public record NodeResponse(
     [OmitEmpty, Description("True for an executor that supports `dcron.executor.orphans = adopt` but does not use it; otherwise absent.")]
     public bool CouldAdopt { get; init; }
 
-    [OmitEmpty, Description("Why its commands cannot start or cannot be adopted, with the remedy. Absent if its shim works.")]
-    public string? ShimProblem { get; init; }
+    [OmitEmpty, Description(
+        "The cause of each problem that the node reports. `shim`: its commands cannot start or cannot be adopted. `reload`: its last configuration "
+        + "reload failed. When many linked executors have problems, only some have a cause, and the others an empty text.")]
+    public IReadOnlyDictionary<string, string>? Problems { get; init; }
 }
 
 [Schema("Node")]

@@ -65,10 +65,10 @@ public sealed record PulseRequest(string Node, Incarnation From, long Stamp, Dat
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.Adoptable"/>
     public int Adoptable { get; init; }
 
-    /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.ShimProblem"/>
+    /// <summary>Why its commands cannot start or cannot be adopted, with the remedy; null: its shim works, or it has none.</summary>
     public string? ShimProblem { get; init; }
 
-    /// <summary>Only from a linked executor whose tags a reload has changed.</summary>
+    /// <summary>Only from a linked executor, after a reload that changed its tags or failed.</summary>
     public NodeProfile? Profile { get; init; }
 
     /// <summary>How long the quickest of the last few pulses between the two took there and back; null: not known.</summary>

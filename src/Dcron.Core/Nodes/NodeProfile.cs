@@ -5,4 +5,8 @@ namespace Dcron.Core.Nodes;
 /// <summary>A node's tags and agreed settings after a reload. They replace those in its roles or its link registration, which cannot change.</summary>
 /// <param name="Revision">Grows with each change within one incarnation.</param>
 /// <param name="Settings">As <see cref="NodeRoles.SettingsOf"/> returns them.</param>
-public sealed record NodeProfile(long Revision, ImmutableSortedDictionary<string, string> Tags, ImmutableSortedDictionary<string, string> Settings);
+public sealed record NodeProfile(long Revision, ImmutableSortedDictionary<string, string> Tags, ImmutableSortedDictionary<string, string> Settings)
+{
+    /// <summary>Why the node's last reload failed; null: it succeeded.</summary>
+    public string? ReloadProblem { get; init; }
+}

@@ -59,6 +59,6 @@ public sealed record NodeView(
     /// <summary>How many of its running attempts would survive a restart or a handover.</summary>
     public int Adoptable { get; init; }
 
-    /// <summary>Why its commands cannot start or cannot be adopted, with the remedy; null: its shim works, or it has none.</summary>
-    public string? ShimProblem { get; init; }
+    /// <summary>What the node reports as wrong with itself: the cause by the name of the check. See <see cref="NodeProblems"/>.</summary>
+    public ImmutableSortedDictionary<string, string> Problems { get; init; } = NodeProblems.None;
 }

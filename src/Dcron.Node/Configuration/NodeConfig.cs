@@ -52,6 +52,9 @@ internal sealed record NodeConfig
     /// <inheritdoc cref="DcronSettings.ShimProgram"/>
     public ImmutableArray<string> ShimProgram { get; init; } = [];
 
+    /// <inheritdoc cref="Dcron.Core.Nodes.NodeProfile.ReloadProblem"/>
+    public string? ReloadProblem { get; init; }
+
     public DcronSettings ActorSettings => DcronSettings.From(Hocon) with
     {
         Notifies = Webhooks.Any && Has(NodeRoles.Scheduler),

@@ -20,8 +20,8 @@ internal static class ReloadHosting
             services.GetRequiredService<Reloadable<NodeConfig>>().Subscribe(next =>
             {
                 Apply(applied, next, actors);
-                // Also if no key has changed: a file that one names may have.
-                alerts?.Set(next.Alerts);
+                // After every successful reload, even if no key has changed: a file that one names may have.
+                if (!ReferenceEquals(next.Alerts, applied.Alerts)) alerts?.Set(next.Alerts);
                 applied = next;
             });
         });
@@ -32,9 +32,9 @@ internal static class ReloadHosting
         // The policy comes first, so that it is in force for the jobs that new tags attract.
         if (ConfigReload.RunnerSections.Any(HasChanged)) actors.Runners.Set(RunnerSettings.Read(next.Hocon));
         if (HasChanged(ConfigReload.Limits)) actors.Limits.Set(DcronSettings.From(next.Hocon).Limits);
-        var agreed = ConfigReload.AgreedOf(next);
-        if (!next.Tags.SequenceEqual(before.Tags) || !agreed.SequenceEqual(ConfigReload.AgreedOf(before)))
-            actors.Profile.Set(new NodeProfile((actors.Profile.Value?.Revision ?? 0) + 1, next.Tags, agreed));
+        var (agreed, published) = (ConfigReload.AgreedOf(next), actors.Profile.Value);
+        if (!next.Tags.SequenceEqual(before.Tags) || !agreed.SequenceEqual(ConfigReload.AgreedOf(before)) || next.ReloadProblem != published?.ReloadProblem)
+            actors.Profile.Set(new NodeProfile((published?.Revision ?? 0) + 1, next.Tags, agreed) { ReloadProblem = next.ReloadProblem });
 
         bool HasChanged(string section) => changed.Exists(path => ConfigReload.IsIn(path, section));
     }

@@ -1,4 +1,5 @@
 using Dcron.Actors.Primitives;
+using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 using Dcron.Node.Logging;
@@ -15,13 +16,14 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
     private readonly Lock gate = new();
     private NodeConfig? reloaded;
     private Reloadable<NodeConfig>? ofHost;
+    private string? problem;
 
     /// <summary>Builds a host with the reloaded settings. Later reloads go to it.</summary>
     public IHost Build(NodeConfig config, Func<NodeConfig, IHost> build)
     {
         lock (gate)
         {
-            var host = build(reloaded is null ? config : ConfigReload.Merge(config, reloaded));
+            var host = build((reloaded is null ? config : ConfigReload.Merge(config, reloaded)) with { ReloadProblem = problem });
             ofHost = host.Services.GetRequiredService<Reloadable<NodeConfig>>();
             return host;
         }
@@ -36,11 +38,32 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         }
         catch (ConfigException e)
         {
-            log.Error("Reload failed, and the previous settings stay in effect. Invalid configuration: {Problems:l}", string.Join("; ", e.Problems));
+            var causes = string.Join("; ", e.Problems);
+            log.Error("Reload failed, and the previous settings stay in effect. Invalid configuration: {Problems:l}", causes);
+            Publish($"Fix the configuration and reload it. {causes}");
         }
         catch (Exception e)
         {
             log.Error(e, "Reload failed: {Reason:l}. Restart the node to apply its configuration", e.Message);
+            Publish($"Restart the node to apply its configuration. {e.Message}");
+        }
+    }
+
+    // The remedy comes first, since a long text is cut. Every viewer can read the node list.
+    private void Publish(string failure)
+    {
+        try
+        {
+            lock (gate)
+            {
+                problem = NodeProblems.Shorten(Redaction.HideInText(failure));
+                ofHost?.Set(ofHost.Value with { ReloadProblem = problem });
+            }
+        }
+        catch (Exception e)
+        {
+            // What failed in the reload is tried again with every new value.
+            log.Warning("Cannot report the failed reload to the cluster: {Reason:l}", e.Message);
         }
     }
 
@@ -49,8 +72,8 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         var before = reloaded ?? started;
         ConfigReload.Check(before, read);
         var next = ConfigReload.Merge(before, read);
-        ofHost?.Set(ConfigReload.Merge(ofHost.Value, read));
-        reloaded = next;
+        ofHost?.Set(ConfigReload.Merge(ofHost.Value, read) with { ReloadProblem = null });
+        (reloaded, problem) = (next, null);
 
         // The outcome is logged if either level allows it.
         var level = LogLevels.LevelOf(next);

@@ -58,6 +58,8 @@ internal static partial class Samples
         ("ot.reloaded", new OrdersTaken(3, Process, 18) { WantsHello = true }),
         ("pr.reloaded", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { CouldAdopt = true, Profile = Reloaded }),
         ("vn.adoption", Stranger with { CouldAdopt = true }),
+        ("nrl.rejected", new MemberReloaded(Process, Reloaded with { ReloadProblem = "bad" })),
+        ("vn.problems", Stranger with { Problems = NodeProblems.Of(shim: null, reload: "bad") }),
         ("dn.stopped", new DrainNotice(3, Process) { StoppedBy = At }),
         ("tb.rollback", new TermBegan(3, "node-1", At) { Rollback = new StoreRollback(At, Noon) }),
         ("sn.stalls", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Stalls = [new Stall("node-2", "slots", At, "200 of 200", [Backup])] }),

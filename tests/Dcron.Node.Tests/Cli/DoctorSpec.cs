@@ -51,11 +51,24 @@ public sealed class DoctorSpec
     [Fact]
     public async Task Warns_of_a_node_whose_shim_does_not_work()
     {
-        var broken = Node("b", Own).Replace("\"status\"", "\"shimProblem\":\"Cannot start the shim.\",\"status\"", StringComparison.Ordinal);
+        var broken = Node("b", Own).Replace("\"status\"", "\"problems\":{\"shim\":\"Cannot start the shim.\"},\"status\"", StringComparison.Ordinal);
 
         var run = await RunAsync(200, Healthy, $"{Node("a", Own)},{broken}", "");
 
         Assert.Matches(@"(?s)shim +warning +commands on b cannot start.*On b: Cannot start the shim\.", run.Out);
+    }
+
+    [Fact]
+    public async Task Names_all_nodes_whose_reload_failed_and_the_first_cause_that_is_known()
+    {
+        var run = await RunAsync(200, Healthy, $"{Node("a", Own)},{Rejecting("b", "")},{Rejecting("c", "dcron.http.prot: unknown setting")}", "");
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Matches(@"(?s)reload +warning +the last reload failed on b, c,.*On c: dcron\.http\.prot: unknown setting", run.Out);
+        Assert.DoesNotContain("shim", run.Out, StringComparison.Ordinal);
+
+        static string Rejecting(string name, string cause) =>
+            Node(name, Own).Replace("\"status\"", $"\"problems\":{{\"reload\":\"{cause}\"}},\"status\"", StringComparison.Ordinal);
     }
 
     [Fact]

@@ -174,7 +174,7 @@ internal sealed partial class GatewayActor : UntypedActor
     private void TellDirectory()
     {
         // The list must fit a message, and the registry has counted only the tags with which each node registered.
-        var (room, views) = (ExecutorRegistry.MaxBytes - roll.Bytes, ImmutableArray.CreateBuilder<NodeView>(roll.Admitted.Count));
+        var (room, views) = (ExecutorRegistry.MaxBytes - roll.Bytes, new List<NodeView>(roll.Admitted.Count));
         foreach (var node in roll.Admitted.Values)
         {
             var tags = callers.GetValueOrDefault(node.Process)?.LastPulse?.Profile?.Tags;
@@ -184,7 +184,7 @@ internal sealed partial class GatewayActor : UntypedActor
             views.Add(ViewOf(node, tags ?? node.Tags));
         }
 
-        neighbours.Directory.Tell(new LinkedNodes(term, views.MoveToImmutable()));
+        neighbours.Directory.Tell(new LinkedNodes(term, [.. NodeProblems.LimitCauses(views)]));
     }
 
     private NodeView ViewOf(LinkedNode node, ImmutableSortedDictionary<string, string> tags)
@@ -199,7 +199,7 @@ internal sealed partial class GatewayActor : UntypedActor
             InheritsAllVariables = pulse is { InheritsAllVariables: true },
             CouldAdopt = pulse is { CouldAdopt: true },
             Adoptable = pulse?.Adoptable ?? 0,
-            ShimProblem = pulse?.ShimProblem,
+            Problems = NodeProblems.Of(pulse?.ShimProblem, pulse?.Profile?.ReloadProblem),
             Disagreement = node.Warrant == settings.Warrant ? null : $"its dcron.executor.warrant is {DurationText.Format(node.Warrant)}, "
                 + $"but {DurationText.Format(settings.Warrant)} on {settings.NodeName}; use the same value on all nodes",
         };

@@ -1,4 +1,6 @@
 using System.Text.Json;
+using System.Text.RegularExpressions;
+using Dcron.Node.Tests.Cli;
 
 namespace Dcron.Node.Tests.EndToEnd.Network;
 
@@ -17,18 +19,22 @@ public sealed class ReloadedNodesSpec : IAsyncDisposable
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "It sends SIGHUP and SIGUSR1, and reads /proc.");
         Start("s", "single.conf", "", "akka.cluster.roles=scheduler,api", "dcron.scheduler.no-node-grace=5m");
-        var executor = Start("x", "executor.conf", "dcron.node.tags.dc = eu", $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{Scheduler.Port}");
+        const string initial = "dcron.node.tags.dc = eu\ndcron.executor.limits.cpu-time = 555s";
+        var executor = Start("x", "executor.conf", initial, $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{Scheduler.Port}");
         await UntilAsync("the scheduler node catches SIGHUP", () => Task.FromResult(CatchesHangUp(Scheduler)));
         await ReloadAsync(Scheduler, "dcron.node.tags.rack = r1");
         await UntilLoggedAsync(executor, "dcron is ready: linked");
         var gate = Path.Combine(folder, "gate");
-        await RunAsync("long", $"touch {gate}.begun; until [ -e {gate} ]; do sleep 0.2; done", "eu");
+        await RunAsync("long", $"touch {gate}.begun; until [ -e {gate} ]; do sleep 0.2; done; ulimit -t", "eu");
         await UntilAsync("the long job runs", () => Task.FromResult(File.Exists($"{gate}.begun")));
 
         await executor.SignalAsync("USR1");
         await ReloadAsync(executor, "dcron.node.tags.dc = us\ndcron.executor.limits.memory = lots", "Reload failed");
         await UntilLoggedAsync(executor, "Ignoring SIGUSR1");
         Assert.Contains("dcron.executor.limits.memory: 'lots'", executor.Log, StringComparison.Ordinal);
+        await UntilDoctorSaysAsync(@"reload +warning +the last reload failed on x,.* On x: .*dcron\.executor\.limits\.memory: 'lots'");
+        await ReloadAsync(Scheduler, "dcron.limits.cluster = many", "Reload failed");
+        await UntilDoctorSaysAsync(@"reload +warning +the last reload failed on s, x,.* On s: .*dcron\.limits\.cluster: 'many'");
         Assert.Equal("s rack=r1, x dc=eu", await TagsAsync());
 
         await ReloadAsync(
@@ -41,6 +47,7 @@ public sealed class ReloadedNodesSpec : IAsyncDisposable
             "Restart the node to apply dcron.executor.max-running");
         await UntilLoggedAsync(Scheduler, "DBG Executor x resent its ledger");
         await UntilAsync("the list has the new tags", async () => await TagsAsync() == "s , x dc=us");
+        await UntilDoctorSaysAsync(@"\A(?!.*reload failed).*versions +ok");
 
         await RunAsync("allowed", "ulimit -t", "us");
         Assert.Equal("77\n", await Scheduler.Http.GetStringAsync($"/api/executions/{await UntilEndedAsync("allowed", "Succeeded")}/output"));
@@ -50,7 +57,8 @@ public sealed class ReloadedNodesSpec : IAsyncDisposable
         await UntilAsync("the long job counts", async () => await LimitAsync() == "1 of 4");
 
         await File.WriteAllTextAsync(gate, "");
-        await UntilEndedAsync("long", "Succeeded");
+        var outputOfLong = $"/api/executions/{await UntilEndedAsync("long", "Succeeded")}/output";
+        await UntilAsync("the long job has kept its limit", async () => await Scheduler.Http.GetStringAsync(outputOfLong) == "555\n");
         Assert.DoesNotContain("Term 2", Scheduler.Log, StringComparison.Ordinal);
     }
 
@@ -97,6 +105,11 @@ public sealed class ReloadedNodesSpec : IAsyncDisposable
         Assert.Equal(outcome, run.GetProperty("outcome").GetString());
         return run.GetProperty("id").GetString()!;
     }
+
+    private Task<string> UntilDoctorSaysAsync(string pattern) => Until.SeenAsync(
+        $"doctor says {pattern}",
+        async () => (await CliRun.OfAsync(["doctor"], "", $"{Scheduler.Http.BaseAddress}", terminal => terminal with { Clock = TimeProvider.System })).Out,
+        said => Regex.IsMatch(said, pattern, RegexOptions.Singleline, Until.Patience));
 
     private async Task<string> TagsAsync() => string.Join(", ",
         from node in await ItemsAsync("/api/nodes", "items")

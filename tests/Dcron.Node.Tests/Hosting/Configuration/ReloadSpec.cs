@@ -96,9 +96,29 @@ public sealed class ReloadSpec : IDisposable
         Reload("dcron.node.tags.dc = us\ndcron.log.level = debug\n" + text);
 
         Assert.All(["Reload failed", cause, other], part => Assert.Contains(part, Assert.Single(lines), StringComparison.Ordinal));
-        Assert.Same(started, host.Value);
-        Assert.Same(started, BuildHost().Value);
+        Assert.Equal(started, host.Value with { ReloadProblem = null });
+        Assert.Equal(started, BuildHost().Value with { ReloadProblem = null });
         Assert.Equal(LogEventLevel.Information, levels.Own.MinimumLevel);
+    }
+
+    [Fact]
+    public void Publishes_a_rejection_also_after_a_handover_until_a_reload_succeeds()
+    {
+        BuildHost();
+        Reload(Start + "\ndcron.limits.cluster = \"password=SECRET\"");
+        var (actors, host) = (new ReloadedSettings(), BuildHost());
+        var built = host.Value;
+
+        ReloadHosting.Apply(built, built, actors);
+        var rejected = actors.Profile.Value!;
+        Assert.Contains("dcron.limits.cluster: 'password=***", rejected.ReloadProblem, StringComparison.Ordinal);
+        Assert.Same(started.Tags, rejected.Tags);
+        Assert.Equal((null, null), (actors.Limits.Value, actors.Runners.Value));
+
+        Reload(Start);
+        ReloadHosting.Apply(built, host.Value, actors);
+        Assert.Equal((rejected.Revision + 1, null), (actors.Profile.Value!.Revision, actors.Profile.Value.ReloadProblem));
+        Assert.Null(BuildHost().Value.ReloadProblem);
     }
 
     [Fact]

@@ -1,0 +1,40 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Nodes;
+
+/// <summary>Builds <see cref="NodeView.Problems"/>. The keys are the names of the checks of <c>dcron doctor</c>.</summary>
+public static class NodeProblems
+{
+    public const int MaxLength = 600;
+
+    public const int MaxCauses = 20;
+
+    public static ImmutableSortedDictionary<string, string> None => ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <param name="shim">Why the node's commands cannot start or cannot be adopted, with the remedy.</param>
+    /// <param name="reload">See <see cref="NodeProfile.ReloadProblem"/>.</param>
+    public static ImmutableSortedDictionary<string, string> Of(string? shim, string? reload)
+    {
+        var problems = shim is null ? None : None.Add("shim", Shorten(shim));
+        return reload is null ? problems : problems.Add("reload", Shorten(reload));
+    }
+
+    /// <summary>One short line without control characters, because it comes from another node and ends up in a terminal.</summary>
+    public static string Shorten(string text)
+    {
+        var kept = text.Length <= MaxLength ? text : text[..(MaxLength - 3)] + "...";
+        return string.Concat(kept.Select(c => char.IsControl(c) ? ' ' : c));
+    }
+
+    /// <summary>Keeps the causes of the first few nodes only. One bad file may reach thousands of nodes, and their list must fit a message.</summary>
+    public static IEnumerable<NodeView> LimitCauses(IEnumerable<NodeView> nodes)
+    {
+        var seen = 0;
+        foreach (var node in nodes)
+        {
+            yield return node.Problems.IsEmpty || ++seen <= MaxCauses
+                ? node
+                : node with { Problems = node.Problems.ToImmutableSortedDictionary(problem => problem.Key, _ => "") };
+        }
+    }
+}
