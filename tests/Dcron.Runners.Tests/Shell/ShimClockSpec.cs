@@ -3,9 +3,12 @@ using System.Runtime.Versioning;
 using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
+using Dcron.Runners.Limits;
 using Dcron.Runners.Platform;
+using Dcron.Runners.Shell;
 using Dcron.Runners.Shell.Shim;
 using Dcron.Runners.Shell.Shim.Proto;
+using Launch = Dcron.Runners.Shell.Launch;
 
 namespace Dcron.Runners.Tests.Shell;
 
@@ -88,13 +91,10 @@ public sealed class ShimClockSpec : IDisposable
             CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         var node = await AttachAsync(nodeSide);
         var script = $"echo begun; until [ -e '{folder}/gate' ]; do [ -d '{folder}' ] || exit 99; sleep 0.1; done";
-        node.Start(
-            new Start
-            {
-                Held = new() { Attempt = run.Attempt.Id.ToString(), OutputLimit = 1024 },
-                Launch = new() { Program = "/bin/sh", Arguments = { "-c", script }, WorkingDirectory = "/", Environment = { "PATH", "/usr/bin:/bin" } },
-            },
-            run);
+        var launch = new Launch("/bin/sh", ["-c", script], null, "/", new Dictionary<string, string> { ["PATH"] = "/usr/bin:/bin" }, null);
+        var start = new Command(launch, AttemptLimits.None, TimeSpan.Zero).ToProto(hasScope: false);
+        start.Held = new Held { Attempt = run.Attempt.Id.ToString(), OutputLimit = 1024 };
+        node.Start(start, run);
         await Runs.Until(() => run.Output.ToText() == "begun\n", "the command has begun");
         return (server, serving.WaitAsync(Runs.Deadline, TimeProvider.System), node);
     }
