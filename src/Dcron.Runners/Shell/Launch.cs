@@ -25,6 +25,9 @@ public sealed record Launch(
     /// <summary>What tells a process of whose attempt it is.</summary>
     public const string ExecutionVariable = "DCRON_EXECUTION_ID", NodeVariable = "DCRON_NODE", AttemptVariable = "DCRON_ATTEMPT";
 
+    /// <summary>Replaces <see cref="Environment"/> in a shim, which passes the <see cref="TextBlock"/> on without decoding it.</summary>
+    public ReadOnlyMemory<byte>? EncodedEnvironment { get; init; }
+
     /// <summary>The user that <see cref="Program"/> is to become first; null: it stays the node's.</summary>
     public string? RunAsUser { get; init; }
 
@@ -55,7 +58,7 @@ public sealed record Launch(
         var environment = node.Copy(run.Rules.Inherited);
         if (!OperatingSystem.IsWindows()) environment.TryAdd("PATH", Programs.DefaultPath);
         if (account is not null) ActAs(account, work, environment);
-        else if (!OperatingSystem.IsWindows()) CompleteForNode(work, environment);
+        else if (!OperatingSystem.IsWindows()) CompleteForNode(work, node, environment);
         if (run.TraceParent is { } trace) environment["TRACEPARENT"] = trace;
         foreach (var (name, value) in work.Environment) environment[name] = value;
         Describe(run, environment);
@@ -132,10 +135,10 @@ public sealed record Launch(
     }
 
     // A node that a service manager started has none of these, and "rm -rf $HOME/tmp/*" would clear /tmp.
-    private static void CompleteForNode(ShellWork work, Dictionary<string, string> environment)
+    private static void CompleteForNode(ShellWork work, NodeEnvironment node, Dictionary<string, string> environment)
     {
         environment.TryAdd("SHELL", work.Shell ?? "/bin/sh");
-        if (new[] { "HOME", "USER", "LOGNAME" }.All(environment.ContainsKey) || Account.FindNodesOwn() is not { } own) return;
+        if (new[] { "HOME", "USER", "LOGNAME" }.All(environment.ContainsKey) || node.Account is not { } own) return;
         environment.TryAdd("HOME", own.Home);
         environment.TryAdd("USER", own.Name);
         environment.TryAdd("LOGNAME", own.Name);

@@ -1,4 +1,5 @@
 using System.Collections;
+using Dcron.Runners.Platform;
 using Dcron.Runners.Policy;
 using Dcron.Runners.Secrets;
 
@@ -20,6 +21,8 @@ public sealed class NodeEnvironment
     private static readonly StringComparer Names = OperatingSystem.IsWindows() ? StringComparer.OrdinalIgnoreCase : StringComparer.Ordinal;
 
     private readonly Dictionary<string, string> variables = new(Names);
+    private Selection? selection;
+    private Account? account;
 
     public NodeEnvironment(IDictionary variables)
     {
@@ -30,7 +33,17 @@ public sealed class NodeEnvironment
         }
     }
 
-    public Dictionary<string, string> Copy(InheritedVariables inherited) => new(variables.Where(variable => inherited.Includes(variable.Key)), Names);
+    /// <summary>The node's own account, which supplies the variables that a login would have set. Like those, it is read once.</summary>
+    /// <exception cref="CannotStartException"/>
+    public Account? Account => account ??= Account.FindNodesOwn();
+
+    public Dictionary<string, string> Copy(InheritedVariables inherited)
+    {
+        // The selection changes only with a reload.
+        if (selection is not { } known || known.Rule != inherited)
+            selection = known = new Selection(inherited, new(variables.Where(variable => inherited.Includes(variable.Key)), Names));
+        return new(known.Variables, Names);
+    }
 
     /// <summary>For a shim, which may need any variable that the runtime reads.</summary>
     public Dictionary<string, string> CopyAll() => new(variables, Names);
@@ -40,4 +53,6 @@ public sealed class NodeEnvironment
         || name.StartsWith("AKKA__", StringComparison.OrdinalIgnoreCase)
         || name.StartsWith(SecretSources.VariablePrefix, StringComparison.OrdinalIgnoreCase)
         || OfTheServiceManager.Contains(name, StringComparer.Ordinal);
+
+    private sealed record Selection(InheritedVariables Rule, Dictionary<string, string> Variables);
 }

@@ -1,5 +1,4 @@
 using System.Runtime.InteropServices;
-using System.Text;
 using Dcron.Runners.Platform;
 using Microsoft.Win32.SafeHandles;
 
@@ -50,8 +49,8 @@ internal static unsafe class PosixSpawn
         var environment = (byte**)null;
         try
         {
-            arguments = Texts([launch.Program, .. launch.Arguments]);
-            environment = Texts([.. launch.Environment.Select(e => $"{e.Key}={e.Value}")]);
+            arguments = Texts(TextBlock.Of([launch.Program, .. launch.Arguments]));
+            environment = Texts(launch.EncodedEnvironment is { } encoded ? encoded.Span : TextBlock.Of(launch.Environment));
             return LibC.posix_spawn(out pid, arguments[0], actions, (byte*)Attributes, arguments, environment);
         }
         finally
@@ -61,24 +60,16 @@ internal static unsafe class PosixSpawn
         }
     }
 
-    // One block of memory: the pointers, a null pointer, and behind them the texts, each with a NUL.
-    private static byte** Texts(string[] texts)
+    // One allocation: the pointers, a null pointer, and behind them the texts.
+    private static byte** Texts(ReadOnlySpan<byte> block)
     {
-        var pointers = (texts.Length + 1) * sizeof(byte*);
-        var size = pointers;
-        foreach (var text in texts) size += Encoding.UTF8.GetByteCount(text) + 1;
-
-        var block = (byte*)NativeMemory.Alloc((nuint)size);
-        var at = pointers;
-        for (var i = 0; i < texts.Length; i++)
-        {
-            ((byte**)block)[i] = block + at;
-            at += Encoding.UTF8.GetBytes(texts[i], new Span<byte>(block + at, size - at));
-            block[at++] = 0;
-        }
-
-        ((byte**)block)[texts.Length] = null;
-        return (byte**)block;
+        var count = block.Count((byte)0);
+        var pointers = (byte**)NativeMemory.Alloc((nuint)((count + 1) * sizeof(byte*) + block.Length));
+        var texts = (byte*)(pointers + count + 1);
+        block.CopyTo(new Span<byte>(texts, block.Length));
+        for (var (i, at) = (0, 0); i < count; i++, at += block[at..].IndexOf((byte)0) + 1) pointers[i] = texts + at;
+        pointers[count] = null;
+        return pointers;
     }
 
     // .NET ignores SIGPIPE, and the node may have been started with others ignored; a job gets every signal as it should be.

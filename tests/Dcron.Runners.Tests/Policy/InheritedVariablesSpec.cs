@@ -41,11 +41,28 @@ public sealed class InheritedVariablesSpec
         Assert.Equal(expected, EnvironmentOf(settings, ofNode is null ? [] : new Hashtable { ["PATH"] = ofNode })["PATH"]);
     }
 
+    [Fact]
+    public void A_job_gets_the_current_selection_and_nothing_of_an_earlier_job()
+    {
+        var node = new NodeEnvironment(new Hashtable { ["A"] = "1", ["B"] = "2" });
+        var (first, second) = (RulesOf("executor.inherit-environment = [A]").Inherited, RulesOf("executor.inherit-environment = [B]").Inherited);
+
+        node.Copy(first)["OF_A_JOB"] = "secret";
+
+        Assert.Equal(["A"], node.Copy(first).Keys);
+        Assert.Equal(["B"], node.Copy(second).Keys);
+        Assert.Equal(["A"], node.Copy(first).Keys);
+    }
+
     private static IReadOnlyDictionary<string, string> EnvironmentOf(string settings, Hashtable ofNode)
     {
-        var config = ConfigurationFactory.ParseString($"dcron {{\nexecutor.limits.cgroup = off\n{settings}\n}}").WithFallback(DcronSettings.Reference);
         var work = new ShellWork { Command = "exit 0" };
-        return Launch.Of(work, Runs.Of(work) with { Rules = NodeRules.Of(RunnerSettings.Read(config), _ => null, Assert.Fail) }, new NodeEnvironment(ofNode))
-            .Environment;
+        return Launch.Of(work, Runs.Of(work) with { Rules = RulesOf(settings) }, new NodeEnvironment(ofNode)).Environment;
+    }
+
+    private static NodeRules RulesOf(string settings)
+    {
+        var config = ConfigurationFactory.ParseString($"dcron {{\nexecutor.limits.cgroup = off\n{settings}\n}}").WithFallback(DcronSettings.Reference);
+        return NodeRules.Of(RunnerSettings.Read(config), _ => null, Assert.Fail);
     }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Text;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
@@ -94,12 +95,7 @@ internal static class ShimWire
     {
         var proto = new Proto.Launch { Program = launch.Program, WorkingDirectory = launch.WorkingDirectory, MarkStderr = launch.MarkStderr };
         foreach (var argument in launch.Arguments) proto.Arguments.Add(argument);
-        foreach (var (name, value) in launch.Environment)
-        {
-            proto.Environment.Add(name);
-            proto.Environment.Add(value);
-        }
-
+        proto.Environment = UnsafeByteOperations.UnsafeWrap(TextBlock.Of(launch.Environment));
         if (launch.Stdin is { } stdin) proto.Stdin = stdin;
         if (launch.RunAsUser is { } account) proto.RunAsUser = account;
         if (launch.StreamsOf is var (user, group)) (proto.StreamsUser, proto.StreamsGroup) = (user, group);
@@ -108,17 +104,14 @@ internal static class ShimWire
         return proto;
     }
 
-    private static Launch ToLaunch(Proto.Launch proto)
-    {
-        var environment = new Dictionary<string, string>(proto.Environment.Count / 2, StringComparer.Ordinal);
-        for (var i = 0; i < proto.Environment.Count; i += 2) environment[proto.Environment[i]] = proto.Environment[i + 1];
-        return new Launch(proto.Program, [.. proto.Arguments], null, proto.WorkingDirectory, environment, proto.HasStdin ? proto.Stdin : null)
+    private static Launch ToLaunch(Proto.Launch proto) =>
+        new(proto.Program, [.. proto.Arguments], null, proto.WorkingDirectory, ImmutableDictionary<string, string>.Empty, proto.HasStdin ? proto.Stdin : null)
         {
+            EncodedEnvironment = proto.Environment.Memory,
             RunAsUser = proto.HasRunAsUser ? proto.RunAsUser : null,
             StreamsOf = proto.HasStreamsUser ? (proto.StreamsUser, proto.StreamsGroup) : null,
             MemoryLimit = proto.HasMemoryLimit ? proto.MemoryLimit : null,
             OutputEncoding = proto.HasOutputEncoding ? TextEncodings.Find(proto.OutputEncoding)! : Encoding.UTF8,
             MarkStderr = proto.MarkStderr,
         };
-    }
 }

@@ -1,0 +1,25 @@
+using System.Text;
+
+namespace Dcron.Runners.Shell;
+
+/// <summary>Arguments or variables as a process on Unix receives them: UTF-8 texts that each end with NUL.</summary>
+internal static class TextBlock
+{
+    public static byte[] Of(IEnumerable<string> texts) => Encoding.UTF8.GetBytes(string.Join('\0', texts.Append("")));
+
+    public static byte[] Of(IReadOnlyDictionary<string, string> variables)
+    {
+        var size = 0;
+        foreach (var (name, value) in variables) size += Encoding.UTF8.GetByteCount(name) + Encoding.UTF8.GetByteCount(value) + 2;
+
+        var (block, at) = (new byte[size], 0);
+        foreach (var (name, value) in variables)
+        {
+            at += Encoding.UTF8.GetBytes(name, block.AsSpan(at));
+            block[at++] = (byte)'=';
+            at += Encoding.UTF8.GetBytes(value, block.AsSpan(at)) + 1;
+        }
+
+        return block;
+    }
+}
