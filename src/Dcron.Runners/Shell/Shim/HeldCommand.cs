@@ -18,7 +18,7 @@ internal sealed class HeldCommand
     private readonly TimeSpan? timeout;
     private readonly Fence? fence;
     private volatile int pid;
-    private bool hasReportedPid;
+    private bool hasReportedPid, isGivenUp;
     private long reportedOutput;
 
     public HeldCommand(Start start, TimeProvider clock)
@@ -63,6 +63,15 @@ internal sealed class HeldCommand
         return explained.ToProto(Key, at, usage);
     }
 
+    /// <summary>The result of a command that has ended, but could not be reported. Its output is left out, since that may be the cause.</summary>
+    public Ended GiveUp(Exception fault)
+    {
+        isGivenUp = true;
+        var ended = Result ?? new RunEnd(Outcome.Lost, null, "").ToProto(Key, clock.Now(), null);
+        ended.Reason = $"the shim failed with {fault.GetType().Name} while it reported the result: {fault.Message}";
+        return ended;
+    }
+
     public void EnforceTimeout()
     {
         if (clock.GetElapsedTime(startedAt) >= timeout) Stop.TimeOut();
@@ -93,7 +102,7 @@ internal sealed class HeldCommand
             node.Send(new Frame { Began = new() { Key = Key, Pid = process.Pid, Started = process.Started } });
         }
 
-        foreach (var (offset, bytes) in output.Since(reportedOutput))
+        foreach (var (offset, bytes) in isGivenUp ? [] : output.Since(reportedOutput))
         {
             node.Send(new Frame { Output = new() { Key = Key, Offset = offset, Bytes = UnsafeByteOperations.UnsafeWrap(bytes) } });
             reportedOutput = offset + bytes.Length;

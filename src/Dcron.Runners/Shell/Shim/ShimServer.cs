@@ -180,7 +180,20 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
         // This process may have been frozen since the order, and the scheduler may have given the attempt up.
         command.EnforceFence(heardAt, bootClock.Milliseconds, init.Node);
         // Starting a process blocks its thread, on a hung file system indefinitely.
-        _ = Task.Run(async () => Finish(command, await command.RunAsync(start, CgroupsIn)));
+        _ = Task.Run(() => AttendAsync(command, start));
+    }
+
+    private async Task AttendAsync(HeldCommand command, Start start)
+    {
+        try
+        {
+            Finish(command, await command.RunAsync(start, CgroupsIn));
+        }
+        catch (Exception fault)
+        {
+            // Without a result the node would wait forever.
+            Finish(command, command.GiveUp(fault));
+        }
     }
 
     private void SetTick() => isTicking = running.Count > 0 && tick!.Change(TickEvery, Timeout.InfiniteTimeSpan);
