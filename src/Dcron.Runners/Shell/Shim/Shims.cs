@@ -42,7 +42,7 @@ public sealed class Shims
         get { lock (gate) return unsettled.Values.Count(command => !command.HasEnded); }
     }
 
-    /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.ShimProblem"/>
+    /// <inheritdoc cref="Dcron.Core.Executor.PulseRequest.ShimProblem"/>
     public string? Problem => problem;
 
     /// <summary>The process that holds the pipes of new commands; null: there is none just now.</summary>
