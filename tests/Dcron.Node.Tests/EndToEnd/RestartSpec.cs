@@ -3,7 +3,7 @@ using System.Text.Json;
 namespace Dcron.Node.Tests.EndToEnd;
 
 /// <summary>One node that ends and comes back: what was, still is, and every due time between has one explanation.</summary>
-[Collection(EndToEndCollection.Name)]
+[SystemTest]
 public sealed class RestartSpec
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(150);
