@@ -13,7 +13,8 @@ namespace Dcron.Node.Tests.Adoption;
 public sealed class ShimFenceSpec : IAsyncDisposable
 {
     private static readonly TimeSpan Grace = TimeSpan.FromHours(1);
-    private static readonly (Outcome, string) Fenced = (Outcome.Lost, "terminated because node n1 did not return in time and the job forbids overlap");
+    private static readonly (Outcome, string) Fenced =
+        (Outcome.Lost, "terminated because node n1 did not reach a scheduler within its return grace, and the job forbids overlap");
 
     private readonly ShimMachine machine = new();
 

@@ -1,5 +1,6 @@
 using System.IO.Pipes;
 using System.Runtime.Versioning;
+using Dcron.Core.Primitives;
 using Dcron.Runners.Limits;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell;

@@ -81,7 +81,8 @@ internal sealed class HeldCommand
     public void EnforceFence(long heardAt, long now, string node)
     {
         var away = now - Math.Max(heardAt, orderedAt);
-        if (away >= fence?.TerminateAfter) Stop.Request(Outcome.Lost, $"terminated because node {node} did not return in time and the job forbids overlap");
+        if (away >= fence?.TerminateAfter)
+            Stop.Request(Outcome.Lost, $"terminated because node {node} did not reach a scheduler within its return grace, and the job forbids overlap");
         if (away >= fence?.KillAfter) Stop.Kill();
     }
 
