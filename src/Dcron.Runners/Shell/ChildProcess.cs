@@ -20,8 +20,11 @@ internal abstract class ChildProcess : IDisposable
     /// <summary>Completes when the process itself has ended, whatever those that it started still do.</summary>
     public abstract Task<ChildExit> Exited { get; }
 
-    /// <summary>Asks all of them to end. Those left when the process itself has ended are then killed. False: it had ended already.</summary>
+    /// <summary>Asks all of them to end. False: the process itself had ended already.</summary>
     public abstract bool Terminate();
+
+    /// <summary>After <see cref="Terminate"/>: completes when all of them have ended or were killed.</summary>
+    public virtual Task AllEndedAsync() => Exited;
 
     /// <summary>Kills all of them.</summary>
     public abstract void Kill();
@@ -29,6 +32,6 @@ internal abstract class ChildProcess : IDisposable
     /// <summary>Bytes of memory that all of them hold; null where the system does not tell.</summary>
     public virtual long? Memory => null;
 
-    /// <summary>Closes its input, and kills all of them should the process itself still run.</summary>
+    /// <summary>Closes its input, and kills all of them unless the process has ended by itself.</summary>
     public abstract void Dispose();
 }

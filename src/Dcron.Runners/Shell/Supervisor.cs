@@ -136,7 +136,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         return null;
     }
 
-    /// <summary>Waits for the main process. Returns what was done to stop it; null: it ended by itself.</summary>
+    /// <summary>Waits for the main process, and after a stop for all of them. Returns what was done to stop it; null: it ended by itself.</summary>
     private async Task<string?> WaitAsync(ChildProcess child, CancellationToken stop, CancellationToken kill)
     {
         await Task.WhenAny(child.Exited, WhenAsked(stop, out var registration));
@@ -146,15 +146,18 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         var grace = command.KillGrace < LongestGrace ? command.KillGrace : LongestGrace;
         try
         {
-            await child.Exited.WaitAsync(grace, clock, kill);
-            return "when it was stopped";
+            await child.AllEndedAsync().WaitAsync(grace, clock, kill);
         }
         catch (Exception late) when (late is TimeoutException or OperationCanceledException)
         {
+            var isMainLeft = !child.Exited.IsCompleted;
             child.Kill();
             await child.Exited;
-            return late is TimeoutException ? $"{grace.TotalSeconds:0.###} s after it was told to stop" : "since its node could not wait any longer";
+            if (isMainLeft)
+                return late is TimeoutException ? $"{grace.TotalSeconds:0.###} s after it was told to stop" : "since its node could not wait any longer";
         }
+
+        return "when it was stopped";
     }
 
     private static Task WhenAsked(CancellationToken stop, out CancellationTokenRegistration registration)

@@ -12,6 +12,9 @@ namespace Dcron.Runners.Shell;
 [UnsupportedOSPlatform("windows")]
 internal sealed class UnixChild : ChildProcess
 {
+    private static readonly TimeSpan FirstLook = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan LatestLook = TimeSpan.FromMilliseconds(200);
+
     private readonly Lock gate = new();
     private readonly TaskCompletionSource<ChildExit> exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly AnonymousPipeServerStream? input;
@@ -20,7 +23,7 @@ internal sealed class UnixChild : ChildProcess
     private Stream? errors;
     private long mostHeld;
     private bool reaped;
-    private bool killRestAtExit;
+    private bool isStopping;
 
     private UnixChild(int pid, AnonymousPipeServerStream output, AnonymousPipeServerStream? input, Unix unix) =>
         (Pid, this.output, this.input, this.unix) = (pid, output, input, unix);
@@ -96,20 +99,33 @@ internal sealed class UnixChild : ChildProcess
         lock (gate)
         {
             if (reaped || LibC.HasEnded(Pid)) return false;
-            killRestAtExit = true;
+            isStopping = true;
             Session.Signal(Pid, LibC.SigTerm, unix);
             Session.Signal(Pid, unix.SigCont, unix); // one that is stopped would not hear it
             return true;
         }
     }
 
+    // A shell dies of SIGTERM at once, while the script that it started is still cleaning up. No signal announces the end of a grandchild.
+    public override async Task AllEndedAsync()
+    {
+        await Exited;
+        for (var pause = FirstLook; IsStillStopping(); pause = pause * 2 < LatestLook ? pause * 2 : LatestLook) await Task.Delay(pause, TimeProvider.System);
+    }
+
     public override void Kill()
     {
         lock (gate)
         {
-            // As long as its first process is not reaped, the number of the session is that of no other.
-            if (!reaped) Session.Signal(Pid, LibC.SigKill, unix);
+            // No other process gets the session's number while its first process is not reaped, or another of its processes lives.
+            if (!reaped || IsStillStopping()) Session.Signal(Pid, LibC.SigKill, unix);
+            isStopping = false;
         }
+    }
+
+    private bool IsStillStopping()
+    {
+        lock (gate) return isStopping && Session.OutlivesLeader(Pid, unix);
     }
 
     /// <summary>Collects the exit code if there is one. As long as it is not collected, nobody else can get this group's id: so it is safe to signal.</summary>
@@ -119,7 +135,6 @@ internal sealed class UnixChild : ChildProcess
         lock (gate)
         {
             if (reaped) return true;
-            if (killRestAtExit && LibC.HasEnded(Pid)) Session.Signal(Pid, LibC.SigKill, unix);
             var answer = LibC.wait4(Pid, out var status, LibC.NoHang, out var used);
             if (answer == 0) return false;
             reaped = true;

@@ -79,11 +79,36 @@ public sealed class ShellStopSpec : IDisposable
     }
 
     [Fact]
-    public async Task Kills_what_is_left_of_the_group_when_the_main_process_obeys()
+    public async Task Kills_what_is_left_of_the_group_after_the_grace_when_the_main_process_obeys()
     {
-        var (run, ending) = await Started("(trap '' TERM; sleep 600 & echo $!; wait; sleep 600) & echo $!; echo ready; wait", pids: 2);
+        var clock = new FakeTimeProvider();
+        var (run, ending) = await Started("(trap '' TERM; sleep 600 & echo $!; wait; sleep 600) & echo $!; echo ready; wait", pids: 2, clock);
+        await stop.CancelAsync();
+        await Runs.Until(() => Advance(clock, TimeSpan.FromSeconds(1)) && ending.IsCompleted, "the attempt ends");
+        Assert.Equal(RunEnd.Failed("killed by SIGTERM when it was stopped"), await ending);
+        await AllGone(run, 2);
+    }
+
+    // The clock stands still, so the attempt can only end because the script has.
+    [Fact]
+    public async Task Lets_a_script_clean_up_after_its_shell_has_died_and_keeps_that_output()
+    {
+        const string script = "trap 'sleep 0.3; echo clean; exit' TERM; echo ready; while :; do sleep 0.01; done";
+        var (run, ending) = await Started($"({script}); echo unreached", clock: new FakeTimeProvider());
         await stop.CancelAsync();
         Assert.Equal(RunEnd.Failed("killed by SIGTERM when it was stopped"), await ending);
+        Assert.EndsWith("clean\n", run.Output.ToText(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Kills_what_is_left_within_the_grace_when_the_node_cannot_wait_any_longer()
+    {
+        using var kill = new CancellationTokenSource();
+        var (run, ending) = await Started("(trap '' TERM; sleep 600 & echo $!; wait) & echo $$; echo ready; wait", pids: 2, kill: kill.Token);
+        await stop.CancelAsync();
+        await Runs.Until(() => Pids(run).Count(IsAlive) < 2, "the shell has died");
+        await kill.CancelAsync();
+        Assert.Equal(Outcome.Failed, (await ending).Outcome);
         await AllGone(run, 2);
     }
 
