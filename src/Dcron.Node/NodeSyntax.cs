@@ -16,6 +16,11 @@ internal sealed class NodeSyntax
         (DCRON__HTTP__PORT=8081 sets dcron.http.port: two underscores become a dot, one becomes a dash), each --set.
         A node.conf written by init or join in the data directory overrides the --config files. Default file: single.conf.
 
+        Signals (not on Windows):
+          SIGTERM, SIGINT   shut down gracefully; a second SIGINT exits immediately
+          SIGHUP            reload the configuration
+          SIGUSR2           exit for a restart; with dcron.executor.orphans = adopt, commands keep running
+
         Examples:
           dcrond                                             one node, SQLite under ./data, HTTP on 127.0.0.1:8080
           dcrond init --address host1 --store etcd           set up the first node of a cluster; then run dcrond

@@ -66,7 +66,7 @@ internal sealed partial class ExecutorActor
         }
 
         var adopted = ledger.Running;
-        if (adopted > 0) log.Info("Adopted {0} commands from a previous process of this node.", adopted);
+        if (adopted > 0) log.Info("Commands adopted from a previous process of this node: {0}.", adopted);
         foreach (var before in recorded.Values) AdoptOrphan(before);
         if (recorded.Count > 0)
             log.Warning(

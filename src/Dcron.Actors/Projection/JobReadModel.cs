@@ -43,6 +43,9 @@ public sealed class JobReadModel
     /// <summary>Jobs with an attempt that runs, by name.</summary>
     public IReadOnlyList<JobView> Running => running ??= FindRunning();
 
+    /// <summary>Nodes with awaited attempts, by name.</summary>
+    public IReadOnlyList<AwaitedNode> AwaitedNodes => field ??= AwaitedNode.In(Open);
+
     /// <summary>Of few jobs there is anything.</summary>
     public ImmutableDictionary<JobId, JobRemains> Remains { get; }
 

@@ -28,6 +28,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
 {
     private readonly DcronSettings settings;
     private readonly PartitionOptions options;
+    private readonly ReturnGraceLog returnGraceLog = new();
     private readonly FeatureRouter features;
     private readonly TimeProvider clock;
     private readonly Cluster cluster = Cluster.Get(Context.System);
@@ -154,6 +155,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
         {
             Rollback = state.Terms[^1].Rollback,
             StartsPaused = initialPause is not null,
+            ReturnGraceLog = returnGraceLog,
             ReportsSetbacks = () => features.Accepts(new JobsToEvaluate([])),
         };
         var current = settings with { Limits = limits };

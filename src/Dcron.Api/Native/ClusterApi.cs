@@ -1,4 +1,5 @@
 using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
@@ -14,11 +15,11 @@ internal static class ClusterApi
             .Describe("showCluster", "Returns the active scheduler, the start of its term, and the cluster members.")
             .Answers(200, "Cluster");
 
-    private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client)
+    private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client, IJobProjection jobs)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         var cluster = await client.ShowClusterAsync(http.RequestAborted);
         var seen = await client.CompareMembersAsync(http.RequestAborted);
-        return JsonAnswer.Of(cluster.ToResponse(seen));
+        return JsonAnswer.Of(cluster.ToResponse(seen, jobs.Current.AwaitedNodes));
     }
 }

@@ -1,4 +1,5 @@
 using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
@@ -69,10 +70,10 @@ internal static class NodesApi
     private static NodeQuery Read(QueryReader query, HttpRequest request) =>
         new(query.Text("q"), [.. request.Query["tag"].OfType<string>()], query.Word("role", NodeRoles.All), query.Word("status", NodeQuery.Statuses));
 
-    private static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client)
+    private static async Task<IResult> ShowAsync(HttpContext http, string name, IDcronClient client, IJobProjection jobs)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        var node = (await client.ListNodesAsync(http.RequestAborted)).Named(name);
+        var node = (await client.ListNodesAsync(http.RequestAborted)).Named(name, jobs);
         var attempts = await client.ShowAttemptsAsync(name, http.RequestAborted);
         return JsonAnswer.Of(node.ToResponse(attempts));
     }

@@ -1,4 +1,5 @@
 using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
 using Dcron.Application.Jobs;
@@ -52,7 +53,7 @@ internal static class RunsApi
         }
     }
 
-    public static async Task<IResult> KillAsync(HttpContext http, string id, IDcronClient client, JobService jobs)
+    public static async Task<IResult> KillAsync(HttpContext http, string id, IDcronClient client, JobService jobs, IJobProjection projection)
     {
         if (PathNames.Refuse(id, out ExecutionId execution) is { } badId) return badId;
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
@@ -60,7 +61,7 @@ internal static class RunsApi
         var reply = await jobs.KillAsync(execution, note, http.RequestAborted);
         return reply switch
         {
-            JobReply.KillAccepted killed => Killed(killed),
+            JobReply.KillAccepted killed => Killed(killed, projection.Current),
             JobReply.NotFound => await NotOpenAsync(http, client, execution),
             _ => JobsApi.Refusal(reply),
         };
@@ -72,8 +73,13 @@ internal static class RunsApi
         return new ApiProblem(ProblemKind.Refused, $"'{id}' has ended already{(view.Outcome is { } outcome ? $", as {outcome}" : "")}; there is nothing to kill.");
     }
 
-    private static JsonAnswer Killed(JobReply.KillAccepted killed) =>
-        JsonAnswer.Of(new KilledResponse(killed.Execution.ToString(), [.. killed.Nodes]), StatusCodes.Status202Accepted);
+    private static JsonAnswer Killed(JobReply.KillAccepted killed, JobReadModel jobs)
+    {
+        var awaited = jobs.OpenOf(killed.Execution.Job).Where(open => open.Id == killed.Execution).SelectMany(open => open.Attempts)
+            .Where(attempt => attempt.AwaitedUntil is not null).Select(attempt => attempt.Id.Node).ToList();
+        var response = new KilledResponse(killed.Execution.ToString(), [.. killed.Nodes]) { Awaited = awaited.Count == 0 ? null : awaited };
+        return JsonAnswer.Of(response, StatusCodes.Status202Accepted);
+    }
 
     private static async Task<(RunDocument Wanted, ApiProblem? Refusal)> ReadAsync(HttpRequest request)
     {

@@ -1,3 +1,4 @@
+using Dcron.Actors.Projection;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Executions;
 using Dcron.Core.Health;
@@ -29,7 +30,7 @@ internal static class ClusterResponses
     public static NodeGroupResponse ToResponse(this NodeGroup group) =>
         new(group.Value, group.Nodes, group.Up, group.Drained, group.Armed, group.Running, group.Queued);
 
-    public static ClusterResponse ToResponse(this ClusterView cluster, IEnumerable<MembersSeen> seen) => new(
+    public static ClusterResponse ToResponse(this ClusterView cluster, IEnumerable<MembersSeen> seen, IReadOnlyList<AwaitedNode> awaited) => new(
         new ClusterScheduler(cluster.SchedulerNode, cluster.SchedulerAddress, cluster.Term, cluster.Since),
         [.. cluster.Members.Select(node => node.ToResponse())],
         cluster.Partitions,
@@ -38,7 +39,10 @@ internal static class ClusterResponses
         [.. cluster.Terms.Select(term => new ClusterTerm(term.Term, term.Node, term.Since))],
         [.. cluster.Journals.Select(journal => new ClusterJournal(journal.Id, journal.SequenceNr, journal.Snapshot, journal.LastWrite?.InMilliseconds()))],
         [.. seen.Select(view => new ClusterObserver(view.By, view.Members))],
-        cluster.List is { } list ? new(list.Number, [.. list.Members.Select(node => node.Name)], [.. list.Changes.Select(ToResponse)]) : null);
+        cluster.List is { } list ? new(list.Number, [.. list.Members.Select(node => node.Name)], [.. list.Changes.Select(ToResponse)]) : null)
+    {
+        Awaited = awaited.Count == 0 ? null : [.. awaited.Select(node => new ClusterAwaitedNode(node.Name, node.Until, node.Attempts))],
+    };
 
     private static ClusterMembershipChange ToResponse(ListChange change) =>
         new(change.Number, change.At, ListChange.TextOf(change.Kind), [.. change.Nodes.Select(node => node.Name)], change.By, change.Why);

@@ -127,7 +127,7 @@ public sealed partial class GuardedClient(
         var change = new Change("node.drain", $"node/{drain.Node}", drain);
         access.Demand(Right.Administer, change);
         var signed = drain with { By = access.Sign(new OperatorNote(drain.Reason, drain.By)).By };
-        if (!(await whole.ListNodesAsync(cancel)).Named(drain.Node).Roles.Contains(NodeRoles.Executor))
+        if (!(await whole.ListNodesAsync(cancel)).Named(drain.Node, jobs).Roles.Contains(NodeRoles.Executor))
             throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{drain.Node}' cannot be drained because it does not have the executor role.");
         return await ApplyAsync(Right.Administer, change, () => whole.DrainNodeAsync(signed, cancel), SimulateDrain, cancel);
     }

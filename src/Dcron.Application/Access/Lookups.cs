@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
 using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Calendars;
@@ -12,11 +13,12 @@ namespace Dcron.Application.Access;
 public static class Lookups
 {
     /// <exception cref="RefusalException">No node has that name.</exception>
-    public static NodeView Named(this ImmutableArray<NodeView> nodes, string name)
+    public static NodeView Named(this ImmutableArray<NodeView> nodes, string name, IJobProjection jobs)
     {
         if (nodes.FirstOrDefault(node => node.Name == name) is { } found) return found;
-        var near = NearestWord.Of(name, [.. nodes.Select(node => node.Name)]);
-        var remedy = near is null ? "list nodes with dcron node list or GET /api/nodes" : $"did you mean '{near}'?";
+        var remedy = jobs.Current.AwaitedNodes.FirstOrDefault(node => node.Name == name) is { } awaited
+            ? $"it is away, and its attempts are awaited until {Instants.Text(awaited.Until)}. Start dcrond on it."
+            : Suggestion(name, nodes);
         throw new RefusalException(ProblemKind.NodeNotFound, $"Node '{Excerpt.Of(name)}' is not in the cluster; {remedy}");
     }
 
@@ -24,5 +26,15 @@ public static class Lookups
     {
         var found = await Task.WhenAll((await client.ListCalendarsAsync(cancel)).Select(calendar => client.FindCalendarAsync(calendar.Name, cancel)));
         return CalendarCatalogue.Of(0, found.OfType<CalendarDefinition>());
+    }
+
+    private static string Suggestion(string name, ImmutableArray<NodeView> nodes)
+    {
+        const string listNodes = "list nodes with dcron node list or GET /api/nodes";
+        if (NearestWord.Of(name, [.. nodes.Select(node => node.Name)]) is not { } near) return listNodes;
+        // Nodes are usually numbered, so another number is more likely a node that has left than a typo.
+        return WithoutDigits(near).SequenceEqual(WithoutDigits(name)) ? $"it may have left or be restarting; {listNodes}" : $"did you mean '{near}'?";
+
+        static IEnumerable<char> WithoutDigits(string text) => text.Where(c => !char.IsAsciiDigit(c));
     }
 }

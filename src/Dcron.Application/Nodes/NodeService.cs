@@ -44,7 +44,7 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     public async Task LeaveAsync(string name, OperatorNote note, bool force, CancellationToken cancel)
     {
         var (why, nodes) = (Why(note), await client.ListNodesAsync(cancel));
-        RefuseHarm(Departures.WhyNotLeave(nodes.Named(name), nodes), force);
+        RefuseHarm(Departures.WhyNotLeave(nodes.Named(name, jobs), nodes), force);
         if (await client.LeaveAsync(name, rejoin: false, why, cancel)) return;
         throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{name}' is not responding, so it cannot leave gracefully. "
             + $"If it is dead, mark it as down with dcron cluster down {name} or POST /api/cluster/down.");
@@ -55,13 +55,13 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     public async Task<string[]> DownAsync(string? name, OperatorNote note, bool force, CancellationToken cancel)
     {
         var (why, nodes) = (Why(note), await client.ListNodesAsync(cancel));
-        if (name is not null && nodes.All(node => node.Name != name) && IsAwaited(name))
+        if (name is not null && nodes.All(node => node.Name != name) && jobs.Current.AwaitedNodes.Any(node => node.Name == name))
         {
             await client.DownAsync([name], why, cancel);
             return [name];
         }
 
-        NodeView[] down = name is null ? [.. nodes.Where(node => node.Status == "unreachable")] : [nodes.Named(name)];
+        NodeView[] down = name is null ? [.. nodes.Where(node => node.Status == "unreachable")] : [nodes.Named(name, jobs)];
         RefuseHarm(Departures.WhyNotDown(down, nodes), force);
         var names = Array.ConvertAll(down, node => node.Name);
         if (names.Length > 0) await client.DownAsync(names, why, cancel);
@@ -72,7 +72,7 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     public async Task<ClusterView> CheckHandOverAsync(bool force, CancellationToken cancel)
     {
         var cluster = await client.ShowClusterAsync(cancel);
-        RefuseHarm(Departures.WhyNotHandOver(cluster.Members.Named(cluster.SchedulerNode), cluster.Members), force);
+        RefuseHarm(Departures.WhyNotHandOver(cluster.Members.Named(cluster.SchedulerNode, jobs), cluster.Members), force);
         return cluster;
     }
 
@@ -90,7 +90,7 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     {
         var nodes = await client.ListNodesAsync(cancel);
         var answer = await client.DrainNodeAsync(new DrainNode(name, note.Reason, note.By), cancel);
-        return (answer, jobs.Current is { Complete: true } all ? PinnedJobs.To(nodes.Named(name), nodes, all.Jobs) : null);
+        return (answer, jobs.Current is { Complete: true } all ? PinnedJobs.To(nodes.Named(name, jobs), nodes, all.Jobs) : null);
     }
 
     /// <returns>What is left on the node; null: it does not answer.</returns>
@@ -108,13 +108,9 @@ public sealed class NodeService(IDcronClient client, IJobProjection jobs, Caller
     {
         var answer = await client.UndrainNodeAsync(name, cancel);
         // A drained node may be absent. Only a name that is neither drained nor a member is refused.
-        if (answer.Drain is null) _ = (await client.ListNodesAsync(cancel)).Named(name);
+        if (answer.Drain is null) _ = (await client.ListNodesAsync(cancel)).Named(name, jobs);
         return answer;
     }
-
-    // A node that has been removed from the cluster is still named by its awaited attempts.
-    private bool IsAwaited(string node) =>
-        jobs.Current.Open.SelectMany(open => open.Attempts).Any(attempt => attempt.Id.Node == node && attempt.AwaitedUntil is not null);
 
     private static void RefuseHarm(string? harm, bool force)
     {

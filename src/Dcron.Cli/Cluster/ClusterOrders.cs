@@ -26,10 +26,11 @@ internal static class ClusterOrders
         options,
         "down",
         "Marks an unreachable node as down immediately. Its running attempts become Lost, and its pending attempts move to other nodes. "
-            + "Also ends the wait for the awaited attempts of a node that has already been removed.",
+            + "Also ends the wait for the awaited attempts of a node that has already been removed. "
+            + "Use it only if the machine is dead, because commands may still be running on it.",
         "dcron cluster down worker-3",
-        "Mark {0} as down?",
-        "is marked as down",
+        "Unless its machine is dead, commands may still be running on {0}, and their jobs can start again elsewhere. Mark {0} as down?",
+        "is marked as down. Unless its machine is dead, commands may still be running on it, and their jobs can now start elsewhere.",
         (api, node, why, force, cancel) => api.DownAsync(node, why, force, cancel));
 
     public static Verb DownUnreachable(GlobalOptions options) => Order(

@@ -1,3 +1,4 @@
+using Dcron.Cli.Output;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Health;
 using Dcron.Core.Membership;
@@ -13,7 +14,7 @@ internal static class ClusterFindings
     // Bounded, because a node that was replaced under another name never returns.
     private const int DownedWarningHours = 24;
 
-    public static IEnumerable<Finding> Of(ClusterResponse cluster) => Restore(cluster).Concat(Work(cluster));
+    public static IEnumerable<Finding> Of(ClusterResponse cluster) => Restore(cluster).Concat(Awaited(cluster)).Concat(Work(cluster));
 
     public static string SummaryOf(ClusterStall stall) =>
         new Stall(stall.Node, stall.Cause, default, stall.Detail, [.. stall.Jobs.Select(job => JobId.Of(job))]).Summary;
@@ -41,6 +42,13 @@ internal static class ClusterFindings
             "restore",
             $"Jobs may be missing, and all are paused: {pause.Reason}",
             "Unless the restore is still running, repeat 'dcron backup restore' with the same file. Do not resume jobs before it has finished.");
+
+    private static IEnumerable<Finding> Awaited(ClusterResponse cluster) =>
+        from node in cluster.Awaited ?? []
+        select Finding.Doubtful(
+            "awaited",
+            $"{node.Node} is away, and {(node.Attempts == 1 ? "1 attempt is" : $"{node.Attempts} attempts are")} awaited until {node.Until.Text()}",
+            $"Start dcrond there. Run 'dcron cluster down {node.Node}' only if the machine is dead, because commands may still be running on it.");
 
     private static IEnumerable<Finding> Work(ClusterResponse cluster)
     {

@@ -96,7 +96,8 @@ internal static class ExecutionKill
         });
         await session.PrintListAsync(
             killed.ToAsyncEnumerable(), one => one.ExecutionId,
-            () => session.Terminal.Out.WriteLineAsync(killed.IsEmpty ? $"{job} has no {kind} executions" : $"killing {Count(killed.Count)} of {job}"));
+            () => session.Terminal.Out.WriteLineAsync(
+                killed.IsEmpty ? $"{job} has no {kind} executions" : $"killing {Count(killed.Count)} of {job}{Delay(killed.Select(one => one.Value))}"));
     }
 
     private static string Count(int executions) => executions == 1 ? "1 execution" : $"{executions} executions";
@@ -106,6 +107,14 @@ internal static class ExecutionKill
         var nodes = string.Join(", ", answer.Nodes);
         return nodes.Length == 0
             ? $"killed {answer.ExecutionId} (not assigned to any node)"
-            : $"killing {answer.ExecutionId} on {nodes}";
+            : $"killing {answer.ExecutionId} on {nodes}{Delay([answer])}";
     }
+
+    private static string Delay(IEnumerable<KilledResponse> answers) =>
+        answers.SelectMany(answer => answer.Awaited ?? []).Distinct().Order(StringComparer.Ordinal).ToList() switch
+        {
+            [] => "",
+            [var node] => $"; {node} is away, so the kill takes effect there when it returns",
+            var nodes => $"; {NameList.Some(nodes)} are away, so the kill takes effect there when they return",
+        };
 }

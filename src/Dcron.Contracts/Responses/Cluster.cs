@@ -16,7 +16,14 @@ public sealed record ClusterResponse(
     [Description("Journal statistics for the scheduler and each of its partitions.")] IReadOnlyList<ClusterJournal> Journals,
     [Description("The cluster members as seen by each scheduler node. The views should agree.")] IReadOnlyList<ClusterObserver> Seen,
     [Description("The membership table of scheduler nodes. Null if the store has none, as with a file journal, which supports a single scheduler node.")]
-    ClusterMembership? Membership);
+    ClusterMembership? Membership)
+{
+    [OmitEmpty, Description("Nodes that are away while their commands may still be running. Counts only jobs that the caller can view.")]
+    public IReadOnlyList<ClusterAwaitedNode>? Awaited { get; init; }
+}
+
+public sealed record ClusterAwaitedNode(
+    string Node, [Description("Unless the node returns by then, its attempts become `Lost`.")] DateTimeOffset Until, int Attempts);
 
 public sealed record ClusterScheduler(string Node, string Address, [Description("The current term number.")] long Term, DateTimeOffset Since);
 

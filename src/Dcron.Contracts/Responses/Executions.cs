@@ -11,7 +11,8 @@ public sealed record ExecutionResponse(
     [Description("For a manual run, when it was requested.")] DateTimeOffset Due,
     [Schema("Trigger")] string Trigger,
     [Description("The revision of the job definition that it runs.")] long Revision,
-    [Schema("Outcome"), Description("Null until the scheduler has finalized the execution. Once set, the outcome never changes.")] string? Outcome,
+    [Schema("Outcome"), Description("Null until the scheduler has finalized the execution. A late result from its node can still replace `Lost`.")]
+    string? Outcome,
     [Description("One sentence; empty for a plain success.")] string Reason,
     [OmitEmpty, Description("For a rerun: the execution that it replaces for the purposes of dependent jobs.")] string? InPlaceOf,
     [OmitEmpty, Description("Who requested a manual run.")] string By,
@@ -53,7 +54,11 @@ public sealed record AttemptResponse(
 /// <summary>The <c>data</c> of an event of an attempt's output. <c>Skipped</c> counts the bytes left out before it.</summary>
 public sealed record OutputEvent(long Offset, long Skipped, string Text);
 
-public sealed record KilledResponse(string ExecutionId, [Description("Nodes with attempts to stop.")] IReadOnlyList<string> Nodes);
+public sealed record KilledResponse(string ExecutionId, [Description("Nodes with attempts to stop.")] IReadOnlyList<string> Nodes)
+{
+    [OmitEmpty, Description("Those of the nodes that are away. The kill takes effect there when they return.")]
+    public IReadOnlyList<string>? Awaited { get; init; }
+}
 
 [Description("The outcome of one due time.")]
 public sealed record AccountingEntryResponse(

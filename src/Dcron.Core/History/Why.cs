@@ -132,7 +132,7 @@ public static class Why
             : job.Definition.Overlap == OverlapPolicy.Skip ? " The overlap policy 'skip' skips runs meanwhile."
             : "";
         return $"{attempt.Id.Execution} may still be running on {attempt.Id.Node}, which is away. It is awaited until {Text(until)}, and then recorded as lost."
-            + $"{meanwhile} If the node will not return, run 'dcron cluster down {attempt.Id.Node}'.";
+            + $"{meanwhile} Run 'dcron cluster down {attempt.Id.Node}' only if the machine is dead, because commands may still be running on it.";
     }
 
     private static void AddNodes(ImmutableArray<string>.Builder said, JobView job, CandidateHistory book, DateTimeOffset now)

@@ -17,7 +17,7 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>A result of an attempt that is final already, or from a process that does not have it: it changes nothing, and the log names it.</summary>
+/// <summary>A result of an attempt that is final already, or from a process that does not have it: scheduling ignores it, and the log names it.</summary>
 public sealed class LateResultsSpec
 {
     private static readonly DateTimeOffset Noon = new(2026, 11, 24, 12, 0, 0, TimeSpan.Zero);
@@ -51,8 +51,9 @@ public sealed class LateResultsSpec
         Assert.Empty(events);
         Assert.Equal(Outcome.Lost, Assert.Single(partition.Jobs.Find(Job)!.Last).Outcome);
         var line = Assert.Single(log.Lines, l => l.Level == LogLevel.WarningLevel).Text;
-        Assert.StartsWith($"Ignoring a late result for attempt {Attempt}: node n1 reported Succeeded", line);
+        Assert.StartsWith($"Late result for attempt {Attempt}: node n1 reported Succeeded", line);
         Assert.Contains("it was already recorded as Lost (node n1 left the cluster while it ran)", line);
+        Assert.EndsWith("The history shows the late result. Retries and dependent jobs are not re-evaluated.", line);
     }
 
     [Fact]

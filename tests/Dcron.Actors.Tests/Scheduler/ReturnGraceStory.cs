@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Event;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
@@ -30,9 +31,14 @@ internal sealed class ReturnGraceStory
     public static readonly LedgerEntry Adopted = new(Attempt, LedgerPhase.Running, Due) { Adopted = true };
 
     private readonly List<PartitionEvents> journal = [];
+    private readonly ILoggingAdapter log;
+    private readonly PartitionOptions? options;
 
-    public ReturnGraceStory(int grace = 60, string schedule = "0 0 12 * * *", Func<JobDefinition, JobDefinition>? change = null)
+    public ReturnGraceStory(
+        int grace = 60, string schedule = "0 0 12 * * *", Func<JobDefinition, JobDefinition>? change = null, ILoggingAdapter? log = null,
+        PartitionOptions? options = null)
     {
+        (this.log, this.options) = (log ?? new ErrorsFail(), options);
         Partition = NewPartition();
         Partition.TakeOver(Now);
         Tell(new NodesAwaited([]));
@@ -107,7 +113,7 @@ internal sealed class ReturnGraceStory
         round.Conclude(ActorRefs.Nobody);
     }
 
-    private static Partition NewPartition() => new(DcronSettings.From(DcronSettings.Reference), new ErrorsFail());
+    private Partition NewPartition() => new(DcronSettings.From(DcronSettings.Reference), log, options: options);
 
     private static T Stored<T>(T value)
         where T : notnull

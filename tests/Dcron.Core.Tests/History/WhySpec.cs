@@ -90,7 +90,7 @@ public sealed class WhySpec
 
         Assert.Equal(
             "backup.20261124T120100Z may still be running on n1, which is away. It is awaited until 2026-11-24T12:31:00Z, and then recorded as lost."
-                + $"{meanwhile} If the node will not return, run 'dcron cluster down n1'.",
+                + $"{meanwhile} Run 'dcron cluster down n1' only if the machine is dead, because commands may still be running on it.",
             Assert.Single(NotNow(With(d => d with { Overlap = overlap }) with { Open = [awaited] })));
     }
 

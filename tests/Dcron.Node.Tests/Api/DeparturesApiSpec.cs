@@ -61,6 +61,32 @@ public sealed class DeparturesApiSpec : ApiSpec
     }
 
     [Fact]
+    public async Task Names_an_awaited_node_in_the_cluster_in_a_kill_and_in_refusals()
+    {
+        await Host.PutJobAsync("backup", """{"schedule": "0 2 * * *", "work": {"kind": "noop"}}""");
+        var id = ExecutionId.Scheduled(JobId.Of("backup"), FakeClient.Now);
+        var attempt = new AttemptView(new AttemptId(id, "n2", 1), AttemptState.Running, id.Due, id.Due, null) { AwaitedUntil = id.Due.AddMinutes(1) };
+        var open = Client.Executions[id] = new ExecutionView(id, Trigger.Schedule, 1, [attempt]);
+        Client.Keep((await Client.FindJobAsync(id.Job, CancellationToken.None))! with { Open = [open] });
+        const string away = "it is away, and its attempts are awaited until 2026-11-24T07:01:00Z";
+
+        Assert.Contains("""awaited":[{"node":"n2","until":"2026-11-24T07:01:00Z","attempts":1}]""", (await Host.GetAsync("/api/cluster")).Text);
+        Assert.Contains(away, (await Host.GetAsync("/api/nodes/n2")).AssertProblem(404, "node-not-found"));
+        Assert.Contains(away, (await Host.SendAsync(HttpMethod.Post, "/api/nodes/n2/drain")).AssertProblem(404, "node-not-found"));
+        Assert.Contains("""awaited":["n2"]""", (await Host.SendAsync(HttpMethod.Post, $"/api/executions/{id}/kill")).Text);
+    }
+
+    [Theory]
+    [InlineData("worker-2", "it may have left or be restarting")]
+    [InlineData("wroker-1", "did you mean 'worker-1'?")]
+    public async Task Suggests_another_node_only_for_a_likely_typo(string name, string remedy)
+    {
+        Client.Nodes = [Node("worker-1", "up")];
+
+        Assert.Contains(remedy, (await Host.GetAsync($"/api/nodes/{name}")).AssertProblem(404, "node-not-found"));
+    }
+
+    [Fact]
     public async Task Moves_the_scheduler_to_another_node()
     {
         Client.Nodes = [Node("a", "up"), Node("b", "up")];

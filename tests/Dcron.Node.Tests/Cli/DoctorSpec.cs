@@ -153,6 +153,20 @@ public sealed class DoctorSpec
     }
 
     [Fact]
+    public async Task Warns_of_each_awaited_node()
+    {
+        const string cluster = """
+            {"stalls":[],"awaited":[{"node":"b","until":"2026-11-24T07:01:00Z","attempts":5},{"node":"c","until":"2026-11-24T07:02:00Z","attempts":1}]}
+            """;
+
+        var run = await RunAsync(200, Healthy, Node("a", Own), "", cluster);
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Matches("awaited +warning +b is away, and 5 attempts are awaited until 2026-11-24T07:01:00Z.*down b' only if the machine is dead", run.Out);
+        Assert.Matches("awaited +warning +c is away, and 1 attempt is awaited until 2026-11-24T07:02:00Z", run.Out);
+    }
+
+    [Fact]
     public async Task Does_not_call_work_fine_where_stalls_are_not_detected() =>
         Assert.Matches("work +warning +stalls are not detected", (await RunAsync(200, Healthy, Node("a", Own), "", cluster: "{}")).Out);
 

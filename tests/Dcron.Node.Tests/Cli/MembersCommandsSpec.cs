@@ -74,7 +74,8 @@ public sealed class MembersCommandsSpec
 
     [Theory]
     [InlineData("leave n3 --reason old --by ada", "POST /api/cluster/leave", """{"node":"n3","reason":"old","by":"ada"}""", "n3 is leaving\n")]
-    [InlineData("down n3 --force", "POST /api/cluster/down?force=true", """{"node":"n3"}""", "n3 is marked as down\n")]
+    [InlineData("down n3 --force", "POST /api/cluster/down?force=true", """{"node":"n3"}""",
+        "n3 is marked as down. Unless its machine is dead, commands may still be running on it, and their jobs can now start elsewhere.\n")]
     [InlineData("down-unreachable --yes", "POST /api/cluster/down-unreachable", "", "marked as down: n3, n4\n")]
     [InlineData("handover", "POST /api/cluster/handover", "", "a is handing over, ending term 7. Run 'dcron cluster status' to see the new scheduler.\n")]
     public async Task Changes_who_is_in_the_cluster_and_who_schedules(string call, string request, string body, string said)
@@ -96,7 +97,8 @@ public sealed class MembersCommandsSpec
         var script = await server.RunAsync("cluster", "down-unreachable");
 
         Assert.Equal((1, 2, 0), (person.ExitCode, script.ExitCode, server.Requests.Count));
-        Assert.StartsWith("Mark n3 as down? [y/N]", person.Error);
+        Assert.StartsWith("Unless its machine is dead, commands may still be running on n3", person.Error);
+        Assert.Contains("Mark n3 as down? [y/N]", person.Error);
     }
 
     [Fact]

@@ -87,6 +87,7 @@ public sealed class RunCommandsSpec
 
     [Theory]
     [InlineData("""["n1","n2"]""", "killing backup.20261124T070000Z on n1, n2")]
+    [InlineData("""["n2"],"awaited":["n2"]""", "killing backup.20261124T070000Z on n2; n2 is away, so the kill takes effect there when it returns")]
     [InlineData("[]", "killed backup.20261124T070000Z (not assigned to any node)")]
     public async Task Kills_an_execution_and_says_where(string nodes, string said)
     {

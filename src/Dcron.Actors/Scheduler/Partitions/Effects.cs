@@ -44,7 +44,8 @@ internal static class Effects
 
     /// <summary>Queues the history records that no executor is certain to deliver.</summary>
     /// <param name="job">The job before the event.</param>
-    public static void Record(Partition partition, JobEvent e, JobState job)
+    /// <param name="startedAt">The start of a lost attempt, which the journal does not hold.</param>
+    public static void Record(Partition partition, JobEvent e, JobState job, DateTimeOffset? startedAt = null)
     {
         switch (e)
         {
@@ -68,7 +69,8 @@ internal static class Effects
             // An executor persists only the attempts that it started. Its record of any other is lost if its process ends.
             case JobEvent.AttemptFinished { Result.StartedAt: null } x:
                 var open = job.Find(x.Attempt.Execution)!;
-                partition.Outbox.Add(new AttemptRecord(x.Attempt, open.Trigger, open.Revision, x.Result, "", 0, job.Definition.History)
+                var result = x.Result with { StartedAt = startedAt };
+                partition.Outbox.Add(new AttemptRecord(x.Attempt, open.Trigger, open.Revision, result, "", 0, job.Definition.History)
                 {
                     PlannedAt = open.Attempts.FirstOrDefault(a => a.Id == x.Attempt)?.PlannedAt,
                     Request = RunRequests.Of(open),

@@ -12,4 +12,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <param name="ReportsSetbacks">Whether a feature accepts <see cref="JobsToEvaluate"/>, which a reload can change.</param>
 internal sealed record PartitionOptions(
     FormatGate? Formats = null, ExecutionTraces? Traces = null, StoreRollback? Rollback = null, bool StartsPaused = false,
-    Func<bool>? ReportsSetbacks = null);
+    Func<bool>? ReportsSetbacks = null)
+{
+    public ReturnGraceLog ReturnGraceLog { get; init; } = new();
+}

@@ -10,6 +10,8 @@ namespace Dcron.Actors.Scheduler.Partitions;
 // Nodes whose commands outlive their process: how long their attempts are awaited, and which adopted commands must not go on.
 internal sealed partial class PartitionRound
 {
+    private bool isEndingWait;
+
     /// <param name="there">The jobs with open attempts on the process or on its predecessors.</param>
     private void NoteReturnGrace(NodeReady ready, List<JobState> there)
     {
@@ -41,12 +43,33 @@ internal sealed partial class PartitionRound
         foreach (var record in partition.ReturnGraces.OfNodes(down.Nodes))
         {
             if (partition.Nodes.IsEligible(record.Supervisor)) continue;
+            if (partition.UncertainNodes.IsAbout(record.Process)) partition.Options.ReturnGraceLog.Downed(partition.Log, record);
             partition.ReturnGraces.Withdraw(record);
             // The end of its successor would no longer lead to it.
             if (record.Supervisor != record.Process) Take(new NodeGone(record.Process));
             partition.UncertainNodes.Expire(record.Process, now);
         }
     }
+
+    private void StartWaiting(NodeGone gone)
+    {
+        var until = now + WaitFor(gone.On);
+        partition.UncertainNodes.Add(gone, until);
+        if (partition.ReturnGraces.Find(gone.On) is { } process) partition.Options.ReturnGraceLog.Began(partition.Log, process, until);
+    }
+
+    private void StopWaiting(NodeGone gone)
+    {
+        if (partition.ReturnGraces.Find(gone.On) is { } process && HasOpenOn(gone.On)) partition.Options.ReturnGraceLog.Expired(partition.Log, process);
+        isEndingWait = true;
+        ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, Doubt.Expired));
+        isEndingWait = false;
+        partition.ReturnGraces.Forget(gone.On);
+    }
+
+    // Only after a wait: a node that is back at once records a more exact reason, which a record with a start time could replace (see Evidence).
+    private DateTimeOffset? StartOfAwaited(JobEvent e) =>
+        isEndingWait && e is JobEvent.AttemptFinished lost && partition.Started.TryGetValue(lost.Attempt, out var at) ? at : null;
 
     /// <summary>How long the attempts of a process stay open once it is gone.</summary>
     private TimeSpan WaitFor(Incarnation on) =>

@@ -6,7 +6,7 @@ using Dcron.Core.Nodes;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
-// Results that come too late, or from a process that no longer has the attempt, change nothing; the log names them.
+// Results that come too late, or from a process that no longer has the attempt, do not affect scheduling; the log names them.
 internal sealed partial class PartitionRound
 {
     private const int MaxUnknownAttempts = 1000;
@@ -31,8 +31,13 @@ internal sealed partial class PartitionRound
         var (id, result) = (report.Attempt, report.Result);
         if (KnownEnd(id) is { } known && known.Outcome != result.Outcome)
         {
+            // The executor writes the history itself, where an observed result replaces a presumed one (see Evidence).
+            var correctsHistory = result.Outcome != Outcome.Lost && (known.Outcome == Outcome.Lost || known.StartedAt is null);
             partition.Log.Warning(
-                "Ignoring a late result for attempt {0}: node {1} reported {2} at {3:u}, but it was already recorded as {4} ({5}).",
+                correctsHistory
+                    ? "Late result for attempt {0}: node {1} reported {2} at {3:u}, but it was already recorded as {4} ({5}). "
+                        + "The history shows the late result. Retries and dependent jobs are not re-evaluated."
+                    : "Ignoring a late result for attempt {0}: node {1} reported {2} at {3:u}, but it was already recorded as {4} ({5}).",
                 id, id.Node, result.Outcome, result.FinishedAt, known.Outcome, known.Reason);
             return;
         }

@@ -71,7 +71,7 @@ internal sealed partial class PartitionRound
         var predecessors = partition.Nodes.Gone(gone.On);
         context = partition.Context(now);
         if (hasWork) ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, DoubtAbout(gone.On)));
-        if (hasWork && HasOpenOn(gone.On)) partition.UncertainNodes.Add(gone, now + WaitFor(gone.On));
+        if (hasWork && HasOpenOn(gone.On)) StartWaiting(gone);
         else partition.ReturnGraces.Forget(gone.On);
         foreach (var predecessor in predecessors) Take(new NodeGone(predecessor, gone.StoppedBy));
     }
@@ -80,11 +80,7 @@ internal sealed partial class PartitionRound
     public void TakeDoubts()
     {
         if (hasNewNodes && !(context.AwaitsNodes && partition.Nodes.Awaited > FewNodes)) TakeDue([.. partition.Waiting]);
-        foreach (var gone in partition.UncertainNodes.TakeDue(now))
-        {
-            ForJobsOn(gone.On, d => Results.NodeGone(d, gone.On, gone.StoppedBy, Doubt.Expired));
-            partition.ReturnGraces.Forget(gone.On);
-        }
+        foreach (var gone in partition.UncertainNodes.TakeDue(now)) StopWaiting(gone);
     }
 
     private void Take(NodesKnown known)

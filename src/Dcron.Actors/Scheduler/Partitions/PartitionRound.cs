@@ -252,9 +252,10 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     {
         foreach (var (before, e) in decision.Steps)
         {
+            var startedAt = StartOfAwaited(e);
             Forget(e);
             if (e is JobEvent.AttemptFinished given && given.Attempt != reported) partition.PresumedResults.Add(given.Attempt, given.Result);
-            if (before is not null) Effects.Record(partition, e, before);
+            if (before is not null) Effects.Record(partition, e, before, startedAt);
             if (before is not null) partition.Closed.Note(before, e);
             partition.Deleted.Note(before, e);
             // Where the decision ends with the job gone, nothing of it was left to order.

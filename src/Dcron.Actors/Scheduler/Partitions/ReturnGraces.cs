@@ -21,6 +21,8 @@ internal sealed class ReturnGraces
     /// <summary>Zero: its attempts are not awaited.</summary>
     public TimeSpan Of(Incarnation process) => known.GetValueOrDefault(process)?.ReturnGrace ?? TimeSpan.Zero;
 
+    public AdoptingProcess? Find(Incarnation process) => known.GetValueOrDefault(process);
+
     public Incarnation SupervisorOf(Incarnation process) => known.GetValueOrDefault(process)?.Supervisor ?? process;
 
     /// <summary>The earlier processes for which this one was the last to answer.</summary>

@@ -1,0 +1,15 @@
+using Dcron.Core.Executions;
+
+namespace Dcron.Actors.Projection;
+
+/// <summary>A node that is away while its commands may still be running. Once it is removed from the cluster, only its attempts name it.</summary>
+/// <param name="Until">When the first of its attempts becomes lost.</param>
+public sealed record AwaitedNode(string Name, DateTimeOffset Until, int Attempts)
+{
+    internal static IReadOnlyList<AwaitedNode> In(IEnumerable<ExecutionView> open) =>
+    [
+        .. open.SelectMany(execution => execution.Attempts).Where(attempt => attempt.AwaitedUntil is not null).GroupBy(attempt => attempt.Id.Node)
+            .Select(node => new AwaitedNode(node.Key, node.Min(attempt => attempt.AwaitedUntil!.Value), node.Count()))
+            .OrderBy(node => node.Name, StringComparer.Ordinal),
+    ];
+}

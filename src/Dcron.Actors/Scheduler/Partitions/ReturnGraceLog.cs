@@ -1,0 +1,41 @@
+using Akka.Event;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Scheduler.Partitions;
+
+/// <summary>Logs the start and the end of the wait for a node once. Each partition waits separately, so all of them share one instance.</summary>
+internal sealed class ReturnGraceLog
+{
+    private const int MaxRemembered = 20_000;
+
+    private readonly Lock gate = new();
+    private readonly HashSet<(Incarnation Supervisor, bool HasEnded)> logged = [];
+
+    public void Began(ILoggingAdapter log, AdoptingProcess process, DateTimeOffset until)
+    {
+        if (IsFirst(process, hasEnded: false))
+            log.Info("Waiting until {0} for node {1} to return, because its commands may still be running.", Instants.Text(until), process.Node);
+    }
+
+    public void Expired(ILoggingAdapter log, AdoptingProcess process)
+    {
+        if (IsFirst(process, hasEnded: true))
+            log.Warning("Node {0} did not return within its return grace. Its awaited attempts are recorded as Lost.", process.Node);
+    }
+
+    public void Downed(ILoggingAdapter log, AdoptingProcess process)
+    {
+        if (IsFirst(process, hasEnded: true))
+            log.Warning("No longer waiting for node {0}, because an operator marked it as down. Its awaited attempts are recorded as Lost.", process.Node);
+    }
+
+    // Keyed by supervisor, because the commands that a process had adopted are awaited together with its own.
+    private bool IsFirst(AdoptingProcess process, bool hasEnded)
+    {
+        lock (gate)
+        {
+            if (logged.Count >= MaxRemembered) logged.Clear();
+            return logged.Add((process.Supervisor, hasEnded));
+        }
+    }
+}

@@ -1,0 +1,60 @@
+using Akka.Event;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Tests.Simulation;
+using Dcron.Core.Primitives;
+using static Dcron.Actors.Tests.Scheduler.ReturnGraceStory;
+
+namespace Dcron.Actors.Tests.Scheduler;
+
+/// <summary>What the log and the history say about the wait for a node that has attempts in two partitions.</summary>
+public sealed class ReturnGraceLogSpec
+{
+    private const string Waiting = "Waiting until 2026-11-24T12:01:00Z for node n1 to return, because its commands may still be running.";
+
+    private readonly KeptLog log = new();
+    private readonly ReturnGraceStory[] partitions;
+
+    public ReturnGraceLogSpec()
+    {
+        var options = new PartitionOptions();
+        partitions = [new(log: log, options: options), new(log: log, options: options)];
+        foreach (var story in partitions)
+        {
+            story.Start();
+            story.Gone(A);
+        }
+    }
+
+    private IEnumerable<string> Lines => log.Lines.Where(line => line.Level >= LogLevel.InfoLevel).Select(line => line.Text);
+
+    [Fact]
+    public void Logs_the_wait_and_its_expiry_once_and_keeps_the_start_time()
+    {
+        foreach (var story in partitions) story.Until(60);
+
+        Assert.Equal([Waiting, "Node n1 did not return within its return grace. Its awaited attempts are recorded as Lost."], Lines);
+        var result = Assert.Single(partitions[0].Partition.Outbox.Unacknowledged.Attempts).Result;
+        Assert.Equal((Outcome.Lost, Due), (result.Outcome, result.StartedAt));
+    }
+
+    [Fact]
+    public void Logs_once_that_an_operator_ended_the_wait()
+    {
+        foreach (var story in partitions) story.Tell(new DownNodes(["n1"], "dead"));
+
+        Assert.Equal([Waiting, "No longer waiting for node n1, because an operator marked it as down. Its awaited attempts are recorded as Lost."], Lines);
+    }
+
+    [Fact]
+    public void Logs_no_expiry_for_a_node_that_returns()
+    {
+        foreach (var story in partitions)
+        {
+            story.Ready(B, 60, [A], Adopted);
+            story.Until(120);
+        }
+
+        Assert.Equal([Waiting], Lines);
+    }
+}
