@@ -79,7 +79,7 @@ starts_waiting() {
     api POST "jobs/$1/run" | jq -er .executionId >"/root/$1.id" && until_true test -e "/tmp/$1.began"
 }
 
-has_output() { api GET "executions/$1" | jq -e '.outcome and .attempts[0].output'; }
+has_output() { api GET "executions/$1" | jq -e '.outcome and (.attempts[0].output // "") != ""'; }
 
 # has_true_result NAME: one attempt, with the command's exit code and all its output, which includes the memory limit that it was under at its end.
 has_true_result() {
@@ -157,10 +157,15 @@ phase_install() {
   check 'the node restarts without adopt' restarts
   check 'limits hold without adopt' runs memory 'dd if=/dev/zero of=/dev/null bs=100M count=1' Failed 'limits.memory'
   rm "$override"
+
+  # Not at the next reboot: the job that then runs each second can delay an emulated node beyond its drain timeout.
+  check 'the node restarts with adopt' restarts
+  check 'a job is running when the reboot begins' starts_job_for_shutdown
 }
 
 phase_survival() {
   check 'the node is ready after a reboot' ready
+  check 'the reboot waited for the running job' was_drained
   check 'a job leaves a daemon behind' runs daemon '(while sleep 1; do echo alive; touch /tmp/daemon.alive; done) &' Succeeded ''
   check 'a long job starts' starts_waiting long
   check 'the memory limit kills a job beside it' runs memory 'dd if=/dev/zero of=/dev/null bs=100M count=1' Failed 'limits.memory'
@@ -176,13 +181,11 @@ phase_survival() {
   install --mode 666 /dev/null /share/ticks
   put_job tick 'echo $DCRON_DUE_TIME >>/share/ticks' 'schedule: "* * * * * *"'
   check 'a job runs each second' ticks_go_on
-  check 'a job is running when the reboot begins' starts_job_for_shutdown
 }
 
 phase_after_reboot() {
   check 'jobs go on after a reboot' ticks_go_on
   check 'no due time ran twice across the reboot' no_tick_twice
-  check 'the reboot waited for the running job' was_drained
   touch /share/after_reboot.done /share/cut
   sleep infinity
 }
