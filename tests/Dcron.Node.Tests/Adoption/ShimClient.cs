@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Security.Cryptography;
 using System.Text;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -19,6 +20,8 @@ internal sealed class ShimClient : IBootClock
     public const string Node = "n1";
 
     public static readonly DateTimeOffset Due = new(2026, 11, 24, 7, 0, 0, TimeSpan.Zero);
+
+    private static readonly ConcurrentDictionary<string, DateTimeOffset> DueOfTest = [];
 
     private readonly BootClock bootClock = new();
 
@@ -48,7 +51,9 @@ internal sealed class ShimClient : IBootClock
     /// <summary>An adoptable attempt without timeout or fence. Its context is the job's name.</summary>
     public static Run RunOf(string job, ShellWork work)
     {
-        var id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Due), Node, 1);
+        // A node whose shim has died searches the whole machine for its attempts, and must not find those of another test.
+        var due = DueOfTest.GetOrAdd(TestContext.Current.Test!.UniqueID, _ => Due.AddSeconds(-RandomNumberGenerator.GetInt32(1_000_000_000)));
+        var id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), due), Node, 1);
         var attempt = new ArmedAttempt(id, Due, Trigger.Schedule, 1, work, null, TimeSpan.FromHours(1), HistoryPolicy.Default);
         return new Run(attempt, Node, new OutputBuffer(), TimeProvider.System) { Handover = new Handover(Encoding.UTF8.GetBytes(job), Due, Fence: null) };
     }
