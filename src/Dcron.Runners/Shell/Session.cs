@@ -27,11 +27,11 @@ public static class Session
 
     /// <summary>Whether the first process or anything else of its session still runs. Until then no other process gets its number.</summary>
     public static bool HasRemains(ProcessIdentity first, Unix unix) =>
-        ProcessIdentity.Of(first.Pid, unix) == first || (unix.HasProc && ProcessStat.Of(first.Pid) is not { Runs: true } && HasProcesses(first.Pid));
+        ProcessIdentity.Of(first.Pid, unix) == first || (unix.HasProc && OutlivesLeader(first.Pid, unix));
 
-    /// <summary>Whether a session whose first process was reaped still has others. A new process with that number shows that it has none.</summary>
+    /// <summary>Whether a session whose first process has ended still has others. A new process with that number shows that it has none.</summary>
     public static bool OutlivesLeader(int session, Unix unix) =>
-        LibC.kill(session, 0) != 0 && (unix.HasProc ? HasProcesses(session) : LibC.kill(-session, 0) == 0);
+        unix.HasProc ? ProcessStat.Of(session) is not { Runs: true } && HasProcesses(session) : LibC.kill(session, 0) != 0 && LibC.kill(-session, 0) == 0;
 
     /// <summary>The first processes of all sessions of this machine that still run; none where <see cref="IsKnown"/> is false.</summary>
     public static IEnumerable<ProcessStat> Leaders() => IsKnown ? All().Where(p => p.Pid == p.Session && p.Runs) : [];
