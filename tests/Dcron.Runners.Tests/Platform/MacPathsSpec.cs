@@ -36,6 +36,21 @@ public sealed class MacPathsSpec
     }
 
     [Fact]
+    public async Task Lets_a_script_clean_up_after_its_shell_has_died()
+    {
+        using var stop = new CancellationTokenSource();
+        const string script = "trap 'sleep 0.3; echo clean; exit' TERM; echo ready; while :; do sleep 0.01; done";
+        var run = Runs.Of(new ShellWork { Command = $"({script}); echo unreached" });
+        var ending = Runs.EndOf(runner, run with { Attempt = run.Attempt with { KillGrace = TimeSpan.FromHours(1) } }, stop.Token);
+        await Runs.Until(() => run.Output.Written > 0, "the script is ready");
+
+        await stop.CancelAsync();
+
+        await ending;
+        Assert.EndsWith("clean\n", run.Output.ToText(), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Knows_an_orphan_by_number_and_start_and_ends_its_group()
     {
         var run = Runs.Of(new ShellWork { Command = "echo $$; sleep 600 & echo $!; wait" });
