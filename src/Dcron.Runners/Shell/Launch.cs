@@ -58,7 +58,7 @@ public sealed record Launch(
         var environment = node.Copy(run.Rules.Inherited);
         if (!OperatingSystem.IsWindows()) environment.TryAdd("PATH", Programs.DefaultPath);
         if (account is not null) ActAs(account, work, environment);
-        else if (!OperatingSystem.IsWindows()) CompleteForNode(work, node, environment);
+        else if (!OperatingSystem.IsWindows()) CompleteForNode(work, environment);
         if (run.TraceParent is { } trace) environment["TRACEPARENT"] = trace;
         foreach (var (name, value) in work.Environment) environment[name] = value;
         Describe(run, environment);
@@ -135,10 +135,10 @@ public sealed record Launch(
     }
 
     // A node that a service manager started has none of these, and "rm -rf $HOME/tmp/*" would clear /tmp.
-    private static void CompleteForNode(ShellWork work, NodeEnvironment node, Dictionary<string, string> environment)
+    private static void CompleteForNode(ShellWork work, Dictionary<string, string> environment)
     {
         environment.TryAdd("SHELL", work.Shell ?? "/bin/sh");
-        if (new[] { "HOME", "USER", "LOGNAME" }.All(environment.ContainsKey) || node.Account is not { } own) return;
+        if (new[] { "HOME", "USER", "LOGNAME" }.All(environment.ContainsKey) || Account.FindNodesOwn() is not { } own) return;
         environment.TryAdd("HOME", own.Home);
         environment.TryAdd("USER", own.Name);
         environment.TryAdd("LOGNAME", own.Name);

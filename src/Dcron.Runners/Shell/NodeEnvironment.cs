@@ -1,5 +1,4 @@
 using System.Collections;
-using Dcron.Runners.Platform;
 using Dcron.Runners.Policy;
 using Dcron.Runners.Secrets;
 
@@ -22,7 +21,6 @@ public sealed class NodeEnvironment
 
     private readonly Dictionary<string, string> variables = new(Names);
     private Selection? selection;
-    private Account? account;
 
     public NodeEnvironment(IDictionary variables)
     {
@@ -32,10 +30,6 @@ public sealed class NodeEnvironment
             if (!ConfiguresTheNode(name)) this.variables[name] = (string?)entry.Value ?? "";
         }
     }
-
-    /// <summary>The node's own account, which supplies the variables that a login would have set. Like those, it is read once.</summary>
-    /// <exception cref="CannotStartException"/>
-    public Account? Account => account ??= Account.FindNodesOwn();
 
     public Dictionary<string, string> Copy(InheritedVariables inherited)
     {
