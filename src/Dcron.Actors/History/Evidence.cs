@@ -12,8 +12,10 @@ public static class Evidence
     /// Of two records of one attempt the greater evidence stays, and among equals the later. What was seen beats what was concluded
     /// (Lost is a conclusion), then a record that knows the start beats one that does not, then one with output beats one without.
     /// </summary>
-    public static int Of(AttemptRecord record) =>
-        (record.Result.Outcome == Outcome.Lost ? 0 : 4) + (record.Result.StartedAt is null ? 0 : 2) + (record.Output.Length == 0 ? 0 : 1);
+    public static int Of(AttemptRecord record) => Of(record.Result) + (record.Output.Length == 0 ? 0 : 1);
+
+    /// <summary>The same for a result without its output.</summary>
+    public static int Of(AttemptResult result) => (result.Outcome == Outcome.Lost ? 0 : 4) + (result.StartedAt is null ? 0 : 2);
 
     /// <summary>The one of two records of the same attempt that stays.</summary>
     public static AttemptRecord Better(AttemptRecord earlier, AttemptRecord later) => Of(later) >= Of(earlier) ? later : earlier;

@@ -1,4 +1,5 @@
 using Akka.Event;
+using Dcron.Actors.History;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
@@ -31,8 +32,8 @@ internal sealed partial class PartitionRound
         var (id, result) = (report.Attempt, report.Result);
         if (KnownEnd(id) is { } known && known.Outcome != result.Outcome)
         {
-            // The executor writes the history itself, where an observed result replaces a presumed one (see Evidence).
-            var correctsHistory = result.Outcome != Outcome.Lost && (known.Outcome == Outcome.Lost || known.StartedAt is null);
+            // The executor writes the history itself.
+            var correctsHistory = Evidence.Of(result) >= Evidence.Of(known);
             partition.Log.Warning(
                 correctsHistory
                     ? "Late result for attempt {0}: node {1} reported {2} at {3:u}, but it was already recorded as {4} ({5}). "
