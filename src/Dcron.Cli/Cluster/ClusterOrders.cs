@@ -36,10 +36,10 @@ internal static class ClusterOrders
     public static Verb DownUnreachable(GlobalOptions options) => Order(
         options,
         "down-unreachable",
-        "Marks all unreachable nodes as down immediately.",
+        "Marks all unreachable nodes as down immediately. Use it only if their machines are dead, because commands may still be running on them.",
         "dcron cluster down-unreachable --yes",
         named: false,
-        "Mark all unreachable nodes as down?",
+        "Unless their machines are dead, commands may still be running, and their jobs can start again elsewhere. Mark all unreachable nodes as down?",
         (api, _, why, force, cancel) => api.DownUnreachableAsync(why, force, cancel),
         (answer, _) => (answer.Nodes, answer.Nodes.Count > 0 ? $"marked as down: {string.Join(", ", answer.Nodes)}" : "all nodes are reachable"));
 

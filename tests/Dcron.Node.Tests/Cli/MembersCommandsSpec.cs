@@ -102,6 +102,17 @@ public sealed class MembersCommandsSpec
     }
 
     [Fact]
+    public async Task Warns_of_running_commands_before_it_downs_all_unreachable_nodes()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, "{}"));
+
+        var person = await server.RunAsync("n\n", ["cluster", "down-unreachable"], terminal => terminal with { CanAsk = true });
+
+        Assert.Empty(server.Requests);
+        Assert.StartsWith("Unless their machines are dead, commands may still be running", person.Error);
+    }
+
+    [Fact]
     public async Task Names_the_option_that_forces_what_the_server_refuses()
     {
         await using var server = await FakeServer.StartAsync(_ => (409, """{"detail":"It answers. To do it all the same, add ?force=true."}"""));
