@@ -38,6 +38,18 @@ public sealed class ShimServerSpec
         await serving;
     }
 
+    [Fact]
+    public void A_fault_while_reporting_keeps_the_outcome_and_exit_code_that_are_known()
+    {
+        var known = new Ended { Key = 7, Outcome = (int)Outcome.Succeeded, ExitCode = 0 };
+        var command = new HeldCommand(new Start { Held = new Held { Key = 7 } }, TimeProvider.System) { Result = known };
+
+        var ended = command.GiveUp(new IOException("no memory"));
+
+        Assert.Equal((Outcome.Succeeded, true, 0), ((Outcome)ended.Outcome, ended.HasExitCode, ended.ExitCode));
+        Assert.Contains("no memory", ended.Reason, StringComparison.Ordinal);
+    }
+
     private static Ended FirstResult(ShimChannel node)
     {
         while (true)
