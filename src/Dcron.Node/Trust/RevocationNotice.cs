@@ -23,7 +23,7 @@ internal static class RevocationNotice
     }
 
     /// <summary>
-    /// Shuts down a node that was revoked while it was off. Its peers hang up without a reason, so it would try to join for ever, and the
+    /// Shuts down a node that was revoked while it was off. Its peers disconnect without a reason, so it would retry joining forever, and the
     /// commands that it has adopted would run on.
     /// </summary>
     /// <returns>As <see cref="AskIfRevokedAsync"/>, once the node has joined or stops.</returns>

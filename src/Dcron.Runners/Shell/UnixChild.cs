@@ -12,8 +12,8 @@ namespace Dcron.Runners.Shell;
 [UnsupportedOSPlatform("windows")]
 internal sealed class UnixChild : ChildProcess
 {
-    private static readonly TimeSpan FirstLook = TimeSpan.FromMilliseconds(2);
-    private static readonly TimeSpan LatestLook = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan MinPollInterval = TimeSpan.FromMilliseconds(2);
+    private static readonly TimeSpan MaxPollInterval = TimeSpan.FromMilliseconds(200);
 
     private readonly Lock gate = new();
     private readonly TaskCompletionSource<ChildExit> exited = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -110,7 +110,8 @@ internal sealed class UnixChild : ChildProcess
     public override async Task AllEndedAsync()
     {
         await Exited;
-        for (var pause = FirstLook; IsStillStopping(); pause = pause * 2 < LatestLook ? pause * 2 : LatestLook) await Task.Delay(pause, TimeProvider.System);
+        for (var pause = MinPollInterval; IsStillStopping(); pause = pause * 2 < MaxPollInterval ? pause * 2 : MaxPollInterval)
+            await Task.Delay(pause, TimeProvider.System);
     }
 
     public override void Kill()
