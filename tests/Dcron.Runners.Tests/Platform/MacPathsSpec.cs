@@ -41,7 +41,7 @@ public sealed class MacPathsSpec
         using var stop = new CancellationTokenSource();
         const string script = "trap 'sleep 0.3; echo clean; exit' TERM; echo ready; while :; do sleep 0.01; done";
         var run = Runs.Of(new ShellWork { Command = $"({script}); echo unreached" });
-        var ending = Runs.EndOf(runner, run with { Attempt = run.Attempt with { KillGrace = TimeSpan.FromHours(1) } }, stop.Token);
+        var ending = Runs.EndOf(runner, run, stop.Token);
         await Runs.Until(() => run.Output.Written > 0, "the script is ready");
 
         await stop.CancelAsync();
