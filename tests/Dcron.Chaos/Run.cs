@@ -132,17 +132,27 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
         say($"all jobs are paused after {ledger.CountStarts()} launches; waiting for what runs");
     }
 
+    // A job that queues its overlapping runs may have minutes of backlog, so only a wait without progress counts against the cluster.
+    private static async Task<IReadOnlyList<string>> StillOpenAsync(Collector collector, CancellationToken stop)
+    {
+        IReadOnlyList<string> open = [];
+        var fewest = int.MaxValue;
+        while (fewest > 0 && await Wait.TryUntilAsync(SettleWithin, HasAdvancedAsync, stop)) fewest = open.Count;
+        return open;
+
+        async Task<bool> HasAdvancedAsync()
+        {
+            if ((open = (await collector.JobsAsync()).Open).Count > 0) return open.Count < fewest;
+            // A dependent job may start a moment after its upstream job has ended, and a record may follow the end by a moment.
+            await Wait.ForAsync(AfterEnd, stop);
+            return (open = (await collector.JobsAsync()).Open).Count < fewest;
+        }
+    }
+
     private async Task<Evidence> GatherAsync(IReadOnlyList<ChaosJob> mix, DateTimeOffset began, CancellationToken stop)
     {
         var collector = new Collector(api!);
-        IReadOnlyList<string> open = [];
-        // A follower may start a moment after its parent has ended, and a record may follow the end by a moment.
-        await Wait.TryUntilAsync(SettleWithin, async () =>
-        {
-            if ((open = (await collector.JobsAsync()).Open).Count > 0) return false;
-            await Wait.ForAsync(AfterEnd, stop);
-            return (open = (await collector.JobsAsync()).Open).Count == 0;
-        }, stop);
+        var open = await StillOpenAsync(collector, stop);
         say(open.Count == 0 ? "all attempts have ended; reading the history" : $"{open.Count} executions are open still; reading the history");
         var (present, _) = await collector.JobsAsync();
         List<string> names = [.. mix.Select(j => j.Name)];
