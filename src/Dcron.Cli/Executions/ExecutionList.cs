@@ -63,9 +63,15 @@ internal static class ExecutionList
 
             grid.Add(
                 execution.Id, execution.Outcome ?? AttemptText.Outcome(last), string.Join(',', attempts.Select(attempt => attempt.Node).Distinct()),
-                attempts.Count, AttemptText.Started(last), AttemptText.Took(last), execution.Reason.Length > 0 ? execution.Reason : last.Reason);
+                attempts.Count, AttemptText.Started(last), AttemptText.Took(last), Reason(execution, last));
         }
 
         grid.Print(terminal);
     }
+
+    // A kill gives the execution its reason at once, but an awaited attempt keeps running until its node returns.
+    private static string? Reason(ExecutionResponse execution, AttemptResponse last) =>
+        execution.Attempts.FirstOrDefault(attempt => attempt.AwaitedUntil is not null) is { } awaited
+            ? execution.Reason.Length > 0 ? $"{execution.Reason} (pending: {awaited.Reason})" : awaited.Reason
+            : execution.Reason.Length > 0 ? execution.Reason : last.Reason;
 }

@@ -78,7 +78,8 @@ internal static class StatusVerb
             facts.Add("nodes", $"{report.NodesUp} of {cluster.Members.Count} up");
             var (running, queued) = (cluster.Members.Sum(node => node.Running ?? 0), cluster.Members.Sum(node => node.Queued ?? 0));
             var waiting = report.Waiting == 0 ? "" : $", {report.Waiting}{(report.Waiting < MaxWaiting ? "" : " or more")} waiting for a concurrency limit";
-            facts.Add("attempts", $"{running} running, {queued} queued{waiting}");
+            var awaited = cluster.Awaited is [_, ..] away ? $", {away.Sum(node => node.Attempts)} awaited" : "";
+            facts.Add("attempts", $"{running} running{awaited}, {queued} queued{waiting}");
             facts.Add("paused labels", string.Join(", ", cluster.Pauses.Select(pause => pause.Label).OfType<string>()));
         }
 

@@ -99,6 +99,20 @@ public sealed class RunCommandsSpec
         Assert.Equal(("POST /api/executions/backup.20261124T070000Z/kill", """{"reason":"it hangs","by":"ada"}"""), Assert.Single(server.Requests));
     }
 
+    [Theory]
+    [InlineData("", "  node n1 is away\n")]
+    [InlineData("killed by ada", "  killed by ada (pending: node n1 is away)\n")]
+    public async Task Lists_an_execution_with_the_reason_of_its_awaited_attempt(string reason, string shown)
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200, $$"""
+            {"items":[{"id":"backup.20261124T070000Z","reason":"{{reason}}","attempts":[
+                {"node":"n1","state":"running","awaitedUntil":"2026-11-24T07:01:00Z","reason":"node n1 is away"},
+                {"node":"n2","state":"running","reason":""}]}]}
+            """));
+
+        Assert.EndsWith(shown, (await server.RunAsync("execution", "list")).Out);
+    }
+
     [Fact]
     public async Task Follows_a_run_that_never_had_a_node_to_its_reason()
     {

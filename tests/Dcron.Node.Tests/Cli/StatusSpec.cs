@@ -65,6 +65,21 @@ public sealed class StatusSpec
     }
 
     [Fact]
+    public async Task Counts_the_attempts_of_nodes_that_are_away()
+    {
+        const string Awaited = """[{"node":"b","until":"2026-11-24T07:01:00Z","attempts":5},{"node":"c","until":"2026-11-24T07:02:00Z","attempts":1}]""";
+        await using var server = await FakeServer.StartAsync(request => request switch
+        {
+            "GET /health/ready" => (200, """{"checks":{"scheduler":{"status":"ok"}}}"""),
+            "GET /api/nodes" => (200, $$"""{"items":[{{Node}}]}"""),
+            "GET /api/cluster" => (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}],"stalls":[],"awaited":{{Awaited}} }"""),
+            _ => (200, """{"items":[]}"""),
+        });
+
+        Assert.Contains("2 running, 6 awaited, 0 queued\n", (await server.RunAsync("status")).Out);
+    }
+
+    [Fact]
     public async Task Exits_with_3_if_no_node_answers()
     {
         await using var proxy = await FakeServer.StartAsync(_ => (502, "Bad gateway"));
