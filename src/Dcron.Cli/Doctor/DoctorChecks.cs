@@ -40,7 +40,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         yield return Versions(nodes);
         if (InheritedEnvironment(nodes) is { } inherited) yield return inherited;
         if (Problem(nodes, "reload", names => $"the last reload failed on {names}, and a restart may fail too") is { } reload) yield return reload;
-        if (Problem(nodes, "shim", names => $"commands on {names} cannot start, or would not survive a restart") is { } shim) yield return shim;
+        if (Problem(nodes, "shim", names => $"the shim that runs the commands has a problem on {names}") is { } shim) yield return shim;
         if (Adoption(nodes) is { } adoption) yield return adoption;
         if (!hasScheduler) yield break;
 

@@ -65,7 +65,7 @@ public sealed record PulseRequest(string Node, Incarnation From, long Stamp, Dat
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.Adoptable"/>
     public int Adoptable { get; init; }
 
-    /// <summary>Why its commands cannot start or cannot be adopted, with the remedy; null: its shim works, or it has none.</summary>
+    /// <summary>Why its commands cannot start, cannot be adopted or were recently lost, with the remedy; null: its shim works, or it has none.</summary>
     public string? ShimProblem { get; init; }
 
     /// <summary>Only from a linked executor, after a reload that changed its tags or failed.</summary>

@@ -11,7 +11,7 @@ public static class NodeProblems
 
     public static ImmutableSortedDictionary<string, string> None => ImmutableSortedDictionary<string, string>.Empty;
 
-    /// <param name="shim">Why the node's commands cannot start or cannot be adopted, with the remedy.</param>
+    /// <param name="shim">Why the node's commands cannot start, cannot be adopted or were recently lost, with the remedy.</param>
     /// <param name="reload">See <see cref="NodeProfile.ReloadProblem"/>.</param>
     public static ImmutableSortedDictionary<string, string> Of(string? shim, string? reload)
     {

@@ -33,6 +33,25 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_dead_shim_is_reported_for_an_hour_although_a_new_one_works()
+    {
+        var node = await machine.StartAsync();
+        node.Start("job", Gates.Command("job"));
+        await Gates.UntilBegunAsync("job");
+        Assert.Null(node.Shims.Problem);
+
+        Gates.Signal(Gates.Shim("job"), LibC.SigKill);
+        await Gates.UntilEndedAsync("job");
+        await Until.TrueAsync("a warning", Until.Patience, () => !node.Warnings.IsEmpty);
+        Assert.Equal(Outcome.Succeeded, (await node.Start("next", "true").EndAsync()).Outcome);
+
+        node.Clock.Advance(TimeSpan.FromMinutes(59));
+        Assert.Matches(@"^The shim died at \S+Z \(killed by SIGKILL\)", node.Shims.Problem);
+        node.Clock.Advance(TimeSpan.FromMinutes(1));
+        Assert.Null(node.Shims.Problem);
+    }
+
+    [Fact]
     public async Task A_frozen_shim_is_killed_with_its_commands_after_a_minute_of_unanswered_pings()
     {
         var node = await machine.StartAsync();

@@ -55,7 +55,7 @@ public sealed class DoctorSpec
 
         var run = await RunAsync(200, Healthy, $"{Node("a", Own)},{broken}", "");
 
-        Assert.Matches(@"(?s)shim +warning +commands on b cannot start.*On b: Cannot start the shim\.", run.Out);
+        Assert.Matches(@"(?s)shim +warning +the shim that runs the commands has a problem on b.*On b: Cannot start the shim\.", run.Out);
     }
 
     [Fact]

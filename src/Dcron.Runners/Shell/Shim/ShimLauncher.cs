@@ -5,7 +5,8 @@ using Dcron.Runners.Shell.Shim.Proto;
 namespace Dcron.Runners.Shell.Shim;
 
 /// <summary>Starts a shim in a session of its own, and under systemd in a scope of its own if its commands are to outlive the service.</summary>
-internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Action<string> warn)
+/// <param name="died">Called with the cause if a shim that has started ends abnormally.</param>
+internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Action<string> warn, Action<string> died)
 {
     // The node's runtime settings favour throughput; a shim has little to compute, and several may live at once.
     private static readonly Dictionary<string, string> SmallRuntime = new(StringComparer.Ordinal)
@@ -77,8 +78,9 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
 
     private async Task WarnOfDeathAsync(ChildProcess process, Task<string> errors)
     {
-        if (await process.Exited is { Code: not 0 } exit)
-            warn($"The shim (process {process.Pid}) has ended: {exit.Reason}. Its commands are lost; a new shim takes its place. {await errors}".TrimEnd());
+        if (await process.Exited is not { Code: not 0 } exit) return;
+        died(exit.Reason);
+        warn($"The shim (process {process.Pid}) has ended: {exit.Reason}. Its commands are lost; a new shim takes its place. {await errors}".TrimEnd());
     }
 
     private static async Task<string> ReadErrorsAsync(Stream errors)

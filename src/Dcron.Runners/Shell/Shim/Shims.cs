@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using Dcron.Core.Executions;
+using Dcron.Core.Primitives;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Shell.Shim.Proto;
@@ -16,6 +17,9 @@ public sealed class Shims
 {
     private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
 
+    // A new shim takes over at once, so without this a shim that keeps dying would look healthy.
+    private static readonly TimeSpan DeathIsReportedFor = TimeSpan.FromHours(1);
+
     private readonly Lock gate = new();
     private readonly ShimOptions options;
     private readonly TimeProvider clock;
@@ -28,6 +32,7 @@ public sealed class Shims
     private List<ShimCommand> adopted = [];
     private Task<ShimConnection>? own;
     private volatile string? problem;
+    private volatile Death? lastDeath;
     private bool isDetached;
 
     public Shims(ShimOptions options, TimeProvider clock, IBootClock bootClock, Action<string> warn)
@@ -43,7 +48,7 @@ public sealed class Shims
     }
 
     /// <inheritdoc cref="Dcron.Core.Executor.PulseRequest.ShimProblem"/>
-    public string? Problem => problem;
+    public string? Problem => problem ?? (lastDeath is { } death && clock.GetElapsedTime(death.Timestamp) < DeathIsReportedFor ? death.Problem : null);
 
     /// <summary>The process that holds the pipes of new commands; null: there is none just now.</summary>
     public int? OwnPid => Volatile.Read(ref own) is { IsCompletedSuccessfully: true, Result: { IsDead: false } shim } ? shim.Pid : null;
@@ -165,7 +170,7 @@ public sealed class Shims
     {
         try
         {
-            var launcher = new ShimLauncher(options, clock, warn);
+            var launcher = new ShimLauncher(options, clock, warn, NoteDeath);
             var shim = await launcher.StartAsync();
             problem = launcher.Problem;
             return shim;
@@ -176,6 +181,11 @@ public sealed class Shims
             throw new CannotStartException($"node {options.Node} cannot start its shim: {fault.Message}", fault);
         }
     }
+
+    private void NoteDeath(string cause) => lastDeath = new Death(
+        clock.GetTimestamp(),
+        $"The shim died at {Instants.Text(clock.GetUtcNow())} ({cause}), and any commands in it were lost. "
+        + "Check the node's log, and the kernel's log for an out-of-memory kill.");
 
     private async Task<ShimConnection?> AttachAsync(ShimSocket socket)
     {
@@ -207,4 +217,6 @@ public sealed class Shims
     {
         lock (gate) return own is { IsCompletedSuccessfully: true } ? [.. earlier, own.Result] : [.. earlier];
     }
+
+    private sealed record Death(long Timestamp, string Problem);
 }
