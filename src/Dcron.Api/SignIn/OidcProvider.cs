@@ -1,3 +1,4 @@
+using Dcron.HttpHandlers;
 using Microsoft.IdentityModel.Protocols;
 
 namespace Dcron.Api.SignIn;
@@ -12,7 +13,7 @@ public sealed class OidcProvider : IDisposable
     {
         (this.issuer, this.log) = (issuer, log);
         var handler = new SocketsHttpHandler { UseProxy = !issuer.IsLoopback, UseCookies = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
-        Http = new HttpClient(handler) { Timeout = TimeSpan.FromSeconds(20), MaxResponseContentBufferSize = 1 << 20 };
+        Http = new HttpClient(new ConnectionResetHandler(handler)) { Timeout = TimeSpan.FromSeconds(20), MaxResponseContentBufferSize = 1 << 20 };
         Http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
         var documents = new HttpDocumentRetriever(Http) { RequireHttps = issuer.Scheme == Uri.UriSchemeHttps };
         // A key that the provider has withdrawn is not to count any longer.

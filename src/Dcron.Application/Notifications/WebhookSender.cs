@@ -1,3 +1,5 @@
+using Dcron.HttpHandlers;
+
 namespace Dcron.Application.Notifications;
 
 /// <summary>Posts to whoever wants to be told, a few at a time, and tries again for a while where nobody is there to take it.</summary>
@@ -13,7 +15,11 @@ public sealed partial class WebhookSender(HttpClient http, TimeProvider clock, I
 
     private readonly SemaphoreSlim places = new(AtOnce);
 
-    public static HttpClient Client() => new(new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) }) { Timeout = Timeout.InfiniteTimeSpan };
+    public static HttpClient Client()
+    {
+        var handler = new SocketsHttpHandler { AllowAutoRedirect = false, PooledConnectionLifetime = TimeSpan.FromMinutes(5) };
+        return new HttpClient(new ConnectionResetHandler(handler)) { Timeout = Timeout.InfiniteTimeSpan };
+    }
 
     /// <summary>Ends when the notice was answered or given up. An answer that refuses it is final, unless it says that the receiver cannot now.</summary>
     public async Task SendAsync(Func<HttpRequestMessage> notice, ExecutionId execution, CancellationToken cancel)

@@ -1,3 +1,5 @@
+using Dcron.HttpHandlers;
+
 namespace Dcron.Contracts.Client;
 
 /// <summary>
@@ -81,6 +83,6 @@ internal sealed class EndpointFailover : HttpMessageHandler
         };
         if (endpoint.Trust is { } trust)
             handler.SslOptions.RemoteCertificateValidationCallback = (_, shown, chain, errors) => trust.Accepts(shown, chain, errors);
-        return new HttpMessageInvoker(handler);
+        return new HttpMessageInvoker(new ConnectionResetHandler(handler));
     }
 }

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using Dcron.HttpHandlers;
 
 namespace Dcron.Contracts.Dkron;
 
@@ -32,7 +33,7 @@ public sealed class DkronServer
     public async Task<IReadOnlyList<JsonElement>> ReadJobsAsync(TimeSpan timeout, CancellationToken cancel)
     {
         var handler = new SocketsHttpHandler { AllowAutoRedirect = false, UseCookies = false, UseProxy = !JobsUrl.IsLoopback };
-        using var http = new HttpClient(handler) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxBytes };
+        using var http = new HttpClient(new ConnectionResetHandler(handler)) { Timeout = Timeout.InfiniteTimeSpan, MaxResponseContentBufferSize = MaxBytes };
         using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancel);
         deadline.CancelAfter(timeout);
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");

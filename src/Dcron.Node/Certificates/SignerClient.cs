@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
 using System.Text.Json;
+using Dcron.HttpHandlers;
 using Dcron.Node.Hocon;
 
 namespace Dcron.Node.Certificates;
@@ -27,7 +28,7 @@ internal sealed class SignerClient : IDisposable
         };
         handler.SslOptions.RemoteCertificateValidationCallback =
             (_, shown, _, _) => (disbelief = shown is X509Certificate2 certificate ? whyNot(certificate) : "it presented no certificate") is null;
-        http = new HttpClient(handler) { BaseAddress = new Uri($"https://{JoinProtocol.ServerName}"), Timeout = timeout };
+        http = new HttpClient(new ConnectionResetHandler(handler)) { BaseAddress = new Uri($"https://{JoinProtocol.ServerName}"), Timeout = timeout };
     }
 
     /// <summary>This machine's end of the last connection.</summary>

@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Dcron.Core.Work;
+using Dcron.HttpHandlers;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Policy;
 
@@ -60,7 +61,7 @@ internal sealed class HttpClients
     }
 
     private static HttpMessageInvoker Make(HttpTls tls, Pems pems, string node) =>
-        new(new SocketsHttpHandler
+        new(new ConnectionResetHandler(new SocketsHttpHandler
         {
             AllowAutoRedirect = false, // see Redirects
             AutomaticDecompression = DecompressionMethods.All,
@@ -70,7 +71,7 @@ internal sealed class HttpClients
             ConnectCallback = ConnectAsync,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // names of jobs may be of any script
             SslOptions = Options(tls, pems, node),
-        });
+        }));
 
     // A server that vanishes without a word would otherwise keep an attempt without timeout running for ever.
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken stop)
