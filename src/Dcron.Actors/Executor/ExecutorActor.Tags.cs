@@ -1,4 +1,6 @@
+using System.Collections.Immutable;
 using Akka.Actor;
+using Akka.Event;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Settings;
 using Dcron.Core.Executor;
@@ -11,6 +13,7 @@ internal sealed partial class ExecutorActor
 {
     private readonly Reloadable<NodeProfile?> profile = ReloadedSettings.Of(Context.System).Profile;
     private (long Term, long Number, NodeProfile? Profile) session;
+    private ImmutableSortedDictionary<string, string>? ignoredTags;
 
     // A repeated hello gets the ledger again, but the scheduler may keep the first answer.
     private void NoteSession(Hello hello)
@@ -20,6 +23,16 @@ internal sealed partial class ExecutorActor
 
     private void AskForHelloIfRetagged()
     {
-        if (!ReferenceEquals(profile.Value?.Tags, session.Profile?.Tags)) scheduler.Tell(new OrdersTaken(ledger.Term, self, lastOrders) { WantsHello = true });
+        var tags = profile.Value?.Tags;
+        // The releases that do not await a node do not know reloads either.
+        if (!schedulerAwaits) WarnOfIgnoredTags(tags);
+        else if (!ReferenceEquals(tags, session.Profile?.Tags)) scheduler.Tell(new OrdersTaken(ledger.Term, self, lastOrders) { WantsHello = true });
+    }
+
+    private void WarnOfIgnoredTags(ImmutableSortedDictionary<string, string>? tags)
+    {
+        if (ReferenceEquals(tags, ignoredTags)) return;
+        ignoredTags = tags;
+        log.Warning("The active scheduler runs an earlier release, which ignores reloaded tags. If you have changed this node's tags, restart the node.");
     }
 }

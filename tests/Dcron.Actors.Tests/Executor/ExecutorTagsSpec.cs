@@ -1,0 +1,54 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.Settings;
+using Dcron.Core.Executor;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Tests.Executor;
+
+/// <summary>An executor whose tags are reloaded.</summary>
+public sealed class ExecutorTagsSpec(ITestOutputHelper output) : ExecutorTest(output)
+{
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+
+    [Fact]
+    public async Task Warns_once_of_an_older_scheduler_and_gives_the_tags_to_its_successor()
+    {
+        var log = CreateTestProbe();
+        Sys.EventStream.Subscribe(log, typeof(Warning));
+        var executor = Start();
+        await HelloAsync(executor, 1, awaitsReturn: false);
+        await ConfirmAsync(executor);
+        await AdvanceAsync(executor, Second);
+        await NothingCameAsync(log);
+
+        var profile = Reload();
+        await AdvanceAsync(executor, Second);
+        await AdvanceAsync(executor, Second);
+
+        Assert.Contains("ignores reloaded tags", $"{(await log.ExpectMsgAsync<Warning>()).Message}", StringComparison.Ordinal);
+        await NothingCameAsync(log);
+        Assert.Equal(profile, (await HelloAsync(executor, 2, awaitsReturn: true)).Profile);
+    }
+
+    [Fact]
+    public async Task Asks_a_current_scheduler_for_a_new_session()
+    {
+        var executor = Start();
+        await HelloAsync(executor, 1, awaitsReturn: true);
+
+        Reload();
+        await AdvanceAsync(executor, Second);
+
+        Assert.True((await Scheduler.ExpectMsgAsync<OrdersTaken>()).WantsHello);
+    }
+
+    private NodeProfile Reload()
+    {
+        var none = ImmutableSortedDictionary<string, string>.Empty;
+        var profile = new NodeProfile(1, none.Add("dc", "us"), none);
+        ReloadedSettings.Of(Sys).Profile.Set(profile);
+        return profile;
+    }
+}
