@@ -39,7 +39,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         yield return Clocks(nodes);
         yield return Versions(nodes);
         if (InheritedEnvironment(nodes) is { } inherited) yield return inherited;
-        if (Problem(nodes, "reload", names => $"the last reload failed on {names}, and a restart may fail too") is { } reload) yield return reload;
+        if (Problem(nodes, "reload", names => $"the reloaded configuration is not in effect on {names}") is { } reload) yield return reload;
         if (Problem(nodes, "shim", names => $"the shim that runs the commands has a problem on {names}") is { } shim) yield return shim;
         if (Adoption(nodes) is { } adoption) yield return adoption;
         if (!hasScheduler) yield break;

@@ -7,6 +7,6 @@ namespace Dcron.Core.Nodes;
 /// <param name="Settings">As <see cref="NodeRoles.SettingsOf"/> returns them.</param>
 public sealed record NodeProfile(long Revision, ImmutableSortedDictionary<string, string> Tags, ImmutableSortedDictionary<string, string> Settings)
 {
-    /// <summary>Why the node's last reload failed; null: it succeeded.</summary>
+    /// <summary>Why the node's last reload failed, or which settings still need a restart; null: all of it is in effect.</summary>
     public string? ReloadProblem { get; init; }
 }

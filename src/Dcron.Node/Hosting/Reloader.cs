@@ -40,12 +40,12 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         {
             var causes = string.Join("; ", e.Problems);
             log.Error("Reload failed, and the previous settings stay in effect. Invalid configuration: {Problems:l}", causes);
-            Publish($"Fix the configuration and reload it. {causes}");
+            Publish($"The reload failed, and a restart may fail too. Fix these errors and reload: {causes}");
         }
         catch (Exception e)
         {
             log.Error(e, "Reload failed: {Reason:l}. Restart the node to apply its configuration", e.Message);
-            Publish($"Restart the node to apply its configuration. {e.Message}");
+            Publish($"The reload failed. Restart the node to apply its configuration. Cause: {e.Message}");
         }
     }
 
@@ -72,13 +72,16 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         var before = reloaded ?? started;
         ConfigReload.Check(before, read);
         var next = ConfigReload.Merge(before, read);
-        ofHost?.Set(ConfigReload.Merge(ofHost.Value, read) with { ReloadProblem = null });
-        (reloaded, problem) = (next, null);
+        var pending = ConfigReload.ChangedKeys(next, read);
+        // 'systemctl reload' prints nothing, so doctor must name these too.
+        var needsRestart = pending.Count == 0 ? null : NodeProblems.Shorten($"Restart the node to apply {string.Join(", ", pending)}.");
+        ofHost?.Set(ConfigReload.Merge(ofHost.Value, read) with { ReloadProblem = needsRestart });
+        (reloaded, problem) = (next, needsRestart);
 
         // The outcome is logged if either level allows it.
         var level = LogLevels.LevelOf(next);
         levels.Set((LogEventLevel)Math.Min((int)level, (int)levels.Own.MinimumLevel));
-        Report(ConfigReload.ChangedKeys(before, next), ConfigReload.ChangedKeys(next, read));
+        Report(ConfigReload.ChangedKeys(before, next), pending);
         foreach (var warning in read.Warnings.Except(started.Warnings)) log.Warning("{Warning}", warning);
         levels.Set(level);
     }

@@ -34,7 +34,7 @@ public sealed class DoctorSpec
         Assert.Matches(@"nodes +warning +b cannot be reached\. Restart", run.Out);
         Assert.Matches(@"clocks +warning +c is off by 900ms\. Synchronize the clocks with NTP", run.Out);
         Assert.Matches(@"versions +warning +0\.1\.0 on a; 0\.2\.0 on b, c\.", run.Out);
-        Assert.Matches(@"targets +warning +no node has the tags required by j \(gpu=a100 dc=eu\)\.", run.Out);
+        Assert.Matches(@"targets +warning +no node has the tags required by j \(gpu=a100 dc=eu\)\. If a node with these tags is down, start it", run.Out);
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class DoctorSpec
         var run = await RunAsync(200, Healthy, $"{Node("a", Own)},{Rejecting("b", "")},{Rejecting("c", "dcron.http.prot: unknown setting")}", "");
 
         Assert.Equal(0, run.ExitCode);
-        Assert.Matches(@"(?s)reload +warning +the last reload failed on b, c,.*On c: dcron\.http\.prot: unknown setting", run.Out);
+        Assert.Matches(@"(?s)reload +warning +the reloaded configuration is not in effect on b, c.*On c: dcron\.http\.prot: unknown setting", run.Out);
         Assert.DoesNotContain("shim", run.Out, StringComparison.Ordinal);
 
         static string Rejecting(string name, string cause) =>

@@ -32,9 +32,9 @@ public sealed class ReloadedNodesSpec : IAsyncDisposable
         await ReloadAsync(executor, "dcron.node.tags.dc = us\ndcron.executor.limits.memory = lots", "Reload failed");
         await UntilLoggedAsync(executor, "Ignoring SIGUSR1");
         Assert.Contains("dcron.executor.limits.memory: 'lots'", executor.Log, StringComparison.Ordinal);
-        await UntilDoctorSaysAsync(@"reload +warning +the last reload failed on x,.* On x: .*dcron\.executor\.limits\.memory: 'lots'");
+        await UntilDoctorSaysAsync(@"reload +warning +.* not in effect on x\. On x: The reload failed.*dcron\.executor\.limits\.memory: 'lots'");
         await ReloadAsync(Scheduler, "dcron.limits.cluster = many", "Reload failed");
-        await UntilDoctorSaysAsync(@"reload +warning +the last reload failed on s, x,.* On s: .*dcron\.limits\.cluster: 'many'");
+        await UntilDoctorSaysAsync(@"reload +warning +.* not in effect on s, x\. On s: The reload failed.*dcron\.limits\.cluster: 'many'");
         Assert.Equal("s rack=r1, x dc=eu", await TagsAsync());
 
         await ReloadAsync(
@@ -47,7 +47,7 @@ public sealed class ReloadedNodesSpec : IAsyncDisposable
             "Restart the node to apply dcron.executor.max-running");
         await UntilLoggedAsync(Scheduler, "DBG Executor x resent its ledger");
         await UntilAsync("the list has the new tags", async () => await TagsAsync() == "s , x dc=us");
-        await UntilDoctorSaysAsync(@"\A(?!.*reload failed).*versions +ok");
+        await UntilDoctorSaysAsync(@"reload +warning +.* not in effect on x\. On x: Restart the node to apply dcron\.executor\.max-running\.");
 
         await RunAsync("allowed", "ulimit -t", "us");
         Assert.Equal("77\n", await Scheduler.Http.GetStringAsync($"/api/executions/{await UntilEndedAsync("allowed", "Succeeded")}/output"));

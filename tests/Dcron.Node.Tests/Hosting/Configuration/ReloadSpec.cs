@@ -84,6 +84,10 @@ public sealed class ReloadSpec : IDisposable
         Assert.Equal([$"{done} and applied dcron.alerts.slack.url", pending, $"{done}: no reloadable setting has changed", pending], lines);
         Assert.Equal((started.Http, TimeSpan.FromSeconds(15)), (host.Value.Http, DcronSettings.From(host.Value.Hocon).ArmAhead));
         Assert.Equal("15s", ConfigReload.AgreedOf(host.Value)["dcron.scheduler.arm-ahead"]);
+        Assert.Equal($"{pending}.", host.Value.ReloadProblem);
+
+        Reload(Start);
+        Assert.Null(host.Value.ReloadProblem);
     }
 
     [Theory]
