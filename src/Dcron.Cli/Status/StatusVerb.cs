@@ -75,10 +75,12 @@ internal static class StatusVerb
         if (report.Cluster is { } cluster)
         {
             facts.Add("scheduler", $"{cluster.Scheduler.Node} (term {cluster.Scheduler.Term}, active since {cluster.Scheduler.Since.Text()})");
-            facts.Add("nodes", $"{report.NodesUp} of {cluster.Members.Count} up");
+            var away = cluster.Awaited ?? [];
+            var removed = away.Select(node => node.Node).Except(cluster.Members.Select(member => member.Name)).Count();
+            facts.Add("nodes", $"{report.NodesUp} of {cluster.Members.Count} up{(removed == 0 ? "" : $", {removed} more away")}");
             var (running, queued) = (cluster.Members.Sum(node => node.Running ?? 0), cluster.Members.Sum(node => node.Queued ?? 0));
             var waiting = report.Waiting == 0 ? "" : $", {report.Waiting}{(report.Waiting < MaxWaiting ? "" : " or more")} waiting for a concurrency limit";
-            var awaited = cluster.Awaited is [_, ..] away ? $", {away.Sum(node => node.Attempts)} awaited" : "";
+            var awaited = away.Count == 0 ? "" : $", {away.Sum(node => node.Attempts)} awaited";
             facts.Add("attempts", $"{running} running{awaited}, {queued} queued{waiting}");
             facts.Add("paused labels", string.Join(", ", cluster.Pauses.Select(pause => pause.Label).OfType<string>()));
         }

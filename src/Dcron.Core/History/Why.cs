@@ -116,7 +116,7 @@ public static class Why
     private static void AddOpen(ImmutableArray<string>.Builder said, JobView job, ExecutionView open, Func<ExecutionId, int?> placeOf)
     {
         foreach (var attempt in open.Attempts)
-            if (attempt.AwaitedUntil is { } until) said.Add(Awaited(job, attempt, until));
+            if (attempt.AwaitedUntil is { } until) said.Add(Awaited(job, attempt, until, isKilled: open.Reason.Length > 0));
         var waits = open.Attempts.Where(a => a is { Reason.Length: > 0, Result: null, AwaitedUntil: null }).Select(a => a.Reason).Distinct().ToList();
         var place = placeOf(open.Id) is { } number ? $"; position {number} in the queue" : "";
         if (waits.Count > 0) said.Add($"{open.Id} has not started: {string.Join("; ", waits)}{place}.");
@@ -126,13 +126,14 @@ public static class Why
 
     private static bool IsRunning(AttemptView attempt) => attempt is { State: AttemptState.Running, AwaitedUntil: null };
 
-    private static string Awaited(JobView job, AttemptView attempt, DateTimeOffset until)
+    private static string Awaited(JobView job, AttemptView attempt, DateTimeOffset until, bool isKilled)
     {
+        var kill = isKilled ? " Its kill takes effect when the node returns." : "";
         var meanwhile = attempt.State == AttemptState.Revoking ? " No further runs are planned until then."
             : job.Definition.Overlap == OverlapPolicy.Skip ? " The overlap policy 'skip' skips runs meanwhile."
             : "";
         return $"{attempt.Id.Execution} may still be running on {attempt.Id.Node}, which is away. It is awaited until {Text(until)}, and then recorded as lost."
-            + $"{meanwhile} Run 'dcron cluster down {attempt.Id.Node}' only if the machine is dead, because commands may still be running on it.";
+            + $"{kill}{meanwhile} Run 'dcron cluster down {attempt.Id.Node}' only if the machine is dead, because commands may still be running on it.";
     }
 
     private static void AddNodes(ImmutableArray<string>.Builder said, JobView job, CandidateHistory book, DateTimeOffset now)

@@ -95,6 +95,15 @@ public sealed class WhySpec
     }
 
     [Fact]
+    public void Says_that_the_kill_of_an_awaited_attempt_is_pending()
+    {
+        var open = Open(1);
+        var killed = open with { Reason = "killed by ada", Attempts = [open.Attempts[0] with { AwaitedUntil = Now.AddMinutes(1) }] };
+
+        Assert.Contains("Its kill takes effect when the node returns.", Assert.Single(NotNow(Due() with { Open = [killed] })));
+    }
+
+    [Fact]
     public void Says_that_a_job_which_it_runs_after_does_not_exist()
     {
         var after = new AfterSchedule([JobId.Of("load"), JobId.Of("check")], AfterOn.Success, AfterJoin.All);

@@ -65,7 +65,7 @@ public sealed class StatusSpec
     }
 
     [Fact]
-    public async Task Counts_the_attempts_of_nodes_that_are_away()
+    public async Task Counts_the_nodes_that_are_away_and_their_attempts()
     {
         const string Awaited = """[{"node":"b","until":"2026-11-24T07:01:00Z","attempts":5},{"node":"c","until":"2026-11-24T07:02:00Z","attempts":1}]""";
         await using var server = await FakeServer.StartAsync(request => request switch
@@ -76,7 +76,7 @@ public sealed class StatusSpec
             _ => (200, """{"items":[]}"""),
         });
 
-        Assert.Contains("2 running, 6 awaited, 0 queued\n", (await server.RunAsync("status")).Out);
+        Assert.Matches("1 of 1 up, 2 more away\nattempts +2 running, 6 awaited, 0 queued\n", (await server.RunAsync("status")).Out);
     }
 
     [Fact]
