@@ -24,7 +24,7 @@ public sealed class UnadoptableNodeSpec
         await Until.SeenAsync(
             "doctor warns of the shim",
             async () => (await jobs.TryAsync("doctor")).Out,
-            said => Regex.IsMatch(said, "shim +warning +commands on only .*On only: The shim cannot listen in", RegexOptions.Singleline, Until.Patience));
+            said => Regex.IsMatch(said, @"shim +warning .*On only: The shim cannot listen in .*exists\. Commands", RegexOptions.None, Until.Patience));
         await node.SignalAsync("USR2");
 
         await jobs.UntilLoggedAsync(node, "Draining: waiting for 1 running attempts");

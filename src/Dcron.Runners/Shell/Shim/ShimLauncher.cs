@@ -68,7 +68,8 @@ internal sealed class ShimLauncher(ShimOptions options, TimeProvider clock, Acti
 
         if (welcome.WhyNoSocket.Length > 0)
         {
-            Problem = $"The shim cannot listen in {options.SocketFolder}: {welcome.WhyNoSocket}. Commands cannot be adopted. Fix that, and restart the node.";
+            Problem = $"The shim cannot listen in {options.SocketFolder}: {welcome.WhyNoSocket.TrimEnd('.')}. "
+                + "Commands cannot be adopted. Fix that, and restart the node.";
             warn(Problem);
         }
 
