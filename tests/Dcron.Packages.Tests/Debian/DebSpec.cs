@@ -86,7 +86,9 @@ public sealed partial class DebSpec
         await TicksAsync(machine);
         await machine.UntilAsync($"line=$({forOthers[^1]}); $line --name second --data-dir /root/second --set akka.remote.dot-netty.tcp.port=4054");
 
-        await machine.DoAsync("grep -x dcron-shim /proc/[0-9]*/comm; dpkg --unpack /media/dcron.deb; dpkg --remove dcron");
+        // Without -q, grep fails if any process ends while it reads.
+        await machine.DoAsync("grep -qsx dcron-shim /proc/[0-9]*/comm");
+        await machine.DoAsync("dpkg --unpack /media/dcron.deb; dpkg --remove dcron");
         await machine.FailAsync("readlink /proc/[0-9]*/exe | grep dcrond");
 
         await machine.FailAsync("rm -f /var/lib/dcron/*-shm; cat /dev/zero >/var/lib/dcron/filler");
