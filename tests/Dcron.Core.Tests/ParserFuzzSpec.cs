@@ -16,7 +16,9 @@ public sealed class ParserFuzzSpec
     private static readonly string[] Schedules =
     [
         "0 3 * * *", "*/15 9-17 1,15 jan-jun mon-fri", "30 */5 2 L * ?", "0 0 * * 5#3", "0 0 15W * *", "0 0 * * 5L", "H/15 H * * *", "0 0 29 2 *", "@daily",
-        "@every 1h30m", "@at 2027-06-01T07:00:00Z", "@manually", "@reboot", "0 3 1 * * | 0 3 * * 1",
+        "@every 1h30m", "@at 2027-06-01T07:00:00Z", "@manually", "@reboot", "0 3 1 * * | 0 3 * * 1", "@every 2w from 2027-01-08T06:00+01:00",
+        "H(0-29)/10 H(0-7) 1 * 2", "0 12 * * ? *", "0 0 9 ? * 2-6/2", "0 0/5 9 ? * 6#3 2027-2029", "cron(0 18 ? * 6L *)", "rate(5 minutes)",
+        "at(2027-01-08T06:00:00)", "OnCalendar=Mon..Fri 27-01,07~03 09..17/2:00:30 UTC", "CRON_TZ=Asia/Tokyo 0 3 1 * 1/2",
     ];
 
     private static readonly string[] Crontabs =
@@ -60,9 +62,12 @@ public sealed class ParserFuzzSpec
 
     private static bool ParseSchedule(string text)
     {
-        if (!ScheduleParser.TryParse(text, "Europe/Berlin", JobId.Of("a"), out var schedule, out _)) return false;
+        // A translated expression counts as understood, so that the corpus covers the other dialects too.
+        if (!ScheduleParser.TryParse(text, "Europe/Berlin", JobId.Of("a"), out var schedule, out var problems))
+            return problems.Any(problem => problem.Message.Contains("; in Dcron, write", StringComparison.Ordinal));
         Assert.False(schedule.Next(Now) <= Now);
         Assert.NotEmpty(ScheduleWords.Of(schedule));
+        Assert.All(ScheduleWarnings.Of(schedule), warning => Assert.NotEmpty(warning));
         return true;
     }
 

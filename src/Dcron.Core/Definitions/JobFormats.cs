@@ -1,8 +1,10 @@
+using Dcron.Core.Calendars;
 using Dcron.Core.Connectors;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Definitions;
 
-/// <summary>Which storage format a job needs.</summary>
+/// <summary>Which storage format a job or a calendar needs.</summary>
 public static class JobFormats
 {
     /// <summary>
@@ -14,6 +16,20 @@ public static class JobFormats
         ConnectorWork { NewerFields: [var field, ..] } => $"work.{field.Name}",
         ConnectorWork { Connector: ConnectorKind.RabbitMq } work when work.Text("routingKey") is "" => "an empty work.routingKey",
         _ when job.Inputs.Any(input => input.Kind == InputKind.Secret) => "a secret input",
+        _ when Format3Syntax(job.Schedule) is { } syntax => syntax,
         _ => JobFields.Format3.FirstSet(job),
+    };
+
+    /// <summary>As for a job: a calendar stores the schedules of its windows as text.</summary>
+    public static string? Format3Feature(CalendarDefinition calendar) => Format3Syntax(calendar.Windows.Select(window => window.Start));
+
+    private static string? Format3Syntax(IEnumerable<Schedule> schedules) => schedules.Select(Format3Syntax).FirstOrDefault(syntax => syntax is not null);
+
+    private static string? Format3Syntax(Schedule schedule) => schedule switch
+    {
+        UnionSchedule union => Format3Syntax(union.Parts),
+        AnchoredSchedule => "a schedule with '@every ... from'",
+        CronSchedule when HashRanges.AreIn(schedule.Text) => "a schedule with 'H(a-b)'",
+        _ => null,
     };
 }

@@ -6,7 +6,7 @@ namespace Dcron.Core.Rules;
 
 /// <summary>
 /// What keeps a job from doing as it says, though nothing is wrong with its document: the same for API, pages, command line and doctor. Each warning
-/// begins with the member of the document that it is about, <c>target:</c> or <c>after:</c>, by which programs tell what it is.
+/// begins with the member of the document that it is about, <c>target:</c>, <c>after:</c> or <c>schedule:</c>, by which programs tell what it is.
 /// </summary>
 public static class JobWarnings
 {
@@ -14,9 +14,12 @@ public static class JobWarnings
     /// <param name="exists">Whether there is a job of that name.</param>
     public static ImmutableArray<string> Of(Target target, Schedule schedule, IReadOnlyCollection<NodeView> nodes, Func<JobId, bool> exists)
     {
-        var lost = schedule is AfterSchedule after ? LostParents.Warn(LostParents.Of(after.Jobs, exists)) : [];
-        return nodes.Count > 0 && WhyNobody(target, nodes) is { } why ? lost.Insert(0, $"target: {why}") : lost;
+        var warnings = schedule is AfterSchedule after ? LostParents.Warn(LostParents.Of(after.Jobs, exists)) : OfSchedule(schedule);
+        return nodes.Count > 0 && WhyNobody(target, nodes) is { } why ? warnings.Insert(0, $"target: {why}") : warnings;
     }
+
+    /// <summary>The warnings that depend on the schedule alone. Such a job runs, but perhaps not when its author meant.</summary>
+    public static ImmutableArray<string> OfSchedule(Schedule schedule) => [.. ScheduleWarnings.Of(schedule).Select(warning => $"schedule: {warning}")];
 
     /// <summary>Why no node can run what has this target; null: one can.</summary>
     public static string? WhyNobody(Target target, IEnumerable<NodeView> nodes)

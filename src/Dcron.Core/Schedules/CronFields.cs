@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using Cronos;
 
 namespace Dcron.Core.Schedules;
@@ -5,9 +6,9 @@ namespace Dcron.Core.Schedules;
 /// <summary>The fields of one cron expression, in the spelling Cronos reads.</summary>
 internal sealed class CronFields
 {
-    private static readonly (string Name, string All)[] Known =
+    public static readonly ImmutableArray<(string Name, int First, int Last)> Known =
     [
-        ("second", "0-59"), ("minute", "0-59"), ("hour", "0-23"), ("day of month", "1-31"), ("month", "1-12"), ("day of week", "0-7"),
+        ("second", 0, 59), ("minute", 0, 59), ("hour", 0, 23), ("day of month", 1, 31), ("month", 1, 12), ("day of week", 0, 7),
     ];
 
     private readonly string[] fields;
@@ -26,10 +27,16 @@ internal sealed class CronFields
 
     public override string ToString() => string.Join(' ', this.fields);
 
+    public static string[] Split(string text) => text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>The schedule that is due when either of the two day fields matches.</summary>
+    public static string EitherDay(string[] fields) =>
+        string.Join(' ', [.. fields[..^1], "*", $"{UnionSchedule.Separator}", .. fields[..^3], "*", fields[^2], fields[^1]]);
+
     /// <summary>Null, with every wrong field among the problems, when Cronos would not read it.</summary>
-    public static CronFields? Read(string text, List<Problem> problems)
+    public static CronFields? Read(string text, JobId job, List<Problem> problems)
     {
-        var given = text.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries);
+        var given = Split(text);
         if (given.Length is not (5 or 6) || CronHints.IsProse(text))
         {
             problems.Add(new Problem(ScheduleParser.Field, WrongCount(text, given.Length), CronSchedule.Example));
@@ -37,7 +44,7 @@ internal sealed class CronFields
         }
 
         var first = 6 - given.Length;
-        var spelled = new CronFields([.. given.Select((each, i) => Spell(each, Known[first + i].All))]);
+        var spelled = new CronFields([.. given.Select((each, i) => Spell(each, first + i, job))]);
         if (CronExpression.TryParse(spelled.ToString(), spelled.Format, 0, out _)) return spelled;
 
         // One by one, so that every wrong field is named.
@@ -52,18 +59,21 @@ internal sealed class CronFields
     }
 
     // Cronos reads no star inside a list and no small h; '~' is our second spelling of H.
-    private static string Spell(string field, string all)
+    private static string Spell(string field, int position, JobId job)
     {
+        if (HashRanges.AreIn(field)) field = HashRanges.Resolve(field, position, job) ?? field;
         if (field is "~" or "h") return "H";
         if (field.StartsWith("~/", StringComparison.Ordinal) || field.StartsWith("h/", StringComparison.Ordinal)) return "H" + field[1..];
         if (!field.Contains(',')) return field;
+        var all = $"{Known[position].First}-{Known[position].Last}";
         return string.Join(',', field.Split(',').Select(item => item == "*" || item.StartsWith("*/", StringComparison.Ordinal) ? all + item[1..] : item));
     }
 
     private static string? Wrong(int count, int index, string field)
     {
-        if (field.Length > 1 && field.AsSpan(1).Contains('~')) return "random ranges are not supported; use H or ~ alone to derive a value from the job name";
-        if (field.StartsWith("H(", StringComparison.OrdinalIgnoreCase)) return "H does not accept a range; use H alone to derive a value from the job name";
+        if (field.Length > 1 && field.AsSpan(1).Contains('~')) return "random ranges are not supported; use H or H(a-b) to derive a value from the job name";
+        var (_, first, last) = Known[6 - count + index];
+        if (HashRanges.AreIn(field)) return $"expected H(a-b) or H(a-b)/n, with an ascending range within {first}-{last} and a step that fits in it";
 
         var alone = Enumerable.Repeat("*", count).ToArray();
         alone[index] = field;

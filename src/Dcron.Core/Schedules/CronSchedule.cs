@@ -4,7 +4,8 @@ namespace Dcron.Core.Schedules;
 
 /// <summary>
 /// A cron expression of 5 fields, or 6 with leading seconds, as Cronos reads them; also the words such as <c>@daily</c>. A day must
-/// satisfy the day of month, the month and the day of week alike. <c>H</c> (or <c>~</c>) is one slot, chosen by the job's name alone.
+/// satisfy the day of month, the month and the day of week alike. <c>H</c> (or <c>~</c>) is one slot, chosen by the job's name alone;
+/// <c>H(0-7)</c> is one within a range.
 /// </summary>
 /// <remarks>
 /// <para>Where clocks are set forward: times of day that do not exist that day are due together, once, at the first instant after the
@@ -40,7 +41,7 @@ public sealed class CronSchedule : Schedule
 
     internal static Schedule? Read(string text, string expression, ScheduleParser.Context context, List<Problem> problems)
     {
-        if (CronFields.Read(expression, problems) is not { } fields) return null;
+        if (CronFields.Read(expression, context.Job, problems) is not { } fields) return null;
 
         var spelled = fields.ToString() is var anew && anew != text ? anew : text;
         // The upper half of the hash: the lower one chooses the job's partition.
@@ -53,7 +54,8 @@ public sealed class CronSchedule : Schedule
             return null;
         }
 
-        return new CronSchedule(text, context.TimeZone, spelled, cron, fields.Repeats, context.Zone) { Spreads = fields.Spreads };
+        var spreads = fields.Spreads || HashRanges.AreIn(expression);
+        return new CronSchedule(text, context.TimeZone, spelled, cron, fields.Repeats, context.Zone) { Spreads = spreads };
     }
 
     // Walks from one change of the zone's offset to the next; within such a stretch local time is plain arithmetic.

@@ -54,7 +54,7 @@ internal static class CronValues
     // How many values there are until they begin again.
     private static int Round(int first, int last) => last == SundayAgain ? 7 : last - first + 1;
 
-    private static bool Number(string text, int last, out int number)
+    public static bool Number(string text, int last, out int number)
     {
         if (int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out number)) return true;
         number = Array.IndexOf(last == SundayAgain ? Days : last == 12 ? Names : [], text.ToUpperInvariant());

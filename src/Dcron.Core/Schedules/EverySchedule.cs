@@ -24,8 +24,13 @@ public sealed class EverySchedule : Schedule
         return next > DateTimeOffset.MaxValue.ToUnixTimeSeconds() ? null : DateTimeOffset.FromUnixTimeSeconds((long)next);
     }
 
-    internal static Schedule? Read(string text, string? timeZone, string argument, List<Problem> problems)
+    /// <summary>With <c>from</c> after the period, it is an <see cref="AnchoredSchedule"/>.</summary>
+    internal static Schedule? Read(string text, string argument, ScheduleParser.Context context, List<Problem> problems)
     {
+        var words = CronFields.Split(argument);
+        var from = Array.FindIndex(words, word => word.Equals("from", StringComparison.OrdinalIgnoreCase));
+        if (from >= 0) argument = string.Join(' ', words[..from]);
+
         if (argument.Length == 0)
             problems.Add(new Problem(ScheduleParser.Field, $"{Word} must be followed by an interval", Example));
         else if (DurationText.AskForUnit(argument) is { } question)
@@ -34,8 +39,10 @@ public sealed class EverySchedule : Schedule
             problems.Add(new Problem(ScheduleParser.Field, $"'{argument}' after {Word} is not a valid duration: expected {DurationText.Rule}", Example));
         else if (period < TimeSpan.FromSeconds(1) || period.Ticks % TimeSpan.TicksPerSecond != 0)
             problems.Add(new Problem(ScheduleParser.Field, $"the interval {argument} must be a whole number of seconds, at least 1s", Example));
+        else if (from >= 0)
+            return AnchoredSchedule.Read(text, period, string.Join(' ', words[(from + 1)..]), context, problems);
         else
-            return new EverySchedule(text, timeZone, period);
+            return new EverySchedule(text, context.TimeZone, period);
         return null;
     }
 

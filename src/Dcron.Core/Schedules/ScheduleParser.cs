@@ -6,7 +6,7 @@ namespace Dcron.Core.Schedules;
 
 /// <summary>
 /// Reads the text of a schedule: cron expressions of 5 fields, or 6 with leading seconds, <c>@daily</c> and its like, <c>@every 90s</c>,
-/// <c>@at 2026-12-24T18:00:00Z</c>, <c>@manually</c>, <c>@reboot</c>, and several of the timed ones joined by <c>|</c>.
+/// <c>@every 2w from 2027-01-08</c>, <c>@at 2026-12-24T18:00:00Z</c>, <c>@manually</c>, <c>@reboot</c>, and several of the timed ones joined by <c>|</c>.
 /// </summary>
 public static class ScheduleParser
 {
@@ -75,12 +75,12 @@ public static class ScheduleParser
 
     private static Schedule? ReadOne(string text, Context context, List<Problem> problems)
     {
-        if (!text.StartsWith('@')) return CronSchedule.Read(text, text, context, problems);
+        if (!text.StartsWith('@')) return ReadCron(text, context, problems);
 
         var end = text.IndexOfAny([' ', '\t']);
         var word = (end < 0 ? text : text[..end]).ToLowerInvariant();
         var argument = end < 0 ? "" : text[end..].Trim();
-        if (word is EverySchedule.Word) return EverySchedule.Read(text, context.TimeZone, argument, problems);
+        if (word is EverySchedule.Word) return EverySchedule.Read(text, argument, context, problems);
         if (word is OnceSchedule.Word) return OnceSchedule.Read(text, context.TimeZone, argument, problems);
 
         if (!Words.Contains(word))
@@ -93,6 +93,17 @@ public static class ScheduleParser
             return new ClusterStartSchedule(text, context.TimeZone);
         else
             return CronSchedule.Read(text, CronMacros.Meaning(word), context, problems);
+        return null;
+    }
+
+    // Errors about single fields would mislead if the text is in another scheduler's syntax.
+    private static Schedule? ReadCron(string text, Context context, List<Problem> problems)
+    {
+        var before = problems.Count;
+        var schedule = CronSchedule.Read(text, text, context, problems);
+        if (schedule is not null || ForeignSchedules.Explain(text, context) is not { } explanation) return schedule;
+        problems.RemoveRange(before, problems.Count - before);
+        problems.Add(new Problem(Field, explanation));
         return null;
     }
 

@@ -10,6 +10,7 @@ public static class ScheduleWords
     {
         UnionSchedule union => string.Join("; and ", union.Parts.Select(Of)),
         EverySchedule every => "every " + Length(every.Period),
+        AnchoredSchedule anchored => $"every {Length(anchored.Period)} from {Moment(anchored.LocalStart)}",
         OnceSchedule once => once.At.ToString("'once, on' d MMMM yyyy 'at' HH:mm:ss 'UTC'", CultureInfo.InvariantCulture),
         ManualSchedule => "manual runs only",
         ClusterStartSchedule => "when the cluster starts",
@@ -17,6 +18,9 @@ public static class ScheduleWords
         CronSchedule cron => CronWords.Of(cron.Expression),
         _ => schedule.Text,
     };
+
+    /// <summary>The zone in which the words of a schedule give their times; null: they give none, or name the zone.</summary>
+    public static string? ZoneOf(Schedule schedule) => schedule is CronSchedule or UnionSchedule or AnchoredSchedule ? schedule.TimeZone ?? "UTC" : null;
 
     private static string Of(AfterSchedule after)
     {
@@ -36,6 +40,9 @@ public static class ScheduleWords
 
     /// <summary><c>minute</c>, <c>15 minutes</c>.</summary>
     internal static string Many(long count, string unit) => count == 1 ? unit : string.Create(CultureInfo.InvariantCulture, $"{count} {unit}s");
+
+    private static string Moment(DateTime at) =>
+        at.ToString(at.Second == 0 ? "d MMMM yyyy 'at' HH:mm" : "d MMMM yyyy 'at' HH:mm:ss", CultureInfo.InvariantCulture);
 
     private static string Length(TimeSpan period)
     {

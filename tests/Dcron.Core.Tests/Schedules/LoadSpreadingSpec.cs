@@ -18,6 +18,9 @@ public sealed class LoadSpreadingSpec
     [InlineData("report-1", "H H * * *", "01-01 04:17:00")]
     [InlineData("report-2", "H H * * *", "01-01 07:35:00")]
     [InlineData("größe", "H H * * *", "01-01 04:11:00")]
+    [InlineData("backup", "H H(1-7) * * *", "01-01 05:34:00")]
+    [InlineData("backup", "H(30-59)/10 * * * *", "01-01 00:38:00")]
+    [InlineData("report", "H(10-19) H(20-29) 3 H(8-14) * *", "01-11 03:29:13")]
     public void A_slot_is_the_same_in_every_process(string name, string text, string next) =>
         Assert.Equal(next, Parse(text, name).Next(NewYear)!.Value.ToString("MM-dd HH:mm:ss"));
 
@@ -28,6 +31,28 @@ public sealed class LoadSpreadingSpec
     [InlineData("~ ~ ~ ~ ~ ~", "H H H H H H")]
     public void A_tilde_is_another_spelling(string text, string same) =>
         Assert.Equal(Parse(same, "backup").Next(NewYear), Parse(text, "backup").Next(NewYear));
+
+    [Theory]
+    [InlineData("H(10-19) * * * *", "10|11|12|13|14|15|16|17|18|19")]
+    [InlineData("h(10-17)/3 * * * *", "10 13 16|11 14 17|12 15")]
+    [InlineData("H(7-9)/3 * * * *", "7|8|9")]
+    [InlineData("5,H(20-21),H(40-41) * * * *", "5 20 40|5 21 41")]
+    public void Names_spread_over_a_whole_range_and_no_further(string text, string slots)
+    {
+        var found = Enumerable.Range(0, 200).Select(i => Parse(text, $"job-{i}"))
+            .Select(schedule => string.Join(' ', Enumerable.Range(0, 60).Where(m => schedule.Next(NewYear.AddMinutes(m - 1)) == NewYear.AddMinutes(m))));
+
+        Assert.Equal(slots, string.Join('|', found.Distinct().Order(StringComparer.Ordinal)));
+    }
+
+    [Fact]
+    public void A_slot_in_a_range_is_due_once_when_clocks_go_back()
+    {
+        var schedule = ScheduleParser.Parse("H(0-29) H(2-2) * * *", "Europe/Berlin", JobId.Of("backup"));
+        var first = schedule.Next(DateTimeOffset.Parse("2027-10-30T12:00:00Z"))!.Value;
+
+        Assert.Equal(first.AddHours(25), schedule.Next(first));
+    }
 
     [Fact]
     public void Words_spread_nothing() => Assert.Equal(NewYear.AddDays(1), Parse("@daily", "backup").Next(NewYear));

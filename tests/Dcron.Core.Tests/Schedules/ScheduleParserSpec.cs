@@ -44,7 +44,7 @@ public sealed class ScheduleParserSpec
     [InlineData("0 */36 * * *", "write @every 36h")]
     [InlineData("0\u00A0 3 * * *", "invisible or non-standard space character (U+00A0) after '0'")]
     [InlineData("0 3 * * *\u200B", "(U+200B)")]
-    [InlineData("0 0 0 1 1 ? 2027", "a year field is not supported")]
+    [InlineData("0 0 0 1 1 * 2027", "a year field is not supported")]
     [InlineData("60 * * * *", "'60' is not a valid minute: value must be a number between 0 and 59")]
     [InlineData("60 * * * * *", "'60' is not a valid second")]
     [InlineData("* 24 * * *", "'24' is not a valid hour")]
@@ -56,7 +56,20 @@ public sealed class ScheduleParserSpec
     [InlineData("-1 * * * *", "'-1' is not a valid minute")]
     [InlineData("1,,2 * * * *", "'1,,2' is not a valid minute")]
     [InlineData("0~30 * * * *", "random ranges are not supported")]
-    [InlineData("H(0-29) * * * *", "H does not accept a range")]
+    [InlineData("H(0-60) * * * *", "'H(0-60)' is not a valid minute: expected H(a-b) or H(a-b)/n, with an ascending range within 0-59")]
+    [InlineData("0 H(22-2) * * *", "ascending range within 0-23")]
+    [InlineData("0 0 H(0-5) * *", "ascending range within 1-31")]
+    [InlineData("H(0-9)/11 * * * *", "a step that fits")]
+    [InlineData("H(0-9)/0 * * * *", "a step that fits")]
+    [InlineData("H(5) * * * *", "expected H(a-b)")]
+    [InlineData("0 61 9 ? * MON", "'61' is not a valid minute")]
+    [InlineData("@every from 2027-01-08", "@every must be followed by an interval")]
+    [InlineData("@every 2w from", "'from' must be followed by a date")]
+    [InlineData("@every 2w from Monday", "'from' must be followed by a date")]
+    [InlineData("@every 2w from 2027-01-08T06:00:00.5Z", "in whole seconds")]
+    [InlineData("@every 2w from 2027-02-30", "does not exist")]
+    [InlineData("@every 2w from 2027-01-08T24:00", "does not exist")]
+    [InlineData("@every 2w from 0001-01-01", "between the years 1970 and 9000")]
     [InlineData("* * * * H#2", "'H#2' is not a valid day of week")]
     [InlineData("0 0 31 2 *", "would never run")]
     [InlineData("0 0 30 FEB,feb *", "would never run")]
@@ -126,7 +139,7 @@ public sealed class ScheduleParserSpec
     [Fact]
     public void Survives_every_example_it_gives()
     {
-        foreach (var text in new[] { "", "@every", "@at", "|", "61 * * * *", "@daily 5" })
+        foreach (var text in new[] { "", "@every", "@every 2w from", "@at", "|", "61 * * * *", "@daily 5" })
         {
             Assert.False(ScheduleParser.TryParse(text, null, Backup, out _, out var problems));
             Assert.All(problems, problem => Assert.NotNull(ScheduleParser.Parse(problem.Example!, null, Backup)));

@@ -1,0 +1,71 @@
+using System.Text.RegularExpressions;
+
+namespace Dcron.Core.Schedules;
+
+/// <summary>
+/// <c>@every 2w from 2027-01-08T06:00</c>: due at the start and after each further period. Whole days are calendar days in the schedule's time
+/// zone, with the daylight-saving rules of a fixed time in a <see cref="CronSchedule"/>. Any other period is elapsed time.
+/// </summary>
+public sealed partial class AnchoredSchedule : Schedule
+{
+    internal const string Example = "@every 2w from 2027-01-08T06:00";
+
+    private readonly ZoneClock zone;
+
+    private AnchoredSchedule(string text, ScheduleParser.Context context, TimeSpan period, long start, long localStart) : base(text, context.TimeZone) =>
+        (this.zone, Period, Start, LocalStart) = (context.Zone, period, new DateTimeOffset(start, TimeSpan.Zero), new DateTime(localStart));
+
+    /// <summary>Whole seconds, at least one.</summary>
+    public TimeSpan Period { get; }
+
+    /// <summary>The first due time, in UTC.</summary>
+    public DateTimeOffset Start { get; }
+
+    /// <summary>The start in the schedule's zone. If a clock change skips that time, later days still use it.</summary>
+    internal DateTime LocalStart { get; }
+
+    public override DateTimeOffset? Next(DateTimeOffset after)
+    {
+        if (after < Start) return Start;
+
+        // The zone's offset may have moved by a day since the start, so a count of calendar days can be behind the elapsed time.
+        var inDays = Period.Ticks % TimeSpan.TicksPerDay == 0;
+        var elapsed = (after - Start).Ticks / Period.Ticks;
+        for (var count = inDays ? Math.Max(1, elapsed - 1) : elapsed + 1; ; count++)
+        {
+            var ticks = (inDays ? LocalStart.Ticks : Start.UtcTicks) + ((Int128)count * Period.Ticks);
+            if (ticks > ZoneClock.LastTick) return null;
+            var due = inDays ? this.zone.FirstTickOf((long)ticks) : (long)ticks;
+            if (due > after.UtcTicks) return new DateTimeOffset(due, TimeSpan.Zero);
+        }
+    }
+
+    /// <param name="start">The text after <c>from</c>.</param>
+    internal static Schedule? Read(string text, TimeSpan period, string start, ScheduleParser.Context context, List<Problem> problems)
+    {
+        if (Shape().Match(start) is not { Success: true } shape)
+            return Refuse("'from' must be followed by a date, optionally with a time in whole seconds and an offset");
+
+        var (time, offset) = (shape.Groups["time"].Value, shape.Groups["offset"].Value);
+        var clock = time.Length switch { 0 => "00:00:00", 5 => time + ":00", _ => time };
+        if (!Instants.TryParse($"{shape.Groups["date"].Value}T{clock}{(offset.Length > 0 ? offset : "Z")}", out var at))
+            return Refuse($"'{start}' specifies a date or time that does not exist");
+        if (at.Year is < 1970 or > 9000) return Refuse($"'{start}' is not between the years 1970 and 9000");
+
+        var ticks = at.UtcTicks;
+        return offset.Length > 0
+            ? new AnchoredSchedule(text, context, period, ticks, ticks + context.Zone.StretchAt(ticks).Offset)
+            : new AnchoredSchedule(text, context, period, context.Zone.FirstTickOf(ticks), ticks);
+
+        Schedule? Refuse(string message)
+        {
+            problems.Add(new Problem(ScheduleParser.Field, message, Example));
+            return null;
+        }
+    }
+
+    [GeneratedRegex(
+        "^(?<date>[0-9]{4}-[0-9]{2}-[0-9]{2})([Tt ](?<time>[0-9]{2}:[0-9]{2}(:[0-9]{2})?)(?<offset>[Zz]|[+-][0-9]{2}:[0-9]{2})?)?$",
+        RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    private static partial Regex Shape();
+}

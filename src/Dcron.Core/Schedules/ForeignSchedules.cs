@@ -1,0 +1,89 @@
+using System.Text.RegularExpressions;
+
+namespace Dcron.Core.Schedules;
+
+/// <summary>Recognizes other schedulers' expressions among the texts that Dcron rejects. <see cref="ScheduleWarnings"/> covers those it accepts.</summary>
+internal static partial class ForeignSchedules
+{
+    private const string AwsCron = "an AWS cron expression";
+    private const string Quartz = "a Quartz cron expression";
+    private const string Systemd = "a systemd OnCalendar expression";
+    private const string OnCalendar = "OnCalendar=";
+
+    /// <summary>A message that names the dialect and gives Dcron's form; null: the text is of no known dialect.</summary>
+    public static string? Explain(string text, ScheduleParser.Context context)
+    {
+        if (Recognize(text, context.Zone) is not var (dialect, translation)) return null;
+        if (translation.TryAdvise(context.Zone.IsUtc ? null : context.TimeZone, context.Job, out var advice))
+            return $"'{text}' is {dialect}; in Dcron, {advice}";
+
+        // Six fields with a '?' for a day are Dcron's own syntax too, so its error for each field says more.
+        return dialect == Quartz && CronFields.Split(text).Length == 6 ? null : $"'{text}' looks like {dialect}, but has no exact equivalent: {advice}";
+    }
+
+    private static (string Dialect, Translation Translation)? Recognize(string text, ZoneClock zone)
+    {
+        if (AwsCall().Match(text) is { Success: true } call) return FromAws(call.Groups["name"].Value.ToLowerInvariant(), call.Groups["body"].Value, zone);
+        if (ZonePrefix().Match(text) is { Success: true } prefix)
+            return ("a cron expression with a CRON_TZ or TZ prefix", FromPrefixed(prefix.Groups["zone"].Value, prefix.Groups["rest"].Value));
+        if (text.StartsWith(OnCalendar, StringComparison.OrdinalIgnoreCase))
+            return (Systemd, SystemdCalendar.From(text[OnCalendar.Length..].Trim()) ?? Translation.None("expected weekdays, a date or a time"));
+
+        var fields = CronFields.Split(text);
+        if (QuartzCron.FromAws(fields) is { } aws) return (AwsCron, aws);
+        if (QuartzCron.From(fields) is { } quartz) return (Quartz, quartz);
+
+        // A word such as 'daily' has probably lost its '@'. Only 'weekly' is another day in systemd.
+        var word = text.ToLowerInvariant();
+        if (word != "weekly" && CronMacros.Words.Contains("@" + word)) return null;
+        return SystemdCalendar.From(text) is { } calendar ? (Systemd, calendar) : null;
+    }
+
+    private static (string, Translation) FromAws(string name, string body, ZoneClock zone)
+    {
+        var fields = CronFields.Split(body);
+        return name switch
+        {
+            "rate" => ("an AWS rate expression", FromRate(string.Join(' ', fields))),
+            "at" => ("an AWS one-time expression", Instants.TryParseNear(body.Trim() + "Z", out var local)
+                ? new Translation($"{OnceSchedule.Word} {Instants.Text(new DateTimeOffset(zone.FirstTickOf(local.UtcTicks), TimeSpan.Zero))}")
+                : Translation.None("expected a date and time, such as at(2027-01-08T06:00:00)")),
+
+            // Systems Manager also takes a leading seconds field.
+            _ => (AwsCron, (fields.Length == 7 ? QuartzCron.From(fields) : QuartzCron.FromAws(fields))
+                ?? Translation.None("expected minute, hour, day of month, month, day of week and year, with '?' in one day field")),
+        };
+    }
+
+    private static Translation FromRate(string rate) => Rate().Match(rate.ToLowerInvariant()) is { Success: true } shape
+        ? new Translation($"{EverySchedule.Word} {shape.Groups["count"].Value}{shape.Groups["unit"].Value[0]}")
+        {
+            Remark = "The start differs: AWS counts from the schedule's creation, and Dcron from 1970 unless you add 'from DATE'",
+        }
+        : Translation.None("expected a number of minutes, hours or days, such as rate(5 minutes)");
+
+    // The prefix is the syntax of robfig/cron, as in Kubernetes and Dkron. There either day field may match, and the week ends on Saturday.
+    private static Translation FromPrefixed(string zone, string rest)
+    {
+        var fields = CronFields.Split(rest);
+        if (fields.Length is not (5 or 6) || rest.StartsWith('@')) return new Translation(rest) { TimeZone = zone };
+
+        fields[^1] = OpenStep().Replace(fields[^1], "${from}-6/");
+        var either = fields[^3] is not ("*" or "?" or "*/1") && fields[^1] is not ("*" or "?" or "*/1");
+        return new Translation(either ? CronFields.EitherDay(fields) : string.Join(' ', fields)) { TimeZone = zone };
+    }
+
+    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
+
+    [GeneratedRegex(@"^(?<name>cron|rate|at)\s*\((?<body>.*)\)$", Options, 1000)]
+    private static partial Regex AwsCall();
+
+    [GeneratedRegex("^(?<count>[0-9]+) (?<unit>minute|hour|day)s?$", Options, 1000)]
+    private static partial Regex Rate();
+
+    [GeneratedRegex(@"^(CRON_)?TZ=(?<zone>\S+)\s+(?<rest>[^=]+)$", Options, 1000)]
+    private static partial Regex ZonePrefix();
+
+    [GeneratedRegex("(?<=^|,)(?<from>[0-9a-z]{3}|[0-9])/", Options, 1000)]
+    private static partial Regex OpenStep();
+}

@@ -1,0 +1,37 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace Dcron.Core.Schedules;
+
+/// <summary>Jenkins' <c>H(0-7)</c> and <c>H(0-29)/10</c>. Cronos reads only a plain <c>H</c>, so these become numbers first.</summary>
+internal static partial class HashRanges
+{
+    public static bool AreIn(string field) => field.Contains("H(", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>The field with each range replaced by the job's values; null: a range is invalid.</summary>
+    /// <param name="position">0: second, up to 5: day of week.</param>
+    public static string? Resolve(string field, int position, JobId job)
+    {
+        // Stored jobs depend on this text: another one would move their due times.
+        var hash = StableHash.Of($"{job}/H{position}");
+        var (_, first, last) = CronFields.Known[position];
+        var items = field.Split(',').Select(item => AreIn(item) ? Resolve(item, first, last, hash) : item).ToList();
+        return items.Contains(null) ? null : string.Join(',', items);
+    }
+
+    private static string? Resolve(string item, int first, int last, ulong hash)
+    {
+        if (Shape().Match(item) is not { Success: true } shape) return null;
+        if (!CronValues.Number(shape.Groups["from"].Value, last, out var from) || !CronValues.Number(shape.Groups["to"].Value, last, out var to)) return null;
+        if (from < first || from > to || to > last) return null;
+
+        var size = to - from + 1;
+        var step = shape.Groups["step"].Success ? int.Parse(shape.Groups["step"].Value, CultureInfo.InvariantCulture) : size;
+        if (step < 1 || step > size) return null;
+        var start = from + (int)(hash % (ulong)step);
+        return step == size ? $"{start}" : $"{start}-{to}/{step}";
+    }
+
+    [GeneratedRegex(@"^[Hh]\((?<from>\w+)-(?<to>\w+)\)(/(?<step>[0-9]{1,2}))?$", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    private static partial Regex Shape();
+}

@@ -1,0 +1,58 @@
+using System.Text.RegularExpressions;
+
+namespace Dcron.Core.Schedules;
+
+/// <summary>
+/// The cron expressions of Quartz (seconds first, optional year last) and of AWS (the same without seconds, and always with the year). Both
+/// need a <c>?</c> in one day field, and its position tells them apart. Both number the weekdays from Sunday as 1.
+/// </summary>
+internal static partial class QuartzCron
+{
+    private const int Saturday = 7;
+
+    private static readonly string[] Days = ["SUN", "MON", "TUE", "WED", "THU", "FRI", "SAT"];
+
+    /// <summary>Null: the fields do not have the shape of an AWS expression.</summary>
+    public static Translation? FromAws(string[] fields) => fields.Length == 6 ? From(["0", .. fields]) : null;
+
+    /// <summary>Null: the fields do not have the shape of a Quartz expression.</summary>
+    public static Translation? From(string[] fields)
+    {
+        if (fields.Length is not (6 or 7) || (fields[3] == "?") == (fields[5] == "?")) return null;
+        var years = fields.Length == 7 ? fields[6] : "*";
+        if (!Years().IsMatch(years)) return null;
+
+        var weekdays = fields[5].Split(',').Select(Weekdays).ToList();
+        return weekdays.Contains(null)
+            ? Translation.None($"'{fields[5]}' is not a day of week from 1 (Sunday) to 7 (Saturday)")
+            : Translation.OfFields([.. fields[..5], string.Join(',', weekdays)]) with { Years = years };
+    }
+
+    // Names mean the same in every dialect.
+    private static string? Weekdays(string item)
+    {
+        if (item is "*" or "?") return item;
+        if (item is "L" or "l") return Days[^1];
+        if (WeekdayItem().Match(item) is not { Success: true } shape) return null;
+
+        var (start, end) = (shape.Groups["from"].Value, shape.Groups["to"].Value);
+        if ((start is "*" or "" ? 1 : Day(start)) is not { } from || (end.Length == 0 ? Saturday : Day(end)) is not { } to) return null;
+        if (!shape.Groups["step"].Success) return Days[from - 1] + (end.Length > 0 ? $"-{Days[to - 1]}" : shape.Groups["suffix"].Value.ToUpperInvariant());
+
+        // Listed one by one, because Dcron's steps run on to a second Sunday.
+        var step = shape.Groups["step"].Value[0] - '0';
+        return string.Join(',', Enumerable.Range(0, ((to - from + 7) % 7 / step) + 1).Select(i => Days[(from - 1 + (i * step)) % 7]));
+    }
+
+    private static int? Day(string text) =>
+        text is [>= '1' and <= '7' and var digit] ? digit - '0' : Array.IndexOf(Days, text.ToUpperInvariant()) is >= 0 and var index ? index + 1 : null;
+
+    private const RegexOptions Options = RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant | RegexOptions.IgnoreCase;
+
+    [GeneratedRegex(@"^(\*|[0-9]{4})([-,/][0-9]+)*$", Options, 1000)]
+    private static partial Regex Years();
+
+    [GeneratedRegex(
+        @"^((?<from>\*?)/(?<step>[1-7])|(?<from>[0-9]|[a-z]{3})((?<suffix>L|#[1-5])|(-(?<to>[0-9]|[a-z]{3}))?(/(?<step>[1-7]))?))$", Options, 1000)]
+    private static partial Regex WeekdayItem();
+}

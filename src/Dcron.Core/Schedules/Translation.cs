@@ -1,0 +1,74 @@
+using System.Globalization;
+
+namespace Dcron.Core.Schedules;
+
+/// <summary>Another scheduler's expression in Dcron's syntax.</summary>
+/// <param name="Text">Not validated yet; null: Dcron cannot express it, and <see cref="Remark"/> says why.</param>
+internal sealed record Translation(string? Text)
+{
+    /// <summary>The zone that the expression names; null: the job's.</summary>
+    public string? TimeZone { get; init; }
+
+    /// <summary>The year field, in cron syntax.</summary>
+    public string Years { get; init; } = "*";
+
+    public string? Remark { get; init; }
+
+    public static Translation None(string why) => new(Text: null) { Remark = why };
+
+    /// <param name="fields">Six, with seconds first.</param>
+    public static Translation OfFields(string[] fields)
+    {
+        var spelled = fields.Select((field, i) => field == "?" ? "*" : string.Join(',', field.Split(',').Select(item => Spell(item, i)))).ToList();
+        return new Translation(string.Join(' ', spelled.Skip(spelled[0] == "0" ? 1 : 0)));
+    }
+
+    /// <summary>What to write instead, as in <c>write '0 12 * * *' (every day at 12:00)</c>.</summary>
+    /// <returns>False: there is no exact equivalent, and the advice is the reason.</returns>
+    public bool TryAdvise(string? jobZone, JobId job, out string advice)
+    {
+        advice = Remark ?? "";
+        if (Text is null) return false;
+        if (!ScheduleParser.TryParse(Text, TimeZone ?? jobZone, job, out var schedule, out var problems))
+        {
+            advice = problems.Count > 0 ? problems[0].Message : "it is not valid";
+            return false;
+        }
+
+        List<string> fields = TimeZone is null ? [] : [$"timezone: {TimeZone}"];
+        if (Years != "*")
+        {
+            if (YearRange() is not var (first, last))
+            {
+                advice = $"startsAt and expiresAt can limit a job to one range of years, but not to '{Years}'";
+                return false;
+            }
+
+            var zone = ZoneClock.Read(schedule.TimeZone, [])!;
+            fields.AddRange([$"startsAt: {NewYear(first, zone)}", $"expiresAt: {NewYear(last + 1, zone)}"]);
+        }
+
+        // The words of a hashed range depend on the job's name, which a warning does not know.
+        var words = HashRanges.AreIn(Text) ? "" : $" ({ScheduleWords.Of(schedule).TrimEnd(',')})";
+        advice = $"write '{Text}'{words}{(fields.Count > 0 ? $" with {ScheduleWords.List(fields)}" : "")}{(Remark is null ? "" : $". {Remark}")}";
+        return true;
+    }
+
+    // Cronos needs a start before a step, and rejects a step that leaves the field, as in 0/60.
+    private static string Spell(string item, int position)
+    {
+        if (item.Split('/') is not [var range, var by] || !int.TryParse(by, NumberStyles.None, CultureInfo.InvariantCulture, out var step)) return item;
+        var (_, first, last) = CronFields.Known[position];
+        if (range.Length == 0) range = "*";
+        return step <= last ? $"{range}/{by}" : range == "*" ? $"{first}" : range.Split('-')[0];
+    }
+
+    private (int First, int Last)? YearRange()
+    {
+        var ends = Years.Split('-').Select(end => int.TryParse(end, NumberStyles.None, CultureInfo.InvariantCulture, out var year) ? year : 0).ToList();
+        return ends.Count <= 2 && ends[0] >= 1970 && ends[0] <= ends[^1] && ends[^1] < 9000 ? (ends[0], ends[^1]) : null;
+    }
+
+    private static string NewYear(int year, ZoneClock zone) =>
+        Instants.Text(new DateTimeOffset(zone.FirstTickOf(new DateTime(year, 1, 1).Ticks), TimeSpan.Zero));
+}
