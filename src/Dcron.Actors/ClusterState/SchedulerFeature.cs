@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Dcron.Actors.Settings;
+using Dcron.Actors.Upgrades;
 
 namespace Dcron.Actors.ClusterState;
 
@@ -14,6 +15,7 @@ internal sealed record SchedulerFeature(string Name, Func<SchedulerTerm, Props> 
 
 /// <summary>What stays the same throughout a term.</summary>
 /// <param name="Partitions">In order of their index.</param>
+/// <param name="Formats">Whether the store may get what an earlier release cannot read. Null: it may.</param>
 internal sealed record SchedulerTerm(
     long Number, DateTimeOffset Since, IActorRef Scheduler, IReadOnlyList<IActorRef> Partitions, DcronSettings Settings, ActorSystem System,
-        TimeProvider Clock);
+        TimeProvider Clock, FormatGate? Formats);

@@ -75,11 +75,7 @@ internal sealed partial class SchedulerActor
         }
 
         if (passing is { IsCompletedSuccessfully: true, Result: true }) return false;
-        var remedy = gate.HoldersOf(StoreFormat.V3) is { Count: > 0 } holders
-            ? $"That format is held back by {NameList.Some([.. holders.Order(StringComparer.Ordinal)])}. "
-                + "Upgrade all nodes and turn dcron.cluster.keep-way-back off. Saving the job then rules out a rollback to 0.2.0"
-            : "The store could not be upgraded to it. Check the active scheduler's log, and try again";
-        asker.Tell(new JobReply.Refused($"job '{put.Job}' uses {feature}, which needs storage format 3. {remedy}"));
+        asker.Tell(new JobReply.Refused(gate.ExplainRefusal("job", put.Job.Value, feature)));
         return true;
     }
 

@@ -167,7 +167,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
     }
 
     private IActorRef StartFeature(SchedulerFeature feature) =>
-        Context.ActorOf(feature.Create(new SchedulerTerm(state.Term, Since, Self, partitions, settings, Context.System, clock)), feature.Name);
+        Context.ActorOf(feature.Create(new SchedulerTerm(state.Term, Since, Self, partitions, settings, Context.System, clock, options.Formats)), feature.Name);
 
     protected override void OnCommand(object message)
     {

@@ -56,6 +56,17 @@ public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<s
         lock (gate) return markings.GetValueOrDefault(format).Done ?? Task.FromResult(false);
     }
 
+    /// <summary>Why something that needs format 3 was not saved, and what to do about it.</summary>
+    /// <param name="kind"><c>job</c> or <c>calendar</c>.</param>
+    internal string ExplainRefusal(string kind, string name, string feature)
+    {
+        var remedy = HoldersOf(StoreFormat.V3) is { Count: > 0 } holders
+            ? $"That format is held back by {NameList.Some([.. holders.Order(StringComparer.Ordinal)])}. "
+                + $"Upgrade all nodes and turn dcron.cluster.keep-way-back off. Saving the {kind} then rules out a rollback to 0.2.0"
+            : "The store could not be upgraded to it. Check the active scheduler's log, and try again";
+        return $"{kind} '{name}' uses {feature}, which needs storage format 3. {remedy}";
+    }
+
     /// <summary>The format of the store, the releases to which a rollback is possible, and the nodes that hold back newer formats.</summary>
     public async Task<string> DescribeAsync(CancellationToken cancel)
     {

@@ -175,7 +175,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
         await AwaitAssertAsync(() => Assert.NotEmpty(Journal.Snapshots("calendars")));
 
         var (partitions, time) = ((IReadOnlyList<IActorRef>)[One.Ref, Two.Ref], clock);
-        var old = Sys.ActorOf(Props.Create(() => new CalendarActor(1, partitions, time)));
+        var old = Sys.ActorOf(Props.Create(() => new CalendarActor(1, partitions, time, null)));
         await WatchAsync(old);
 
         await ExpectTerminatedAsync(old);
@@ -185,7 +185,7 @@ public sealed class CalendarActorSpec(ITestOutputHelper output) : TestKit(Store.
     private async Task<IActorRef> StartAsync(long term = 1, long version = 0)
     {
         var (partitions, time) = ((IReadOnlyList<IActorRef>)[One.Ref, Two.Ref], clock);
-        var keeper = Sys.ActorOf(Props.Create(() => new CalendarActor(term, partitions, time)));
+        var keeper = Sys.ActorOf(Props.Create(() => new CalendarActor(term, partitions, time, null)));
         await RecordAsync(keeper, version);
         return keeper;
     }

@@ -1,19 +1,23 @@
 using Akka.Actor;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Upgrades;
+using Dcron.Core.Calendars;
 using Dcron.Core.Connectors;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Actors.Tests.Scheduler;
 
-/// <summary>Jobs that release 0.2.0 cannot read are saved only once the store has format 3.</summary>
+/// <summary>Jobs and calendars that release 0.2.0 cannot read are saved only once the store has format 3.</summary>
 public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
 {
     private static readonly JobDefinition Newer = Job(ConnectorKind.Nats, "jetstream", "true");
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
 
     private readonly HeldMark mark = new();
 
@@ -73,6 +77,37 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
         Assert.IsType<JobReply.Accepted>(await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s")));
 
         Assert.Contains("changed by a later request", Assert.IsType<JobReply.Refused>(await put).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_calendar_is_refused_while_a_member_holds_the_format_back()
+    {
+        var scheduler = await StartAsync("scheduler", "name:old");
+
+        var refused = Assert.IsType<CalendarReply.Refused>(await PutCalendarAsync(scheduler, "@every 2w from 2027-01-08"));
+
+        Assert.Contains("calendar 'c' uses a schedule with '@every ... from', which needs storage format 3", refused.Reason, StringComparison.Ordinal);
+        Assert.Equal(JobChange.Created, Assert.IsType<CalendarReply.Accepted>(await PutCalendarAsync(scheduler, "@every 2w")).Change);
+        Assert.False(mark.IsAsked);
+    }
+
+    [Fact]
+    public async Task A_calendar_waits_for_the_upgrade_of_the_store()
+    {
+        var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
+
+        var put = PutCalendarAsync(scheduler, "0 H(0-7) * * *");
+        await AwaitAssertAsync(() => Assert.True(mark.IsAsked), Patience);
+        Assert.Null((await scheduler.Ask<CalendarFound>(new FindCalendar(CalendarId.Of("c")), Patience)).Calendar);
+        mark.Raised.SetResult();
+
+        Assert.Equal(JobChange.Created, Assert.IsType<CalendarReply.Accepted>(await put).Change);
+    }
+
+    private static Task<CalendarReply> PutCalendarAsync(IActorRef scheduler, string start)
+    {
+        var window = new CalendarWindow(ScheduleParser.Parse(start, null, JobId.Of("c")), TimeSpan.FromHours(1));
+        return scheduler.Ask<CalendarReply>(new CalendarCommand.Put(new CalendarDefinition { Name = CalendarId.Of("c"), Windows = [window] }), Patience);
     }
 
     private async Task<IActorRef> StartAsync(params string[] roles)

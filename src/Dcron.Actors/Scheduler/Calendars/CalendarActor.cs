@@ -2,8 +2,11 @@ using Akka.Actor;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Upgrades;
+using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Scheduler.Calendars;
@@ -12,7 +15,8 @@ namespace Dcron.Actors.Scheduler.Calendars;
 /// Keeps the calendars of the cluster. Takes one change at a time: records it, tells it to every partition until each has recorded it too,
 /// and then answers. Planning does not need it: should it die, partitions go on with the calendars that they have recorded.
 /// </summary>
-internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitions, TimeProvider clock) : ClusterStateActor("calendars", term, clock)
+internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitions, TimeProvider clock, FormatGate? formats)
+    : ClusterStateActor("calendars", term, clock)
 {
     private const int MaxWaiting = 100;
     private const int SnapshotAfterEntries = 20;
@@ -26,7 +30,7 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
 
     public static SchedulerFeature Feature { get; } = new(
         "calendars",
-        term => Props.Create(() => new CalendarActor(term.Number, term.Partitions, term.Clock)).Supervised(),
+        term => Props.Create(() => new CalendarActor(term.Number, term.Partitions, term.Clock, term.Formats)).Supervised(),
         message => message is CalendarCommand or FindCalendar or ListCalendars or PartitionUp);
 
     protected override bool Recover(object entry)
@@ -52,6 +56,7 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
             case PartitionUp m: recorded.AskAgain(m.Index); TellDue(); return true;
             case CalendarsRecorded m: recorded.Note(m.Partition, m.Version, m.Unreached); SetTimer(); return true;
             case CalendarUsers m: OnUsers(m); return true;
+            case FormatDecided m: OnFormatDecided(m); return true;
             case Wake: TellDue(); return true;
             default: return false;
         }
@@ -81,13 +86,34 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
         }
         else if (decision.Put is { } calendar)
         {
-            Record(new CalendarEntry(catalogue.Version + 1, [calendar], []), decision.Change);
+            Put(calendar, decision.Change, from);
         }
         else
         {
             // What changes nothing may be the repetition of a change that not every partition has recorded.
             AnswerWhenRecorded(decision.Change);
         }
+    }
+
+    // A calendar that release 0.2.0 cannot read waits for the store's upgrade, and later changes wait behind it.
+    private void Put(CalendarDefinition calendar, JobChange change, IActorRef from)
+    {
+        if (formats is null || JobFormats.Format3Feature(calendar) is not { } feature)
+        {
+            Record(new CalendarEntry(catalogue.Version + 1, [calendar], []), change);
+            return;
+        }
+
+        _ = formats.PassAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
+            new FormatDecided(calendar, change, from, passed ? null : formats.ExplainRefusal("calendar", calendar.Name.Value, feature)));
+    }
+
+    private void OnFormatDecided(FormatDecided decided)
+    {
+        // After a restart, the change that asked is no longer in progress.
+        if (!decided.Asker.Equals(asker)) return;
+        if (decided.Refusal is { } refusal) Answer(new CalendarReply.Refused(refusal));
+        else Record(new CalendarEntry(catalogue.Version + 1, [decided.Calendar], []), decided.Change);
     }
 
     private void Record(CalendarEntry entry, JobChange change) => Persist(entry, e =>
@@ -158,4 +184,6 @@ internal sealed class CalendarActor(long term, IReadOnlyList<IActorRef> partitio
     }
 
     private void SetTimer() => Timer.At(Instants.Earliest(recorded.Next, deletion?.Next));
+
+    private sealed record FormatDecided(CalendarDefinition Calendar, JobChange Change, IActorRef Asker, string? Refusal);
 }
