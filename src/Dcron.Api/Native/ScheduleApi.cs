@@ -6,6 +6,7 @@ using Dcron.Api.Views;
 using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Identity;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Api.Native;
@@ -67,7 +68,10 @@ internal static class ScheduleApi
 
         if (query.Refusal is { } refusal) return refusal;
         var due = Take(schedule!.Next, from, count, http.RequestAborted);
-        return JsonAnswer.Streamed(new SchedulePreviewResponse(schedule.Text, schedule.TimeZone ?? "UTC", from, due, Next: null));
+        return JsonAnswer.Streamed(new SchedulePreviewResponse(schedule.Text, schedule.TimeZone ?? "UTC", from, due, Next: null)
+        {
+            Warnings = [.. JobWarnings.OfSchedule(schedule)],
+        });
     }
 
     private static JobId NameOf(QueryReader query)

@@ -38,7 +38,8 @@ internal static class JobApply
         var applied = results.Where(r => r.Refusal is null).ToList();
         session.PrintAll([.. applied.Select(r => r.Answer!)], applied.Select(r => r.Put.Name.Value), _ =>
         {
-            foreach (var result in applied) session.Terminal.Out.WriteLine($"{result.Change} {result.Put.Name}");
+            foreach (var result in applied)
+                session.Terminal.Out.WriteLine($"{result.Change} {result.Put.Name}{ScheduleSummary.Suffix(session.Terminal, result.Answer!)}");
         });
         Warn(session.Terminal, applied);
         Unreached.Note(session.Terminal, results.SelectMany(result => result.Unreached));

@@ -61,7 +61,7 @@ internal sealed class JobCreate
         try
         {
             var created = await session.Api.CreateJobAsync(name, document.ToJsonString(), cancel);
-            session.Say(created, name, $"created {name}");
+            session.Say(created, name, $"created {name}{ScheduleSummary.Suffix(session.Terminal, created)}");
             if (session.ForPeople && created.Value.Next is [var next, ..]) session.Terminal.Note($"Next run: {next.Text()}");
             foreach (var warning in created.Value.Warnings)
             {

@@ -7,6 +7,9 @@ namespace Dcron.Cli.Jobs;
 /// <summary>When a schedule would be due, before any job has it.</summary>
 internal static class SchedulePreview
 {
+    // The name by which the server resolves H when it is given none.
+    private const string DefaultName = "preview";
+
     public static Verb Build(GlobalOptions options)
     {
         var schedule = new Argument<string>("SCHEDULE") { Description = "Schedule expression, in quotes." };
@@ -27,6 +30,9 @@ internal static class SchedulePreview
                 var times = preview.Value.Items.Select(due => due.Text()).ToList();
                 session.Print(preview.Json, times, () => times.ForEach(session.Terminal.Out.WriteLine));
                 if (times.Count == 0) session.Terminal.Note("The schedule has no due times after that time.");
+                var words = ScheduleSummary.Of(session.Terminal, preview.Value.Schedule, preview.Value.Timezone, parsed.GetValue(name) ?? DefaultName);
+                if (session.ForPeople && words is not null) session.Terminal.Note($"Schedule: {words}");
+                foreach (var warning in preview.Value.Warnings) session.Terminal.Note($"Warning: {warning}");
             })
         { schedule, zone, count, from, name };
     }

@@ -25,7 +25,8 @@ public sealed record JobResponse(
     [OmitEmpty, Description("The latest ten due times for which some of its upstream jobs have finished.")] IReadOnlyList<JoinResponse> Waiting,
     [OmitEmpty, Description("The current or last backfill.")] BackfillResponse? Backfill,
     [OmitEmpty, Description("Problems that prevent the job from working as defined. Each starts with the field name: `work` (a secret is used where "
-        + "it is unsafe or not substituted), `target` (no node can run it) or `after` (an upstream job is missing).")]
+        + "it is unsafe or not substituted), `target` (no node can run it), `after` (an upstream job is missing) or `schedule` "
+        + "(the expression means something else in AWS, Quartz or classic cron).")]
     IReadOnlyList<string> Warnings,
     [OmitEmpty, AllowedValues("none", "created", "updated"), Description("Only after a PUT, pause or resume. `none`: nothing changed.")] string? Change,
     [OmitEmpty, Schema("Unreached")] IReadOnlyList<string> Unreached) : DocumentResponse;
@@ -93,7 +94,11 @@ public sealed record DueTimeResponse(
     [Description("Why the due time will be skipped; null if it will run.")] string? Excluded);
 
 public sealed record SchedulePreviewResponse(
-    string Schedule, string Timezone, DateTimeOffset From, IReadOnlyList<DateTimeOffset> Items, [Schema("Next")] string? Next);
+    string Schedule, string Timezone, DateTimeOffset From, IReadOnlyList<DateTimeOffset> Items, [Schema("Next")] string? Next)
+{
+    [OmitEmpty, Description("The same `schedule` warnings as for a saved job.")]
+    public IReadOnlyList<string> Warnings { get; init => field = value ?? []; } = [];
+}
 
 public sealed record JobPreviewResponse(
     string Schedule,

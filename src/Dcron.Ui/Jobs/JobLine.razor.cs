@@ -40,11 +40,7 @@ public sealed partial class JobLine
     private string Words => ScheduleWords.Of(Job.Definition.Schedule).Capital();
 
     // With the zone in which the words before it have their times.
-    private string Written => Job.Definition.Schedule switch
-    {
-        CronSchedule or UnionSchedule => $"{Job.Definition.Schedule.Text} · {Job.Definition.Schedule.TimeZone ?? "UTC"}",
-        _ => "",
-    };
+    private string Written => ScheduleWords.ZoneOf(Job.Definition.Schedule) is { } zone ? $"{Job.Definition.Schedule.Text} · {zone}" : "";
 
     private string Name => Job.Definition.Name.Value;
 

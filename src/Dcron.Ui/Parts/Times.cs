@@ -37,7 +37,7 @@ internal static partial class Times
 
     /// <summary>The zone in which a job's schedule is read; null: it is the reader's, or none matters to it.</summary>
     public static string? OtherZone(JobView? job, Viewer viewer) =>
-        job?.Definition.Schedule is (CronSchedule or UnionSchedule) and { TimeZone: var zone } && (zone ?? "UTC") != viewer.Zone ? zone ?? "UTC" : null;
+        job is not null && ScheduleWords.ZoneOf(job.Definition.Schedule) is { } zone && zone != viewer.Zone ? zone : null;
 
     /// <summary>The instant at which the clocks of a zone show this.</summary>
     public static DateTimeOffset Of(DateTime local, TimeZoneInfo zone) => new DateTimeOffset(local, zone.GetUtcOffset(local)).ToUniversalTime();
