@@ -25,7 +25,8 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
     public async Task<ImmutableArray<string>> WarnAsync(JobDefinition job, CancellationToken cancel)
     {
         var parents = job.Schedule is AfterSchedule after ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel))) : [];
-        return JobWarnings.Of(job.Demand, job.Schedule, await NodesAsync(cancel), Exists).AddRange(SecretReferences.Warnings(job.Work));
+        var warnings = JobWarnings.Of(job.Demand, job.Schedule, await NodesAsync(cancel), Exists);
+        return [.. warnings, .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.Warnings(job.Work)];
 
         // Only the stored job's parents count, so that a preview cannot probe for the names of hidden jobs.
         bool Exists(JobId name) => parents.Any(parent => parent?.Definition.Name == name)
@@ -41,6 +42,10 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
         var (known, picture) = (await NodesAsync(cancel), all.Current);
         return (target, schedule) => JobWarnings.Of(target, schedule, known, parent => exists?.Invoke(parent) ?? picture.Find(parent) is not null);
     }
+
+    /// <summary>Of a one-off job whose time had passed when it was saved.</summary>
+    public ImmutableArray<string> WarnIfPassed(JobId job, Schedule schedule) =>
+        schedule is OnceSchedule ? OneOffs.Warnings(schedule, jobs.Current.Find(job), clock.GetUtcNow()) : [];
 
     private async Task<ImmutableArray<NodeView>> NodesAsync(CancellationToken cancel)
     {

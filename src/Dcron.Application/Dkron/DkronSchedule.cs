@@ -68,6 +68,7 @@ internal static class DkronSchedule
         if (Descriptors.Contains(spec)) return spec;
         if (!zoned && spec is "@manually" or "@minutely") return spec;
         if (!zoned && spec.StartsWith("@at ", StringComparison.Ordinal)) return At(spec[4..]);
+        if (!zoned && spec.StartsWith(DkronAfter.Prefix, StringComparison.Ordinal)) return After(spec);
         if (spec.StartsWith("@every ", StringComparison.Ordinal)) return Every(spec);
         throw Wrong("unrecognized descriptor: " + spec);
     }
@@ -109,6 +110,18 @@ internal static class DkronSchedule
     {
         if (!GoTime.TryParse(text, out var at)) throw Wrong($"failed to parse date @at {text}: parsing time \"{text}\" as \"2006-01-02T15:04:05Z07:00\": cannot parse it");
         return $"{OnceSchedule.Word} {Instants.Text(at ?? default)}";
+    }
+
+    private static string After(string spec)
+    {
+        try
+        {
+            return $"{OnceSchedule.Word} {Instants.Text(DkronAfter.Parse(spec).At)}";
+        }
+        catch (FormatException e)
+        {
+            throw Wrong(e.Message);
+        }
     }
 
     /// <param name="fromText">Dkron's parser says it, not its check of the field.</param>

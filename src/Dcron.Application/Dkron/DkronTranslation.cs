@@ -39,6 +39,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
             Target = shown is not null && DkronJob.Same(shown.Tags, sent.Tags) ? stored!.Definition.Target : DkronTags.Read(sent.Tags, knownTag),
             Retry = shown?.Retries == sent.Retries ? stored!.Definition.Retry : Retry(sent.Retries),
             Overlap = Overlap(sent, stored),
+            Misfire = Misfire(sent, shown, stored?.Definition.Misfire ?? MisfirePolicy.Default),
             Labels = sent.Metadata ?? ImmutableSortedDictionary<string, string>.Empty,
             Owner = new Owner(sent.Owner, sent.OwnerEmail),
             Ephemeral = sent.Ephemeral,
@@ -69,6 +70,10 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         sent.Concurrency != DkronJob.Forbid ? OverlapPolicy.Allow
         : stored is { Definition.Overlap: not OverlapPolicy.Allow } ? stored.Definition.Overlap
         : OverlapPolicy.Skip;
+
+    // The grace period of @after comes and goes with that schedule. A policy that was set through another interface stays.
+    private static MisfirePolicy Misfire(DkronJob sent, DkronJob? shown, MisfirePolicy stored) =>
+        SameSchedule(sent, shown) ? stored : DkronAfter.Of(sent)?.Misfire ?? (DkronAfter.Of(shown)?.Misfire == stored ? MisfirePolicy.Default : stored);
 
     private static RetryPolicy Retry(long retries) => retries switch
     {

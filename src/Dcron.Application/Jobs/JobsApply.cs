@@ -110,7 +110,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         var warn = await warner.ReadAsync(cancel, job => left.Contains(job) ? false : IsPut(job) ? true : null);
         foreach (var slot in slots)
             if (slot is { Result: { Problems.Count: 0 } put, Asks: var (target, schedule, ofWork) })
-                slot.Result = put with { Warnings = [.. warn(target, schedule), .. ofWork] };
+                slot.Result = put with { Warnings = [.. warn(target, schedule), .. warner.WarnIfPassed(JobId.Of(put.Job), schedule), .. ofWork] };
         deleted = [.. deleted.Zip(gone, (result, job) => LostParents.WarnOfDeletion(job.Definition.Name, [.. job.Followers.Where(f => !left.Contains(f))]) is { } warning
             ? result with { Warnings = [warning] }
             : result)];

@@ -9,6 +9,7 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Migration;
@@ -42,7 +43,25 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         if (dryRun) return (DkronView.Plain(translation.Definition), [.. translation.Notes, .. DkronDifferences.Of(sent, translation.Definition)]);
         if (stored is not null && DkronSchedule.ParentOf(stored.Definition.Schedule) != sent.ParentJob) await LeaveParentAsync(stored, cancel);
         var view = await client.FindJobAsync(name, cancel) ?? throw new DkronRefusal($"job '{name}' was saved, and has been deleted since", 500);
-        return (Show(view), [.. translation.Notes, .. unreached.Select(node => $"node {node} did not answer: it may still start the old work")]);
+        var late = await RunIfLateAsync(sent, stored, view, cancel);
+        return (Show(view), [.. translation.Notes, .. late, .. unreached.Select(node => $"node {node} did not answer: it may still start the old work")]);
+    }
+
+    /// <summary>Starts an <c>@after</c> job that was saved within its grace period.</summary>
+    /// <returns>Notes on a one-off job that does not run.</returns>
+    private async Task<ImmutableArray<string>> RunIfLateAsync(DkronJob sent, JobView? before, JobView saved, CancellationToken cancel)
+    {
+        var now = clock.GetUtcNow();
+        if (DkronAfter.Of(sent) is not { } after || !after.ShouldRunNow(saved, now) || !IsSavedLate(after))
+            return OneOffs.Warnings(saved.Definition.Schedule, saved, now);
+
+        // Repeated and concurrent requests share the suffix, and so are one run.
+        var run = new JobCommand.Run(saved.Definition.Name, RunSuffix.OfKey(DkronAfter.Prefix + Instants.Text(after.At))) { By = "Dkron API" };
+        return await client.SendAsync(run, cancel) is JobReply.Refused refused ? [$"schedule: the late run was not started: {refused.Reason}"] : [];
+
+        // A due time that passed while the job was disabled may have run in Dkron. Revision 1: the creating request failed halfway and is repeated.
+        bool IsSavedLate(DkronAfter schedule) =>
+            before is null || Show(before).Schedule != sent.Schedule || (saved.Revision == 1 && saved.CreatedAt >= schedule.At);
     }
 
     /// <summary>Null: there is no such job, or it has children.</summary>

@@ -1,6 +1,7 @@
 using System.Net;
 using System.Text;
 using System.Text.Json;
+using Dcron.Core.Primitives;
 using Dcron.Node.Tests.Manual;
 
 namespace Dcron.Node.Tests.EndToEnd;
@@ -31,6 +32,20 @@ public sealed class DkronOnOneNodeSpec(OneNode node) : IClassFixture<OneNode>
         await node.UntilAsync("its execution has ended", async () => (executions = await GetAsync("/v1/jobs/other-job/executions")).GetArrayLength() == 1 && executions[0].GetProperty("finished_at").GetString() != "0001-01-01T00:00:00Z");
 
         Assert.Equal((false, "executor 'other' is not present: Dcron runs shell, http, grpc, nats, rabbitmq, kafka"), (executions[0].GetProperty("success").GetBoolean(), executions[0].GetProperty("output").GetString()));
+    }
+
+    [Fact]
+    public async Task A_job_that_is_created_within_its_grace_period_runs_once()
+    {
+        var schedule = $"@after {Instants.Text(TimeProvider.System.GetUtcNow().AddMinutes(-5))} <PT1H";
+        var job = $$"""{"name":"late","schedule":"{{schedule}}","executor":"shell","executor_config":{"command":"true"} }""";
+
+        await Task.WhenAll(PostAsync("/v1/jobs", job, 201), PostAsync("/v1/jobs", job, 201));
+        await node.UntilAsync("it has run", async () => (await GetAsync("/v1/jobs/late")).GetProperty("success_count").GetInt32() > 0);
+        await PostAsync("/v1/jobs", job, 201);
+
+        var shown = await GetAsync("/api/jobs/late");
+        Assert.Equal((1, "idle"), (shown.GetProperty("last").GetArrayLength(), shown.GetProperty("state").GetString()));
     }
 
     [Fact]

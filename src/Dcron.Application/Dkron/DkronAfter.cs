@@ -1,0 +1,58 @@
+using System.Xml;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
+
+namespace Dcron.Application.Dkron;
+
+/// <summary>Dkron's schedule <c>@after TIME &lt;DURATION</c>: due once, and still run if it is saved at most the duration later.</summary>
+internal sealed record DkronAfter(DateTimeOffset At, TimeSpan Grace)
+{
+    public const string Prefix = "@after ";
+
+    /// <summary>The grace period also applies after an outage.</summary>
+    public MisfirePolicy Misfire => new(CatchUp.Latest, TimeSpan.FromSeconds(Math.Min(Math.Ceiling(Grace.TotalSeconds), LongestWindow.TotalSeconds)));
+
+    // The limit of misfire.window in a job document.
+    private static TimeSpan LongestWindow => TimeSpan.FromDays(366);
+
+    /// <summary>Null: the job has another kind of schedule, or a parent, which makes Dkron ignore the schedule.</summary>
+    /// <exception cref="FormatException">The job has not been validated, and its schedule is invalid.</exception>
+    public static DkronAfter? Of(DkronJob? job) =>
+        job is { ParentJob.Length: 0 } && job.Schedule.StartsWith(Prefix, StringComparison.Ordinal) ? Parse(job.Schedule) : null;
+
+    /// <exception cref="FormatException">The message says which part is invalid.</exception>
+    public static DkronAfter Parse(string schedule)
+    {
+        if (schedule.Split([' ', '\t'], StringSplitOptions.RemoveEmptyEntries) is not [_, var time, ['<', .. var duration]])
+            throw new FormatException($"'{schedule}' must have a time and a grace period, as in '@after 2027-01-01T09:00:00Z <PT30M'");
+        if (!GoTime.TryParse(time, out var at) || at is null)
+            throw new FormatException($"'{time}' after @after is not an RFC 3339 timestamp, such as 2027-01-01T09:00:00Z");
+        var grace = ReadDuration(duration);
+        return grace > TimeSpan.Zero
+            ? new DkronAfter(DateTimeOffset.FromUnixTimeSeconds(at.Value.ToUnixTimeSeconds()), grace)
+            : throw new FormatException($"the grace period '{duration}' is not a positive ISO 8601 duration without weeks, such as PT30M or P1D");
+    }
+
+    /// <summary>Whether the job, which was just saved with this schedule, is late but within the grace period, and has not run here or in Dkron.</summary>
+    public bool ShouldRunNow(JobView job, DateTimeOffset now)
+    {
+        var (definition, shown) = (job.Definition, DkronView.Of(job, now));
+        var hasRun = shown.LastSuccess >= At || shown.LastError >= At;
+        var isBarred = job.Pause is not null || definition.StartsAt > now || definition.ExpiresAt <= now || definition.WhyExcluded(now) is not null;
+        return OneOffs.IsMissed(job) && now - At <= Grace && !hasRun && !isBarred;
+    }
+
+    // XML Schema's durations are those of ISO 8601 without weeks. As in Dkron, a month has 30 days and a year 365.
+    private static TimeSpan ReadDuration(string text)
+    {
+        try
+        {
+            return XmlConvert.ToTimeSpan(text);
+        }
+        catch (Exception e) when (e is FormatException or OverflowException)
+        {
+            return TimeSpan.Zero;
+        }
+    }
+}

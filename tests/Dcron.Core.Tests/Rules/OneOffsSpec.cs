@@ -1,0 +1,61 @@
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Core.Tests.Rules;
+
+public sealed class OneOffsSpec
+{
+    private const string AtNoon = "@at 2026-03-02T12:00:00Z";
+
+    private static readonly DateTimeOffset Later = Story.Noon.AddMinutes(5);
+
+    [Theory]
+    [InlineData(AtNoon, -1, false)]
+    [InlineData(AtNoon, 0, true)]
+    [InlineData(AtNoon, 2, true)]
+    [InlineData("@manually", 2, false)]
+    [InlineData($"{AtNoon} | @daily", 2, false)]
+    public void A_new_job_is_warned_of_exactly_when_its_only_due_time_is_never_planned(string schedule, int savedAt, bool warns)
+    {
+        var story = new Story().At(savedAt);
+        story.Put(Story.Definition(schedule));
+
+        Assert.Equal(warns, OneOffs.Warnings(story.Job.Definition.Schedule, stored: null, story.Now).Length == 1);
+        Assert.Equal(warns, schedule != "@manually" && story.Job.NextDue is null && story.Job.Open.IsEmpty);
+    }
+
+    [Theory]
+    [InlineData(-60, null, false)]
+    [InlineData(2, null, true)]
+    [InlineData(2, -3600, true)]
+    [InlineData(2, 0, false)]
+    [InlineData(2, 30, false)]
+    public void A_stored_job_is_warned_of_if_it_was_saved_late_and_has_not_run_since(int savedAt, int? ranAt, bool warns)
+    {
+        var job = Stored(AtNoon, savedAt, ranAt);
+
+        Assert.Equal(warns, OneOffs.Warnings(job.Definition.Schedule, job, Later).Length == 1);
+    }
+
+    [Fact]
+    public void An_edit_to_a_time_that_has_passed_is_warned_of()
+    {
+        var warning = Assert.Single(OneOffs.Warnings(Story.Definition(AtNoon).Schedule, Stored("@daily", -60, ranAt: 30), Later));
+
+        Assert.StartsWith("schedule: 2026-03-02T12:00:00Z has passed", warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_due_time_that_still_waits_for_a_node_is_not_missed() =>
+        Assert.False(OneOffs.IsMissed(Stored(AtNoon, 2, ranAt: null) with { Cursor = Story.Noon.AddSeconds(-60) }));
+
+    private static JobView Stored(string schedule, int savedAt, int? ranAt)
+    {
+        var (job, saved) = (Story.Definition(schedule), Story.Noon.AddSeconds(savedAt));
+        var view = new JobView(job, 1, saved, saved, null, Later, [], [], []);
+        return ranAt is { } seconds
+            ? view with { Last = [new LastOutcome(ExecutionId.Scheduled(job.Name, Story.Noon.AddSeconds(seconds)), Outcome.Succeeded, "", Later)] }
+            : view;
+    }
+}
