@@ -3,6 +3,7 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Authentication;
 using Dcron.Api.Http;
+using Dcron.Application.Access;
 using Dcron.Application.Migration;
 using Dcron.Core.Identity;
 
@@ -14,6 +15,9 @@ namespace Dcron.Api.Dkron;
 /// </summary>
 public static class DkronApi
 {
+    // Liveness probes call /health, and commonly time out after a second. They must succeed during a failover.
+    private static readonly TimeSpan LeaderTimeout = TimeSpan.FromMilliseconds(250);
+
     public static IServiceCollection AddDkronApi(this IServiceCollection services, DkronSettings settings) => services
         .AddSingleton(settings)
         .AddSingleton<DkronSubmissions>()
@@ -51,7 +55,7 @@ public static class DkronApi
     private static void Map(IEndpointRouteBuilder app)
     {
         // Out of the native API's description.
-        app.MapGet("/health", Health).ExcludeFromDescription().Open();
+        app.MapGet("/health", HealthAsync).ExcludeFromDescription().Open();
         app.MapGet("/debug/vars", VariablesAsync).ExcludeFromDescription().Needs(Right.See);
         // Where Dkron has its web pages, and people their bookmarks.
         app.MapGet("/ui/{**page}", () => Results.Redirect("~/")).ExcludeFromDescription().Open();
@@ -69,12 +73,32 @@ public static class DkronApi
         return next(http);
     }
 
-    private static DkronReply Health() => DkronReply.Json(StatusCodes.Status200OK, json =>
+    private static async Task<IResult> HealthAsync(
+        HttpContext http, [FromKeyedServices(Unguarded.Key)] IDcronClient client, DkronSettings settings, TimeProvider clock)
     {
-        json.WriteStartObject();
-        json.WriteString("status"u8, "healthy");
-        json.WriteEndObject();
-    });
+        var isLeader = await IsLeaderAsync(client, settings.NodeName, clock, http.RequestAborted);
+        return DkronReply.Json(StatusCodes.Status200OK, json =>
+        {
+            json.WriteStartObject();
+            json.WriteBoolean("leader"u8, isLeader);
+            json.WriteString("status"u8, "healthy");
+            json.WriteEndObject();
+        });
+    }
+
+    private static async Task<bool> IsLeaderAsync(IDcronClient client, string node, TimeProvider clock, CancellationToken cancel)
+    {
+        using var timeout = new CancellationTokenSource(LeaderTimeout, clock);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, cancel);
+        try
+        {
+            return (await client.ShowClusterAsync(either.Token)).SchedulerNode == node;
+        }
+        catch (Exception e) when (e is SchedulerUnavailableException or OperationCanceledException)
+        {
+            return false;
+        }
+    }
 
     private static async Task<IResult> VariablesAsync(HttpContext http, DkronJobs jobs, DkronSettings settings, IDcronClient client)
     {

@@ -6,7 +6,15 @@ public sealed class DkronMembersSpec : DkronSpec
 {
     [Fact]
     public async Task Is_healthy_without_a_name() =>
-        Assert.Equal((200, """{"status":"healthy"}""", false), await AskHealthAsync());
+        Assert.Equal((200, """{"leader":true,"status":"healthy"}""", false), await AskHealthAsync());
+
+    [Fact]
+    public async Task Is_healthy_but_no_leader_without_a_scheduler()
+    {
+        Client.Fault = new SchedulerUnavailableException("no scheduler");
+
+        Assert.Equal((200, """{"leader":false,"status":"healthy"}""", false), await AskHealthAsync());
+    }
 
     [Theory]
     [InlineData("/v1")]
