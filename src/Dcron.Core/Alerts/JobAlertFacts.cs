@@ -66,6 +66,9 @@ public sealed record RunTimes(ExecutionId Id, Outcome? Outcome, TimeSpan? Delay,
         DateTimeOffset? certain = run.Outcome is null && run.Attempts.All(attempt => attempt.AwaitedUntil is null) ? now - ReportWithin : null;
         var wanted = run.Trigger switch
         {
+            // The offset of the first node is no delay. A start that was planned beyond the jitter, as for a catch-up, is late by the excess.
+            Trigger.Schedule or Trigger.CatchUp when job.HasNodeOffsets =>
+                Instants.Earliest(run.Attempts.Min(attempt => attempt.StartAt), run.Id.Due + job.Jitter),
             Trigger.Schedule or Trigger.CatchUp => job.StartOf(run.Id.Due),
             Trigger.Backfill => null,
             _ => run.Attempts.Min(attempt => attempt.StartAt ?? attempt.PlannedAt),

@@ -81,7 +81,8 @@ public sealed class Forecast
 
         var staying = Math.Min(old.Length, runs.Length);
         if (staying == 0) return;
-        if (was.Job.Jitter != will.Job.Jitter) Note(ImpactKind.Moved, staying, new(job, was.Job.StartOf(old[0]), will.Job.StartOf(runs[0])));
+        var isJitterChanged = was.Job.Jitter != will.Job.Jitter || was.Job.HasNodeOffsets != will.Job.HasNodeOffsets;
+        if (isJitterChanged) Note(ImpactKind.Moved, staying, new(job, was.Job.StartOf(old[0]), will.Job.StartOf(runs[0])));
         else if (moved > 0) Note(ImpactKind.Moved, moved, new(job, times.Gone[0], times.New[0]));
         if (!JobFields.AlteringRuns.AreEqual(was.Job, will.Job)) Note(ImpactKind.Altered, runs.Length, new(job, null, runs[0]));
         ComparePlaces(new ImpactedJob(job, null, null), was, will, staying);

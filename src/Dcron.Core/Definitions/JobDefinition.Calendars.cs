@@ -20,6 +20,13 @@ public sealed partial record JobDefinition
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public TimeSpan Jitter { get; init; } = TimeSpan.Zero;
 
+    /// <summary>Each node has its own offset within <see cref="Jitter"/>. It has no effect on a job for one node, so such a job keeps the fast path.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false, Format = 3)]
+    public bool JitterPerNode { get; init; }
+
+    /// <summary>Whether <see cref="JitterPerNode"/> takes effect.</summary>
+    public bool HasNodeOffsets => JitterPerNode && Jitter > TimeSpan.Zero && Target.Nodes != 1;
+
     /// <summary>What the calendars that apply say, once <see cref="Bind"/> has been asked. No part of the definition: neither compared nor stored.</summary>
     internal Exclusions? Exclusions { get; private init; }
 
@@ -40,12 +47,20 @@ public sealed partial record JobDefinition
     /// <summary>Why nothing runs at an instant by the calendars that apply, or null; and until when at least that is so.</summary>
     public (string? Reason, DateTimeOffset Until) ExclusionAt(DateTimeOffset instant) => Exclusions?.At(instant) ?? (null, DateTimeOffset.MaxValue);
 
-    /// <summary>When the execution of a due time is to start.</summary>
+    /// <summary>When the execution of a due time is to start. Each attempt adds its <see cref="OffsetOf"/>.</summary>
     public DateTimeOffset StartOf(DateTimeOffset due)
     {
+        if (HasNodeOffsets) return due;
         var seconds = Jitter.Ticks / TimeSpan.TicksPerSecond;
         // The upper half of the hash: the lower one chooses the node.
         return seconds < 2 ? due : due.AddSeconds((StableHash.Of(ExecutionId.Scheduled(Name, due).ToString()) >> 32) % (ulong)seconds);
+    }
+
+    /// <summary>A node's delay after the start of a scheduled execution. It is the same for every due time, so each node keeps a regular interval.</summary>
+    public TimeSpan OffsetOf(string node)
+    {
+        var seconds = Jitter.Ticks / TimeSpan.TicksPerSecond;
+        return HasNodeOffsets && seconds > 1 ? TimeSpan.FromSeconds((long)(StableHash.Of($"{Name} {node}") % (ulong)seconds)) : TimeSpan.Zero;
     }
 }
 

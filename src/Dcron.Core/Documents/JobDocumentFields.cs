@@ -13,7 +13,7 @@ internal static class JobDocumentFields
 {
     public static readonly ImmutableArray<string> Members =
     [
-        "name", "description", "labels", "owner", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter",
+        "name", "description", "labels", "owner", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter", "jitterPerNode",
         "work", "inputs", "target", "overlap", "misfire", "retry", "timeout", "killGrace", "onLost", "startsAt", "expiresAt", "ephemeral", "history",
         "copyOutput", "priority", "expect", "foreign",
     ];
@@ -63,6 +63,7 @@ internal static class JobDocumentFields
             OnExcluded = document.Word("onExcluded", JobDocumentWords.OnExcluded) ?? OnExcluded.Skip,
             IgnoreBlackouts = document.Flag("ignoreBlackouts") ?? false,
             Jitter = ReadJitter(document),
+            JitterPerNode = document.Flag("jitterPerNode") ?? false,
         };
         return name is null || schedule is null || work is null ? null : definition;
     }
@@ -80,6 +81,7 @@ internal static class JobDocumentFields
         if (job.OnExcluded != OnExcluded.Skip) writer.WriteString("onExcluded", JobDocumentWords.OnExcluded.Of(job.OnExcluded));
         if (job.IgnoreBlackouts) writer.WriteBoolean("ignoreBlackouts", true);
         Duration(writer, "jitter", job.Jitter, TimeSpan.Zero);
+        if (job.JitterPerNode) writer.WriteBoolean("jitterPerNode", true);
         JobDocumentWork.Write(writer, job.Work);
         JobDocumentInputs.Write(writer, job.Inputs);
         WriteTarget(writer, job.Target);

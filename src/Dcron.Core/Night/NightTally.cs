@@ -57,10 +57,13 @@ public sealed class NightTally
         }
     }
 
+    // The last node may start a whole jitter after the first.
+    private static TimeSpan LongOpenFor(JobDefinition job) => job.HasNodeOffsets ? LongOpen + job.Jitter : LongOpen;
+
     private bool IsNotable(JobDefinition job, DueFate due) => due.Fate switch
     {
         Fate.Ran => due.IsRerun,
-        Fate.Open => due.IsRerun || now - (due.Entry.StartedAt ?? Instants.Latest(due.Entry.DecidedAt, job.StartOf(due.Due))) > LongOpen,
+        Fate.Open => due.IsRerun || now - (due.Entry.StartedAt ?? Instants.Latest(due.Entry.DecidedAt, job.StartOf(due.Due))) > LongOpenFor(job),
         Fate.LeftOut => !StoredReason.IsDependency(due.Entry.Reason),
         _ => due.Entry.Outcome != "Trimmed",
     };

@@ -75,6 +75,10 @@ public static class Misfires
         return latest < merelyLate ? merelyLate : latest < inWindow ? latest : inWindow;
     }
 
+    /// <summary>The same for one attempt, whose start may include its node's offset.</summary>
+    public static DateTimeOffset LatestStart(JobDefinition job, DateTimeOffset due, DateTimeOffset startAt) =>
+        job.HasNodeOffsets ? LatestStart(job, due) + (startAt - due) : LatestStart(job, due);
+
     internal static string Reason(MisfirePolicy policy, string cause) =>
         policy.Policy == CatchUp.Skip
             ? $"misfire: {cause}; the policy is skip"

@@ -131,6 +131,8 @@ public static class PendingPlacement
         foreach (var node in nodes.Skip(1)) decision.Emit(new JobEvent.AttemptPlanned(job.Name, decision.Now, open.Id, Planned(node)));
         return true;
 
-        PlannedAttempt Planned(NodeInfo node) => new(node.Name, node.Incarnation, attempt.Id.Number, attempt.StartAt);
+        // An attempt that has had a node keeps its start time, which includes that node's offset.
+        PlannedAttempt Planned(NodeInfo node) => new(node.Name, node.Incarnation, attempt.Id.Number,
+            IsNowhere(attempt.Id) ? Planning.StartOn(node, job, open.Trigger, attempt.StartAt, decision.Now) : attempt.StartAt);
     }
 }

@@ -170,8 +170,17 @@ public static class Planning
         JobState job, DateTimeOffset now, ExecutionId id, Trigger trigger, IReadOnlyList<NodeInfo> nodes, DateTimeOffset startAt)
     {
         var attempts = ImmutableArray.CreateBuilder<PlannedAttempt>(nodes.Count);
-        foreach (var node in nodes) attempts.Add(new PlannedAttempt(node.Name, node.Incarnation, 1, startAt));
+        foreach (var node in nodes) attempts.Add(new PlannedAttempt(node.Name, node.Incarnation, 1, StartOn(node, job, trigger, startAt, now)));
         return new JobEvent.ExecutionPlanned(job.Name, now, id, trigger, attempts.MoveToImmutable());
+    }
+
+    /// <summary>When the first attempt on a node starts, for an execution that is to start at <paramref name="startAt"/> and gets its nodes now.</summary>
+    internal static DateTimeOffset StartOn(NodeInfo node, JobState job, Trigger trigger, DateTimeOffset startAt, DateTimeOffset now)
+    {
+        var hasOffset = job.Definition.HasNodeOffsets && trigger is Trigger.Schedule or Trigger.CatchUp;
+        if (!hasOffset || node.Name == PendingPlacement.Nowhere.Name) return startAt;
+        // After an outage or a wait, offsets from the due time would have passed, and all nodes would start together.
+        return Instants.Later(startAt, JobState.WholeSecond(now)) + job.Definition.OffsetOf(node.Name);
     }
 
     internal static DateTimeOffset Before(DateTimeOffset due) => due.AddSeconds(-1);

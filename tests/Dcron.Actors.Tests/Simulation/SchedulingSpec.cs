@@ -57,6 +57,16 @@ public sealed class SchedulingSpec
         Assert.True(survived >= 100 && fenced >= 5 && cutOff >= 5, $"Too few cases: {survived} survived, {fenced} fenced, {cutOff} cut off.");
     }
 
+    /// <summary>The same with jobs whose nodes start one after another.</summary>
+    [Fact]
+    public void Keeps_its_promises_with_jitter_per_node() =>
+        RunMany(Scenarios, 60, scenario => Run(scenario, followers: false, (name, variant) => Definition(name, variant) with
+        {
+            Target = Target.AnyOneNode with { Nodes = (variant % 3) switch { 0 => null, 1 => 2, _ => 1 } },
+            Jitter = TimeSpan.FromSeconds(3),
+            JitterPerNode = variant % 7 != 3,
+        }));
+
     private static void RunMany(Gen<Step[]> scenarios, int count, Action<Step[]> run) =>
         Parallel.For(1, count + 1, number =>
         {
@@ -83,11 +93,13 @@ public sealed class SchedulingSpec
 
     private static string Describe(Step[] scenario) => string.Join('\n', scenario.Select(step => step.ToString()));
 
-    private static Promises Run(Step[] scenario, bool followers, params TimeSpan[] returnGraces)
+    private static Promises Run(Step[] scenario, bool followers, params TimeSpan[] returnGraces) => Run(scenario, followers, Definition, returnGraces);
+
+    private static Promises Run(Step[] scenario, bool followers, Func<string, int, JobDefinition> define, params TimeSpan[] returnGraces)
     {
         var world = new World(ClockErrors, followers ? Follows : new DependencyGraph(), returnGraces);
-        world.Ask(new JobCommand.Put(Definition("a", 0)));
-        world.Ask(new JobCommand.Put(Definition("b", scenario.Length)));
+        world.Ask(new JobCommand.Put(define("a", 0)));
+        world.Ask(new JobCommand.Put(define("b", scenario.Length)));
         if (followers)
         {
             world.Ask(new JobCommand.Put(Definition("c", 0) with { Schedule = AfterC }));
@@ -97,7 +109,7 @@ public sealed class SchedulingSpec
         foreach (var step in scenario)
         {
             world.Pass(TimeSpan.FromMilliseconds(step.Wait), step.Deliveries);
-            Do(world, step);
+            Do(world, step, define);
         }
 
         world.Settle();
@@ -112,7 +124,7 @@ public sealed class SchedulingSpec
         return graph;
     }
 
-    private static void Do(World world, Step step)
+    private static void Do(World world, Step step, Func<string, int, JobDefinition> define)
     {
         var job = JobId.Of(step.Which % 2 == 0 ? "a" : "b");
         switch (step.What)
@@ -127,7 +139,7 @@ public sealed class SchedulingSpec
             case 7: world.RepeatAll(); break;
             case 8 when step.Which % 2 == 0: world.Drain(step.Which); break;
             case 8: world.DrainOrUndrain(step.Which); break;
-            case 9 or 10 or 11: world.Ask(new JobCommand.Put(Definition(job.Value, step.Which))); break;
+            case 9 or 10 or 11: world.Ask(new JobCommand.Put(define(job.Value, step.Which))); break;
             case 12 or 13: world.Ask(new JobCommand.Pause(job, "")); break;
             case 14 or 15: world.Ask(new JobCommand.Resume(job)); break;
             case 16: world.Ask(new JobCommand.Delete(job)); break;

@@ -120,5 +120,6 @@ internal static class GenJob
                 ExpiresAt = span.Item2,
                 History = new HistoryPolicy(history.Item1, history.Item2),
                 Foreign = history.Item3,
+                JitterPerNode = job.Priority % 2 == 0,
             });
 }

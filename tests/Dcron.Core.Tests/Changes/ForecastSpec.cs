@@ -14,6 +14,7 @@ public sealed class ForecastSpec
     [InlineData("@hourly", "0 */2 * * *", "", "Dropped 12/1")]
     [InlineData("@hourly", "*/30 * * * *", "", "Added 24/1")]
     [InlineData("@hourly", "@hourly", "'jitter': '5m'", "Moved 24/1")]
+    [InlineData("@hourly", "@hourly", "'jitterPerNode': true", "")]
     [InlineData("@hourly", "@hourly", "'timeout': '5m'", "Altered 24/1")]
     [InlineData("@hourly", "0 * * * *", "'description': 'words'", "")]
     [InlineData("@hourly", "@hourly", "'labels': {'team': 'a'}, 'owner': {'name': 'a'}, 'ignoreBlackouts': true", "")]

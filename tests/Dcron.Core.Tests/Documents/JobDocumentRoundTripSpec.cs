@@ -122,6 +122,7 @@ public sealed class JobDocumentRoundTripSpec
             OnExcluded = excluded.Item1,
             IgnoreBlackouts = excluded.Item2,
             Jitter = TimeSpan.FromSeconds(excluded.Item3),
+            JitterPerNode = flags.Item2,
         };
 
     [Fact]

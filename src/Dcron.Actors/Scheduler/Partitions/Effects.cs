@@ -147,7 +147,7 @@ internal static class Effects
             Overlap = definition.Overlap,
             Exclusive = definition.Overlap != OverlapPolicy.Allow,
             RetryPossible = definition.Retry.Attempts > id.Number,
-            StartBy = trigger == Trigger.Schedule && id.Number == 1 ? Misfires.LatestStart(definition, execution.Due) : null,
+            StartBy = trigger == Trigger.Schedule && id.Number == 1 ? Misfires.LatestStart(definition, execution.Due, planned.StartAt) : null,
             PlannedAt = plannedAt,
             CopyOutput = definition.CopyOutput,
             Labels = definition.Labels,

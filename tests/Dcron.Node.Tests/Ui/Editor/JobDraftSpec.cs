@@ -57,6 +57,18 @@ public sealed class JobDraftSpec
         Assert.Contains("is not a known field", draft.ProblemOf("something")!.Message, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("jitterPerNode: true\n")]
+    public void Keeps_a_field_that_is_only_edited_as_YAML(string field)
+    {
+        var draft = JobDraft.New();
+        draft.Write(Backup + field);
+
+        draft.Set("description", "Nightly");
+
+        Assert.EndsWith(field, draft.Yaml, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void Leaves_out_an_object_that_has_lost_its_last_field()
     {
