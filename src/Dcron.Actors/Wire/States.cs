@@ -114,6 +114,7 @@ internal static partial class WireMapper
         };
         proto.EndedAheadAt.AddRange(state.EndedAhead.Select(Millis));
         if (state.StartedThrough != DateTimeOffset.MinValue) proto.StartedThroughAt = Millis(state.StartedThrough);
+        if (state.LastRunEnd is { } end) proto.LastRunEndAt = Millis(end);
         return proto;
     }
 
@@ -132,6 +133,7 @@ internal static partial class WireMapper
             Cursor = Instant(state.CursorAt),
             StartedThrough = state.HasStartedThroughAt ? Instant(state.StartedThroughAt) : DateTimeOffset.MinValue,
             EndedAhead = state.EndedAheadAt.Read(Instant),
+            LastRunEnd = Instant(state.HasLastRunEndAt, state.LastRunEndAt),
             Open = state.Open.Read(e => ToCore(e, job)),
             Last = state.Last.Read(o => o.ToCore(job)),
             Counters = state.Tally.ToCore(),

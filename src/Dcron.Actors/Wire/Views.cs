@@ -40,6 +40,7 @@ internal static partial class WireMapper
             Recent = view.Recent.Packed,
         };
         if (view.Fault is { } fault) proto.Fault = fault;
+        if (view.CooldownUntil is { } until) proto.CooldownUntilAt = Millis(until);
         return proto;
     }
 
@@ -65,6 +66,7 @@ internal static partial class WireMapper
             Backfill = view.Backfill?.ToCore(),
             Recent = new RecentOutcomes(view.Recent),
             Fault = view.HasFault ? view.Fault : null,
+            CooldownUntil = Instant(view.HasCooldownUntilAt, view.CooldownUntilAt),
         };
     }
 

@@ -35,11 +35,20 @@ public static class ExpectationRules
             if (!found.TryAdd(step.Name, null)) return found[step.Name];
             var definition = step.Definition;
             if (definition.Schedule is not AfterSchedule join)
-                return found[step.Name] = DueTimes.Latest(definition, after, through, 1) is [var last] ? last : null;
+                return found[step.Name] = DueTimes.Latest(definition, after, through, 1) is [var last] ? AfterCooldown(step, last) : null;
             var parents = join.Jobs.Select(parent => DueOf(upstream.GetValueOrDefault(parent))).ToList();
             var due = join.Join == AfterJoin.Any ? parents.Max() : parents.Contains(null) ? null : parents.Min();
             var counts = due is { } at && definition.WhyExcluded(at) is null && !(at < definition.StartsAt) && !(at >= definition.ExpiresAt);
             return found[step.Name] = counts ? due : null;
+        }
+
+        // A due time that a cooldown skipped is not owed. The run that started the cooldown is, if it belongs to this day.
+        DateTimeOffset? AfterCooldown(JobAlertFacts step, DateTimeOffset due)
+        {
+            var cooldown = step.Definition.Cooldown;
+            var previous = step.Last.FirstOrDefault(end => end.Outcome != Outcome.Skipped && end.Execution.Due <= due && end.At <= deadline);
+            if (cooldown == TimeSpan.Zero || previous is null || due >= previous.At + cooldown) return due;
+            return previous.Execution.Due > after ? previous.Execution.Due : null;
         }
     }
 

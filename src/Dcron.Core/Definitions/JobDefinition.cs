@@ -42,6 +42,10 @@ public sealed partial record JobDefinition
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public OverlapPolicy Overlap { get; init; } = OverlapPolicy.Allow;
 
+    /// <summary>Due times less than this after the end of the previous run are skipped; zero: none. It extends overlap <c>skip</c>, which it needs.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, Format = 3)]
+    public TimeSpan Cooldown { get; init; }
+
     public MisfirePolicy Misfire { get; init; } = MisfirePolicy.Default;
     public RetryPolicy Retry { get; init; } = RetryPolicy.None;
 

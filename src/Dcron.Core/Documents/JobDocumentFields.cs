@@ -14,8 +14,8 @@ internal static class JobDocumentFields
     public static readonly ImmutableArray<string> Members =
     [
         "name", "description", "labels", "owner", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter", "jitterPerNode",
-        "work", "inputs", "target", "overlap", "misfire", "retry", "timeout", "killGrace", "onLost", "startsAt", "expiresAt", "ephemeral", "history",
-        "copyOutput", "priority", "expect", "foreign",
+        "work", "inputs", "target", "overlap", "cooldown", "misfire", "retry", "timeout", "killGrace", "onLost", "startsAt", "expiresAt", "ephemeral",
+        "history", "copyOutput", "priority", "expect", "foreign",
     ];
 
     private const int MaxCalendars = 20;
@@ -46,6 +46,7 @@ internal static class JobDocumentFields
             Owner = ReadOwner(document),
             Target = ReadTarget(document),
             Overlap = document.Word("overlap", JobDocumentWords.Overlap) ?? OverlapPolicy.Allow,
+            Cooldown = document.Duration("cooldown", Second, 366 * Day, "10m") ?? TimeSpan.Zero,
             Misfire = ReadMisfire(document),
             Retry = ReadRetry(document),
             Timeout = document.Duration("timeout", Second, 30 * Day, "10m"),
@@ -65,6 +66,7 @@ internal static class JobDocumentFields
             Jitter = ReadJitter(document),
             JitterPerNode = document.Flag("jitterPerNode") ?? false,
         };
+        CheckCooldown(document, definition, schedule);
         return name is null || schedule is null || work is null ? null : definition;
     }
 
@@ -86,6 +88,7 @@ internal static class JobDocumentFields
         JobDocumentInputs.Write(writer, job.Inputs);
         WriteTarget(writer, job.Target);
         if (job.Overlap != OverlapPolicy.Allow) writer.WriteString("overlap", JobDocumentWords.Overlap.Of(job.Overlap));
+        Duration(writer, "cooldown", job.Cooldown, TimeSpan.Zero);
         WriteMisfire(writer, job.Misfire);
         WriteRetry(writer, job.Retry);
         if (job.Timeout is { } timeout) writer.WriteString("timeout", DurationText.Format(timeout));
@@ -135,6 +138,15 @@ internal static class JobDocumentFields
         var (starts, expires) = (document.Instant("startsAt"), document.Instant("expiresAt"));
         if (starts >= expires) document.Wrong("expiresAt", "must be later than startsAt; otherwise the job would never run");
         return (starts, expires);
+    }
+
+    private static void CheckCooldown(JobDocumentObject document, JobDefinition job, Schedule? schedule)
+    {
+        if (job.Cooldown == TimeSpan.Zero) return;
+        if (schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
+            document.Wrong("cooldown", "applies only to timed schedules, not to 'after', '@manually' or '@reboot'; remove it");
+        else if (job.Overlap != OverlapPolicy.Skip)
+            document.Wrong("cooldown", "requires the overlap policy 'skip'; set 'overlap: skip', or remove the cooldown");
     }
 
     private static ImmutableArray<CalendarId> ReadCalendars(JobDocumentObject document)

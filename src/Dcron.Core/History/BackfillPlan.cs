@@ -5,7 +5,7 @@ using Dcron.Core.Jobs;
 namespace Dcron.Core.History;
 
 /// <summary>The due times of a job's present schedule within some time of the past, sorted by whether a backfill would run them.</summary>
-/// <param name="Missing">Skipped, or from before the job or its schedule existed. Oldest first.</param>
+/// <param name="Missing">Skipped other than by a cooldown, or from before the job or its schedule existed. Oldest first.</param>
 /// <param name="Executed">Those that have an execution.</param>
 /// <param name="Unknown">Nothing is recorded of them, or no longer: they may have run, and are left alone.</param>
 /// <param name="Pending">Not past yet, or not settled.</param>
@@ -17,7 +17,7 @@ public sealed record BackfillPlan(long Revision, ImmutableArray<DateTimeOffset> 
     public static BackfillPlan Of(JobView job, RecordedRange recorded, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now)
     {
         var after = from.AddTicks(-1);
-        var known = Accounting.Of(job, recorded, after, to, now).Where(entry => entry.Suffix.Length == 0).ToDictionary(entry => entry.Due, entry => entry.Outcome);
+        var known = Accounting.Of(job, recorded, after, to, now).Where(entry => entry.Suffix.Length == 0).ToDictionary(entry => entry.Due);
         var ended = job.Last.Select(last => last.Execution.Due).ToHashSet();
         var trimmed = recorded.TrimmedThrough ?? DateTimeOffset.MinValue;
         var missing = ImmutableArray.CreateBuilder<DateTimeOffset>();
@@ -25,10 +25,12 @@ public sealed record BackfillPlan(long Revision, ImmutableArray<DateTimeOffset> 
         foreach (var due in DueTimes.Running(job.Definition, after, to))
         {
             if (++all > Accounting.MaxEntries) throw new TooManyDueTimesException(job.Definition.Name, from, to);
-            switch (known.GetValueOrDefault(due))
+            var found = known.GetValueOrDefault(due);
+            switch (found?.Outcome)
             {
                 case "Pending": pending++; break;
                 case "Trimmed" or "Unknown": unknown++; break;
+                case nameof(Outcome.Skipped) when StoredReason.IsCooldown(found.Reason): break;
                 case nameof(Outcome.Skipped): missing.Add(due); break;
                 case null when due > now: pending++; break;
                 case null when due <= trimmed: unknown++; break;

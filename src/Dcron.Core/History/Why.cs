@@ -44,6 +44,8 @@ public static class Why
         if (job.Definition.ExclusionAt(now).Reason is { } excluded) said.Add($"Runs due now are skipped: {StoredReason.Display(excluded)}.");
         if (!job.NextExcluded.IsEmpty)
             said.Add($"The run due at {Text(job.NextExcluded[0].Due)} will be skipped: {StoredReason.Display(job.NextExcluded[0].Reason)}.");
+        if (job.CooldownUntil is { } cooled && cooled > now)
+            said.Add($"The job is in its {DurationText.Format(job.Definition.Cooldown)} cooldown. Runs due before {Text(cooled)} are skipped.");
         var due = job.Open.Where(o => o.Id.Due <= now).ToLookup(SlotWait);
         foreach (var open in due[null]) AddOpen(said, job, open, placeOf);
         // A backlog may hold a thousand executions that all wait for the same reason.

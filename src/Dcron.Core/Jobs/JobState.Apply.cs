@@ -11,7 +11,7 @@ public sealed partial record JobState
     /// <exception cref="InvalidOperationException">The event cannot follow this state: the journal is not this job's.</exception>
     public static JobState? Apply(JobState? state, JobEvent e)
     {
-        if (e is JobEvent.Put put) return ApplyPut(state, put);
+        if (e is JobEvent.Put put) return ApplyPut(state, put).FollowCooldown(put.At);
         if (state is null) throw new InvalidOperationException($"{e.GetType().Name} for job '{e.Job}', which does not exist.");
         var next = e switch
         {
@@ -107,7 +107,7 @@ public sealed partial record JobState
     private static JobState ApplyFinished(JobState state, JobEvent.AttemptFinished e)
     {
         var next = state.Change(e.Attempt, a => a with { Phase = AttemptPhase.Ended, Result = e.Result });
-        if (!state.IsOrphan(e.Attempt.Execution)) next = next with { Counters = state.Counters.Add(e.Result) };
+        if (!state.IsOrphan(e.Attempt.Execution)) next = next.NoteRunEnd(e.Result, e.At) with { Counters = state.Counters.Add(e.Result) };
         return e.Result is { StartedAt: not null } or { Outcome: Outcome.Lost } ? next.NoteStarted(e.Attempt.Execution) : next;
     }
 

@@ -31,6 +31,9 @@ public sealed record JobView(
     /// <summary>The next due times that calendars exclude, before the last of <see cref="Next"/>, at most a few.</summary>
     public ImmutableArray<ExcludedDue> NextExcluded { get; init; } = [];
 
+    /// <summary>As in <see cref="JobState.CooldownUntil"/>; it may have passed.</summary>
+    public DateTimeOffset? CooldownUntil { get; init; }
+
     /// <summary>Jobs that run after this one, by name.</summary>
     public ImmutableArray<JobId> Followers { get; init; } = [];
 

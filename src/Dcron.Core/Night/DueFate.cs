@@ -19,7 +19,7 @@ public enum Fate
     /// <summary>It runs or waits.</summary>
     Open,
 
-    /// <summary>A pause or a calendar left it out, or there was nothing to do.</summary>
+    /// <summary>A pause, a calendar or a cooldown left it out, or there was nothing to do.</summary>
     LeftOut,
 
     /// <summary>The history has nothing of it, or no longer.</summary>

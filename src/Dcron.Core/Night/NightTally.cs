@@ -64,7 +64,7 @@ public sealed class NightTally
     {
         Fate.Ran => due.IsRerun,
         Fate.Open => due.IsRerun || now - (due.Entry.StartedAt ?? Instants.Latest(due.Entry.DecidedAt, job.StartOf(due.Due))) > LongOpenFor(job),
-        Fate.LeftOut => !StoredReason.IsDependency(due.Entry.Reason),
+        Fate.LeftOut => !StoredReason.IsDependency(due.Entry.Reason) && !StoredReason.IsCooldown(due.Entry.Reason),
         _ => due.Entry.Outcome != "Trimmed",
     };
 

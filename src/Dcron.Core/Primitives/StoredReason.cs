@@ -9,6 +9,7 @@ namespace Dcron.Core.Primitives;
 public static class StoredReason
 {
     internal const string NotAllowedPrefix = "not allowed on node ";
+    internal const string CooldownPrefix = "cooldown: ";
 
     private const string DependencyPrefix = "after: ";
     private const string NotStartedPrefix = "not started: ";
@@ -17,7 +18,7 @@ public static class StoredReason
     private const int MaxDepth = 8;
 
     private static readonly string[] IntendedPrefixes =
-        ["calendar '", "blackout '", "the job was paused", "misfire: the job was paused", DependencyPrefix + "'"];
+        ["calendar '", "blackout '", "the job was paused", "misfire: the job was paused", DependencyPrefix + "'", CooldownPrefix];
 
     /// <summary>In order of precedence.</summary>
     internal static readonly ReasonTemplate[] Templates = [.. SchedulerReasons.All, .. RunnerReasons.All];
@@ -41,6 +42,8 @@ public static class StoredReason
     internal static JobId? UpstreamJob(string reason) => reason.Split('\'') is [DependencyPrefix, var name, ..] && JobId.TryOf(name, out var job) ? job : null;
 
     internal static bool IsOverlap(string reason) => Starts(reason, "overlap:");
+
+    internal static bool IsCooldown(string reason) => Starts(reason, CooldownPrefix);
 
     internal static bool IsNoNode(string reason) => Starts(reason, "no eligible node:");
 

@@ -27,6 +27,8 @@ public static class OverlapRules
     /// <summary>Whether the next execution cannot be planned before its due time, since only then it is known whether it may run.</summary>
     internal static bool DecidedWhenDue(JobState job, PlanningContext context)
     {
+        // A manual run may yet start a cooldown, and an executor forgets the attempts that have ended.
+        if (job.Definition.Cooldown > TimeSpan.Zero) return true;
         if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty) return false;
         return Line(job, context) is null || IsFull(job);
     }
@@ -37,6 +39,19 @@ public static class OverlapRules
         { Definition.Overlap: OverlapPolicy.Skip, Open: [var first, ..] } => $"overlap: {first.Id} was still open",
         { Definition.Overlap: OverlapPolicy.Queue } when IsFull(job) => $"overlap: {MaxQueued} executions of the job are open, and no more may wait",
         { Definition.Overlap: OverlapPolicy.Allow } when IsFull(job) => $"{MaxWaiting} executions of the job wait already, and no more may",
+        _ => null,
+    };
+
+    /// <summary>
+    /// Why a job's cooldown skips a due time that has come; null: it does not. Due times during a run count too: such a job is meant to be
+    /// due more often than it runs, so they are no overlaps to report.
+    /// </summary>
+    internal static string? WhyCoolingDown(JobState job, DateTimeOffset due) => job switch
+    {
+        _ when job.Definition.Cooldown == TimeSpan.Zero => null,
+        { Open: [var first, ..] } => $"{StoredReason.CooldownPrefix}the previous run, {first.Id}, had not finished",
+        { LastRunEnd: { } end, CooldownUntil: { } until } when due < until =>
+            $"{StoredReason.CooldownPrefix}the previous run ended at {Instants.Text(end)}, so runs due before {Instants.Text(until)} are skipped",
         _ => null,
     };
 

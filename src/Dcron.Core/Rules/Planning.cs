@@ -41,6 +41,7 @@ public static class Planning
                 continue;
             }
 
+            if (SkipCooldown(decision, due)) continue;
             var settled = Misfires.IsMisfire(job.Definition.StartOf(due), decision.Now)
                 ? Misfires.Settle(decision, cause)
                 : PlanOne(decision, due, Trigger.Schedule);
@@ -83,6 +84,7 @@ public static class Planning
         var job = decision.Job;
         if (due > decision.Now && decision.Context.IsTooEarlyFor(job.Definition.Demand, due)) return false;
         if (due > decision.Now && OverlapRules.DecidedWhenDue(job, decision.Context)) return false;
+        if (OverlapRules.WhyCoolingDown(job, due) is { } cooldown) return SkipOne(decision, due, cooldown, unintended: false);
         if (due <= decision.Now && OverlapRules.WhySkipped(job) is { } overlap) return SkipOne(decision, due, overlap);
 
         var id = ExecutionId.Scheduled(job.Name, due);
@@ -107,9 +109,18 @@ public static class Planning
         return SkipOne(decision, due, Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes));
     }
 
-    private static bool SkipOne(Decision decision, DateTimeOffset due, string reason)
+    private static bool SkipOne(Decision decision, DateTimeOffset due, string reason, bool unintended = true)
     {
-        decision.Emit(Skipped(decision.Job, decision.Context, Before(due), due, reason, unintended: true));
+        decision.Emit(Skipped(decision.Job, decision.Context, Before(due), due, reason, unintended));
+        return true;
+    }
+
+    // Before the misfire policy: what an outage passed over during a cooldown would not have run anyway.
+    private static bool SkipCooldown(Decision decision, DateTimeOffset due)
+    {
+        if (due > decision.Now || decision.Job is not { Open.IsEmpty: true, CooldownUntil: { } until } job) return false;
+        if (OverlapRules.WhyCoolingDown(job, due) is not { } reason) return false;
+        SkipThrough(decision, Instants.Earlier(JobState.WholeSecond(decision.Now), Before(until)), reason, unintended: false);
         return true;
     }
 

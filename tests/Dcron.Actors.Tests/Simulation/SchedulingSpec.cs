@@ -67,6 +67,22 @@ public sealed class SchedulingSpec
             JitterPerNode = variant % 7 != 3,
         }));
 
+    /// <summary>The same with cooldowns that edits add, change and remove.</summary>
+    [Fact]
+    public void Keeps_its_promises_with_cooldowns()
+    {
+        var reached = new ConcurrentBag<(int Runs, int Skips)>();
+
+        RunMany(Scenarios, 150, scenario => reached.Add(Run(scenario, followers: scenario.Length % 10 == 0, Cooling).CheckCooldowns()));
+
+        var (runs, skips) = (reached.Sum(r => r.Runs), reached.Sum(r => r.Skips));
+        Assert.True(runs >= 1000 && skips >= 1000, $"Too few cases: {runs} runs, {skips} skips.");
+
+        static JobDefinition Cooling(string name, int variant) => variant % 7 == 3
+            ? Definition(name, variant)
+            : Definition(name, variant) with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromSeconds(2 + variant % 5) };
+    }
+
     private static void RunMany(Gen<Step[]> scenarios, int count, Action<Step[]> run) =>
         Parallel.For(1, count + 1, number =>
         {

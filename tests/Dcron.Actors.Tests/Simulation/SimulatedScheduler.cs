@@ -94,7 +94,7 @@ internal sealed class SimulatedScheduler
 
     private static string Describe(JobState job) =>
         $"{job.Name} r{job.Revision} {job.Definition.Schedule} {job.CreatedAt:O} {job.UpdatedAt:O} paused {job.Pause} deleted {job.Deleted} cursor {job.Cursor:O} {job.StartedThrough:O} "
-        + string.Join(' ', job.EndedAhead.Select(d => d.ToString("O"))) + "\n  "
+        + $"{job.LastRunEnd:O} " + string.Join(' ', job.EndedAhead.Select(d => d.ToString("O"))) + "\n  "
         + string.Join("\n  ", job.Open.Select(o => $"{o.Id} {o.Trigger} r{o.Revision} {o.Withdrawn} " + string.Join(", ", o.Attempts))) + "\n  "
         + string.Join("\n  ", job.Last.Select(l => l.ToString())) + "\n  "
         + string.Join("\n  ", job.FollowerInbox.Joins.Select(j => $"{j.Due:O} {j.Suffix} {j.Settled} " + string.Join(", ", j.Ends))) + "\n  "

@@ -121,5 +121,6 @@ internal static class GenJob
                 History = new HistoryPolicy(history.Item1, history.Item2),
                 Foreign = history.Item3,
                 JitterPerNode = job.Priority % 2 == 0,
+                Cooldown = stop.Item1 ?? TimeSpan.Zero,
             });
 }

@@ -30,6 +30,8 @@ internal static partial class Samples
             ParentOutbox = new ParentOutbox(1, 2, [new UndeliveredEnd(2, Noon, "m1", Outcome.Failed, At, [Backup]) { Inputs = Inherited }]),
         }),
         ("jd.secret", Plain with { Inputs = [new JobInput("day", InputKind.Secret)] }),
+        ("js.cooldown", Fresh with { LastRunEnd = At }),
+        ("vj.cooldown", PausedView with { CooldownUntil = Noon }),
         ("cx.secret", new JobCommand.Run(Backup, "m1") { Overrides = Inherited with { SecretInputs = ["DCRON_INPUT_DAY"] } }),
         ("ch.extends", new JobCommand.Pause(Backup, "") { OnlyExtends = true }),
         ("pls.restored", new SetPause(null, "", "", null) { At = At, ByAdministrator = true }),

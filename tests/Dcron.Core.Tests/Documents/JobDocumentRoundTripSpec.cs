@@ -103,6 +103,7 @@ public sealed class JobDocumentRoundTripSpec
             Owner = owner,
             Target = new Target(labels.IsEmpty ? labels : ImmutableSortedDictionary<string, string>.Empty.Add("dc", "eu"), nodes) { Place = nodes is 2 ? PlacementPolicy.RoundRobin : PlacementPolicy.Random, Wait = nodes is 3 ? TimeSpan.FromMinutes(10) : null },
             Overlap = overlap,
+            Cooldown = overlap == OverlapPolicy.Skip && text != "@manually" ? timeout ?? TimeSpan.Zero : TimeSpan.Zero,
             Misfire = misfire,
             Priority = nodes is 2 ? -100 : 0,
             Expect = flags.Item1

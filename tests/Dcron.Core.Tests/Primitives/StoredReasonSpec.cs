@@ -99,6 +99,7 @@ public sealed class StoredReasonSpec
     [InlineData("calendar 'bank': Sunday", "intended")]
     [InlineData("blackout 'db': its window from 2026-03-02T12:00:00Z, 1h long", "intended")]
     [InlineData("overlap: a.20260302T120000Z was still open", "overlap")]
+    [InlineData("cooldown: the previous run, a.20260302T120000Z, had not finished", "intended")]
     [InlineData("no eligible node: no executor is up", "no-node")]
     [InlineData("not allowed on node n1: a rule", "not-allowed")]
     [InlineData("not started: the node could not make a pipe: Too many open files", "node-fault")]

@@ -20,13 +20,15 @@ internal static class JobViews
     {
         var fault = partition.Quarantine.FaultOf(job.Name);
         // By the clock, not by the cursor: what is armed already is still to come for whoever looks.
-        var (next, excluded) = job.Pause is null && fault is null ? DueTimes.Coming(job.Definition, now, NextShown) : ([], []);
+        var after = job.CooldownUntil is { } until && until > now ? until.AddTicks(-1) : now;
+        var (next, excluded) = job.Pause is null && fault is null ? DueTimes.Coming(job.Definition, after, NextShown) : ([], []);
         return new JobView(
             job.Definition, job.Revision, job.CreatedAt, job.UpdatedAt, job.Pause, job.Cursor, next, OpenOf(job, partition, now), job.Last)
         {
             Counters = job.Counters,
             Recent = job.Recent,
             NextExcluded = excluded,
+            CooldownUntil = job.CooldownUntil,
             Fault = fault,
             Followers = partition.Followers.GetValueOrDefault(job.Name, []),
             Waiting = [.. job.FollowerInbox.Joins.Where(j => !j.Settled).TakeLast(WaitingShown).Select(j => new WaitingJoin(j.Due, j.Suffix, j.Ends, Joins.Missing(job, j)))],

@@ -226,6 +226,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public ExpectedDue? Expected(DateTimeOffset now)
     {
         if (Queue.NextJob is not { } id || Jobs.Find(id) is not { } job || Quarantine.FaultOf(id) is not null) return null;
+        if (job.CooldownUntil is { } until && job.NextDue < until) return null;
         return job.NextDue is { } due && due < now + Soon && job.Definition.WhyExcluded(due) is null ? new ExpectedDue(id, due, job.Definition.Schedule.Text, job.Definition.Schedule.TimeZone) : null;
     }
 

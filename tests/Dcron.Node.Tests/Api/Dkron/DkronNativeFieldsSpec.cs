@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Node.Tests.Api.Dkron;
@@ -19,6 +20,19 @@ public sealed class DkronNativeFieldsSpec : DkronSpec
         await CreateAsync(await EditedAsync("fleet", "owner", "ops"));
 
         Assert.Equal(("ops", before.Definition.Jitter, true), (Stored("fleet").Owner.Name, Stored("fleet").Jitter, Stored("fleet").JitterPerNode));
+    }
+
+    [Fact]
+    public async Task Keeps_a_cooldown_and_refuses_an_edit_that_would_void_it()
+    {
+        KeepNative("sync", job => job with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromMinutes(10) });
+
+        await CreateAsync(await EditedAsync("sync", "owner", "ops"));
+        var refused = await PostAsync("/v1/jobs", await EditedAsync("sync", "concurrency", "allow"));
+
+        Assert.Equal(400, refused.Status);
+        Assert.Contains("cooldown requires the overlap policy", refused.Text, StringComparison.Ordinal);
+        Assert.Equal(("ops", OverlapPolicy.Skip, 600d), (Stored("sync").Owner.Name, Stored("sync").Overlap, Stored("sync").Cooldown.TotalSeconds));
     }
 
     private async Task<string> EditedAsync(string name, string field, string value)

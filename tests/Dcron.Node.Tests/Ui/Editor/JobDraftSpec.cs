@@ -59,6 +59,7 @@ public sealed class JobDraftSpec
 
     [Theory]
     [InlineData("jitterPerNode: true\n")]
+    [InlineData("overlap: skip\ncooldown: 10m\n")]
     public void Keeps_a_field_that_is_only_edited_as_YAML(string field)
     {
         var draft = JobDraft.New();

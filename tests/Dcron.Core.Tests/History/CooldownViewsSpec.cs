@@ -1,0 +1,89 @@
+using System.Text.Json;
+using Dcron.Core.Alerts;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Night;
+using Dcron.Core.Primitives;
+using Dcron.Core.Tests.Rules;
+using static Dcron.Core.Tests.Executions.ExecutionSamples;
+
+namespace Dcron.Core.Tests.History;
+
+/// <summary>How documents, explanations, reports and alerts treat a cooldown.</summary>
+public sealed class CooldownViewsSpec
+{
+    private const string Reason = "cooldown: the previous run, backup.20261124T120000Z, had not finished";
+
+    private static readonly JobDefinition Cooling = Story.Definition("*/5 * * * *") with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromHours(1) };
+
+    [Theory]
+    [InlineData("'schedule':'@hourly','overlap':'skip','cooldown':'10m'", "")]
+    [InlineData("'schedule':'@hourly','overlap':'skip','cooldown':'0s'", "must be at least 1s")]
+    [InlineData("'schedule':'@hourly','overlap':'skip','cooldown':'367d'", "must be at most")]
+    [InlineData("'schedule':'@hourly','cooldown':'10m'", "requires the overlap policy 'skip'")]
+    [InlineData("'schedule':'@hourly','overlap':'queue','cooldown':'10m'", "requires the overlap policy 'skip'")]
+    [InlineData("'schedule':'@hourly','overlap':'replace','cooldown':'10m'", "requires the overlap policy 'skip'")]
+    [InlineData("'schedule':'@manually','overlap':'skip','cooldown':'10m'", "applies only to timed schedules")]
+    [InlineData("'schedule':'@reboot','overlap':'skip','cooldown':'10m'", "applies only to timed schedules")]
+    [InlineData("'after':{'jobs':['b']},'overlap':'skip','cooldown':'10m'", "applies only to timed schedules")]
+    public void Accepts_it_only_where_it_works(string fields, string problem)
+    {
+        using var json = JsonDocument.Parse(("{'name':'a','work':{'kind':'noop'}," + fields + "}").Replace('\'', '"'));
+
+        Assert.Equal(problem.Length == 0, JobDocument.TryRead(json.RootElement, null, out _, out var problems));
+        Assert.All(problems, found => Assert.StartsWith($"cooldown {problem}", $"{found.Field} {found.Message}", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public void Needs_format_3_leaves_the_fast_path_and_is_named_in_a_crontab_export()
+    {
+        Assert.Equal(("cooldown", "cooldown"), (JobFormats.Format3Feature(Cooling), JobFields.OffFastPath.FirstSet(Cooling)));
+        Assert.Contains("a crontab cannot express overlap, cooldown", CrontabWriter.Write([Cooling], system: false).Text, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Why_names_a_cooldown_until_it_ends()
+    {
+        var job = Job() with { Definition = Cooling, Next = [Noon.AddHours(1)], CooldownUntil = Noon.AddHours(1) };
+
+        Assert.Equal(
+            ["The job is in its 1h cooldown. Runs due before 2026-11-24T13:00:00Z are skipped."],
+            Why.NotNow(job, CandidateHistory.Empty(job), _ => null, Noon));
+        Assert.Empty(Why.NotNow(job, CandidateHistory.Empty(job), _ => null, Noon.AddHours(1)));
+    }
+
+    [Fact]
+    public void Reports_and_backfills_do_not_count_its_skips_as_missed()
+    {
+        var (recorded, now) = (Range(skips: [Skip(0, 2, reason: Reason), Skip(2, 3, reason: "misfire: away")]), Noon.AddHours(1));
+
+        var entries = Accounting.Of(Job(), recorded, Noon, Noon.AddMinutes(3), now);
+
+        Assert.Equal([Fate.LeftOut, Fate.LeftOut, Fate.NeverRan], DueFate.Of(Job(), entries, now).Select(due => due.Fate));
+        Assert.Equal([Noon.AddMinutes(3)], BackfillPlan.Of(Job(), recorded, Noon.AddMinutes(1), Noon.AddMinutes(3), now).Missing.ToList());
+    }
+
+    // Minutes are relative to the deadline. The last due time before it is at -5.
+    [Theory]
+    [InlineData(60, -50, -40, Outcome.Succeeded, -50, false)]
+    [InlineData(60, -50, -2, Outcome.Succeeded, -50, false)]
+    [InlineData(60, -50, -40, Outcome.Failed, -50, true)]
+    [InlineData(60, -80, -70, Outcome.Succeeded, -5, true)]
+    [InlineData(60, -80, 30, Outcome.Succeeded, -5, true)]
+    [InlineData(0, -50, -40, Outcome.Succeeded, -5, true)]
+    [InlineData(4000, -2000, -1990, Outcome.Failed, null, false)]
+    public void A_deadline_applies_to_the_run_that_started_the_cooldown(int cooldown, int due, int end, Outcome outcome, int? owed, bool overdue)
+    {
+        var job = Cooling with { Cooldown = TimeSpan.FromMinutes(cooldown), Expect = new Expectations { DoneBy = new TimeOnly(12, 0) } };
+        var last = new LastOutcome(ExecutionId.Scheduled(job.Name, Noon.AddMinutes(due)), outcome, "", Noon.AddMinutes(end));
+        var facts = new JobAlertFacts(job, Noon.AddDays(-9), Noon.AddDays(-9), [last]);
+
+        facts = facts with { Owed = ExpectationRules.Owed(facts, Noon, new Dictionary<JobId, JobAlertFacts>()) };
+
+        Assert.Equal(owed, (int?)(facts.Owed - Noon)?.TotalMinutes);
+        Assert.Equal(overdue, ExpectationRules.WhyOverdue(facts) is not null);
+    }
+}

@@ -1,0 +1,224 @@
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Tests.Rules;
+
+public sealed class CooldownSpec
+{
+    private static readonly JobDefinition Cooling = Story.Definition("* * * * *") with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromMinutes(5) };
+
+    [Theory]
+    [InlineData(Outcome.Succeeded, 70, 420)]
+    [InlineData(Outcome.Succeeded, 120, 420)]
+    [InlineData(Outcome.Succeeded, 120.001, 480)]
+    [InlineData(Outcome.Succeeded, 500, 840)]
+    [InlineData(Outcome.Failed, 70, 420)]
+    [InlineData(Outcome.TimedOut, 70, 420)]
+    [InlineData(Outcome.Cancelled, 70, 420)]
+    [InlineData(Outcome.Lost, 70, 420)]
+    public void Runs_the_first_due_time_after_the_cooldown_and_skips_those_before_it_once(Outcome outcome, double end, double next)
+    {
+        var story = Through(Story.Of(Cooling), end);
+
+        story.Finishes(story.First(60), outcome);
+        Through(story, next);
+
+        Assert.Equal([60, next], Planned(story));
+        Assert.Equal(Enumerable.Range(2, ((int)next / 60) - 2).Select(minute => minute * 60d), Skipped(story));
+        Assert.All(story.Skips, skip => Assert.True(StoredReason.IsCooldown(skip.Reason) && !skip.Unintended && Setback.Of(skip) is null, skip.ToString()));
+    }
+
+    [Fact]
+    public void Keeps_the_stored_reasons()
+    {
+        var story = Through(Story.Of(Cooling), 130.5);
+
+        story.Finishes(story.First(60), Outcome.Succeeded);
+
+        Assert.Equal(
+            [
+                "cooldown: the previous run, j.20260302T120100Z, had not finished",
+                "cooldown: the previous run ended at 2026-03-02T12:02:10Z, so runs due before 2026-03-02T12:07:11Z are skipped",
+            ],
+            Through(story, 180).Skips.Select(skip => skip.Reason));
+    }
+
+    [Theory]
+    [InlineData(Outcome.Skipped, 120)]
+    [InlineData(Outcome.Cancelled, 120)]
+    [InlineData(Outcome.Failed, 420)]
+    [InlineData(Outcome.Lost, 420)]
+    public void Counts_an_attempt_without_a_start_only_if_it_failed_or_may_have_run(Outcome outcome, double next)
+    {
+        var story = Through(Story.Of(Cooling), 70);
+
+        story.EndsAs(story.First(60), new AttemptResult(outcome, null, "", null, story.Now));
+
+        Assert.Equal([60, next], Planned(Through(story, 600)));
+    }
+
+    [Theory]
+    [InlineData(70, 420)]
+    [InlineData(1_000_000, 540)]
+    public void Counts_from_the_reported_end_unless_that_is_in_the_future(double reported, double next)
+    {
+        var story = Through(Story.Of(Cooling), 200);
+
+        story.EndsAs(story.First(60), new AttemptResult(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(reported)));
+
+        Assert.Equal([60, next], Planned(Through(story, 600)));
+    }
+
+    [Fact]
+    public void Decides_nothing_before_the_due_time()
+    {
+        var story = Story.Of(Cooling).At(59).Plan();
+        Assert.Equal((0, Story.Noon.AddSeconds(60)), (story.Job.Open.Length, story.WakeAt));
+
+        Assert.Empty(Ran(Cooling).At(119).Plan().Skips);
+    }
+
+    [Fact]
+    public void Does_not_delay_a_retry_and_counts_from_the_last_attempt()
+    {
+        var story = Through(Story.Of(Cooling with { Retry = RetryPolicy.None with { Attempts = 2 } }), 70);
+        story.Finishes(story.First(60), Outcome.Failed);
+        var retry = story.Job.Open.Single().Attempts[1];
+        Assert.Equal(80, Story.Seconds(retry.StartAt));
+
+        Through(story, 130).Finishes(retry.Id, Outcome.Succeeded);
+
+        Assert.Equal([60, 480], Planned(Through(story, 600)));
+    }
+
+    [Fact]
+    public void Counts_from_the_last_of_several_nodes_in_whatever_order_they_report()
+    {
+        var story = Through(Story.OnThreeNodes(Cooling with { Target = Target.AnyOneNode with { Nodes = null } }), 200);
+
+        foreach (var (node, end) in new[] { ("a", 70), ("b", 190), ("c", 80) })
+            story.EndsAs(story.First(60, node), new AttemptResult(Outcome.Succeeded, 0, "", Story.Noon.AddSeconds(60), Story.Noon.AddSeconds(end)));
+
+        Assert.Equal([60, 540], Planned(Through(story, 600)));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Lets_a_manual_run_start_and_counts_from_its_end(bool force)
+    {
+        var story = Through(Ran(Cooling), 410);
+
+        Assert.IsType<JobReply.RunAccepted>(story.Ask(new JobCommand.Run(Cooling.Name, "m1") { Force = force }));
+        story.At(415).Finishes(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);
+
+        Assert.Equal([60, 410, 720], Planned(Through(story, 800)));
+    }
+
+    [Fact]
+    public void Runs_a_backfill_without_gaps_and_counts_from_its_end()
+    {
+        var story = Ran(Cooling);
+        var (first, second) = (Story.Noon.AddSeconds(-120), Story.Noon.AddSeconds(-60));
+
+        story.Ask(new JobCommand.Backfill(Cooling.Name, "b1", story.Job.Revision, first, second, [first, second], MaxParallel: 1));
+        story.At(80).Finishes(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);
+        Through(story, 130).Finishes(story.Job.Open.Single().Attempts.Single().Id, Outcome.Succeeded);
+
+        Assert.Equal([60, -120, -60, 480], Planned(Through(story, 600)));
+    }
+
+    [Theory]
+    [InlineData(CatchUp.Latest, 400, null, 0)]
+    [InlineData(CatchUp.Skip, 430, 420d, 0)]
+    [InlineData(CatchUp.Latest, 1000, 900d, 1)]
+    [InlineData(CatchUp.All, 1000, 420d, 0)]
+    [InlineData(CatchUp.Skip, 1000, 960d, 1)]
+    public void Applies_the_misfire_policy_only_after_the_cooldown(CatchUp policy, double back, double? runs, int misfires)
+    {
+        var story = Ran(Cooling with { Misfire = MisfirePolicy.Default with { Policy = policy } }).At(back).Plan();
+
+        Assert.Equal(runs, story.OpenDues.Select(due => (double?)due).SingleOrDefault());
+        Assert.Equal((369d, true), (Story.Seconds(story.Skips.First().Through), StoredReason.IsCooldown(story.Skips.First().Reason)));
+        Assert.Equal(misfires, story.Skips.Count(skip => skip.Unintended));
+        Assert.Equal(Enumerable.Range(1, (int)back / 60).Select(minute => minute * 60d), Planned(story).Concat(Skipped(story)).Order());
+    }
+
+    [Theory]
+    [InlineData(CatchUp.Latest, 200, 420)]
+    [InlineData(CatchUp.Latest, 500, 480)]
+    [InlineData(CatchUp.All, 500, 420)]
+    public void Keeps_elapsing_during_a_pause(CatchUp policy, double resumed, double next)
+    {
+        var story = Ran(Cooling with { Misfire = MisfirePolicy.Default with { Policy = policy } });
+        story.Pause();
+
+        story.At(resumed).Resume();
+
+        Assert.Equal([60, next], Planned(Through(story, 600)));
+        Assert.Equal(Enumerable.Range(1, 10).Select(minute => minute * 60d), Planned(story).Concat(Skipped(story)).Order());
+    }
+
+    [Theory]
+    [InlineData(300, 600, 720)]
+    [InlineData(300, 60, 180)]
+    [InlineData(300, 0, 120)]
+    [InlineData(0, 300, 420)]
+    public void Applies_an_edit_to_the_run_before_it(int before, int after, double next)
+    {
+        var story = Through(Ran(Cooling with { Cooldown = TimeSpan.FromSeconds(before) }), 110);
+
+        story.Put(Cooling with { Cooldown = TimeSpan.FromSeconds(after) });
+        story.DisarmsAll();
+
+        Assert.Equal([next], Through(story, next).OpenDues);
+        Assert.Equal(after == 0, story.Job.LastRunEnd is null);
+    }
+
+    [Fact]
+    public void Does_not_pass_to_a_new_job_of_the_same_name()
+    {
+        var story = Ran(Cooling);
+
+        story.Delete();
+        story.Put(Cooling);
+
+        Assert.Equal([120], Through(story, 120).OpenDues);
+    }
+
+    [Fact]
+    public void Tells_dependent_jobs_that_its_skips_are_expected()
+    {
+        var story = new Story { Followers = [JobId.Of("next")] };
+        story.Put(Cooling);
+
+        Through(story, 130).Finishes(story.First(60), Outcome.Succeeded);
+        var skips = Through(story, 180).Job.ParentOutbox.Undelivered.Where(end => end.Outcome == Outcome.Skipped);
+
+        Assert.Equal([true, true], skips.Select(end => end.Cause!.Expected));
+    }
+
+    /// <summary>The run due at 60 s has succeeded at 70 s.</summary>
+    private static Story Ran(JobDefinition job)
+    {
+        var story = Through(Story.Of(job), 70);
+        story.Finishes(story.First(60), Outcome.Succeeded);
+        return story;
+    }
+
+    /// <summary>Plans every second, as a scheduler without an outage may.</summary>
+    private static Story Through(Story story, double end)
+    {
+        for (var second = Math.Floor(Story.Seconds(story.Now)) + 1; second < end; second++) story.At(second).Plan();
+        return story.At(end).Plan();
+    }
+
+    private static double[] Planned(Story story) => [.. story.Planned.Select(planned => Story.Seconds(planned.Execution.Due))];
+
+    private static double[] Skipped(Story story) =>
+        [.. story.Skips.SelectMany(skip => DueTimes.Between(Cooling, skip.After, skip.Through)).Select(Story.Seconds)];
+}
