@@ -12,10 +12,7 @@ internal static class CronMinute
     private static readonly Index Place = ^5;
 
     /// <summary>A number, or <c>H</c>; null: the schedule is of another kind.</summary>
-    public static string? Of(Schedule schedule) =>
-        Parts(schedule).Select(part => part is CronSchedule cron ? cron.Expression.Split(' ')[Place] : "").Distinct().ToList() is [var one] && IsOne(one)
-            ? one
-            : null;
+    public static string? Of(Schedule schedule) => Parts(schedule).Select(MinuteOf).Distinct().ToList() is [var one] && IsOne(one) ? one : null;
 
     public static bool IsOne(string text) => text == "H" || Number(text) is not null;
 
@@ -30,6 +27,12 @@ internal static class CronMinute
             fields[Place] = minute;
             return string.Join(' ', fields);
         }));
+
+    // The expression has a number for H(0-7), but another minute could leave that range.
+    private static string MinuteOf(Schedule part) =>
+        part is CronSchedule cron && (cron.Text.StartsWith('@') || !HashRanges.AreIn(CronFields.Split(cron.Text)[Place]))
+            ? cron.Expression.Split(' ')[Place]
+            : "";
 
     private static IEnumerable<Schedule> Parts(Schedule schedule) => schedule is UnionSchedule union ? union.Parts : [schedule];
 }
