@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Dcron.Application.Access;
 using Dcron.Application.Changes;
+using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Executions;
@@ -63,11 +64,25 @@ public sealed class JobService(GuardedClient client, CallerContext access)
             var reply => reply,
         });
 
-    /// <summary>Puts jobs from a source without labels, such as a crontab.</summary>
-    public ChangeRun ImportAll(IReadOnlyList<JobDefinition> jobs) =>
-        ChangeRun.Of(jobs, job => job.Name.Value, job => client.SendAsync(new JobCommand.Put(AsImported(job)), CancellationToken.None));
+    /// <summary>Creates or updates the jobs of a crontab. Existing jobs keep the fields that it does not set.</summary>
+    public ChangeRun ImportAll(IReadOnlyList<CrontabJob> lines) => ChangeRun.Of(lines, line => line.Definition.Name.Value, ImportAsync);
 
-    /// <summary>A caller who is limited to labels can put no job without them.</summary>
-    public JobDefinition AsImported(JobDefinition job) =>
-        job with { Labels = job.Labels.SetItems(access.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value))) };
+    /// <summary>What an import of the line would store. It has the caller's labels, without which a limited caller can put no job.</summary>
+    public JobDefinition AsImported(CrontabJob line, JobDefinition? existing)
+    {
+        var labels = line.Definition.Labels.SetItems(access.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value)));
+        return CrontabMerge.Apply(line with { Definition = line.Definition with { Labels = labels } }, existing);
+    }
+
+    private async Task<JobReply> ImportAsync(CrontabJob line)
+    {
+        var existing = await client.FindJobAsync(line.Definition.Name, CancellationToken.None);
+        var job = AsImported(line, existing?.Definition);
+        // A kept field may not fit the line: an input without a default needs the schedule @manually.
+        if (existing is not null && !job.Equals(existing.Definition)
+            && !JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out _, out var problems))
+            return new JobReply.Refused(string.Join("; ", problems));
+        var expected = existing is null ? JobVersion.Absent : JobVersion.Of(existing);
+        return await client.SendAsync(new JobCommand.Put(job) { Expected = expected }, CancellationToken.None);
+    }
 }

@@ -1,47 +1,86 @@
+using System.Collections.Immutable;
 using System.Text.Json;
 using Dcron.Cli.Jobs;
-using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 
 namespace Dcron.Cli.Crontabs;
 
+/// <summary>A line that becomes a job.</summary>
+/// <param name="Parsed">Its definition has the tags of <c>--tag</c>.</param>
+/// <param name="NewJob">What is stored if the job does not exist yet.</param>
+internal sealed record ImportLine(CrontabFile File, CrontabJob Parsed, JobDefinition NewJob, JobPut Put);
+
 /// <summary>A crontab that has been read: the jobs it makes, and what a person should know about its lines.</summary>
-internal sealed class CrontabFile
+/// <param name="source">Null: none is recorded in its jobs.</param>
+internal sealed class CrontabFile(string name, string? source)
 {
     // A log that was given by mistake has millions of them.
     private const int MaxErrors = 20;
     private const int LongestText = 200;
 
-    private readonly string name;
-    private readonly List<CrontabNote> errors;
-    private readonly List<CrontabNote> warnings;
+    private readonly List<ImportLine> lines = [];
+    private readonly List<CrontabNote> notes = [];
 
-    private CrontabFile(string name, Crontab import)
+    public string Name => name;
+
+    public string? Source => source;
+
+    public CrontabFormat Format { get; private set; }
+
+    public IReadOnlyList<ImportLine> Lines => lines;
+
+    public IEnumerable<CrontabNote> Notes => notes.OrderBy(note => note.Line).ThenByDescending(note => note.Severity);
+
+    public int BadLines => Errors.Select(error => error.Line).Distinct().Count();
+
+    public IEnumerable<string> ShownWarnings => Notes.Where(note => note.Severity == CrontabSeverity.Warning).Select(Shown);
+
+    private IEnumerable<CrontabNote> Errors => Notes.Where(note => note.Severity == CrontabSeverity.Error);
+
+    /// <param name="taken">The lines of the files so far, by job name. Those of this file are added.</param>
+    /// <param name="place">Names a line for messages.</param>
+    /// <exception cref="Failure">An option is wrong.</exception>
+    public void Read(
+        string text, CrontabOptions options, ImmutableSortedDictionary<string, string> tags, Dictionary<JobId, ImportLine> taken, Func<int, string> place)
     {
-        this.name = name;
-        Format = import.Format;
-        (Jobs, Puts, var refused) = Check(import.Jobs);
-        errors = [.. import.Notes.Where(note => note.Severity == CrontabSeverity.Error).Concat(refused).OrderBy(note => note.Line)];
-        warnings = [.. import.Notes.Where(note => note.Severity == CrontabSeverity.Warning)];
+        var crontab = Parse(text, options);
+        Format = crontab.Format;
+        notes.AddRange(crontab.Notes);
+        foreach (var job in crontab.Jobs)
+        {
+            var parsed = job with { Definition = job.Definition with { Target = job.Definition.Target with { Tags = tags } } };
+            var created = CrontabMerge.Apply(parsed, existing: null, source);
+            var line = new ImportLine(this, parsed, created, new JobPut(created.Name, JobDocument.ToJson(created), place(job.Line)));
+            // The server will read each document strictly; what it would refuse is a bad line, and is better known before anything is sent.
+            if (!JobDocument.TryRead(JsonElement.Parse(line.Put.Json), null, out _, out var problems))
+                notes.AddRange(problems.Select(problem => new CrontabNote(job.Line, CrontabSeverity.Error, problem.ToString(), "")));
+            else if (taken.TryAdd(created.Name, line))
+                lines.Add(line);
+            else
+                notes.Add(new CrontabNote(job.Line, CrontabSeverity.Error, NameTaken(taken[created.Name].Put), ""));
+        }
     }
 
-    public CrontabFormat Format { get; }
-
-    public IReadOnlyList<CrontabJob> Jobs { get; }
-
-    public IReadOnlyList<JobPut> Puts { get; }
-
-    public IEnumerable<CrontabNote> Notes => errors.Concat(warnings).OrderBy(note => note.Line);
-
-    /// <exception cref="Failure">The file cannot be read, or an option is wrong.</exception>
-    public static CrontabFile Read(string file, CrontabOptions options, Terminal terminal)
+    public IEnumerable<string> ShownErrors()
     {
-        var text = InputFile.ReadText(file, terminal);
+        var errors = Errors.ToList();
+        foreach (var error in errors.Take(MaxErrors)) yield return Shown(error);
+        if (errors.Count > MaxErrors) yield return $"and {errors.Count - MaxErrors} more; is this a crontab?";
+        if (Format == CrontabFormat.Unclear) yield return "Use --system if each line has a user name before its command, or --system=false if none does.";
+    }
+
+    // A numbered name, as for a repeated line in one file, would depend on which files are imported together.
+    private static string NameTaken(JobPut first) =>
+        $"the job name {first.Name} is already used by {first.Place}; remove one of the lines, or put '# dcron: name=NAME' with another name above it";
+
+    private static Crontab Parse(string text, CrontabOptions options)
+    {
         try
         {
-            return new CrontabFile(InputFile.NameOf(file), CrontabReader.Read(text, options));
+            return CrontabReader.Read(text, options);
         }
         catch (ArgumentException e)
         {
@@ -50,63 +89,8 @@ internal sealed class CrontabFile
         }
     }
 
-    /// <exception cref="Failure">There are bad lines; each is listed with its number.</exception>
-    public void ThrowIfBad()
-    {
-        var count = errors.Select(error => error.Line).Distinct().Count();
-        if (count == 0) return;
-        var lines = count == 1 ? "1 line cannot be imported" : $"{count} lines cannot be imported";
-        var hint = Jobs.Count > 0 ? " Use --keep-going to import the valid lines." : "";
-        throw Failure.WrongCall($"{this.name}: {lines}. No jobs were imported.{hint}", [.. ShownErrors()]);
-    }
-
-    /// <exception cref="Failure">No line runs anything.</exception>
-    public void ThrowIfEmpty()
-    {
-        if (Jobs.Count == 0) throw Failure.WrongCall($"{this.name} contains no jobs to import.");
-    }
-
-    public void NoteErrors(Terminal terminal)
-    {
-        foreach (var error in ShownErrors()) terminal.Note($"{this.name}: not imported: {error}");
-    }
-
-    public void NoteWarnings(Terminal terminal)
-    {
-        foreach (var warning in warnings) terminal.Note($"{this.name}: {Shown(warning)}");
-    }
-
-    private IEnumerable<string> ShownErrors()
-    {
-        foreach (var error in errors.Take(MaxErrors)) yield return Shown(error);
-        if (errors.Count > MaxErrors) yield return $"and {errors.Count - MaxErrors} more; is this a crontab?";
-        if (Format == CrontabFormat.Unclear) yield return "Use --system if each line has a user name before its command, or --system=false if none does.";
-    }
-
     private static string Shown(CrontabNote note) => $"line {note.Line}: {note.Message}{(note.Text.Length > 0 ? ": " : "")}{Cut(note.Text)}";
 
     private static string Cut(string text) =>
         new string([.. text.Take(LongestText).Select(c => char.IsControl(c) ? ' ' : c)]) + (text.Length > LongestText ? "..." : "");
-
-    // The server will read each document strictly; what it would refuse is a bad line, and is better known before anything is sent.
-    private static (List<CrontabJob> Jobs, List<JobPut> Puts, List<CrontabNote> Refused) Check(IEnumerable<CrontabJob> read)
-    {
-        var (jobs, puts, refused) = (new List<CrontabJob>(), new List<JobPut>(), new List<CrontabNote>());
-        foreach (var job in read)
-        {
-            var document = JobDocument.ToJson(job.Definition);
-            using var json = JsonDocument.Parse(document);
-            if (JobDocument.TryRead(json.RootElement, null, out _, out var problems))
-            {
-                jobs.Add(job);
-                puts.Add(new JobPut(job.Definition.Name, document, $"line {job.Line}"));
-            }
-            else
-            {
-                refused.AddRange(problems.Select(problem => new CrontabNote(job.Line, CrontabSeverity.Error, problem.ToString(), "")));
-            }
-        }
-
-        return (jobs, puts, refused);
-    }
 }

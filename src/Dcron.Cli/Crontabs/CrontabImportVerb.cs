@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.CommandLine;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Jobs;
@@ -8,75 +9,143 @@ using Spectre.Console;
 
 namespace Dcron.Cli.Crontabs;
 
-internal static class CrontabImportVerb
+internal sealed class CrontabImportVerb
 {
+    private readonly Argument<string[]> files = new("FILE")
+    {
+        Description = "Crontab files, directories such as /etc/cron.d, or '-' for standard input.", Arity = ArgumentArity.OneOrMore,
+    };
+
+    private readonly Option<bool?> system = new("--system")
+    {
+        Description = "Each line has a user field, as in /etc/crontab and /etc/cron.d. Use --system=false for a user crontab. Default: auto-detect.",
+    };
+
+    private readonly Option<string> prefix = new("--prefix") { Description = "Prefix for the job names.", HelpName = "TEXT", DefaultValueFactory = _ => "" };
+    private readonly Option<string?> zone = Text("--timezone", "ZONE", "IANA time zone for lines without CRON_TZ. Default for new jobs: the local zone.");
+    private readonly Option<string?> user = Text("--user", "NAME", "User to run as. Default: the node's user. Not valid with --system.");
+    private readonly Option<string[]> tags = PairOptions.Create("--tag", "Run only on nodes with this tag. Replaces the target tags of existing jobs.");
+    private readonly Option<string?> source = Text("--source", "NAME", "Name that identifies this crontab for --prune. Default: host name and absolute path.");
+    private readonly Option<bool> prune = new("--prune") { Description = "Move jobs to the trash if this crontab created them and their lines are gone." };
+    private readonly Option<bool> adopt = new("--adopt") { Description = "Make this crontab the source of its lines' existing jobs, so it can prune them." };
+    private readonly Option<bool> dryRun = new("--dry-run") { Description = "Show what would be imported. Contacts the server only with --prune." };
+    private readonly Option<bool> keepGoing = new("--keep-going") { Description = "Import the valid lines even if other lines or files have errors." };
+    private readonly Confirmation consent = new();
+
     public static Verb Build(GlobalOptions options)
     {
-        var file = new Argument<string>("FILE") { Description = "Crontab file, or '-' for standard input." };
-        var system = new Option<bool?>("--system")
-        {
-            Description = "Each line has a user field, as in /etc/crontab and /etc/cron.d. Use --system=false for a user crontab. Default: auto-detect.",
-        };
-        var prefix = new Option<string>("--prefix") { Description = "Prefix for the job names.", HelpName = "TEXT", DefaultValueFactory = _ => "" };
-        var zone = new Option<string?>("--timezone") { Description = "IANA time zone for lines without CRON_TZ. Default: the local zone.", HelpName = "ZONE" };
-        var user = new Option<string?>("--user") { Description = "User to run as. Default: the node's user. Not valid with --system.", HelpName = "NAME" };
-        var dryRun = new Option<bool>("--dry-run") { Description = "Show what would be imported without contacting the server." };
-        var keepGoing = new Option<bool>("--keep-going") { Description = "Import the valid lines even if others have errors." };
+        var verb = new CrontabImportVerb();
         return new Verb(
             "import",
-            "Creates a job for each line of a crontab. Importing the same file again changes nothing.",
-            "dcron crontab import --system /etc/crontab --dry-run",
+            "Creates or updates a job for each line of a crontab. Existing jobs keep the fields that the file does not set.",
+            "dcron crontab import --system /etc/crontab /etc/cron.d --dry-run",
             options,
-            async (parsed, session, cancel) =>
-            {
-                if (parsed.GetValue(system) == true && parsed.GetValue(user) is not null)
-                    throw Failure.WrongCall("--user cannot be used with --system, because each line specifies its own user.");
-                var how = new CrontabOptions(
-                    parsed.GetValue(system), parsed.GetValue(prefix)!, parsed.GetValue(zone), parsed.GetValue(user),
-                    MachineZone: parsed.GetValue(zone) is null ? LocalZone.Find(session.Terminal) : null);
-                var crontab = CrontabFile.Read(parsed.GetRequiredValue(file), how, session.Terminal);
-                if (parsed.GetValue(dryRun)) ImportReport.PrintPlan(session, crontab);
-                crontab.NoteWarnings(session.Terminal);
-                if (!parsed.GetValue(keepGoing)) crontab.ThrowIfBad();
-                crontab.NoteErrors(session.Terminal);
-                crontab.ThrowIfEmpty();
-                var changes = parsed.GetValue(dryRun) || await SendAsync(session, crontab, cancel);
-                if (changes) NoteAccount(session.Terminal, crontab.Format, how);
-            })
-        { file, system, prefix, zone, user, dryRun, keepGoing };
+            verb.RunAsync)
+        {
+            verb.files, verb.system, verb.prefix, verb.zone, verb.user, verb.tags, verb.source, verb.prune, verb.adopt, verb.dryRun, verb.keepGoing,
+            verb.consent.Option,
+        };
     }
 
-    // Who runs a command decides what it may read and destroy.
-    private static void NoteAccount(Terminal terminal, CrontabFormat format, CrontabOptions how)
+    private async Task RunAsync(ParseResult parsed, Session session, CancellationToken cancel)
     {
-        if (format == CrontabFormat.System && how.System is null)
-            terminal.Note("Read as a system crontab: each command runs as the user specified on its line.");
-        else if (format != CrontabFormat.System && how.User is null)
-            terminal.Note("The commands run as the executor node's user, in that user's home directory. Use --user NAME to run them as another user.");
+        var (terminal, isDry, prunes) = (session.Terminal, parsed.GetValue(dryRun), parsed.GetValue(prune));
+        var crontabs = Read(parsed, terminal);
+        var importer = new Lazy<CrontabImporter>(() => new CrontabImporter(session.Api, crontabs, parsed.GetValue(adopt)));
+        if (isDry) ImportReport.PrintPlan(session, crontabs, prunes ? await importer.Value.FindOrphansAsync(cancel) : null);
+        crontabs.NoteWarnings();
+        if (!parsed.GetValue(keepGoing)) crontabs.ThrowIfBad();
+        crontabs.NoteErrors();
+        if (!prunes || crontabs.HasErrors) crontabs.ThrowIfEmpty();
+        if (prunes && crontabs.HasErrors) terminal.Note("Nothing is pruned, because a line or file with an error may belong to an existing job.");
+        if (isDry || await ImportAsync(parsed, session, crontabs, importer.Value, cancel)) NoteAccount(parsed, terminal, crontabs);
+    }
+
+    private CrontabSet Read(ParseResult parsed, Terminal terminal)
+    {
+        var (paths, name) = (parsed.GetRequiredValue(files), parsed.GetValue(source));
+        if (parsed.GetValue(system) == true && parsed.GetValue(user) is not null)
+            throw Failure.WrongCall("--user cannot be used with --system, because each line specifies its own user.");
+        if (name is not null && paths.Length > 1) throw Failure.WrongCall("--source names one file or directory. Import the others separately.");
+        if (name is not null && (string.IsNullOrWhiteSpace(name) || name.StartsWith('-')))
+            throw Failure.WrongCall($"--source requires a name, such as billing-app, but got '{name}'.");
+
+        var target = ImmutableSortedDictionary.CreateBuilder<string, string>();
+        foreach (var (tag, value) in PairOptions.Read(parsed, tags))
+            if (!target.TryAdd(tag, value)) throw Failure.WrongCall($"{tags.Name} sets '{tag}' more than once.");
+        var how = new CrontabOptions(
+            parsed.GetValue(system), parsed.GetValue(prefix)!, parsed.GetValue(zone), parsed.GetValue(user),
+            MachineZone: parsed.GetValue(zone) is null ? LocalZone.Find(terminal) : null);
+        var crontabs = new CrontabSet(how, target.ToImmutable(), terminal);
+        crontabs.Read(paths, name, sourceNeededBy: Array.Find([prune, adopt], option => parsed.GetValue(option))?.Name);
+        return crontabs;
     }
 
     /// <returns>Whether there is a job that was not there before.</returns>
-    private static async Task<bool> SendAsync(Session session, CrontabFile crontab, CancellationToken cancel)
+    private async Task<bool> ImportAsync(ParseResult parsed, Session session, CrontabSet crontabs, CrontabImporter importer, CancellationToken cancel)
     {
-        var puts = crontab.Puts;
-        var results = session.Terminal.ErrorIsTerminal && puts.Count > 0
-            ? await SendWithProgressAsync(session, puts, cancel)
-            : await JobPuts.SendAsync(session, puts, cancel);
-        ImportReport.PrintResults(session, crontab, results);
+        var (terminal, prunes) = (session.Terminal, parsed.GetValue(prune));
+        var orphans = await importer.FindOrphansAsync(cancel);
+        // A script needs --yes every time, so that it does not fail only on the day when a line is removed.
+        if (prunes && (orphans.Count > 0 || !terminal.CanAsk))
+            consent.Get(parsed, terminal, $"Delete the jobs whose lines are gone ({(orphans.Count > 0 ? ImportReport.List(orphans) : "none")})?", named: false);
+
+        var results = await PutAllAsync(terminal, crontabs, importer, cancel);
+        var isComplete = results.All(result => result.Refusal is null);
+        var (deleted, unreached) = (new List<JobId>(), results.SelectMany(result => result.Unreached).ToList());
+        try
+        {
+            foreach (var orphan in orphans.Where(_ => prunes && isComplete))
+            {
+                if (await importer.PruneAsync(orphan, cancel) is not { } answer) continue;
+                deleted.Add(orphan);
+                unreached.AddRange(answer.Unreached);
+                foreach (var warning in answer.Warnings) terminal.Note(warning);
+            }
+        }
+        finally
+        {
+            ImportReport.PrintResults(session, crontabs, results, orphans, prunes ? deleted : null);
+        }
+
         var created = results.Any(result => result.Change == "created");
-        if (created) session.Terminal.Note("If this crontab is still installed, remove the imported lines from it, or cron will run them too.");
-        Unreached.Note(session.Terminal, results.SelectMany(result => result.Unreached));
+        if (created) terminal.Note("If this crontab is still installed, remove the imported lines from it, or cron will run them too.");
+        if (orphans.Count > 0 && !(prunes && isComplete))
+        {
+            var remedy = prunes ? "Nothing was pruned, because a job was rejected." : "Use --prune to move them to the trash.";
+            terminal.Note($"These jobs still exist, but their lines were removed or changed: {ImportReport.List(orphans)}. {remedy}");
+        }
+
+        ImportReport.NoteNotOwned(terminal, importer.NotOwned);
+        Unreached.Note(terminal, unreached);
         JobPuts.ThrowIfRefused(results);
         return created;
     }
 
-    private static Task<IReadOnlyList<JobPuts.Result>> SendWithProgressAsync(Session session, IReadOnlyList<JobPut> puts, CancellationToken cancel)
+    // Who runs a command decides what it may read and destroy.
+    private void NoteAccount(ParseResult parsed, Terminal terminal, CrontabSet crontabs)
     {
-        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(session.Terminal.Error) });
+        foreach (var group in crontabs.Files.Where(file => file.Lines.Count > 0).GroupBy(file => file.Format == CrontabFormat.System))
+        {
+            var subject = crontabs.HasSeveral ? $"{ImportReport.List([.. group.Select(file => file.Name)])}: " : "";
+            if (group.Key && parsed.GetValue(system) is null)
+                terminal.Note($"{subject}Read as a system crontab: each command runs as the user specified on its line.");
+            else if (!group.Key && parsed.GetValue(user) is null)
+                terminal.Note(
+                    $"{subject}The commands run as the executor node's user, in that user's home directory. Use --user NAME to run them as another user.");
+        }
+    }
+
+    private static Task<IReadOnlyList<JobPuts.Result>> PutAllAsync(Terminal terminal, CrontabSet crontabs, CrontabImporter importer, CancellationToken cancel)
+    {
+        if (!terminal.ErrorIsTerminal || crontabs.ByName.Count == 0) return importer.PutAllAsync(onEach: null, cancel);
+        var console = AnsiConsole.Create(new AnsiConsoleSettings { Out = new AnsiConsoleOutput(terminal.Error) });
         return console.Progress().AutoClear(true).StartAsync(progress =>
         {
-            var task = progress.AddTask("Importing", maxValue: puts.Count);
-            return JobPuts.SendAsync(session, puts, cancel, () => task.Increment(1));
+            var task = progress.AddTask("Importing", maxValue: crontabs.ByName.Count);
+            return importer.PutAllAsync(() => task.Increment(1), cancel);
         });
     }
+
+    private static Option<string?> Text(string name, string help, string text) => new(name) { Description = text, HelpName = help };
 }

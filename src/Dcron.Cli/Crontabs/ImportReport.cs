@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Jobs;
@@ -13,48 +12,92 @@ namespace Dcron.Cli.Crontabs;
 /// <summary>What an import would do, or did.</summary>
 internal static class ImportReport
 {
-    public static void PrintPlan(Session session, CrontabFile crontab)
+    private const int MaxListed = 20;
+
+    /// <param name="orphans">The jobs that would be pruned; null without <c>--prune</c>.</param>
+    public static void PrintPlan(Session session, CrontabSet crontabs, IReadOnlyList<JobId>? orphans)
     {
         var now = session.Terminal.Clock.GetUtcNow();
-        session.Print(json => WritePlan(json, crontab, now), crontab.Jobs.Select(each => each.Definition.Name.Value), () => PrintPlan(session.Terminal, crontab, now));
+        session.Print(
+            json => WritePlan(json, crontabs, orphans, now),
+            crontabs.Lines.Select(line => line.Put.Name.Value),
+            () =>
+            {
+                PrintPlan(session.Terminal, crontabs, now);
+                foreach (var orphan in orphans ?? []) session.Terminal.Out.WriteLine($"would delete {orphan}");
+            });
     }
 
-    private static void PrintPlan(Terminal terminal, CrontabFile crontab, DateTimeOffset now)
+    /// <param name="deleted">Null without <c>--prune</c>.</param>
+    public static void PrintResults(
+        Session session, CrontabSet crontabs, IReadOnlyList<JobPuts.Result> results, IReadOnlyList<JobId> orphans, IReadOnlyList<JobId>? deleted)
     {
-        var grid = new Grid("Line", "Name", "Schedule", "Zone", "Next due", "User", "Command");
-        foreach (var (line, job) in crontab.Jobs)
+        string[] changes = ["created", "updated", "unchanged"];
+        var counts = changes.Select(change => (Change: change, Count: results.Count(result => result.Change == change))).ToList();
+        if (deleted is not null) counts.Add(("deleted", deleted.Count));
+        session.Print(
+            json =>
+            {
+                json.WriteStartObject();
+                foreach (var (change, count) in counts) json.WriteNumber(change, count);
+                WriteChanges(json, results, deleted ?? []);
+                WriteFindings(json, crontabs, orphans);
+                json.WriteEndObject();
+            },
+            results.Where(result => result.Refusal is null).Select(result => result.Put.Name.Value),
+            () =>
+            {
+                foreach (var name in deleted ?? []) session.Terminal.Out.WriteLine($"deleted {name}");
+                session.Terminal.Out.WriteLine(string.Join(", ", counts.Select(each => $"{each.Count} {each.Change}")));
+            });
+    }
+
+    /// <summary>Names the imported jobs that a later <c>--prune</c> of this crontab would leave behind.</summary>
+    public static void NoteNotOwned(Terminal terminal, IReadOnlyDictionary<JobId, string?> sources)
+    {
+        foreach (var group in sources.OrderBy(job => job.Key).GroupBy(job => job.Value, job => job.Key))
+        {
+            terminal.Note(group.Key is null
+                ? $"These jobs have no recorded source, so --prune never deletes them: {List([.. group])}. Use --adopt to record this crontab."
+                : $"These jobs are shared with {group.Key}, which created them and can prune them: {List([.. group])}. "
+                    + "Use --prefix for separate jobs, or --adopt to take them over.");
+        }
+    }
+
+    public static string List<T>(IReadOnlyList<T> names) =>
+        string.Join(", ", names.Take(MaxListed)) + (names.Count > MaxListed ? $" and {names.Count - MaxListed} more" : "");
+
+    /// <summary>Writes the member <c>notes</c>.</summary>
+    public static void WriteNotes(Utf8JsonWriter json, IEnumerable<CrontabNote> notes) => WriteNotes(json, notes.Select(note => ((string?)null, note)));
+
+    private static void PrintPlan(Terminal terminal, CrontabSet crontabs, DateTimeOffset now)
+    {
+        string[] headings = ["File", "Line", "Name", "Schedule", "Zone", "Next due", "User", "Command"];
+        var first = crontabs.HasSeveral ? 0 : 1;
+        var grid = new Grid(headings[first..]);
+        foreach (var (file, parsed, job, _) in crontabs.Lines)
         {
             var work = job.Work as ShellWork;
-            grid.Add(
-                line.ToString(CultureInfo.InvariantCulture), job.Name.Value, job.Schedule.Text, job.Schedule.TimeZone ?? "UTC",
-                NextDue(job, now) ?? "", work?.User ?? "", work?.Command ?? "");
+            object?[] cells =
+                [file.Name, parsed.Line, job.Name.Value, job.Schedule.Text, job.Schedule.TimeZone ?? "UTC", NextDue(job, now), work?.User, work?.Command];
+            grid.Add(cells[first..]);
         }
 
         grid.Print(terminal);
     }
 
-    public static void PrintResults(Session session, CrontabFile crontab, IReadOnlyList<JobPuts.Result> results)
-    {
-        var (created, updated, unchanged) = (Count(results, "created"), Count(results, "updated"), Count(results, "unchanged"));
-        session.Print(
-            json => WriteResults(json, crontab, results, created, updated, unchanged),
-            results.Where(result => result.Refusal is null).Select(result => result.Put.Name.Value),
-            () => session.Terminal.Out.WriteLine($"{created} created, {updated} updated, {unchanged} unchanged"));
-    }
-
-    private static int Count(IEnumerable<JobPuts.Result> results, string change) => results.Count(result => result.Change == change);
-
     private static string? NextDue(JobDefinition job, DateTimeOffset now) =>
         job.NextDue(now) is { } next ? Instants.Text(next) : null;
 
-    private static void WritePlan(Utf8JsonWriter json, CrontabFile crontab, DateTimeOffset now)
+    private static void WritePlan(Utf8JsonWriter json, CrontabSet crontabs, IReadOnlyList<JobId>? orphans, DateTimeOffset now)
     {
         json.WriteStartObject();
         json.WriteStartArray("jobs");
-        foreach (var (line, job) in crontab.Jobs)
+        foreach (var (file, parsed, job, _) in crontabs.Lines)
         {
             json.WriteStartObject();
-            json.WriteNumber("line", line);
+            json.WriteString("file", file.Name);
+            json.WriteNumber("line", parsed.Line);
             json.WriteString("nextDue", NextDue(job, now));
             json.WriteStartObject("job");
             JobDocument.Write(json, job);
@@ -63,37 +106,56 @@ internal static class ImportReport
         }
 
         json.WriteEndArray();
-        WriteNotes(json, crontab.Notes);
+        WriteFindings(json, crontabs, orphans);
         json.WriteEndObject();
     }
 
-    private static void WriteResults(Utf8JsonWriter json, CrontabFile crontab, IReadOnlyList<JobPuts.Result> results, int created, int updated, int unchanged)
+    private static void WriteChanges(Utf8JsonWriter json, IReadOnlyList<JobPuts.Result> results, IReadOnlyList<JobId> deleted)
     {
-        json.WriteStartObject();
-        json.WriteNumber("created", created);
-        json.WriteNumber("updated", updated);
-        json.WriteNumber("unchanged", unchanged);
+        var changes = results.Select(result => (result.Put.Name, Change: result.Refusal is null ? result.Change : "refused"));
         json.WriteStartArray("jobs");
-        foreach (var result in results)
+        foreach (var (name, change) in changes.Concat(deleted.Select(job => (Name: job, Change: "deleted"))))
         {
             json.WriteStartObject();
-            json.WriteString("name", result.Put.Name.Value);
-            json.WriteString("change", result.Refusal is null ? result.Change : "refused");
+            json.WriteString("name", name.Value);
+            json.WriteString("change", change);
             json.WriteEndObject();
         }
 
         json.WriteEndArray();
-        WriteNotes(json, crontab.Notes);
-        json.WriteEndObject();
     }
 
-    /// <summary>Writes the member <c>notes</c>.</summary>
-    public static void WriteNotes(Utf8JsonWriter json, IEnumerable<CrontabNote> notes)
+    private static void WriteFindings(Utf8JsonWriter json, CrontabSet crontabs, IReadOnlyList<JobId>? orphans)
     {
-        json.WriteStartArray("notes");
-        foreach (var note in notes)
+        WriteNotes(json, crontabs.Files.SelectMany(file => file.Notes.Select(note => ((string?)file.Name, note))));
+        json.WriteStartArray("skipped");
+        foreach (var (file, reason) in crontabs.Skipped)
         {
             json.WriteStartObject();
+            json.WriteString("file", file);
+            json.WriteString("reason", reason);
+            json.WriteEndObject();
+        }
+
+        json.WriteEndArray();
+        WriteTexts(json, "unreadable", crontabs.Unreadable);
+        if (orphans is not null) WriteTexts(json, "orphans", orphans.Select(name => name.Value));
+    }
+
+    private static void WriteTexts(Utf8JsonWriter json, string member, IEnumerable<string> texts)
+    {
+        json.WriteStartArray(member);
+        foreach (var text in texts) json.WriteStringValue(text);
+        json.WriteEndArray();
+    }
+
+    private static void WriteNotes(Utf8JsonWriter json, IEnumerable<(string? File, CrontabNote Note)> notes)
+    {
+        json.WriteStartArray("notes");
+        foreach (var (file, note) in notes)
+        {
+            json.WriteStartObject();
+            if (file is not null) json.WriteString("file", file);
             json.WriteNumber("line", note.Line);
             json.WriteString("severity", note.Severity == CrontabSeverity.Error ? "error" : "warning");
             json.WriteString("message", note.Message);

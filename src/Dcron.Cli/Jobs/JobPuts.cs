@@ -24,13 +24,18 @@ internal static class JobPuts
 
     /// <summary>Sends all of them, also when some are refused; the results are in the order of the documents.</summary>
     /// <exception cref="Failure">The server cannot be reached any more, or has no scheduler; what was sent before stands.</exception>
-    public static async Task<IReadOnlyList<Result>> SendAsync(Session session, IReadOnlyList<JobPut> puts, CancellationToken cancel, Action? onEach = null)
+    public static Task<IReadOnlyList<Result>> SendAsync(Session session, IReadOnlyList<JobPut> puts, CancellationToken cancel) =>
+        SendAsync(puts, (put, stop) => session.Api.PutJobAsync(put.Name.Value, put.Json, cancel: stop), cancel);
+
+    /// <summary>The same, for jobs that take more than one plain request.</summary>
+    public static async Task<IReadOnlyList<Result>> SendAsync(
+        IReadOnlyList<JobPut> puts, Func<JobPut, CancellationToken, Task<Response<JobResponse>>> send, CancellationToken cancel, Action? onEach = null)
     {
         var results = new Result[puts.Count];
         var many = new ParallelOptions { MaxDegreeOfParallelism = ApiConnection.Parallelism, CancellationToken = cancel };
         await Parallel.ForAsync(0, puts.Count, many, async (i, stop) =>
         {
-            results[i] = await SendAsync(session.Api, puts[i], stop);
+            results[i] = await ResultOfAsync(puts[i], send(puts[i], stop));
             onEach?.Invoke();
         });
         return results;
@@ -45,11 +50,11 @@ internal static class JobPuts
         throw Failure.Refused($"{refused.Count} of {results.Count} jobs {(refused.Count == 1 ? "was" : "were")} rejected", lines);
     }
 
-    private static async Task<Result> SendAsync(DcronApiClient api, JobPut put, CancellationToken cancel)
+    private static async Task<Result> ResultOfAsync(JobPut put, Task<Response<JobResponse>> sent)
     {
         try
         {
-            return new Result(put, await api.PutJobAsync(put.Name.Value, put.Json, cancel: cancel), null);
+            return new Result(put, await sent, null);
         }
         catch (Failure failure) when (failure.ExitCode == ExitCode.Refused)
         {

@@ -6,7 +6,7 @@ namespace Dcron.Cli.Output;
 /// <summary>A file that the call names, or standard input.</summary>
 internal static class InputFile
 {
-    private const string StandardInput = "-";
+    public const string StandardInput = "-";
 
     /// <summary>More is not read at once.</summary>
     public const int MaxBytes = 64 * 1024 * 1024;

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Text;
 using Microsoft.Win32.SafeHandles;
 using Spectre.Console;
@@ -25,6 +26,9 @@ internal sealed record Terminal(
 
     /// <summary>The name of the account; null: the system does not say.</summary>
     public string? Account => Variable("USER") ?? Variable("USERNAME");
+
+    /// <summary>The machine's host name, with its domain if it has one. No DNS query is made.</summary>
+    public Func<string> HostName { get; init; } = () => Dns.GetHostName();
 
     /// <summary>Columns and lines; asked for each time, since a window is resized.</summary>
     public Func<(int Width, int Height)> Size { get; init; } = () => (100, 30);

@@ -30,6 +30,10 @@ public sealed partial class DcronApiClient
     public Task<Response<JobDeletedResponse>> DeleteJobAsync(string name, CancellationToken cancel = default) =>
         DeleteAsync<JobDeletedResponse>(PathOf("jobs", name), cancel);
 
+    /// <summary>Moves the job to the trash, unless it has changed since the response with this <see cref="Response{T}.ETag"/> (status 412).</summary>
+    public Task<Response<JobDeletedResponse>> DeleteJobIfMatchAsync(string name, string ifMatch, CancellationToken cancel = default) =>
+        connection.SendAsync<JobDeletedResponse>(HttpMethod.Delete, PathOf("jobs", name), null, cancel, ("If-Match", ifMatch));
+
     /// <summary>Starts a manual run, and does not wait for its end.</summary>
     public Task<Response<RunStartedResponse>> RunJobAsync(string name, RunRequest? run = null, CancellationToken cancel = default)
     {

@@ -29,7 +29,13 @@ public enum CrontabFormat
 }
 
 /// <summary>A job, and the number of the line that made it.</summary>
-public sealed record CrontabJob(int Line, JobDefinition Definition);
+public sealed record CrontabJob(int Line, JobDefinition Definition)
+{
+    public CrontabFlags Flags { get; init; }
+
+    /// <summary>The file or an option specifies the time zone. False: the definition has the default zone.</summary>
+    public bool HasTimeZone { get; init; }
+}
 
 public enum CrontabSeverity
 {

@@ -6,10 +6,15 @@ namespace Dcron.Core.Crontabs;
 /// <summary>A line of a crontab that runs something, taken apart but not yet understood.</summary>
 /// <param name="Schedule">As written, with single spaces.</param>
 /// <param name="Fields">The five of a cron line; null where the schedule is a word.</param>
-/// <param name="Command">With its percent signs.</param>
+/// <param name="Command">With its percent signs, without flags.</param>
 internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, string? User, string Command)
 {
     private static readonly string[] WithArgument = [EverySchedule.Word, OnceSchedule.Word];
+
+    public CrontabFlags Flags { get; private init; }
+
+    /// <summary>Everything after the schedule, as written: user, flags and command.</summary>
+    public string AfterSchedule { get; private init; } = "";
 
     /// <summary>Null, with a note, when the line does not hold a schedule, a user where one is due, and a command.</summary>
     /// <param name="told">Somebody said that the crontab has this format; else the lines did.</param>
@@ -69,6 +74,20 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         return word;
     }
 
+    /// <summary>Removes leading flags. They may be separate or combined, as in <c>-n -s</c> and <c>-ns</c>.</summary>
+    public static CrontabFlags TakeFlags(ref string rest)
+    {
+        var flags = CrontabFlags.None;
+        for (var after = rest; Take(ref after) is ['-', _, ..] word && word.AsSpan(1).IndexOfAnyExcept("nqs") < 0; rest = after)
+        {
+            if (word.Contains('n')) flags |= CrontabFlags.MailOnlyOnFailure;
+            if (word.Contains('q')) flags |= CrontabFlags.Quiet;
+            if (word.Contains('s')) flags |= CrontabFlags.SingleInstance;
+        }
+
+        return flags;
+    }
+
     private static bool IsUnlogged(string line) => line.Length > 1 && line[0] == '-' && line[1] is '*' or '@' or (>= '0' and <= '9');
 
     private static List<string>? TakeSchedule(ref string rest)
@@ -95,7 +114,9 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
             if (severity == CrontabSeverity.Error) return null;
         }
 
+        var afterSchedule = rest;
         var user = system && rest.Length > 0 ? UserOf(Take(ref rest), note) : null;
+        var flags = TakeFlags(ref rest);
         if (rest.Length == 0)
         {
             note(CrontabSeverity.Error, system ? "missing command: a system crontab line needs a user and a command after the schedule"
@@ -103,9 +124,22 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
             return null;
         }
 
+        NoteFlags(flags, rest, note);
         var written = string.Join(' ', schedule);
-        if (schedule.Count == 5) return new CrontabEntry(written, [.. schedule], user, rest);
-        return new CrontabEntry(CrontabTimes.Words.GetValueOrDefault(written.ToLowerInvariant(), written), null, user, rest);
+        var entry = schedule.Count == 5
+            ? new CrontabEntry(written, [.. schedule], user, rest)
+            : new CrontabEntry(CrontabTimes.Words.GetValueOrDefault(written.ToLowerInvariant(), written), null, user, rest);
+        return entry with { Flags = flags, AfterSchedule = afterSchedule };
+    }
+
+    private static void NoteFlags(CrontabFlags flags, string command, Action<CrontabSeverity, string> note)
+    {
+        if (flags.HasFlag(CrontabFlags.MailOnlyOnFailure))
+            note(CrontabSeverity.Warning, "the flag -n (mail the output only after a failure) is ignored, because job output is not mailed");
+        if (flags.HasFlag(CrontabFlags.Quiet))
+            note(CrontabSeverity.Warning, "the flag -q (do not log the run) is ignored: every run is recorded in the history");
+        if (command[0] == '-')
+            note(CrontabSeverity.Warning, $"'{Take(ref command)}' is not one of the flags -n, -q and -s, so it is passed to the shell, which will reject it");
     }
 
     // Seconds first, as schedules of Dcron's own and of Quartz have them. Null: there are five.

@@ -24,6 +24,9 @@ internal static partial class CrontabFormats
         "smmsp", "amavis", "clamav", "munin", "nagios", "icinga", "zabbix", "tomcat", "jenkins", "gitlab", "mailman", "vmail", "dovecot", "logcheck", "ubuntu", "ec2-user", "centos", "vagrant",
     ];
 
+    /// <summary>Those of them that show a user column even before a flag. Others are also daemons with such options: <c>nginx -s reload</c>.</summary>
+    private static readonly HashSet<string> AccountsBeforeFlags = ["root", "nobody", "www-data", "www", "ubuntu", "ec2-user", "centos"];
+
     private static readonly HashSet<string> Programs =
     [
         "sh", "bash", "dash", "zsh", "ksh", "fish", "cd", "test", "[", "[[", "echo", "printf", "true", "false", ":", "exec", "command", "if", "for", "while", "case", "source", ".", "export", "set",
@@ -34,14 +37,16 @@ internal static partial class CrontabFormats
         "chmod", "df", "du", "ps", "aws", "rclone", "restic", "borg", "duplicity", "logrotate", "updatedb", "freshclam", "openssl", "jq", "screen", "tmux", "notify-send", "wp", "drush",
     ];
 
-    public static CrontabFormat Of(IEnumerable<string> lines)
+    /// <param name="readsFlags">False: as release 0.2.0 decided, which took <c>root -n command</c> for a command.</param>
+    public static CrontabFormat Of(IEnumerable<string> lines, bool readsFlags = true)
     {
         var count = new int[4];
         CrontabFormat? headed = null;
         foreach (var line in lines.Select(line => line.Trim(' ', '\t')))
         {
             if (line.StartsWith('#')) headed ??= Heading(line);
-            else if (line.Length > 0 && !CrontabVariables.TryRead(line, out _, out _, out _) && CrontabEntry.CommandOf(line) is { } rest) count[(int)Of(PastSixthField(rest))]++;
+            else if (line.Length > 0 && !CrontabVariables.TryRead(line, out _, out _, out _) && CrontabEntry.CommandOf(line) is { } rest)
+                count[(int)(readsFlags && IsAccountWithFlags(PastSixthField(rest)) ? Says.Account : Of(PastSixthField(rest)))]++;
         }
 
         var (commands, accounts, either) = (count[(int)Says.Command], count[(int)Says.Account], count[(int)Says.Either]);
@@ -54,9 +59,14 @@ internal static partial class CrontabFormats
     /// <param name="told">Somebody said that it is this format. Else it follows from the other lines, and what contradicts them is an error.</param>
     public static (CrontabSeverity Severity, string Message)? Doubt(string rest, CrontabFormat format, bool told)
     {
+        var says = IsAccountWithFlags(rest) ? Says.Account : Of(rest);
         var word = CrontabEntry.Take(ref rest);
+        var hasFlags = CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None;
+        // A system line that ends with its flags is reported for its missing command.
+        if (hasFlags && rest.Length == 0) return null;
+        var withoutFlags = hasFlags ? Of($"{word} {rest}") : says;
         var severity = told ? CrontabSeverity.Warning : CrontabSeverity.Error;
-        return (format, Of($"{word} {rest}")) switch
+        return (format, format == CrontabFormat.System ? withoutFlags : says) switch
         {
             (CrontabFormat.System, Says.Command) when !CanBeAccount(word, rest) =>
                 (CrontabSeverity.Error, $"'{word}' is not a valid user name, which a system crontab requires before the command; is this a user crontab?"),
@@ -66,9 +76,17 @@ internal static partial class CrontabFormats
                 (severity, $"the command starts with the user name '{word}'; is this a system crontab, with a user on each line?"),
             (CrontabFormat.Unclear, Says.Either) =>
                 (CrontabSeverity.Error, $"'{word}' could be a user name (system crontab) or the command (user crontab); specify the format"),
+            (CrontabFormat.User, Says.Command) when !told && withoutFlags == Says.Either =>
+                (CrontabSeverity.Warning, $"'{word}' is read as the command; if it is a user name followed by a flag, import this as a system crontab"),
             _ => null,
         };
     }
+
+    /// <summary>Whether the words after a schedule begin with a well-known account and a command.</summary>
+    public static bool BeginsWithAccount(string rest) => Of(rest) == Says.Account;
+
+    private static bool IsAccountWithFlags(string rest) =>
+        AccountsBeforeFlags.Contains(CrontabEntry.Take(ref rest).Split(':')[0]) && CrontabEntry.TakeFlags(ref rest) != CrontabFlags.None && rest.Length > 0;
 
     // What follows six time fields still tells whether the line names an account.
     private static string PastSixthField(string rest)

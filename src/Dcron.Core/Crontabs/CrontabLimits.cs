@@ -49,7 +49,7 @@ internal static class CrontabLimits
     {
         var work = (ShellWork)job.Work;
         // The document has every member that differs from its default, so none can be forgotten here.
-        var document = JsonElement.Parse(JobDocument.ToJson(job));
+        var document = JsonElement.Parse(JobDocument.ToJson(ImportRecord.Remove(job)));
         var left = document.EnumerateObject().Select(member => member.Name).Except(Said).ToList();
         if (job.Owner.Name.Length > 0) left.Add("owner.name");
         left.AddRange(document.GetProperty("work").EnumerateObject().Select(member => member.Name).Except(SaidOfWork).Select(name => $"work.{name}"));

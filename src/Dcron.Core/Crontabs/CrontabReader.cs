@@ -21,7 +21,8 @@ public static class CrontabReader
         var format = options.System == true ? CrontabFormat.System
             : options.System == false || options.User is not null ? CrontabFormat.User
             : CrontabFormats.Of(lines);
-        var reading = new CrontabReading(options, format);
+        var isSystemByFlags = options.System is null && format == CrontabFormat.System && CrontabFormats.Of(lines, readsFlags: false) != format;
+        var reading = new CrontabReading(options, format, isSystemByFlags);
         for (var i = 0; i < lines.Length; i++) reading.Line(i + 1, lines[i]);
         return reading.Result();
     }
@@ -39,7 +40,8 @@ public static class CrontabReader
 }
 
 /// <summary>One reading of one crontab: what the lines so far have set and made.</summary>
-internal sealed partial class CrontabReading(CrontabOptions options, CrontabFormat format)
+/// <param name="isSystemByFlags">Only lines such as <c>root -n command</c> show that it is a system crontab.</param>
+internal sealed partial class CrontabReading(CrontabOptions options, CrontabFormat format, bool isSystemByFlags)
 {
     private readonly ImmutableArray<CrontabJob>.Builder jobs = ImmutableArray.CreateBuilder<CrontabJob>();
     private readonly ImmutableArray<CrontabNote>.Builder notes = ImmutableArray.CreateBuilder<CrontabNote>();
@@ -102,7 +104,7 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
         }
 
         var user = entry.User ?? options.User;
-        var name = pinned ?? CrontabNames.Derive(options.Prefix, entry.Schedule, user ?? "", entry.Command);
+        var name = pinned ?? NameOf(entry);
         if (pinned is null) name = Unused(name);
         else if (names.Contains(pinned))
         {
@@ -114,7 +116,17 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
         if (documents.FirstProblem(definition) is { } problem)
             note(CrontabSeverity.Warning, $"the API rejects this job, so it cannot be edited or restored; later lines may have the same problem: {problem}");
         names.Add(name);
-        jobs.Add(new CrontabJob(number, definition));
+        var hasZone = written || (variables.TimeZone ?? options.TimeZone) is not null;
+        jobs.Add(new CrontabJob(number, definition) { Flags = entry.Flags, HasTimeZone = hasZone });
+    }
+
+    // Names must never change. Release 0.2.0 knew no flags: it took them for part of the command, and so too a user name before them.
+    private string NameOf(CrontabEntry entry)
+    {
+        var wasOneCommand = entry.Flags != CrontabFlags.None || (isSystemByFlags && !CrontabFormats.BeginsWithAccount(entry.AfterSchedule));
+        return entry.User is { } user && !wasOneCommand
+            ? CrontabNames.Derive(options.Prefix, entry.Schedule, user, entry.Command)
+            : CrontabNames.Derive(options.Prefix, entry.Schedule, options.User ?? "", entry.AfterSchedule);
     }
 
     private JobDefinition? Define(JobId name, CrontabEntry entry, string? user, bool isBare, Action<CrontabSeverity, string> note)
@@ -128,7 +140,8 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
         }
 
         if (schedule is ClusterStartSchedule)
-            note(CrontabSeverity.Warning, "@reboot runs once, on one node, when the cluster starts, not each time a machine boots");
+            note(CrontabSeverity.Warning, "@reboot runs when Dcron starts, not when a machine boots: on a single node, at every restart or upgrade of "
+                + "dcrond; in a cluster, on one node, and only after all nodes were stopped");
 
         var (command, stdin) = CrontabCommand.Decode(entry.Command);
         if (stdin is not null && CrontabCommand.IsCut(command, entry.Command))
@@ -139,6 +152,7 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
             Name = name,
             Schedule = schedule,
             Owner = variables.Owner,
+            Overlap = entry.Flags.HasFlag(CrontabFlags.SingleInstance) ? OverlapPolicy.Skip : OverlapPolicy.Allow,
             Work = new ShellWork
             {
                 // Blanks at the end mean nothing to a shell, unless the first is escaped.

@@ -88,12 +88,18 @@ internal sealed partial class CrontabVariables
             notes(CrontabSeverity.Warning, $"neither cron nor Dcron expands '$' in a value: {name} is set to the literal text {value}");
         if (name is CrontabSurroundings.Shell or "HOME" or "PATH" or Mail && value.Contains(" #", StringComparison.Ordinal))
             notes(CrontabSeverity.Warning, $"inline comments are not supported: {name} is set to '{value}'. Move the comment to its own line");
+        if (name is Mail && value.Length > 0) notes(CrontabSeverity.Warning, MailWarning(value));
         values[name] = value;
         if (name is Zone or "TZ") CheckZone(name, line, notes);
         Environment = value.Length == 0 && CrontabSurroundings.Steers(name) ? Environment.Remove(name) : Environment.SetItem(name, value);
         // TZ steers the times where CRON_TZ does not: a crontab that says the same needs both.
         Environment = TimeZone is { } zone ? Environment.SetItem(Zone, zone) : Environment.Remove(Zone);
     }
+
+    private static string MailWarning(string recipients) => "job output will not be mailed; Dcron keeps it in the history. "
+        + (recipients.Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).FirstOrDefault(to => !to.Contains('@')) is { } local
+            ? $"Failure alerts cannot reach '{local}' either, because it has no domain"
+            : "MAILTO sets the job's owner, who gets failure alerts only if you configure them");
 
     private void CheckZone(string name, int line, Action<CrontabSeverity, string> notes)
     {

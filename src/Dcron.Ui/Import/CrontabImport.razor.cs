@@ -1,8 +1,6 @@
 using Dcron.Actors.Projection;
 using Dcron.Application.Jobs;
 using Dcron.Core.Crontabs;
-using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 using Dcron.Ui.Live;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
@@ -87,8 +85,8 @@ public sealed partial class CrontabImport
         Read(text);
     }
 
-    private bool Overwrites(JobDefinition job) =>
-        Projection.Current.Find(job.Name) is { } known && JobDocument.ToJson(known.Definition) != JobDocument.ToJson(Jobs.AsImported(job));
+    private bool Updates(CrontabJob line) =>
+        Projection.Current.Find(line.Definition.Name)?.Definition is { } known && !known.Equals(Jobs.AsImported(line, known));
 
     private void ReadWithUsers(bool names)
     {
@@ -98,7 +96,7 @@ public sealed partial class CrontabImport
 
     private async Task ImportAsync()
     {
-        var run = Jobs.ImportAll([.. read!.Jobs.Select(job => job.Definition)]);
+        var run = Jobs.ImportAll(read!.Jobs);
         // The dialog stays when the page below it has turned into a list of jobs.
         var dialog = await Dialogs.ShowAsync<ImportDialog>("Import crontab", new DialogParameters<ImportDialog> { { d => d.Run, run } });
         await dialog.Result;

@@ -23,7 +23,7 @@ public sealed class CrontabReaderSpec
             """,
             system: true);
 
-        Assert.Empty(import.Notes);
+        Assert.Equal("MAILTO=ops@example.org", Assert.Single(import.Notes).Text);
         Assert.Equal([6, 7], import.Jobs.Select(job => job.Line));
         Assert.Equal(["17 * * * *", "25 6 * * mon-fri"], import.Jobs.Select(job => job.Definition.Schedule.Text));
         Assert.StartsWith("run-parts-", Job(import, 0).Name.Value, StringComparison.Ordinal);
@@ -60,6 +60,7 @@ public sealed class CrontabReaderSpec
     [InlineData("A=b # no comment", "A", "b # no comment")]
     [InlineData("A=b\"c\"", "A", "b\"c\"")]
     [InlineData("A=", "A", "")]
+    [InlineData("MAILTO=\"\"\nA=b", "A", "b")]
     [InlineData("\"A.B\"=c", "A.B", "c")]
     [InlineData("A=x=y", "A", "x=y")]
     public void Reads_variables_as_cron_does(string line, string name, string value)
@@ -129,7 +130,8 @@ public sealed class CrontabReaderSpec
     }
 
     [Theory]
-    [InlineData("@reboot date", "@reboot", "once, on one node, when the cluster starts")]
+    [InlineData("@reboot date", "@reboot", "on a single node, at every restart or upgrade of dcrond")]
+    [InlineData("@reboot uptime", "@reboot", "in a cluster, on one node, and only after all nodes were stopped")]
     [InlineData("-*/5 * * * * date", "*/5 * * * *", "turns off syslog logging")]
     [InlineData("*/60 * * * * date", "0 * * * *", "exceeds the minute range, so it matches only 0")]
     [InlineData("0 8-18/24 * * * date", "0 8 * * *", "matches only 8")]
@@ -237,6 +239,8 @@ public sealed class CrontabReaderSpec
     [InlineData("RANDOM_DELAY=45", "use H in the schedule's minute field")]
     [InlineData("START_HOURS_RANGE=3-22", "it is an anacron setting")]
     [InlineData("MAILFROM=x@y.z", "does not email")]
+    [InlineData("MAILTO=ops@example.org", "job output will not be mailed")]
+    [InlineData("MAILTO=ops@example.org, root", "Failure alerts cannot reach 'root' either")]
     [InlineData("PATH=$PATH:/opt", "expands '$'")]
     [InlineData("SHELL=/bin/bash # marker", "SHELL is set to '/bin/bash # marker'")]
     [InlineData("TZ=Europe/Berlin", "only passes TZ to commands")]

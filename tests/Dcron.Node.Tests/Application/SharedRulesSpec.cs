@@ -54,7 +54,7 @@ public sealed class SharedRulesSpec(AskingCluster cluster)
             InPage<NodeService>(async (nodes, _) => (await nodes.HandOverAsync(new("", ""), force: false, CancellationToken.None)).SchedulerNode),
         ]),
         ["another team's name is taken"] = new(Role.Editor, Other, "is (used|taken) by a job",
-            [.. Puts(Own), InPage<JobService>((jobs, job) => RefusalsAsync(jobs.ImportAll([job.Definition])))]),
+            [.. Puts(Own), InPage<JobService>((jobs, job) => RefusalsAsync(jobs.ImportAll([new(1, job.Definition)])))]),
         ["a job stays within its editor's labels"] = new(Role.Editor, Own, "would not have those labels|would be none of these",
         [
             .. Puts(Other), .. Edits(job => job with { Labels = job.Labels.SetItem("team", Other) }),

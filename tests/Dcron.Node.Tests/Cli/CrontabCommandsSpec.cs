@@ -4,19 +4,21 @@ namespace Dcron.Node.Tests.Cli;
 
 public sealed class CrontabCommandsSpec
 {
-    private const string Good = "MAILTO=ops@example.org\n17 * * * * root run-parts /etc/cron.hourly\n@daily www-data echo hi\n";
+    private const string Good = "SHELL=/bin/bash\n17 * * * * root run-parts /etc/cron.hourly\n@daily www-data echo hi\n";
     private const string Bad = "17 * * * * root a\n61 * * * * root b\nnonsense\n@daily root c\n";
 
     [Fact]
     public async Task Imports_every_line_and_counts()
     {
-        await using var server = await FakeServer.StartAsync(_ => (201, """{"change":"created"}"""));
+        await using var server = await WithoutJobsAsync();
 
-        var run = await server.RunAsync(Good, ["crontab", "import", "--system", "-", "--prefix", "etc-", "--timezone", "Europe/Berlin"]);
+        var run = await server.RunAsync(
+            "MAILTO=ops@example.org\n" + Good, ["crontab", "import", "--system", "-", "--prefix", "etc-", "--timezone", "Europe/Berlin"]);
 
         Assert.Equal((0, "2 created, 0 updated, 0 unchanged\n"), (run.ExitCode, run.Out));
-        Assert.Equal("If this crontab is still installed, remove the imported lines from it, or cron will run them too.", Assert.Single(run.ErrorLines));
-        Assert.All(server.Requests, request => Assert.StartsWith("PUT /api/jobs/etc-", request.Request));
+        Assert.StartsWith("standard input: line 1: job output will not be mailed", run.ErrorLines[0]);
+        Assert.Equal("If this crontab is still installed, remove the imported lines from it, or cron will run them too.", Assert.Single(run.ErrorLines[1..]));
+        Assert.All(Writes(server), request => Assert.StartsWith("PUT /api/jobs/etc-", request.Request));
         var job = JsonElement.Parse(server.Requests.Single(request => request.Body.Contains("run-parts")).Body);
         Assert.Equal("17 * * * *", job.GetProperty("schedule").GetString());
         Assert.Equal("Europe/Berlin", job.GetProperty("timezone").GetString());
@@ -27,7 +29,7 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Sends_the_same_documents_when_the_file_is_imported_again()
     {
-        await using var server = await FakeServer.StartAsync(_ => (200, """{"change":"none"}"""));
+        await using var server = await WithoutJobsAsync(200, """{"change":"none"}""");
 
         await server.RunAsync(Good, ["crontab", "import", "--system", "-"]);
         var first = server.Requests.Order().ToArray();
@@ -56,7 +58,7 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Imports_the_good_lines_when_told_to_keep_going()
     {
-        await using var server = await FakeServer.StartAsync(_ => (201, """{"change":"created"}"""));
+        await using var server = await WithoutJobsAsync();
 
         var run = await server.RunAsync(Bad, ["crontab", "import", "--system", "-", "--keep-going", "-o", "json"]);
 
@@ -81,7 +83,7 @@ public sealed class CrontabCommandsSpec
 
     [Theory]
     [InlineData("")]
-    [InlineData("# nothing yet\nMAILTO=ops@example.org\n")]
+    [InlineData("# nothing yet\nPATH=/bin\n")]
     public async Task Says_that_there_is_nothing_to_import(string text)
     {
         var run = await CliRun.OfAsync(["crontab", "import", "-", "--timezone", "UTC"], text, "http://127.0.0.1:1");
@@ -92,7 +94,7 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Finds_out_that_lines_name_an_account_and_says_so()
     {
-        await using var server = await FakeServer.StartAsync(_ => (201, """{"change":"created"}"""));
+        await using var server = await WithoutJobsAsync();
 
         var run = await server.RunAsync(Good, ["crontab", "import", "-"]);
 
@@ -150,7 +152,7 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Lists_the_lines_whose_jobs_the_server_refuses()
     {
-        await using var server = await FakeServer.StartAsync(_ => (409, """{"title":"Refused","detail":"A circle of jobs."}"""));
+        await using var server = await WithoutJobsAsync(409, """{"title":"Refused","detail":"A circle of jobs."}""");
 
         var run = await server.RunAsync("@daily a\n", ["crontab", "import", "-"]);
 
@@ -204,12 +206,95 @@ public sealed class CrontabCommandsSpec
     [Fact]
     public async Task Sends_thousands_of_jobs()
     {
-        await using var server = await FakeServer.StartAsync(_ => (201, """{"change":"created"}"""));
+        await using var server = await WithoutJobsAsync();
         var crontab = string.Concat(Enumerable.Range(0, 3000).Select(i => $"{i % 60} {i % 24} * * * echo {i}\n"));
 
         var run = await server.RunAsync(crontab, ["crontab", "import", "-"]);
 
         Assert.Equal((0, "3000 created, 0 updated, 0 unchanged\n"), (run.ExitCode, run.Out));
-        Assert.Equal(3000, server.Requests.Select(request => request.Request).Distinct().Count());
+        Assert.Equal(3000, Writes(server).Select(request => request.Request).Distinct().Count());
+        Assert.Equal(3002, server.Requests.Count);
     }
+
+    [Fact]
+    public async Task Merges_again_when_the_job_changes_between_reading_and_writing()
+    {
+        var puts = 0;
+        await using var server = await FakeServer.StartAsync(request => request switch
+        {
+            "GET /api/jobs/a" => (200, Job(puts == 0 ? "" : ""","timeout":"5m" """)),
+            "PUT /api/jobs/a" => ++puts == 1 ? (412, "{}") : (200, """{"change":"updated"}"""),
+            _ => Read(request),
+        });
+        server.Tag = "\"7-a\"";
+
+        var run = await server.RunAsync("# dcron: name=a\n@hourly date\n", ["crontab", "import", "-"]);
+
+        Assert.Equal((0, "0 created, 1 updated, 0 unchanged\n", "\"7-a\""), (run.ExitCode, run.Out, server.Headers["If-Match"]));
+        var stored = JsonElement.Parse(Writes(server).Last().Body);
+        Assert.Equal(("@hourly", "5m"), (stored.GetProperty("schedule").GetString(), stored.GetProperty("timeout").GetString()));
+    }
+
+    [Fact]
+    public async Task Does_not_prune_a_job_that_loses_its_source_at_the_last_moment()
+    {
+        var tracked = Job(""","labels":{"crontab-source":"app"},"foreign":{"crontab":"{\"job\":\"a\"}"}""");
+        string? condition = null;
+        FakeServer? started = null;
+        await using var server = started = await FakeServer.StartAsync(request =>
+        {
+            if (request == "DELETE /api/jobs/a") condition = started!.Headers["If-Match"];
+            return request switch
+            {
+                "GET /api/jobs/a" => (200, condition is null ? tracked : Job("")),
+                "DELETE /api/jobs/a" => (412, "{}"),
+                "GET /api/whoami" => Read(request),
+                _ => (200, $$"""{"items":[{{tracked}}]}"""),
+            };
+        });
+        server.Tag = "\"7-a\"";
+
+        var run = await server.RunAsync("", ["crontab", "import", "-", "--source", "app", "--prune", "--yes"]);
+
+        Assert.Equal((0, "0 created, 0 updated, 0 unchanged, 0 deleted\n", "\"7-a\""), (run.ExitCode, run.Out, condition));
+        Assert.Single(Writes(server));
+    }
+
+    [Fact]
+    public async Task Does_not_overwrite_a_job_with_fields_of_a_newer_release()
+    {
+        await using var server = await FakeServer.StartAsync(request => request == "GET /api/jobs/a" ? (200, Job(""","quantum":true""")) : Read(request));
+
+        var run = await server.RunAsync("# dcron: name=a\n@hourly date\n", ["crontab", "import", "-"]);
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("cannot read and would lose: quantum", run.Error);
+        Assert.Empty(Writes(server));
+    }
+
+    [Theory]
+    [InlineData("- --prune", "--prune requires --source NAME for standard input")]
+    [InlineData("- --adopt", "--adopt requires --source NAME")]
+    [InlineData("a b --source app", "--source names one file or directory")]
+    [InlineData("- --source --prune", "--source")]
+    [InlineData("- --tag dc", "must have the form NAME=VALUE")]
+    [InlineData("- --tag dc=eu --tag dc=us", "sets 'dc' more than once")]
+    public async Task Refuses_options_that_do_not_fit(string arguments, string message)
+    {
+        var run = await CliRun.OfAsync(["crontab", "import", .. arguments.Split(' ')], "@daily a\n", "http://127.0.0.1:1");
+
+        Assert.Equal(2, run.ExitCode);
+        Assert.Contains(message, Assert.Single(run.ErrorLines));
+    }
+
+    private static string Job(string members) => """{"name":"a","schedule":"@daily","work":{"kind":"shell","command":"date"}""" + members + "}";
+
+    private static Task<FakeServer> WithoutJobsAsync(int status = 201, string body = """{"change":"created"}""") =>
+        FakeServer.StartAsync(request => request.StartsWith("GET ", StringComparison.Ordinal) ? Read(request) : (status, body));
+
+    private static (int, string) Read(string request) =>
+        request.StartsWith("GET /api/jobs/", StringComparison.Ordinal) ? (404, "{}") : (200, """{"items":[],"labels":{}}""");
+
+    private static IEnumerable<(string Request, string Body)> Writes(FakeServer server) =>
+        server.Requests.Where(request => !request.Request.StartsWith("GET ", StringComparison.Ordinal));
 }

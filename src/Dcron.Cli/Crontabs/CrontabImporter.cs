@@ -1,0 +1,152 @@
+using System.Collections.Concurrent;
+using System.Net;
+using Dcron.Cli.Jobs;
+using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+
+namespace Dcron.Cli.Crontabs;
+
+/// <summary>
+/// The requests of one import. Each job is read, merged and written on the condition that it has not changed meanwhile. The bulk API does not
+/// fit: it replaces whole definitions, and its prune takes over the label <c>owner</c>.
+/// </summary>
+/// <param name="adopt">Existing jobs get the source of their file, whichever they had.</param>
+internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, bool adopt)
+{
+    private const int MaxAttempts = 3;
+
+    // From this many lines on, one list of all jobs costs less than asking for each new job.
+    private const int ManyLines = 1000;
+
+    private readonly ConcurrentDictionary<JobId, string?> notOwned = new();
+    private IReadOnlyDictionary<string, string> callerLabels = new Dictionary<string, string>();
+    private HashSet<string>? existingNames;
+
+    /// <summary>Imported jobs that this import cannot prune, with their own source if they have one.</summary>
+    public IReadOnlyDictionary<JobId, string?> NotOwned => notOwned;
+
+    /// <summary>Finds the jobs that these crontabs created and no longer have a line for.</summary>
+    /// <exception cref="Failure">The caller sees masked values.</exception>
+    public async Task<List<JobId>> FindOrphansAsync(CancellationToken cancel)
+    {
+        var orphans = new SortedSet<JobId>();
+        // A broken line or an unreadable file may be that of any job.
+        if (crontabs.HasErrors) return [];
+        foreach (var location in crontabs.Sources.Select(source => source.Location).Distinct())
+        {
+            await foreach (var job in api.ListJobsAsync(new JobFilter(Search: $"{ImportRecord.SourceLabel}={location}"), cancel: cancel))
+                if (Read(job, out _) is { } definition && IsOrphan(definition)) orphans.Add(definition.Name);
+        }
+
+        return [.. orphans];
+    }
+
+    public async Task<IReadOnlyList<JobPuts.Result>> PutAllAsync(Action? onEach, CancellationToken cancel)
+    {
+        callerLabels = await CallerLabelsAsync(cancel);
+        if (crontabs.ByName.Count >= ManyLines)
+        {
+            existingNames = [];
+            await foreach (var job in api.ListJobsAsync(cancel: cancel)) existingNames.Add(job.Value.Name);
+        }
+
+        return await JobPuts.SendAsync([.. crontabs.Lines.Select(line => line.Put)], (put, stop) => PutAsync(crontabs.ByName[put.Name], stop), cancel, onEach);
+    }
+
+    /// <returns>Null: the job is gone already, or no longer belongs to these crontabs.</returns>
+    public async Task<JobDeletedResponse?> PruneAsync(JobId name, CancellationToken cancel)
+    {
+        for (var attempt = 1; ; attempt++)
+        {
+            if (await FindAsync(name, cancel) is not { } job || Read(job, out _) is not { } definition || !IsOrphan(definition)) return null;
+            try
+            {
+                return (await api.DeleteJobIfMatchAsync(name.Value, job.ETag ?? "", cancel)).Value;
+            }
+            catch (Failure failure) when ((IsConflict(failure) || IsNotFound(failure)) && attempt < MaxAttempts)
+            {
+                // Decide again, on the job as it is now.
+            }
+        }
+    }
+
+    private async Task<Response<JobResponse>> PutAsync(ImportLine line, CancellationToken cancel)
+    {
+        var (name, source) = (line.Put.Name, line.File.Source);
+        var parsed = line.Parsed with { Definition = line.Parsed.Definition with { Labels = line.Parsed.Definition.Labels.SetItems(callerLabels) } };
+        for (var attempt = 1; ; attempt++)
+        {
+            var present = attempt == 1 && existingNames?.Contains(name.Value) == false ? null : await FindAsync(name, cancel);
+            try
+            {
+                if (present is not null) return await UpdateAsync(parsed, source, present, cancel);
+                var document = callerLabels.Count == 0 ? line.Put.Json : JobDocument.ToJson(CrontabMerge.Apply(parsed, existing: null, source));
+                return await api.CreateJobAsync(name.Value, document, cancel);
+            }
+            catch (Failure failure) when (IsConflict(failure) && attempt < MaxAttempts)
+            {
+                // Merge again, with the job as it is now.
+            }
+        }
+    }
+
+    private async Task<Response<JobResponse>> UpdateAsync(CrontabJob line, string? source, Response<JobResponse> present, CancellationToken cancel)
+    {
+        var existing = Read(present, out var problems)
+            ?? throw Failure.Refused($"the existing job has fields that this dcron cannot read and would lose: {string.Join("; ", problems)}", []);
+        var owner = ImportRecord.SourceOf(existing);
+        var isOwn = adopt || crontabs.Covers(owner);
+        var merged = CrontabMerge.Apply(line, existing, isOwn ? source : null);
+        // The same line on two machines is one job, which a second --tag would take away from the first machine.
+        if (!isOwn && owner is not null && !merged.Target.Equals(existing.Target))
+            throw Failure.Refused($"--tag would change the target of a job from {owner}. Use --prefix for a separate job, or --adopt to take it over", []);
+        var answer = await api.PutJobAsync(existing.Name.Value, JobDocument.ToJson(merged), present.ETag ?? "", cancel);
+        if (!isOwn && source is not null) notOwned[existing.Name] = owner;
+        return answer;
+    }
+
+    private bool IsOrphan(JobDefinition job) => crontabs.Covers(ImportRecord.SourceOf(job)) && !crontabs.ByName.ContainsKey(job.Name);
+
+    /// <summary>Null: this program cannot read the document, for example because the server is newer.</summary>
+    private static JobDefinition? Read(Response<JobResponse> job, out IReadOnlyList<Problem> problems)
+    {
+        if (!JobDocument.TryRead(JobShow.DocumentOf(job.Json), null, out var definition, out problems)) return null;
+        return ImportRecord.IsMasked(definition)
+            ? throw Failure.Refused($"Job '{definition.Name}' has values that are masked for this token. An import requires the editor role.", [])
+            : definition;
+    }
+
+    private async Task<Response<JobResponse>?> FindAsync(JobId name, CancellationToken cancel)
+    {
+        try
+        {
+            return await api.GetJobAsync(name.Value, cancel);
+        }
+        catch (Failure failure) when (IsNotFound(failure))
+        {
+            return null;
+        }
+    }
+
+    // A token that is limited to labels can create no job without them.
+    private async Task<IReadOnlyDictionary<string, string>> CallerLabelsAsync(CancellationToken cancel)
+    {
+        try
+        {
+            return (await api.WhoAmIAsync(cancel)).Value.Labels;
+        }
+        catch (Failure failure) when (IsNotFound(failure))
+        {
+            // The server is older than tokens.
+            return callerLabels;
+        }
+    }
+
+    private static bool IsConflict(Failure failure) => failure.Status == (int)HttpStatusCode.PreconditionFailed;
+
+    private static bool IsNotFound(Failure failure) => failure.Status == (int)HttpStatusCode.NotFound;
+}

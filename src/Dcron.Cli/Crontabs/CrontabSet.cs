@@ -1,0 +1,158 @@
+using System.Collections.Immutable;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+using Dcron.Core.Crontabs;
+
+namespace Dcron.Cli.Crontabs;
+
+/// <summary>All crontabs of one import: the files that it names, and those in the directories that it names.</summary>
+internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<string, string> tags, Terminal terminal)
+{
+    // Each file there belongs to the user that it is named after, which its lines do not say.
+    private static readonly string[] Spools = ["/spool/cron", "/spool/cron/crontabs", "/spool/cron/tabs", "/var/cron/tabs", "/etc/crontabs"];
+
+    private readonly List<CrontabFile> files = [];
+    private readonly List<CrontabSource> sources = [];
+    private readonly List<(string File, string Reason)> skipped = [];
+    private readonly List<string> unreadable = [];
+    private readonly Dictionary<JobId, ImportLine> byName = [];
+    private readonly HashSet<string> seen = [];
+    private string title = "";
+
+    /// <summary>The call has a directory or several files, so messages name the file of each line.</summary>
+    public bool HasSeveral { get; private set; }
+
+    public IReadOnlyList<CrontabFile> Files => files;
+
+    /// <summary>Of the arguments that have one.</summary>
+    public IReadOnlyList<CrontabSource> Sources => sources;
+
+    /// <summary>Directory entries that cron ignores.</summary>
+    public IReadOnlyList<(string File, string Reason)> Skipped => skipped;
+
+    /// <summary>Why files could not be read.</summary>
+    public IReadOnlyList<string> Unreadable => unreadable;
+
+    public IEnumerable<ImportLine> Lines => files.SelectMany(file => file.Lines);
+
+    public IReadOnlyDictionary<JobId, ImportLine> ByName => byName;
+
+    public bool HasErrors => unreadable.Count > 0 || files.Exists(file => file.BadLines > 0);
+
+    /// <summary>Whether a job with this source label belongs to this import.</summary>
+    public bool Covers(string? label) => label is not null && sources.Exists(source => source.Covers(label));
+
+    /// <param name="sourceName">The value of <c>--source</c>.</param>
+    /// <param name="sourceNeededBy">The option that cannot work without a source; null: there is none.</param>
+    /// <exception cref="Failure">The only file cannot be read, or the call is wrong.</exception>
+    public void Read(IReadOnlyList<string> paths, string? sourceName, string? sourceNeededBy)
+    {
+        HasSeveral = paths.Count > 1 || paths.Any(Directory.Exists);
+        title = paths.Count == 1 ? InputFile.NameOf(paths[0]) : "The input";
+        foreach (var path in paths)
+        {
+            if (path.Length == 0) throw Failure.WrongCall("The file name is empty.");
+            var isDirectory = Directory.Exists(path);
+            var source = CrontabSource.Of(path, isDirectory, sourceName, how, terminal);
+            if (source is not null) sources.Add(source);
+            else if (sourceNeededBy is not null)
+                throw Failure.WrongCall($"{sourceNeededBy} requires --source NAME for {InputFile.NameOf(path)}, to identify the jobs of this crontab.");
+            if (isDirectory) ReadDirectory(path, source);
+            else ReadFile(path, source, () => InputFile.ReadText(path, terminal));
+        }
+    }
+
+    /// <exception cref="Failure">There are bad lines or unreadable files; each is listed.</exception>
+    public void ThrowIfBad()
+    {
+        if (!HasErrors) return;
+        var bad = files.Sum(file => file.BadLines);
+        var counts = new[] { Counted(bad, "line", "cannot be imported"), Counted(unreadable.Count, "file", "cannot be read") }.OfType<string>();
+        var hint = byName.Count > 0 ? " Use --keep-going to import the valid lines." : "";
+        var errors = files.SelectMany(file => file.ShownErrors().Select(error => HasSeveral ? $"{file.Name}: {error}" : error));
+        var subject = HasSeveral ? "" : $"{title}: ";
+        throw Failure.WrongCall($"{subject}{string.Join(" and ", counts)}. No jobs were imported.{hint}", [.. unreadable, .. errors]);
+
+        static string? Counted(int count, string noun, string text) => count == 0 ? null : $"{count} {noun}{(count == 1 ? "" : "s")} {text}";
+    }
+
+    /// <exception cref="Failure">No line runs anything.</exception>
+    public void ThrowIfEmpty()
+    {
+        if (byName.Count > 0) return;
+        var hint = sources.Count > 0 && !HasErrors ? " Use --prune to delete the jobs that were imported from it before." : "";
+        throw Failure.WrongCall($"{title} contains no jobs to import.{hint}");
+    }
+
+    public void NoteWarnings()
+    {
+        foreach (var (file, reason) in skipped) terminal.Note($"{file}: skipped: {reason}");
+        foreach (var file in files)
+            foreach (var warning in file.ShownWarnings) terminal.Note($"{file.Name}: {warning}");
+    }
+
+    public void NoteErrors()
+    {
+        foreach (var message in unreadable) terminal.Note($"Not imported: {message}");
+        foreach (var file in files)
+            foreach (var error in file.ShownErrors()) terminal.Note($"{file.Name}: not imported: {error}");
+    }
+
+    private void ReadDirectory(string path, CrontabSource? source)
+    {
+        string[] entries;
+        try
+        {
+            entries = Directory.GetFileSystemEntries(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            unreadable.Add($"{path} cannot be read: {e.Message}");
+            return;
+        }
+
+        foreach (var entry in entries.Order(StringComparer.Ordinal))
+        {
+            var name = Path.GetFileName(entry);
+            if (Directory.Exists(entry)) skipped.Add((entry, "cron does not read subdirectories"));
+            else if (!CrontabSource.IsCronFileName(name)) skipped.Add((entry, "cron reads only files whose names consist of letters, digits, '_' and '-'"));
+            else ReadFile(entry, source?.OfFile(name), () => HasNoContent(entry) ? "" : InputFile.ReadText(entry, terminal));
+        }
+    }
+
+    private void ReadFile(string path, CrontabSource? source, Func<string> read)
+    {
+        var full = path == InputFile.StandardInput ? path : Path.GetFullPath(path);
+        if (!seen.Add(full)) return;
+        if (HasSeveral && Array.Exists(Spools, spool => Path.GetDirectoryName(full)?.EndsWith(spool, StringComparison.Ordinal) == true))
+            throw Failure.WrongCall($"{path} is the crontab of one user. Import each file of that directory separately, with --user NAME.");
+        string text;
+        try
+        {
+            text = read();
+        }
+        catch (Failure failure) when (HasSeveral)
+        {
+            unreadable.Add(failure.Message);
+            return;
+        }
+
+        var file = new CrontabFile(InputFile.NameOf(path), source?.Label);
+        file.Read(text, how, tags, byName, line => HasSeveral ? $"{file.Name}, line {line}" : $"line {line}");
+        files.Add(file);
+    }
+
+    // Named pipes and devices have no length, and opening one could block for ever.
+    private static bool HasNoContent(string path)
+    {
+        try
+        {
+            return (File.ResolveLinkTarget(path, returnFinalTarget: true) ?? new FileInfo(path)) is FileInfo { Exists: true, Length: 0 };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // Reading it reports the problem.
+            return false;
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using Dcron.Cli.Output;
+using Dcron.Core.Crontabs;
+
+namespace Dcron.Cli.Crontabs;
+
+/// <summary>
+/// Identifies a file or directory that is imported, such as <c>web1:/etc/cron.d</c>. A job records the source of its file, and only that
+/// source can prune it. One path gives different sources on different machines, for different users and with different prefixes.
+/// </summary>
+/// <param name="Location">Host and absolute path, or the value of <c>--source</c>.</param>
+/// <param name="Qualifiers">The user and the prefix, as the end of the label; empty: there are none.</param>
+internal sealed record CrontabSource(string Location, string Qualifiers, bool IsDirectory)
+{
+    /// <summary>The value of the label <see cref="ImportRecord.SourceLabel"/>.</summary>
+    public string Label => Location + Qualifiers;
+
+    /// <param name="name">The value of <c>--source</c>.</param>
+    /// <returns>Null for standard input and pipes, whose paths say nothing about their content.</returns>
+    public static CrontabSource? Of(string path, bool isDirectory, string? name, CrontabOptions how, Terminal terminal)
+    {
+        var qualifiers = (how.User is null ? "" : $" user={how.User}") + (how.Prefix.Length == 0 ? "" : $" prefix={how.Prefix}");
+        if (name is not null) return new CrontabSource(name, qualifiers, isDirectory);
+        if (path == InputFile.StandardInput) return null;
+        var full = Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)).Replace(Path.DirectorySeparatorChar, '/');
+        var isStream = full.StartsWith("/dev/", StringComparison.Ordinal) || full.StartsWith("/proc/", StringComparison.Ordinal);
+        return isStream ? null : new CrontabSource($"{terminal.HostName()}:{full}", qualifiers, isDirectory);
+    }
+
+    /// <summary>Debian's rule for the files in <c>/etc/cron.d</c>.</summary>
+    public static bool IsCronFileName(string name) => name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
+
+    /// <summary>The source of a file in this directory. It is the same as when that file is imported alone.</summary>
+    public CrontabSource OfFile(string name) => new($"{Location}/{name}", Qualifiers, IsDirectory: false);
+
+    /// <summary>Whether a job with this label came from here. A directory also covers files that it no longer has.</summary>
+    public bool Covers(string label) => IsDirectory
+        ? label.Length > Label.Length && label[(Location.Length + 1)..^Qualifiers.Length] is var name && IsCronFileName(name) && OfFile(name).Label == label
+        : label == Label;
+}

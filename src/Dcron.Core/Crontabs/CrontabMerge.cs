@@ -1,0 +1,70 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Crontabs;
+
+/// <summary>
+/// Decides what an import stores for a line. This is a three-way merge: what the crontab sets wins, what it set at the previous import and no
+/// longer sets is reset, and everything else stays as it is in the existing job.
+/// </summary>
+public static class CrontabMerge
+{
+    private const string VariableField = "work.environment.";
+    private const string StdinField = "work.stdin";
+    private const string OverlapField = "overlap";
+
+    /// <param name="line">Labels in its definition are added to the job's. Target tags, if it has any, replace the job's.</param>
+    /// <param name="existing">The job of that name, with unmasked values; null: there is none.</param>
+    /// <param name="source">The source to record; null: the job keeps the one that it has, if any.</param>
+    public static JobDefinition Apply(CrontabJob line, JobDefinition? existing, string? source = null)
+    {
+        var imported = line.Definition;
+        var fields = WorkFieldsOf(imported).Concat(imported.Overlap == OverlapPolicy.Allow ? [] : [OverlapField]);
+        if (existing is null) return ImportRecord.Write(imported, fields, source);
+
+        // Without a record, as after an import by release 0.2.0, all variables are taken to be the crontab's.
+        var recorded = ImportRecord.FieldsOf(existing);
+        var merged = Merge(line, existing, [.. recorded ?? WorkFieldsOf(existing)]);
+        var isUntouched = recorded is null && source is null && merged.Equals(existing);
+        return isUntouched ? existing : ImportRecord.Write(merged, fields, source ?? ImportRecord.SourceOf(existing));
+    }
+
+    private static JobDefinition Merge(CrontabJob line, JobDefinition existing, HashSet<string> previous)
+    {
+        var imported = line.Definition;
+        var work = (ShellWork)imported.Work;
+        var old = existing.Work as ShellWork ?? work;
+        var removed = old.Environment.Keys.Where(WasSet);
+        var setsZone = line.HasTimeZone || WasSet(CrontabSurroundings.Zone) || existing.Schedule is AfterSchedule;
+        return existing with
+        {
+            Schedule = setsZone ? imported.Schedule : InZone(imported, existing.Schedule.TimeZone),
+            Owner = imported.Owner.Email.Length > 0 || WasSet(CrontabSurroundings.Mail) ? existing.Owner with { Email = imported.Owner.Email } : existing.Owner,
+            Labels = existing.Labels.SetItems(imported.Labels),
+            Target = imported.Target.Tags.IsEmpty ? existing.Target : existing.Target with { Tags = imported.Target.Tags },
+            Overlap = imported.Overlap != OverlapPolicy.Allow || previous.Contains(OverlapField) ? imported.Overlap : existing.Overlap,
+            Work = old with
+            {
+                Command = work.Command,
+                Arguments = [],
+                Stdin = work.Stdin is not null || previous.Contains(StdinField) ? work.Stdin : old.Stdin,
+                Shell = work.Shell is not null || WasSet(CrontabSurroundings.Shell) ? work.Shell : old.Shell,
+                WorkingDirectory = work.Environment.ContainsKey("HOME") || WasSet("HOME") ? work.WorkingDirectory : old.WorkingDirectory,
+                Environment = old.Environment.RemoveRange(removed).SetItems(work.Environment),
+                // Never reset: the node's own user is usually root.
+                User = work.User ?? old.User,
+            },
+        };
+
+        bool WasSet(string variable) => previous.Contains(VariableField + variable);
+    }
+
+    private static Schedule InZone(JobDefinition job, string? zone) =>
+        ScheduleParser.TryParse(job.Schedule.Text, zone, job.Name, out var schedule, out _) ? schedule : job.Schedule;
+
+    private static ImmutableArray<string> WorkFieldsOf(JobDefinition job) => job.Work is ShellWork work
+        ? [.. work.Environment.Keys.Select(name => VariableField + name).Concat(work.Stdin is null ? [] : [StdinField])]
+        : [];
+}

@@ -1,0 +1,107 @@
+using System.Text.Json;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Tests.Schedules;
+
+public sealed class CrontabMergeSpec
+{
+    private const string Variables = "MAILTO=ops@example.org\nSHELL=/bin/bash\nHOME=/srv\nCRON_TZ=Asia/Tokyo\nA=1\n";
+
+    private const string Edited = """
+        {"name": "a", "description": "d", "labels": {"team": "x"}, "owner": {"name": "Ops", "email": "me@example.org"},
+         "schedule": "0 3 * * *", "timezone": "Asia/Tokyo", "target": {"tags": {"dc": "eu"}, "nodes": 2}, "overlap": "queue",
+         "retry": {"attempts": 3}, "timeout": "10m", "priority": 5,
+         "work": {"kind": "shell", "command": "date", "user": "joe", "shell": "/bin/zsh", "workingDirectory": "/tmp", "stdin": "x",
+                  "environment": {"TOKEN": "t"}, "memoryLimit": "512MiB"}}
+        """;
+
+    [Fact]
+    public void An_unchanged_line_keeps_everything_that_was_edited()
+    {
+        var edited = EditedAfterImport();
+
+        Assert.Equal(edited, CrontabMerge.Apply(Line("0 3 * * * date"), edited));
+    }
+
+    [Fact]
+    public void What_the_file_sets_wins()
+    {
+        var merged = CrontabMerge.Apply(Line("0 4 * * * -s cat%in", Variables.Replace("Asia/Tokyo", "Europe/Oslo")), EditedAfterImport());
+
+        var work = (ShellWork)merged.Work;
+        Assert.Equal(("0 4 * * *", "Europe/Oslo", OverlapPolicy.Skip), (merged.Schedule.Text, merged.Schedule.TimeZone, merged.Overlap));
+        Assert.Equal(("cat", "in\n", "/bin/bash", "/srv", "joe"), (work.Command, work.Stdin, work.Shell, work.WorkingDirectory, work.User));
+        Assert.Equal(new Owner("Ops", "ops@example.org"), merged.Owner);
+        Assert.Equal(["A", "CRON_TZ", "HOME", "MAILTO", "SHELL", "TOKEN"], work.Environment.Keys);
+    }
+
+    [Fact]
+    public void What_is_removed_from_the_file_goes_away()
+    {
+        var before = CrontabMerge.Apply(Line("0 3 * * * -s cat%in", Variables), null);
+
+        Assert.Equal(CrontabMerge.Apply(Line("0 3 * * * cat"), null), CrontabMerge.Apply(Line("0 3 * * * cat"), before));
+    }
+
+    [Fact]
+    public void A_job_without_a_record_is_unchanged_by_its_line_and_loses_removed_variables()
+    {
+        var released = Line("0 3 * * * cat%in", Variables).Definition with { Timeout = TimeSpan.FromMinutes(1) };
+
+        Assert.Same(released, CrontabMerge.Apply(Line("0 3 * * * cat%in", Variables), released));
+        Assert.Equal(
+            CrontabMerge.Apply(Line("0 3 * * * cat"), null) with { Timeout = released.Timeout }, CrontabMerge.Apply(Line("0 3 * * * cat"), released));
+    }
+
+    [Fact]
+    public void Only_a_specified_time_zone_moves_an_existing_job()
+    {
+        Assert.Equal("Asia/Tokyo", ZoneAfter(new CrontabOptions(MachineZone: "Europe/Oslo")));
+        Assert.Equal("Europe/Oslo", ZoneAfter(new CrontabOptions(TimeZone: "Europe/Oslo")));
+        Assert.Null(ZoneAfter(new CrontabOptions(TimeZone: "UTC")));
+
+        static string? ZoneAfter(CrontabOptions options) => CrontabMerge.Apply(Line("0 4 * * * date", "", options), EditedAfterImport()).Schedule.TimeZone;
+    }
+
+    [Fact]
+    public void A_copy_under_another_name_has_no_source()
+    {
+        var original = CrontabMerge.Apply(Line("@daily date"), null, "web1:/etc/crontab");
+        var copy = original with { Name = JobId.Of("b") };
+        var lineOfCopy = CrontabReader.Read("# dcron: name=b\n@daily date", new CrontabOptions()).Jobs[0];
+
+        Assert.Equal("web1:/etc/crontab", ImportRecord.SourceOf(CrontabMerge.Apply(Line("@hourly date"), original)));
+        Assert.Null(ImportRecord.SourceOf(copy));
+        Assert.Null(ImportRecord.SourceOf(CrontabMerge.Apply(lineOfCopy, copy)));
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("[1]")]
+    [InlineData("""{"job": 1, "fields": 2}""")]
+    public void A_damaged_record_counts_as_none(string record)
+    {
+        var job = CrontabMerge.Apply(Line("@daily date"), null, "app");
+        job = job with { Foreign = job.Foreign.SetItem("crontab", record) };
+
+        Assert.Null(ImportRecord.SourceOf(job));
+        Assert.Equal("@hourly", CrontabMerge.Apply(Line("@hourly date"), job).Schedule.Text);
+    }
+
+    [Fact]
+    public void An_export_does_not_report_the_record_as_lost() =>
+        Assert.Empty(CrontabWriter.Write([CrontabMerge.Apply(Line("@daily date"), null, "app")], system: false).Notes);
+
+    private static CrontabJob Line(string line, string variables = "", CrontabOptions? options = null) =>
+        Assert.Single(CrontabReader.Read($"{variables}# dcron: name=a\n{line}", options ?? new CrontabOptions()).Jobs);
+
+    private static JobDefinition EditedAfterImport()
+    {
+        Assert.True(JobDocument.TryRead(JsonElement.Parse(Edited), null, out var edited, out var problems), string.Join("; ", problems));
+        return edited with { Foreign = CrontabMerge.Apply(Line("0 3 * * * date"), null).Foreign };
+    }
+}
