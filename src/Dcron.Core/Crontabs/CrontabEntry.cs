@@ -96,8 +96,19 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         var schedule = new List<string> { Take(ref rest) };
         if (WithArgument.Contains(schedule[0].ToLowerInvariant())) words = 2;
         while (schedule.Count < words && rest.Length > 0) schedule.Add(Take(ref rest));
-        return schedule.Count < words ? null : schedule;
+        if (schedule.Count < words) return null;
+        if (schedule[0].Equals(EverySchedule.Word, StringComparison.OrdinalIgnoreCase) && StartDate().Match(rest) is { Success: true } start)
+        {
+            schedule[1] += ' ' + string.Join(' ', CronFields.Split(start.Value));
+            rest = rest[start.Length..];
+        }
+
+        return schedule;
     }
+
+    // The date tells the start of '@every 2w from DATE' from a command or user named 'from'.
+    [GeneratedRegex(@"^from[ \t]+[0-9]{4}-[^ \t]*([ \t]+[0-9]{2}:[^ \t]*)?[ \t]*", RegexOptions.IgnoreCase | RegexOptions.ExplicitCapture, 1000)]
+    private static partial Regex StartDate();
 
     private static CrontabEntry? Finish(List<string> schedule, string rest, CrontabFormat format, bool told, Action<CrontabSeverity, string> note)
     {

@@ -38,13 +38,15 @@ public static class CrontabMerge
         var old = existing.Work as ShellWork ?? work;
         var removed = old.Environment.Keys.Where(WasSet);
         var setsZone = line.HasTimeZone || WasSet(CrontabSurroundings.Zone) || existing.Schedule is AfterSchedule;
+        // A cooldown requires the policy that -s has set.
+        var resetsOverlap = previous.Contains(OverlapField) && existing.Cooldown == TimeSpan.Zero;
         return existing with
         {
             Schedule = setsZone ? imported.Schedule : InZone(imported, existing.Schedule.TimeZone),
             Owner = imported.Owner.Email.Length > 0 || WasSet(CrontabSurroundings.Mail) ? existing.Owner with { Email = imported.Owner.Email } : existing.Owner,
             Labels = existing.Labels.SetItems(imported.Labels),
             Target = imported.Target.Tags.IsEmpty ? existing.Target : existing.Target with { Tags = imported.Target.Tags },
-            Overlap = imported.Overlap != OverlapPolicy.Allow || previous.Contains(OverlapField) ? imported.Overlap : existing.Overlap,
+            Overlap = imported.Overlap != OverlapPolicy.Allow || resetsOverlap ? imported.Overlap : existing.Overlap,
             Work = old with
             {
                 Command = work.Command,

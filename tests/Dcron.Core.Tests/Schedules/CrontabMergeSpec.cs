@@ -93,6 +93,14 @@ public sealed class CrontabMergeSpec
     }
 
     [Fact]
+    public void Removing_the_single_instance_flag_keeps_the_policy_that_a_cooldown_requires()
+    {
+        var job = CrontabMerge.Apply(Line("@hourly -s date"), null) with { Cooldown = TimeSpan.FromHours(2) };
+
+        Assert.Equal(OverlapPolicy.Skip, CrontabMerge.Apply(Line("@hourly date"), job).Overlap);
+    }
+
+    [Fact]
     public void An_export_does_not_report_the_record_as_lost() =>
         Assert.Empty(CrontabWriter.Write([CrontabMerge.Apply(Line("@daily date"), null, "app")], system: false).Notes);
 

@@ -173,6 +173,8 @@ public sealed class CrontabReaderSpec
     [InlineData("@every_minute date", "@minutely")]
     [InlineData("@every_second date", "* * * * * *")]
     [InlineData("@every 5s date", "@every 5s")]
+    [InlineData("@every 2w from 2027-01-08 date", "@every 2w from 2027-01-08")]
+    [InlineData("@every 2w\tfrom  2027-01-08 06:00 date", "@every 2w from 2027-01-08 06:00")]
     [InlineData("@at 2026-12-24T18:00:00Z date", "@at 2026-12-24T18:00:00Z")]
     [InlineData("@manually date", "@manually")]
     [InlineData("H H * * * date", "H H * * *")]
