@@ -3,6 +3,7 @@ using Akka.Actor;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
+using Dcron.Actors.Upgrades;
 using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -42,7 +43,15 @@ public sealed partial class DcronClient : IDcronClient
     }
 
     public Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel) =>
-        ChangeAsync<JobReply>(command.Caller is { } caller ? new OnBehalf(caller, command) : command, cancel);
+        command is JobCommand.Put put && WhyHeldBack("job", put.Job.Value, JobFormats.Format3Feature(put.Definition)) is { } reason
+            ? Task.FromResult<JobReply>(new JobReply.Refused(reason))
+            : ChangeAsync<JobReply>(command.Caller is { } caller ? new OnBehalf(caller, command) : command, cancel);
+
+    // The scheduler checks this too, unless it is of release 0.2.0: that one would drop the fields that it does not know, and accept the rest.
+    private string? WhyHeldBack(string kind, string name, string? feature) =>
+        feature is not null && FormatGate.HoldersAmong(peers.MemberRoles(), StoreFormat.V3) is { Count: > 0 } holders
+            ? FormatGate.ExplainRefusal(kind, name, feature, holders)
+            : null;
 
     public Task<PauseAnswer> PauseJobsAsync(SetPause pause, CancellationToken cancel) => ChangeAsync<PauseAnswer>(pause, cancel);
 
@@ -135,7 +144,11 @@ public sealed partial class DcronClient : IDcronClient
         return (view, new CandidateHistory(view, found.Roster, [.. nodes.Where(n => !n.Roles.Contains(NodeRoles.Executor)).Select(n => n.Name)]));
     }
 
-    public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel) => ChangeAsync<CalendarReply>(command, cancel);
+    public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel) =>
+        command is CalendarCommand.Put { Definition: var calendar }
+        && WhyHeldBack("calendar", calendar.Name.Value, JobFormats.Format3Feature(calendar)) is { } reason
+            ? Task.FromResult<CalendarReply>(new CalendarReply.Refused(reason))
+            : ChangeAsync<CalendarReply>(command, cancel);
 
     public async Task<CalendarDefinition?> FindCalendarAsync(CalendarId calendar, CancellationToken cancel) =>
         (await AskSchedulerAsync<CalendarFound>(new FindCalendar(calendar), cancel)).Calendar;

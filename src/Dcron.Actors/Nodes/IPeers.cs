@@ -22,6 +22,9 @@ public interface IPeers
     /// <summary>The same of those that are about to be members.</summary>
     IReadOnlyList<ICanTell> Coming() => [];
 
+    /// <summary>The roles of every member, as Akka has them.</summary>
+    IEnumerable<IReadOnlySet<string>> MemberRoles() => [];
+
     /// <summary>History actors of the scheduler-role members, this node's own first.</summary>
     IReadOnlyList<ICanTell> Histories();
 
@@ -52,6 +55,8 @@ public sealed class ClusterPeers(ActorSystem system) : IPeers
 
     public IReadOnlyList<ICanTell> Directories() =>
         [.. Schedulers().OrderBy(m => m, Member.AgeOrdering).Select(m => Actor(m, DirectoryName))];
+
+    public IEnumerable<IReadOnlySet<string>> MemberRoles() => cluster.State.Members.Select(member => member.Roles);
 
     public IReadOnlyList<ICanTell> Confirmers() =>
         [.. cluster.State.Members.Where(IsScheduler).OrderBy(m => m.Address, Member.AddressOrdering).Select(m => Actor(m, DirectoryName))];

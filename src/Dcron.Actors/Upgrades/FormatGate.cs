@@ -25,8 +25,10 @@ public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<s
     private readonly Dictionary<StoreFormat, (Task<bool> Done, long Started)> markings = [];
 
     /// <summary>The members that prevent the format: those of an earlier release, and scheduler nodes with <c>keep-way-back</c>.</summary>
-    public IReadOnlyList<string> HoldersOf(StoreFormat format) =>
-        [.. members().Where(roles => !NodeRoles.Admits(roles, format)).Select(roles => NodeRoles.NameOf(roles) ?? "")];
+    public IReadOnlyList<string> HoldersOf(StoreFormat format) => HoldersAmong(members(), format);
+
+    internal static IReadOnlyList<string> HoldersAmong(IEnumerable<IReadOnlySet<string>> members, StoreFormat format) =>
+        [.. members.Where(roles => !NodeRoles.Admits(roles, format)).Select(roles => NodeRoles.NameOf(roles) ?? "")];
 
     /// <summary>False outside a cluster, where a node cannot know who would object. Asking changes nothing in the store.</summary>
     public bool AllAdmit(StoreFormat format) => HoldersOf(format).Count == 0 && members().Any();
@@ -58,9 +60,11 @@ public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<s
 
     /// <summary>Why something that needs format 3 was not saved, and what to do about it.</summary>
     /// <param name="kind"><c>job</c> or <c>calendar</c>.</param>
-    internal string ExplainRefusal(string kind, string name, string feature)
+    internal string ExplainRefusal(string kind, string name, string feature) => ExplainRefusal(kind, name, feature, HoldersOf(StoreFormat.V3));
+
+    internal static string ExplainRefusal(string kind, string name, string feature, IReadOnlyList<string> holders)
     {
-        var remedy = HoldersOf(StoreFormat.V3) is { Count: > 0 } holders
+        var remedy = holders.Count > 0
             ? $"That format is held back by {NameList.Some([.. holders.Order(StringComparer.Ordinal)])}. "
                 + $"Upgrade all nodes and turn dcron.cluster.keep-way-back off. Saving the {kind} then rules out a rollback to 0.2.0"
             : "The store could not be upgraded to it. Check the active scheduler's log, and try again";

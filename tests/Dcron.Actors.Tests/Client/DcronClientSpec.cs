@@ -5,6 +5,7 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
+using Dcron.Core.Calendars;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
@@ -33,6 +34,24 @@ public sealed class DcronClientSpec : TestKit
 
     public DcronClientSpec(ITestOutputHelper output) : base(Patient.Settings + "akka.loggers = []", "client", output) =>
         (scheduler, directory, history1, history2, elsewhere) = (CreateTestProbe(), CreateTestProbe(), CreateTestProbe(), CreateTestProbe(), CreateTestProbe());
+
+    [Fact]
+    public async Task Sends_an_older_scheduler_nothing_that_needs_format_3()
+    {
+        var peers = new Peers([], []) { Roles = [new HashSet<string>(StringComparer.Ordinal) { "scheduler", "name:old" }] };
+        var client = new DcronClient(scheduler.Ref, directory.Ref, peers, TimeSpan.FromSeconds(60), new FakeTimeProvider(Noon));
+        var job = View().Definition;
+        var window = new CalendarWindow(ScheduleParser.Parse("H(0-7) * * * *", null, Name), TimeSpan.FromMinutes(1));
+        var calendar = new CalendarDefinition { Name = CalendarId.Of("freeze"), Windows = [window] };
+        Answer(scheduler, new JobReply.Accepted(JobChange.Created, 1, []));
+
+        var ofJob = await client.SendAsync(new JobCommand.Put(job with { Cooldown = TimeSpan.FromMinutes(5) }), CancellationToken.None);
+        var ofCalendar = await client.SendAsync(new CalendarCommand.Put(calendar), CancellationToken.None);
+
+        Assert.Contains("held back by old", Assert.IsType<JobReply.Refused>(ofJob).Reason, StringComparison.Ordinal);
+        Assert.Contains("held back by old", Assert.IsType<CalendarReply.Refused>(ofCalendar).Reason, StringComparison.Ordinal);
+        Assert.IsType<JobReply.Accepted>(await client.SendAsync(new JobCommand.Put(job), CancellationToken.None));
+    }
 
     [Fact]
     public async Task Hands_a_command_to_the_scheduler_and_gives_back_its_reply()
@@ -326,6 +345,10 @@ public sealed class DcronClientSpec : TestKit
 
     private sealed record Peers(IReadOnlyList<ICanTell> DirectoryList, IReadOnlyList<ICanTell> HistoryList) : IPeers
     {
+        public IReadOnlyList<IReadOnlySet<string>> Roles { get; init; } = [];
+
+        public IEnumerable<IReadOnlySet<string>> MemberRoles() => Roles;
+
         public IReadOnlyList<ICanTell> Directories() => DirectoryList;
 
         public IReadOnlyList<ICanTell> Confirmers() => DirectoryList;
