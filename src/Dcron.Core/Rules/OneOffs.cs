@@ -15,8 +15,11 @@ public static class OneOffs
         return wasInTime ? [] : [$"schedule: {Instants.Text(once.At)} has passed, so the job will not run. Set a later time, or run it manually"];
     }
 
-    /// <summary>Whether the scheduler is past the job's only due time, and the job has had no execution since.</summary>
+    /// <summary>Whether the scheduler is past the job's only due time, and neither that nor a manual run after it has an execution.</summary>
     public static bool IsMissed(JobView job) =>
         job.Definition.Schedule is OnceSchedule once && job.Cursor >= once.At
-        && job.Open.All(open => open.Id.Due < once.At) && job.Last.All(last => last.Execution.Due < once.At);
+        && !job.Open.Select(open => open.Id).Concat(job.Last.Select(last => last.Execution)).Any(run => StandsFor(run, once.At));
+
+    // A later run without a suffix belongs to the schedule that the job had before.
+    private static bool StandsFor(ExecutionId run, DateTimeOffset due) => run.Due == due || (run.Due > due && !string.IsNullOrEmpty(run.Suffix));
 }

@@ -26,14 +26,15 @@ public sealed class OneOffsSpec
     }
 
     [Theory]
-    [InlineData(-60, null, false)]
-    [InlineData(2, null, true)]
-    [InlineData(2, -3600, true)]
-    [InlineData(2, 0, false)]
-    [InlineData(2, 30, false)]
-    public void A_stored_job_is_warned_of_if_it_was_saved_late_and_has_not_run_since(int savedAt, int? ranAt, bool warns)
+    [InlineData(-60, null, "", false)]
+    [InlineData(2, null, "", true)]
+    [InlineData(2, -3600, "m1", true)]
+    [InlineData(2, 0, "", false)]
+    [InlineData(2, 30, "m1", false)]
+    [InlineData(60, 30, "", true)]
+    public void A_stored_job_is_warned_of_if_it_was_saved_late_and_has_not_run_since(int savedAt, int? ranAt, string suffix, bool warns)
     {
-        var job = Stored(AtNoon, savedAt, ranAt);
+        var job = Stored(AtNoon, savedAt, ranAt, suffix);
 
         Assert.Equal(warns, OneOffs.Warnings(job.Definition.Schedule, job, Later).Length == 1);
     }
@@ -50,12 +51,12 @@ public sealed class OneOffsSpec
     public void A_due_time_that_still_waits_for_a_node_is_not_missed() =>
         Assert.False(OneOffs.IsMissed(Stored(AtNoon, 2, ranAt: null) with { Cursor = Story.Noon.AddSeconds(-60) }));
 
-    private static JobView Stored(string schedule, int savedAt, int? ranAt)
+    private static JobView Stored(string schedule, int savedAt, int? ranAt, string suffix = "")
     {
         var (job, saved) = (Story.Definition(schedule), Story.Noon.AddSeconds(savedAt));
         var view = new JobView(job, 1, saved, saved, null, Later, [], [], []);
         return ranAt is { } seconds
-            ? view with { Last = [new LastOutcome(ExecutionId.Scheduled(job.Name, Story.Noon.AddSeconds(seconds)), Outcome.Succeeded, "", Later)] }
+            ? view with { Last = [new LastOutcome(new ExecutionId(job.Name, Story.Noon.AddSeconds(seconds), suffix), Outcome.Succeeded, "", Later)] }
             : view;
     }
 }
