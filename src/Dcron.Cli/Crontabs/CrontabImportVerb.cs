@@ -112,7 +112,8 @@ internal sealed class CrontabImportVerb
         if (created) terminal.Note("If this crontab is still installed, remove the imported lines from it, or cron will run them too.");
         if (orphans.Count > 0 && !(prunes && isComplete))
         {
-            var remedy = prunes ? "Nothing was pruned, because a job was rejected." : "Use --prune to move them to the trash.";
+            var remedy = prunes ? "Nothing was pruned, because a job was rejected."
+                : "Use --prune to move them to the trash, unless you removed the lines only to stop cron from running them.";
             terminal.Note($"These jobs still exist, but their lines were removed or changed: {ImportReport.List(orphans)}. {remedy}");
         }
 

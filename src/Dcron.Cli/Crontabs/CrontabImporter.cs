@@ -102,8 +102,12 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
         var isOwn = adopt || crontabs.Covers(owner);
         var merged = CrontabMerge.Apply(line, existing, isOwn ? source : null);
         // The same line on two machines is one job, which a second --tag would take away from the first machine.
-        if (!isOwn && owner is not null && !merged.Target.Equals(existing.Target))
-            throw Failure.Refused($"--tag would change the target of a job from {owner}. Use --prefix for a separate job, or --adopt to take it over", []);
+        if (!isOwn && (owner is not null || !existing.Target.Tags.IsEmpty) && !merged.Target.Equals(existing.Target))
+        {
+            throw Failure.Refused(
+                $"--tag would change the target of a job from {owner ?? "an unknown source"}. Use --prefix for a separate job, or --adopt to take it over", []);
+        }
+
         var answer = await api.PutJobAsync(existing.Name.Value, JobDocument.ToJson(merged), present.ETag ?? "", cancel);
         if (!isOwn && source is not null) notOwned[existing.Name] = owner;
         return answer;

@@ -58,7 +58,7 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
             else if (sourceNeededBy is not null)
                 throw Failure.WrongCall($"{sourceNeededBy} requires --source NAME for {InputFile.NameOf(path)}, to identify the jobs of this crontab.");
             if (isDirectory) ReadDirectory(path, source);
-            else ReadFile(path, source, () => InputFile.ReadText(path, terminal));
+            else ReadFile(path, source, how, () => InputFile.ReadText(path, terminal));
         }
     }
 
@@ -80,7 +80,7 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
     public void ThrowIfEmpty()
     {
         if (byName.Count > 0) return;
-        var hint = sources.Count > 0 && !HasErrors ? " Use --prune to delete the jobs that were imported from it before." : "";
+        var hint = sources.Count > 0 && !HasErrors ? " --prune would delete the jobs that were imported from it before." : "";
         throw Failure.WrongCall($"{title} contains no jobs to import.{hint}");
     }
 
@@ -111,16 +111,19 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
             return;
         }
 
+        // A guess could take a user such as mysql for the command, and run it as the node's user.
+        var isCronD = Path.GetFileName(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path))) == "cron.d";
+        var options = isCronD && how is { System: null, User: null } ? how with { System = true } : how;
         foreach (var entry in entries.Order(StringComparer.Ordinal))
         {
             var name = Path.GetFileName(entry);
             if (Directory.Exists(entry)) skipped.Add((entry, "cron does not read subdirectories"));
             else if (!CrontabSource.IsCronFileName(name)) skipped.Add((entry, "cron reads only files whose names consist of letters, digits, '_' and '-'"));
-            else ReadFile(entry, source?.OfFile(name), () => HasNoContent(entry) ? "" : InputFile.ReadText(entry, terminal));
+            else ReadFile(entry, source?.OfFile(name), options, () => HasNoContent(entry) ? "" : InputFile.ReadText(entry, terminal));
         }
     }
 
-    private void ReadFile(string path, CrontabSource? source, Func<string> read)
+    private void ReadFile(string path, CrontabSource? source, CrontabOptions options, Func<string> read)
     {
         var full = path == InputFile.StandardInput ? path : Path.GetFullPath(path);
         if (!seen.Add(full)) return;
@@ -138,7 +141,7 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
         }
 
         var file = new CrontabFile(InputFile.NameOf(path), source?.Label);
-        file.Read(text, how, tags, byName, line => HasSeveral ? $"{file.Name}, line {line}" : $"line {line}");
+        file.Read(text, options, tags, byName, line => HasSeveral ? $"{file.Name}, line {line}" : $"line {line}");
         files.Add(file);
     }
 

@@ -18,6 +18,7 @@ public sealed partial class CrontabImport
     private string zone = "UTC";
     private string prefix = "";
     private string? wrongZone;
+    private bool isZoneTyped;
     private bool? system;
     private Crontab? read;
 
@@ -65,7 +66,10 @@ public sealed partial class CrontabImport
         try
         {
             var letters = prefix.ToLowerInvariant().Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
-            read = CrontabReader.Read(text, new CrontabOptions(system, new string([.. letters]), TimeZone: zone.Trim() is "" ? null : zone.Trim()));
+            var options = new CrontabOptions(system, new string([.. letters]));
+            var given = zone.Trim() is "" ? null : zone.Trim();
+            // The viewer's zone is only a default for new jobs. It must not move existing ones.
+            read = CrontabReader.Read(text, isZoneTyped ? options with { TimeZone = given } : options with { MachineZone = given });
         }
         catch (ArgumentException)
         {
@@ -75,7 +79,7 @@ public sealed partial class CrontabImport
 
     private void ReadIn(string? typed)
     {
-        zone = typed ?? "";
+        (zone, isZoneTyped) = (typed ?? "", true);
         Read(text);
     }
 

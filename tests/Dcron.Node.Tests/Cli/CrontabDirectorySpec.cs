@@ -42,6 +42,17 @@ public sealed class CrontabDirectorySpec : IDisposable
     }
 
     [Fact]
+    public async Task The_files_of_cron_d_have_a_user_field_even_if_the_user_is_named_like_a_program()
+    {
+        var file = Write("cron.d/db", "0 3 * * * mysql /usr/local/bin/backup.sh\n");
+
+        var run = await ImportAsync(Path.GetDirectoryName(file)!, "--dry-run", "-o", "json");
+
+        var work = JsonElement.Parse(run.Out).GetProperty("jobs")[0].GetProperty("job").GetProperty("work");
+        Assert.Equal(("mysql", "/usr/local/bin/backup.sh"), (work.GetProperty("user").GetString(), work.GetProperty("command").GetString()));
+    }
+
+    [Fact]
     public async Task Several_files_have_a_column_for_the_file_and_a_format_each()
     {
         var (system, user) = (Write("a.cron", "@daily root backup\n"), Write("b.cron", "@daily /bin/date\n"));

@@ -159,6 +159,17 @@ public sealed class CrontabReimportSpec(AskingCluster cluster) : IDisposable
     }
 
     [Fact]
+    public async Task A_second_machine_cannot_retarget_a_job_without_a_source()
+    {
+        await DoAsync("- --tag host=web1", input: Line("shared"));
+
+        var retarget = await ImportAsync("- --tag host=web2", "web2", Line("shared"));
+
+        Assert.Equal(1, retarget.ExitCode);
+        Assert.Equal("""{"tags":{"host":"web1"}}""", Assert.Single(await JobsAsync()).GetProperty("target").GetRawText());
+    }
+
+    [Fact]
     public async Task A_limited_token_imports_and_prunes_only_within_its_labels()
     {
         var token = await cluster.TokenAsync(word, Role.Editor, team: word);
