@@ -62,7 +62,7 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await page.UntilSaysAsync("1 job loses its only eligible node: 1 run cannot start");
         await page.AssertEveryLookAsync("change-editor");
         await PressAsync(page, "Save");
-        await page.UntilAtAsync("jobs/vat-return");
+        await UntilNavigatedAsync(page, "jobs/vat-return", "vat-return");
         await page.ShootAsync("change-saved");
         await PressAsync(page, "Undo");
         await page.UntilSaysAsync("Undone: Edit vat-return");
@@ -139,10 +139,17 @@ public sealed class ChangeStoriesSpec(UiCluster ui)
         await PressAsync(page, "Delete");
         await page.UntilSaysAsync("1 run of 1 job is added");
         await PressAsync(page, "Delete calendar year-end");
-        await page.UntilAtAsync("calendars");
+        await UntilNavigatedAsync(page, "calendars", "Calendars");
         await PressAsync(page, "Undo");
         await page.UntilSaysAsync("Undone: Delete calendar year-end");
         (await Node.Http.DeleteAsync("/api/calendars/year-end")).EnsureSuccessStatusCode();
+    }
+
+    // The heading gets the focus some time after the address changes. A key that is pressed meanwhile can miss its button.
+    private static async Task UntilNavigatedAsync(UiPage page, string address, string heading)
+    {
+        await page.UntilAtAsync(address);
+        await Assertions.Expect(page.Named(AriaRole.Heading, heading)).ToBeFocusedAsync();
     }
 
     private static Task PressAsync(UiPage page, string button) =>
