@@ -52,7 +52,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
     private async Task<IEnumerable<Finding>> JobsAsync(List<NodeResponse> nodes, CancellationToken cancel)
     {
         var jobs = new JobFindings(nodes);
-        await foreach (var job in api.ListJobsAsync(cancel: cancel)) jobs.Add(new JobOutline(job.Json));
+        await foreach (var job in api.ListJobsAsync(cancel: cancel)) jobs.Add(new JobOutline(job.Json), job.Value.Warnings);
         return jobs.All();
     }
 

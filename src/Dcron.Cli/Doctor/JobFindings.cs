@@ -8,24 +8,31 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Doctor;
 
-/// <summary>What one look at all jobs has found: those that no node can run, and those that run after others which do not exist.</summary>
+/// <summary>The checks of all jobs: no matching node, a missing upstream job, or a warning about the schedule.</summary>
 internal sealed class JobFindings(IEnumerable<NodeResponse> nodes)
 {
     private readonly List<NodeView> nodes = [.. nodes.Select(NodeOf)];
     private readonly List<string> homeless = [];
     private readonly List<string> idle = [];
+    private readonly List<string> withScheduleWarning = [];
     private readonly HashSet<JobId> names = [];
     private readonly List<(string Job, List<JobId> Parents)> followers = [];
 
-    public void Add(JobOutline job)
+    public void Add(JobOutline job, IReadOnlyList<string> warnings)
     {
         var name = job.Name;
         if (JobId.TryOf(name, out var id)) names.Add(id);
         AddTarget(name, job.TargetTags, job.WorkKind);
+        if (warnings.Any(warning => warning.StartsWith("schedule:", StringComparison.Ordinal))) withScheduleWarning.Add(name);
         if (job.After is { } after) followers.Add((name, [.. after.Jobs.Select(parent => JobId.Of(parent))]));
     }
 
-    public IEnumerable<Finding> All() => [Targets(), Parents()];
+    public IEnumerable<Finding> All() => withScheduleWarning.Count == 0 ? [Targets(), Parents()] : [Targets(), Parents(), Schedules()];
+
+    // Advice, because such a schedule may be intended, and must not keep 'dcron status' degraded.
+    private Finding Schedules() => Finding.Doubtful(
+        "schedules", $"these jobs may not run when intended: {NameList.Some(withScheduleWarning)}",
+        "Run 'dcron job list' to see the warnings, and correct the schedules.") with { IsAdvice = true };
 
     private Finding Targets()
     {

@@ -38,6 +38,17 @@ public sealed class DoctorSpec
     }
 
     [Fact]
+    public async Task Names_the_jobs_that_have_a_warning_about_their_schedule()
+    {
+        const string Jobs = """{"name":"late","warnings":["schedule: 2026-01-05T00:00:00Z has passed"]},{"name":"other","warnings":["work: unsafe"]}""";
+
+        var run = await RunAsync(200, Healthy, Node("a", Own), Jobs);
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Matches(@"schedules +warning +these jobs may not run when intended: late\. Run 'dcron job list'", run.Out);
+    }
+
+    [Fact]
     public async Task Recommends_adoption_only_for_the_nodes_that_report_that_they_could_use_it()
     {
         var able = Node("b", Own).Replace("\"status\"", "\"couldAdopt\":true,\"status\"", StringComparison.Ordinal);
