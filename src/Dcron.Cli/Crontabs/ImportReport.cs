@@ -64,8 +64,7 @@ internal static class ImportReport
         }
     }
 
-    public static string List<T>(IReadOnlyList<T> names) =>
-        string.Join(", ", names.Take(MaxListed)) + (names.Count > MaxListed ? $" and {names.Count - MaxListed} more" : "");
+    public static string List<T>(IReadOnlyList<T> names) => NameList.Some([.. names.Select(name => $"{name}")], MaxListed);
 
     /// <summary>Writes the member <c>notes</c>.</summary>
     public static void WriteNotes(Utf8JsonWriter json, IEnumerable<CrontabNote> notes) => WriteNotes(json, notes.Select(note => ((string?)null, note)));
