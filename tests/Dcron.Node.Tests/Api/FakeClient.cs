@@ -215,7 +215,12 @@ internal sealed partial class FakeClient : IDcronClient
 
     public Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel) => Task.FromResult(Histories);
 
-    public Task<ClusterView> ShowClusterAsync(CancellationToken cancel) => Answer(() => new ClusterView("a", "127.0.0.1:4053", 7, Now, 8, Nodes)
+    /// <summary>Answers in place of the fake; null: the fake does.</summary>
+    public Func<CancellationToken, Task<ClusterView>>? ShowCluster { get; set; }
+
+    public Task<ClusterView> ShowClusterAsync(CancellationToken cancel) => ShowCluster?.Invoke(cancel) ?? ShowOwnClusterAsync();
+
+    private Task<ClusterView> ShowOwnClusterAsync() => Answer(() => new ClusterView("a", "127.0.0.1:4053", 7, Now, 8, Nodes)
     {
         PartitionsDown = PartitionsDown,
         Pauses = [.. Pauses],

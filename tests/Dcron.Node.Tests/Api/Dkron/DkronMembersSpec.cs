@@ -16,6 +16,19 @@ public sealed class DkronMembersSpec : DkronSpec
         Assert.Equal((200, """{"leader":false,"status":"healthy"}""", false), await AskHealthAsync());
     }
 
+    [Fact]
+    public async Task Is_healthy_within_a_probe_timeout_while_the_scheduler_does_not_respond()
+    {
+        Client.ShowCluster = cancel =>
+        {
+            Client.Tokens.Clock.Advance(TimeSpan.FromMilliseconds(250));
+            cancel.ThrowIfCancellationRequested();
+            throw new InvalidOperationException("The lookup was not cancelled in time.");
+        };
+
+        Assert.Equal((200, """{"leader":false,"status":"healthy"}""", false), await AskHealthAsync());
+    }
+
     [Theory]
     [InlineData("/v1")]
     [InlineData("/v1/")]
