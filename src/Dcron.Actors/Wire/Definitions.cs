@@ -22,6 +22,7 @@ internal static partial class WireMapper
         var read = Plain(job);
         return read with
         {
+            Schedule = read.Crontab is null ? read.Schedule : read.Schedule.WithCronDaylightSaving(),
             Owner = Usual(read.Owner, Owner.None),
             Target = Usual(read.Target, Target.AnyOneNode),
             Misfire = Usual(read.Misfire, MisfirePolicy.Default),

@@ -35,7 +35,13 @@ public sealed partial record JobDefinition
     public WorkSpec WorkToRun => Inputs.IsEmpty ? Work : InputRules.WithDefaults(Inputs, Work);
 
     /// <summary>What nodes are chosen by: the target, and what the work itself needs of a node.</summary>
-    public Target Demand => Work is ConnectorWork ? ConnectorTag.AddTo(Target) : Target;
+    public Target Demand => Crontab is { } source ? Target with { Among = source.Nodes } : Work is ConnectorWork ? ConnectorTag.AddTo(Target) : Target;
+
+    /// <summary>Null unless a watched crontab defines the job. Its schedule then follows <see cref="Schedule.WithCronDaylightSaving"/>.</summary>
+    public CrontabSource? Crontab { get; init; }
+
+    /// <inheritdoc cref="CrontabSource.IsLocal"/>
+    public bool IsLocal => Crontab is { IsLocal: true };
 
     public Target Target { get; init; } = Target.AnyOneNode;
 

@@ -15,7 +15,7 @@ internal static class JobDocumentFields
     [
         "name", "description", "labels", "owner", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter", "jitterPerNode",
         "work", "inputs", "target", "overlap", "cooldown", "misfire", "retry", "timeout", "killGrace", "onLost", "startsAt", "expiresAt", "ephemeral",
-        "history", "copyOutput", "priority", "expect", "foreign",
+        "history", "copyOutput", "priority", "expect", "foreign", "crontab",
     ];
 
     private const int MaxCalendars = 20;
@@ -35,6 +35,8 @@ internal static class JobDocumentFields
         var (starts, expires) = ReadSpan(document);
         Schedule? schedule = document.Has("after") ? JobDocumentAfter.Read(document, name) : ReadSchedule(document, name, problems);
         var work = JobDocumentWork.Read(document);
+        var crontab = JobDocumentCrontab.Read(document);
+        if (crontab is not null) schedule = schedule?.WithCronDaylightSaving();
         var definition = new JobDefinition
         {
             Name = name ?? default,
@@ -65,6 +67,7 @@ internal static class JobDocumentFields
             IgnoreBlackouts = document.Flag("ignoreBlackouts") ?? false,
             Jitter = ReadJitter(document),
             JitterPerNode = document.Flag("jitterPerNode") ?? false,
+            Crontab = crontab,
         };
         CheckCooldown(document, definition, schedule);
         return name is null || schedule is null || work is null ? null : definition;
@@ -102,6 +105,7 @@ internal static class JobDocumentFields
         if (job.Priority != 0) writer.WriteNumber("priority", job.Priority);
         JobDocumentExpect.Write(writer, job.Expect);
         Map(writer, "foreign", job.Foreign);
+        JobDocumentCrontab.Write(writer, job.Crontab);
     }
 
     private static JobId? ReadName(JobDocumentObject document, JobId? nameFromUrl)

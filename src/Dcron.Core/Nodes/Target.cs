@@ -18,6 +18,9 @@ public sealed record Target(
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public TimeSpan? Wait { get; init; }
 
+    /// <summary>Only in a watched job's demand: the names of the nodes that have its line. Null: any name.</summary>
+    public IReadOnlyList<string>? Among { get; internal init; }
+
     public static readonly Target AnyOneNode = new(ImmutableSortedDictionary<string, string>.Empty, 1);
 
     // By hand, because the CLI compares targets whenever it writes a document and must not pay for reading attributes.

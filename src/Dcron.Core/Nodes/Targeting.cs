@@ -29,7 +29,10 @@ public static class Targeting
     /// <summary>Null: it is not among them.</summary>
     public static NodeInfo? Find(IReadOnlyList<NodeInfo> nodes, Incarnation process) => IndexOf(nodes).Find(process);
 
-    public static bool Matches(Target target, NodeInfo node) => HasAll(node.Tags, target.Tags);
+    public static bool Matches(Target target, NodeInfo node) => Matches(target, node.Name, node.Tags);
+
+    public static bool Matches(Target target, string node, ImmutableSortedDictionary<string, string> tags) =>
+        target.Among?.Contains(node) != false && HasAll(tags, target.Tags);
 
     public static bool Matches(Target target, ImmutableSortedDictionary<string, string> tags) => HasAll(tags, target.Tags);
 
@@ -37,8 +40,9 @@ public static class Targeting
     public static string WhyNone(Target target, IReadOnlyList<NodeInfo> nodes) => $"no eligible node: {Lacking(target, nodes)}";
 
     /// <summary>The same, as what completes a sentence about the target.</summary>
-    public static string Lacking(Target target, IReadOnlyList<NodeInfo> nodes) => target.Tags.IsEmpty || nodes.Count == 0
-        ? "no executor is up"
+    public static string Lacking(Target target, IReadOnlyList<NodeInfo> nodes) =>
+        target.Among is { } holders ? $"no node with this crontab line is up ({NameList.Some(holders)})"
+        : target.Tags.IsEmpty || nodes.Count == 0 ? "no executor is up"
         : $"none of {nodes.Count} executors has {Listed(target.Tags)}{Nearest(target, nodes)}{ConnectorTag.Advice(target, nodes)}";
 
     // Those that lack the least, unless they lack all of it: then nothing comes near.
@@ -65,7 +69,8 @@ public static class Targeting
     }
 
     internal static IReadOnlyList<NodeInfo> Eligible(Target target, IReadOnlyList<NodeInfo> nodes) =>
-        nodes is NodeList indexed ? indexed.With(target.Tags) : Sift(target, nodes);
+        target.Among is { } holders ? [.. holders.Select(name => Find(nodes, name)).OfType<NodeInfo>()]
+        : nodes is NodeList indexed ? indexed.With(target.Tags) : Sift(target, nodes);
 
     internal static IReadOnlyList<NodeInfo> Free(Target target, IReadOnlyList<NodeInfo> nodes, IReadOnlyCollection<string> taken) =>
         taken.Count == 0 ? Eligible(target, nodes) : [.. Eligible(target, nodes).Where(n => !taken.Contains(n.Name))];

@@ -32,6 +32,14 @@ public sealed class CronSchedule : Schedule
     /// <summary>Its due times depend on the name of its job.</summary>
     internal bool Spreads { get; private init; }
 
+    /// <summary>cron's term for a line whose minute or hour starts with a star.</summary>
+    internal bool IsWildcard => Expression.Split(' ') is [.., var minute, var hour, _, _, _] && (minute[0] == '*' || hour[0] == '*');
+
+    private bool SkipsGap { get; init; }
+
+    public override Schedule WithCronDaylightSaving() =>
+        new CronSchedule(Text, TimeZone, Expression, expression, IsWildcard, zone) { Spreads = Spreads, SkipsGap = IsWildcard };
+
     public override DateTimeOffset? Next(DateTimeOffset after)
     {
         var second = after.UtcTicks - (after.UtcTicks % TimeSpan.TicksPerSecond);
@@ -72,7 +80,7 @@ public sealed class CronSchedule : Schedule
             if (stretch.End >= ZoneClock.LastTick) return null;
 
             var following = this.zone.StretchAt(stretch.End);
-            if (next < stretch.End + following.Offset) return stretch.End;
+            if (next < stretch.End + following.Offset && !SkipsGap) return stretch.End;
 
             from = stretch.End + following.Offset;
             if (!this.repeats && from < following.RepeatsUntil) from = following.RepeatsUntil;

@@ -17,6 +17,12 @@ public abstract class Schedule : IEquatable<Schedule>
     /// <summary>The first due time strictly after <paramref name="after"/>: UTC, whole seconds. Null: there is none.</summary>
     public abstract DateTimeOffset? Next(DateTimeOffset after);
 
+    /// <summary>
+    /// The same schedule under cron's daylight-saving rules. If its minute or hour starts with a star, it skips a gap and runs in both passes of
+    /// a repeated hour. Otherwise it runs after the gap, and in the first pass only.
+    /// </summary>
+    public virtual Schedule WithCronDaylightSaving() => this;
+
     public virtual bool Equals(Schedule? other) =>
         other is not null && other.GetType() == GetType() && other.Text == Text && other.TimeZone == TimeZone;
 

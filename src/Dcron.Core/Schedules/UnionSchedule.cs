@@ -15,6 +15,8 @@ public sealed class UnionSchedule : Schedule
     /// <summary>At least two.</summary>
     public ImmutableArray<Schedule> Parts { get; }
 
+    public override Schedule WithCronDaylightSaving() => new UnionSchedule(Text, TimeZone, [.. Parts.Select(part => part.WithCronDaylightSaving())]);
+
     public override DateTimeOffset? Next(DateTimeOffset after)
     {
         DateTimeOffset? first = null;

@@ -65,6 +65,10 @@ public sealed record ShellWork : WorkSpec
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public bool MarkStderr { get; init; }
 
+    /// <summary>The command runs in a PAM session of its user, as under cron.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, Format = 3)]
+    public bool Pam { get; init; }
+
     public bool Equals(ShellWork? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Command, Arguments.Length, User);

@@ -43,6 +43,9 @@ public sealed record Run(ArmedAttempt Attempt, string Node, OutputBuffer Output,
     /// <summary>Null: no later process of the node will adopt it.</summary>
     public Handover? Handover { get; init; }
 
+    /// <summary>Null: it is not a line of a watched crontab.</summary>
+    public CronLaunch? Cron { get; init; }
+
     internal NodeRules Rules { get; init; } = NodeRules.Default;
 
     internal Masking? Masking { get; init; }

@@ -1,0 +1,20 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Crontabs;
+
+/// <summary>The section <c>dcron.crontabs</c>, which reference.conf describes. All paths are absolute.</summary>
+public sealed record CrontabSettings
+{
+    public ImmutableArray<string> System { get; init; } = [];
+
+    public string? Spool { get; init; }
+
+    /// <summary>The user crontab of <c>dcrond --crontab</c>.</summary>
+    public string? File { get; init; }
+
+    public string Group { get; init; } = "";
+
+    public string? Sendmail { get; init; }
+
+    public bool WatchesAny => !System.IsEmpty || Spool is not null || File is not null;
+}

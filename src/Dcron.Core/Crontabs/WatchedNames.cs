@@ -1,0 +1,31 @@
+using System.Security.Cryptography;
+using System.Text;
+using Dcron.Core.Definitions;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Crontabs;
+
+/// <summary>
+/// Names of watched jobs: a readable part, and a suffix that binds the name to node, file and account. The hash is cryptographic, so that
+/// nobody can write a line that gets another line's name. These names must never change.
+/// </summary>
+public static class WatchedNames
+{
+    private const string Alphabet = "0123456789abcdefghjkmnpqrstvwxyz";
+    private const int SuffixLength = 12;
+
+    /// <param name="slug">A valid job name of at most 115 characters.</param>
+    public static JobId Of(string slug, CrontabSource source, string account) => JobId.Of($"{slug}-{Suffix(source, account)}");
+
+    /// <summary>Whether the job's name follows from its source and account.</summary>
+    public static bool IsValid(JobDefinition job) => job is { Crontab: { Nodes.IsEmpty: false } source, Work: ShellWork { User: { } account } }
+        && job.Name.Value.EndsWith($"-{Suffix(source, account)}", StringComparison.Ordinal);
+
+    // A once line is the same job on every node and in every directory.
+    private static string Suffix(CrontabSource source, string account)
+    {
+        var place = source.IsLocal ? $"{source.Nodes[0]}\0{source.File}" : $"\0{source.File[(source.File.LastIndexOf('/') + 1)..]}";
+        var hash = SHA256.HashData(Encoding.UTF8.GetBytes($"{place}\0{account}\0{source.Key}"));
+        return string.Concat(hash.Take(SuffixLength).Select(value => Alphabet[value % Alphabet.Length]));
+    }
+}

@@ -1,0 +1,20 @@
+namespace Dcron.Core.Work;
+
+/// <summary>How a node starts a line of its own watched crontab: with cron's environment and mail. It never travels between nodes.</summary>
+public sealed record CronLaunch
+{
+    /// <summary>The command with its <c>%</c> signs, as the line has it, for the subject of the mail.</summary>
+    public required string LineCommand { get; init; }
+
+    /// <summary>The program that mails the output; null: nothing is mailed.</summary>
+    public string? Sendmail { get; init; }
+
+    /// <summary>cronie's flag <c>-n</c>.</summary>
+    public bool MailsOnlyFailures { get; init; }
+
+    /// <summary>False: <c>${secret:NAME}</c> is plain text, as it is for cron. Only root's files may name secrets.</summary>
+    public bool MayUseSecrets { get; init; }
+
+    /// <summary>For <c>dcrond --crontab</c>: the command gets the node's environment instead of cron's.</summary>
+    public bool InheritsEnvironment { get; init; }
+}
