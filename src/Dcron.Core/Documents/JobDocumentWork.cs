@@ -95,6 +95,7 @@ internal static class JobDocumentWork
             MemoryLimit = ReadMemoryLimit(work),
             OutputEncoding = ReadEncoding(work),
             MarkStderr = work.Flag("markStderr") ?? false,
+            Pam = work.Flag("pam") ?? false,
         };
     }
 
@@ -110,6 +111,7 @@ internal static class JobDocumentWork
         if (shell.MemoryLimit is { } limit) writer.WriteString("memoryLimit", ByteSizeText.Format(limit));
         Text(writer, "outputEncoding", shell.OutputEncoding);
         if (shell.MarkStderr) writer.WriteBoolean("markStderr", true);
+        if (shell.Pam) writer.WriteBoolean("pam", true);
     }
 
     // A shell takes the CR of a line end for a part of the last word. One at the end is left by a script that reads commands from a file of Windows.

@@ -40,6 +40,7 @@ internal static class GenJob
                 MemoryLimit = rest.Item3,
                 OutputEncoding = rest.Item4,
                 MarkStderr = shell is null,
+                Pam = directory is null,
             });
 
     private static readonly Gen<WorkSpec> Http =
@@ -102,9 +103,15 @@ internal static class GenJob
             .Select((job, calendars, onExcluded, ignore, jitter) =>
                 job with { Calendars = [.. calendars.Select(c => CalendarId.Of(c.Value))], OnExcluded = onExcluded, IgnoreBlackouts = ignore, Jitter = jitter });
 
+    private static readonly Gen<JobDefinition> Watched =
+        Gen.Select(Timed, Text.Array[3], Gen.Int, Text.Array[1, 3], Gen.Bool).Select((job, texts, line, nodes, isLocal) => job with
+        {
+            Crontab = new CrontabSource { File = texts[0], Line = line, Key = texts[1], Digest = texts[2], Nodes = [.. nodes], IsLocal = isLocal },
+        });
+
     public static readonly Gen<JobDefinition> Any =
         Gen.Select(
-            Timed,
+            Gen.OneOf(Timed, Watched),
             Gen.Select(Gen.Enum<CatchUp>(), Duration),
             Gen.Select(Gen.Int, Duration, Gen.Double, Duration, Gen.Double[0, 1], Gen.Bool),
             Gen.Select(MaybeDuration, Duration),

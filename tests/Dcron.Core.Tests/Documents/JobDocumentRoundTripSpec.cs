@@ -44,6 +44,7 @@ public sealed class JobDocumentRoundTripSpec
             Stdin = stdin,
             MemoryLimit = memory,
             OutputEncoding = encoding,
+            Pam = folder is null,
         };
 
     private static readonly Gen<WorkSpec> Http =
@@ -124,6 +125,9 @@ public sealed class JobDocumentRoundTripSpec
             IgnoreBlackouts = excluded.Item2,
             Jitter = TimeSpan.FromSeconds(excluded.Item3),
             JitterPerNode = flags.Item2,
+            Crontab = calendars is [var key, .., var digest]
+                ? new CrontabSource { File = "/" + name, Line = retry.Attempts, Key = key, Digest = digest, Nodes = [.. calendars], IsLocal = flags.Item1 }
+                : null,
         };
 
     [Fact]
