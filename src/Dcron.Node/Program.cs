@@ -6,11 +6,13 @@ using Dcron.Node.Hocon;
 using Dcron.Node.Logging;
 using Dcron.Node.Windows;
 using Dcron.Runners.Shell;
+using Dcron.Runners.Shell.Pam;
 using Dcron.Runners.Shell.Shim;
 using Microsoft.Extensions.Hosting.WindowsServices;
 using Serilog.Events;
 
-// A shim loads neither the settings nor Akka.
+// A shim and a PAM wrapper load neither the settings nor Akka.
+if (OperatingSystem.IsLinux() && args is [PamProgram.Verb]) return PamProgram.Run();
 if (!OperatingSystem.IsWindows()) return args is [ShimProgram.Verb] ? ShimProgram.Run() : await RunAsync(args, null);
 // JSON is UTF-8, whatever the code page of the console.
 if (Console.IsOutputRedirected) Console.SetOut(new StreamWriter(Console.OpenStandardOutput(), new UTF8Encoding(false)) { AutoFlush = true });

@@ -83,7 +83,7 @@ public sealed class RunnerSet
         var secrets = new Dictionary<string, string>();
         IReadOnlyList<OutputFile> files = [];
         var work = await SetUp(run, CheckAndResolve, stop);
-        var resolved = run with { Attempt = run.Attempt with { Work = work }, OutputFiles = files };
+        var resolved = run with { Attempt = run.Attempt with { Work = work }, UnresolvedWork = run.Attempt.Work, OutputFiles = files };
         foreach (var (name, value) in SecretInputs(run.Attempt)) secrets[name] = value;
         var forms = SecretForms.Of(secrets.Values.Concat(LiteralSecrets(work)));
         if (secrets.Count == 0 && forms.Length == 0) return await runner.RunAsync(resolved, stop);
@@ -93,6 +93,7 @@ public sealed class RunnerSet
         {
             run.Rules.Allow.CheckWork(run.Attempt);
             if (!run.Attempt.CopyOutput.IsEmpty) files = OutputFile.AllOf(run.Attempt, run.Rules.Allow);
+            if (run.Cron is { MayUseSecrets: false }) return run.Attempt.Work;
             return SecretReferences.Resolve(
                 run.Attempt.Work, name => secrets.GetValueOrDefault(name) ?? (secrets[name] = run.Rules.Secrets.Read(name, run.Attempt, run.Node)));
         }

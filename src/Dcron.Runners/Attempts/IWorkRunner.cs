@@ -48,6 +48,9 @@ public sealed record Run(ArmedAttempt Attempt, string Node, OutputBuffer Output,
 
     internal NodeRules Rules { get; init; } = NodeRules.Default;
 
+    /// <summary>The work before its secrets were filled in; null: that of <see cref="Attempt"/>.</summary>
+    internal WorkSpec? UnresolvedWork { get; init; }
+
     internal Masking? Masking { get; init; }
 
     /// <summary>For a runner that can stream its output. The files of other work are written when it has ended.</summary>

@@ -45,10 +45,16 @@ public sealed record AttemptLimits(long Memory, int CpuPercent, TimeSpan CpuTime
     public long? Watched(long? ofJob) => Memory == 0 || Cgroups is not null || ofJob <= Memory ? ofJob : Memory;
 
     /// <summary>What a shell has to do before it becomes the job.</summary>
-    public IEnumerable<string> Steps()
+    /// <param name="keepsLower">A PAM session may have set a lower hard limit, which the job's user cannot raise.</param>
+    public IEnumerable<string> Steps(bool keepsLower = false)
     {
         // It waits for a line, which comes when the node has put it into its cgroup.
         if (Cgroups is not null) yield return "read -r _";
+        foreach (var step in Rlimits()) yield return keepsLower ? $"{{ {step} || true; }} 2>/dev/null" : step;
+    }
+
+    private IEnumerable<string> Rlimits()
+    {
         // At the soft limit comes a signal that says what it was; at the hard one, SIGKILL.
         if (CpuSeconds > 0) yield return $"ulimit -t {CpuSeconds + 5} && ulimit -S -t {CpuSeconds}";
         if (Cgroups is not null) yield break;

@@ -34,6 +34,9 @@ public sealed class OutputBuffer
     /// <summary>They get everything that is written, masked and without the cap; null: there are none in this process.</summary>
     public OutputFiles? Files { get; private set; }
 
+    /// <summary>Gets the same as <see cref="Files"/>, for as long as it is set.</summary>
+    internal OutputSpool? Spool { get; set; }
+
     /// <summary>To be called before anything is written. A writer then awaits <see cref="OutputFiles.RoomAsync"/> between its pieces.</summary>
     internal void StreamTo(IReadOnlyList<OutputFile> files, TimeProvider clock)
     {
@@ -65,6 +68,7 @@ public sealed class OutputBuffer
         if (bytes.IsEmpty) return;
         Storage().Append(bytes);
         Files?.Append(bytes);
+        Spool?.Append(bytes);
     }
 
     private Kept Storage()

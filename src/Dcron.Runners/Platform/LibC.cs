@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 
@@ -16,6 +17,12 @@ public static unsafe partial class LibC
 
     [LibraryImport("libc")]
     public static partial uint geteuid();
+
+    [LibraryImport("libc")]
+    public static partial uint getegid();
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int socketpair(int family, int type, int protocol, int* ends);
 
     [LibraryImport("libc", StringMarshalling = StringMarshalling.Utf8)]
     public static partial int access(string path, int mode);
@@ -110,6 +117,17 @@ public static unsafe partial class LibC
     /// <exception cref="IOException"/>
     public static SafeFileHandle OpenFolder(string path) =>
         open(path, LinuxCloseOnExec) is >= 0 and var handle ? new SafeFileHandle(handle, ownsHandle: true) : throw new IOException($"cannot open {path}");
+
+    /// <summary>On Linux.</summary>
+    /// <exception cref="CannotStartException"/>
+    public static (SafeSocketHandle, SafeFileHandle) SocketPair()
+    {
+        const int unix = 1, stream = 1;
+        var ends = stackalloc int[2];
+        if (socketpair(unix, stream | LinuxCloseOnExec, 0, ends) != 0)
+            throw new CannotStartException($"the node could not create a socket pair: {Marshal.GetLastPInvokeErrorMessage()}");
+        return (new SafeSocketHandle(ends[0], ownsHandle: true), new SafeFileHandle(ends[1], ownsHandle: true));
+    }
 
     /// <summary>Closes what a descriptor refers to, and keeps its number taken.</summary>
     public static void RedirectToNull(int handle)

@@ -20,7 +20,9 @@ public sealed class InheritedVariables(RunnerOptions options)
 
     public bool IsUnrestricted => listed.IsOpen;
 
-    public bool Includes(string name) => !credentials.Exists(pattern => Fits(pattern, name)) && listed.Allows(pattern => Fits(pattern, name));
+    public bool IsCredential(string name) => credentials.Exists(pattern => Fits(pattern, name));
+
+    public bool Includes(string name) => !IsCredential(name) && listed.Allows(pattern => Fits(pattern, name));
 
     private static bool Fits(string pattern, string name) => AllowRule.Fits(pattern, name, OperatingSystem.IsWindows());
 }

@@ -10,6 +10,9 @@ internal readonly record struct ChildExit(int? Code, int? Signal)
 
     public ResourceUsage? Usage { get; init; }
 
+    /// <summary>Why the process could not become the command; null: it did.</summary>
+    public string? StartFailure { get; init; }
+
     /// <summary>From what wait4 tells.</summary>
     public static ChildExit OfStatus(int status)
     {

@@ -1,6 +1,7 @@
 using Dcron.Runners.Limits;
 using Dcron.Runners.Output;
 using Dcron.Runners.Secrets;
+using Dcron.Runners.Shell.Cron;
 
 namespace Dcron.Runners.Shell;
 
@@ -11,4 +12,7 @@ internal sealed record Command(Launch Launch, AttemptLimits Limits, TimeSpan Kil
     public Masking? Masking { get; init; }
 
     public IReadOnlyList<OutputFile> OutputFiles { get; init; } = [];
+
+    /// <summary>Null: its output is not mailed.</summary>
+    public CronMail? Mail { get; init; }
 }

@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Runtime.InteropServices;
 using System.Text;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Limits;
 using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Cron;
+using Dcron.Runners.Shell.Pam;
 using Dcron.Runners.Shell.Windows;
 
 namespace Dcron.Runners.Shell;
@@ -50,23 +53,38 @@ public sealed record Launch(
     /// <inheritdoc cref="ShellWork.MarkStderr"/>
     public bool MarkStderr { get; init; }
 
+    /// <summary>Null: the program is started directly.</summary>
+    internal PamRequest? Pam { get; init; }
+
+    /// <summary>For the PAM wrapper itself: its <see cref="PamProgram.Channel"/>.</summary>
+    internal SafeHandle? PamChannel { get; init; }
+
+    /// <param name="pamWrapper">The command line of <see cref="PamProgram"/>; empty: this node cannot use one.</param>
     /// <exception cref="CannotStartException"/>
-    public static Launch Of(ShellWork work, Run run, NodeEnvironment node, Unix? unix = null)
+    public static Launch Of(ShellWork work, Run run, NodeEnvironment node, Unix? unix = null, ImmutableArray<string> pamWrapper = default)
     {
         unix ??= Unix.Current;
+        if (run.Cron is { } cron) work = CronEnvironment.Apply(work, cron);
         var account = work.User is null ? null : FindAccount(work.User, unix, run.Node);
-        var environment = node.Copy(run.Rules.Inherited);
-        if (!OperatingSystem.IsWindows()) environment.TryAdd("PATH", Programs.DefaultPath);
-        if (account is not null) ActAs(account, work, environment);
-        else if (!OperatingSystem.IsWindows()) CompleteForNode(work, environment);
-        if (run.TraceParent is { } trace) environment["TRACEPARENT"] = trace;
-        foreach (var (name, value) in work.Environment) environment[name] = value;
-        Describe(run, environment);
+        var isLikeCron = run.Cron is not null && account is not null;
+        var pam = PamRequest.Of(work, run, account, pamWrapper);
+        var (inherited, own) = isLikeCron ? ([], CronEnvironment.Of(work, account!)) : EnvironmentOf(work, run, account, node);
+        if (run.TraceParent is { } trace) own.TryAdd("TRACEPARENT", trace);
+        Describe(run, own);
 
-        var directory = FindDirectory(work, account, run.Node);
+        // The wrapper enters the directory as the user, and after PAM, which may create or mount it.
+        var (directory, fallback) = WorkingDirectories.Of(work, account, isLikeCron);
+        if (pam is null) directory = WorkingDirectories.Check(directory, fallback, run.Node);
+        else pam = pam with { Inherited = TextBlock.Of(inherited), FallbackDirectory = fallback ?? "" };
+
+        var environment = inherited;
+        foreach (var (name, value) in own) environment[name] = value;
+        // Root does not look for a file that a user's crontab names, since the error would tell whether it exists.
+        Func<string, string> find = isLikeCron ? name => Path.GetFullPath(name, directory) : name => Programs.Find(name, directory, environment, run.Node);
         var launch = work.Command is { } command
-            ? OfCommand(command, work.Arguments, work.Shell, directory, environment, run.Node)
+            ? OfCommand(command, work.Arguments, find(work.Shell ?? DefaultShell), directory, environment, run.Node)
             : OfArguments(work.Arguments, directory, environment, run.Node);
+        if (pam is not null) launch = launch with { Pam = pam, Environment = own };
         launch = launch with { Program = run.Rules.Allow.CheckLaunch(run.Attempt, work, launch.Program, launch.WorkingDirectory) };
         if (work.MemoryLimit is not null && !unix.HasProc)
             throw new CannotStartException($"node {run.Node} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node");
@@ -74,19 +92,35 @@ public sealed record Launch(
         launch = launch with { MarkStderr = work.MarkStderr, Unix = unix };
         if (OperatingSystem.IsWindows() && work.OutputEncoding is null) launch = launch with { CodePage = ConsoleText.CodePage };
         RefuseNul(launch);
-        return Confined(launch, account, run.Rules.Limits, run.Node);
+        return Confined(launch, account, run.Rules.Limits, isLikeCron, run.Node);
     }
 
-    private static Launch Confined(Launch launch, Account? account, AttemptLimits limits, string node)
+    private static string DefaultShell => OperatingSystem.IsWindows() ? WindowsCommand.Cmd : "/bin/sh";
+
+    // In two parts, since the variables of a PAM session rank between them.
+    private static (Dictionary<string, string> Inherited, Dictionary<string, string> Own) EnvironmentOf(
+        ShellWork work, Run run, Account? account, NodeEnvironment node)
+    {
+        var inherited = run.Cron is { InheritsEnvironment: true } ? node.CopyWithoutCredentials(run.Rules.Inherited) : node.Copy(run.Rules.Inherited);
+        var own = new Dictionary<string, string>(inherited.Comparer);
+        if (!OperatingSystem.IsWindows()) inherited.TryAdd("PATH", Programs.DefaultPath);
+        if (account is not null) ActAs(account, work, own);
+        else if (!OperatingSystem.IsWindows()) CompleteForNode(work, inherited);
+        foreach (var (name, value) in work.Environment) own[name] = value;
+        return (inherited, own);
+    }
+
+    private static Launch Confined(Launch launch, Account? account, AttemptLimits limits, bool isLikeCron, string node)
     {
         if (OperatingSystem.IsWindows() && limits != AttemptLimits.None)
             throw new CannotStartException($"node {node} runs on Windows, where {AttemptLimits.Section} cannot be held; take them out of its settings");
         // macOS takes the rlimit and does not hold a process to it.
         if (limits.Memory > 0 && !launch.Unix.HasProc)
             throw new CannotStartException($"node {node} runs on macOS, where {AttemptLimits.Section}.memory cannot be held; take it out of its settings");
-        var steps = limits.Steps().ToList();
+        var steps = limits.Steps(keepsLower: launch.Pam is not null).ToList();
         launch = launch with { MemoryLimit = limits.Watched(launch.MemoryLimit), Stdin = limits.Cgroups is null ? launch.Stdin : "\n" + launch.Stdin };
-        if (account is { IsNodesOwn: false }) return RunAs.Wrap(launch, account, steps, node);
+        if (launch.Pam is null && isLikeCron) steps.Add("umask 022");
+        if (launch.Pam is null && account is { IsNodesOwn: false }) return RunAs.Wrap(launch, account, steps, node);
         return steps.Count == 0 ? launch : Prelude.Wrap(launch, steps);
     }
 
@@ -94,11 +128,10 @@ public sealed record Launch(
         work.OutputEncoding is not { } name ? Encoding.UTF8
         : TextEncodings.Find(name) ?? throw new CannotStartException($"node {node} does not know the encoding '{name}' of its output");
 
-    private static Launch OfCommand(string command, ImmutableArray<string> arguments, string? shell, string directory, Dictionary<string, string> environment, string node)
+    private static Launch OfCommand(
+        string command, ImmutableArray<string> arguments, string program, string directory, Dictionary<string, string> environment, string node)
     {
-        var windows = OperatingSystem.IsWindows();
-        var program = Programs.Find(shell ?? (windows ? WindowsCommand.Cmd : "/bin/sh"), directory, environment, node);
-        if (windows && WindowsCommand.RawArgumentsOf(program, command, !arguments.IsDefaultOrEmpty, node) is { } raw)
+        if (OperatingSystem.IsWindows() && WindowsCommand.RawArgumentsOf(program, command, !arguments.IsDefaultOrEmpty, node) is { } raw)
             return new(program, [], raw, directory, environment, null);
 
         // What follows the command is its $0, $1, $2 and so on.
@@ -112,7 +145,7 @@ public sealed record Launch(
         return new(Programs.Find(arguments[0], directory, environment, node), arguments[1..], null, directory, environment, null);
     }
 
-    private static Account? FindAccount(string user, Unix unix, string node)
+    internal static Account FindAccount(string user, Unix unix, string node)
     {
         if (OperatingSystem.IsWindows())
             throw new CannotStartException($"node {node} runs on Windows, where a job cannot run as another user; leave out 'user' and run the node as '{user}'");
@@ -166,28 +199,6 @@ public sealed record Launch(
     /// <summary>RFC 3339 in UTC, as <c>2026-11-24T07:00:00Z</c>.</summary>
     public static string DueTime(ExecutionId execution) =>
         Instants.Text(execution.Due);
-
-    private static string FindDirectory(ShellWork work, Account? account, string node)
-    {
-        var asked = work.WorkingDirectory ?? (account is null ? System.Environment.CurrentDirectory : ShellWork.HomeFolder);
-        var inHome = asked == ShellWork.HomeFolder || (asked is ['~', var next, ..] && (next == '/' || next == Path.DirectorySeparatorChar));
-        var home = inHome ? HomeOf(account) : "";
-        // A user such as nobody has a home that does not exist; login then goes to the root folder, and so do we.
-        if (asked == ShellWork.HomeFolder) return Directory.Exists(home) ? home : "/";
-
-        var directory = Path.GetFullPath(inHome ? home + asked[1..] : asked);
-        if (File.Exists(directory)) throw new CannotStartException($"the working directory '{directory}' on node {node} is a file");
-        if (!Directory.Exists(directory)) throw new CannotStartException($"the working directory '{directory}' does not exist on node {node}");
-        if (!OperatingSystem.IsWindows() && LibC.access(directory, LibC.CanExecute) != 0)
-            throw new CannotStartException($"the working directory '{directory}' on node {node} cannot be entered: permission denied");
-        return directory;
-    }
-
-    private static string HomeOf(Account? account)
-    {
-        if (OperatingSystem.IsWindows()) return System.Environment.GetFolderPath(System.Environment.SpecialFolder.UserProfile);
-        return (account ?? Account.FindNodesOwn())?.Home ?? "/";
-    }
 
     private static void RefuseNul(Launch launch)
     {

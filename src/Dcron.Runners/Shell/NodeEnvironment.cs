@@ -39,6 +39,10 @@ public sealed class NodeEnvironment
         return new(known.Variables, Names);
     }
 
+    /// <summary>For <c>dcrond --crontab</c>, whose commands get the container's environment.</summary>
+    public Dictionary<string, string> CopyWithoutCredentials(InheritedVariables inherited) =>
+        new(variables.Where(variable => !inherited.IsCredential(variable.Key)), Names);
+
     /// <summary>For a shim, which may need any variable that the runtime reads.</summary>
     public Dictionary<string, string> CopyAll() => new(variables, Names);
 

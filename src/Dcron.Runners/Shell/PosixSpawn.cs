@@ -1,5 +1,6 @@
 using System.Runtime.InteropServices;
 using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Pam;
 using Microsoft.Win32.SafeHandles;
 
 namespace Dcron.Runners.Shell;
@@ -30,6 +31,7 @@ internal static unsafe class PosixSpawn
                 if (input is not null) _ = LibC.fchown(Number(input), user, group);
             }
 
+            if (launch.PamChannel is { } channel) AddPamDescriptors(actions, channel);
             Check(LibC.posix_spawn_file_actions_addchdir_np(actions, launch.WorkingDirectory));
             var error = Start(launch, actions, out var pid);
             GC.KeepAlive(output);
@@ -41,6 +43,14 @@ internal static unsafe class PosixSpawn
         {
             LibC.posix_spawn_file_actions_destroy(actions);
         }
+    }
+
+    private static void AddPamDescriptors(byte* actions, SafeHandle channel)
+    {
+        const int readWrite = 2;
+        Check(LibC.posix_spawn_file_actions_adddup2(actions, Number(channel), PamProgram.Channel));
+        for (var reserved = PamProgram.Channel + 1; reserved <= PamProgram.LastReserved; reserved++)
+            Check(LibC.posix_spawn_file_actions_addopen(actions, reserved, "/dev/null", readWrite, 0));
     }
 
     private static int Start(Launch launch, byte* actions, out int pid)
@@ -61,7 +71,7 @@ internal static unsafe class PosixSpawn
     }
 
     // One allocation: the pointers, a null pointer, and behind them the texts.
-    private static byte** Texts(ReadOnlySpan<byte> block)
+    public static byte** Texts(ReadOnlySpan<byte> block)
     {
         var count = block.Count((byte)0);
         var pointers = (byte**)NativeMemory.Alloc((nuint)((count + 1) * sizeof(byte*) + block.Length));
@@ -90,7 +100,7 @@ internal static unsafe class PosixSpawn
         return (nint)attributes;
     }
 
-    private static int Number(SafePipeHandle handle) => (int)handle.DangerousGetHandle();
+    private static int Number(SafeHandle handle) => (int)handle.DangerousGetHandle();
 
     private static void Check(int error)
     {

@@ -60,7 +60,8 @@ internal static class Reaper
         }
     }
 
-    private static bool Collect(UnixChild child)
+    /// <summary>Forgets the child if it has ended.</summary>
+    public static bool Collect(UnixChild child)
     {
         if (!child.TryReap()) return false;
         // Only this entry: the id may belong to the next child already.

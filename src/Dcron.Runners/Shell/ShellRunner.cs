@@ -1,6 +1,9 @@
+using System.Collections.Immutable;
 using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Cron;
+using Dcron.Runners.Shell.Pam;
 using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Runners.Shell;
@@ -15,15 +18,21 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
 
     internal Unix Unix { get; init; } = Unix.Current;
 
+    /// <summary>The shim's program with another verb; empty: this node cannot open PAM sessions.</summary>
+    internal ImmutableArray<string> PamWrapper { get; init; } =
+        OperatingSystem.IsLinux() && Account.NodeIsRoot && shims?.Program is [.. var program, ShimProgram.Verb] ? program.Add(PamProgram.Verb) : [];
+
     public async ValueTask<RunEnd> RunAsync(Run run, CancellationToken stop)
     {
         if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
         try
         {
             var command = await SetUpStep.RunAsync(run, () => CommandOf(run), stop);
-            return await (shims is not null
-                ? shims.RunAsync(command, run, stop)
-                : new Supervisor(command, run.Output, run.Clock) { Began = run.Began, Used = run.Used }.RunAsync(stop, run.Kill));
+            if (shims is not null) return await shims.RunAsync(command, run, stop);
+            var supervisor = new Supervisor(command, run.Output, run.Clock) { Began = run.Began, Used = run.Used };
+            var end = await supervisor.RunAsync(stop, run.Kill);
+            await supervisor.MailAsync(end, run.Kill);
+            return end;
         }
         catch (CannotStartException fault)
         {
@@ -32,9 +41,10 @@ public sealed class ShellRunner(Shims? shims = null) : IWorkRunner
     }
 
     private Command CommandOf(Run run) =>
-        new(Launch.Of((ShellWork)run.Attempt.Work, run, environment, Unix), run.Rules.Limits, run.Attempt.KillGrace)
+        new(Launch.Of((ShellWork)run.Attempt.Work, run, environment, Unix, PamWrapper), run.Rules.Limits, run.Attempt.KillGrace)
         {
             Masking = run.Masking,
             OutputFiles = run.OutputFiles,
+            Mail = CronMail.Of((ShellWork)run.Attempt.Work, run),
         };
 }

@@ -5,6 +5,8 @@ using Dcron.Runners.Limits;
 using Dcron.Runners.Output;
 using Dcron.Runners.Platform;
 using Dcron.Runners.Secrets;
+using Dcron.Runners.Shell.Cron;
+using Dcron.Runners.Shell.Pam;
 
 namespace Dcron.Runners.Shell;
 
@@ -26,13 +28,16 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     // A timer of .NET takes about 49 days at most.
     private static readonly TimeSpan LongestGrace = TimeSpan.FromDays(40);
 
+    // Without a sendmail, it only matters whether there is any output.
+    private readonly OutputSpool? mailBody = command.Mail is { } mail ? new(mail.Sendmail is null ? 1 : mail.Limit) : null;
+
     /// <inheritdoc cref="Run.Began"/>
     public Action<int>? Began { get; init; }
 
     /// <inheritdoc cref="Run.Used"/>
     public Action<ResourceUsage>? Used { get; init; }
 
-    /// <summary>After the run: nothing that the command left behind can write to its output any more.</summary>
+    /// <summary>After the run: nothing that the command left behind can write to its output any more, and sendmail has ended.</summary>
     public Task OutputClosed { get; private set; } = Task.CompletedTask;
 
     /// <summary>Leaves <see cref="OutputBuffer.Files"/> open, so that a slow disk changes neither the outcome nor the time of the end.</summary>
@@ -40,20 +45,46 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     public async Task<RunEnd> RunAsync(CancellationToken stop, CancellationToken kill)
     {
         output.StreamTo(command.OutputFiles, clock);
-        if (command.Masking is not { } masking) return await StartAsync(stop, kill);
-        output.BeginMasking(new SecretMask(masking.Forms));
+        output.Spool = mailBody;
+        if (command.Masking is not null) output.BeginMasking(new SecretMask(command.Masking.Forms));
         var end = await StartAsync(stop, kill);
         output.EndMasking();
+        output.Spool = null;
+        if (command.Masking is not { } masking) return end;
         output.Append(masking.Notice);
-        return end with { Reason = SecretMask.Hide(masking.Forms, end.Reason) };
+        return end with { Reason = Hide(end.Reason) };
     }
+
+    /// <summary>After the run, and apart from it, so that sendmail changes neither the outcome nor the time of the end.</summary>
+    /// <param name="hurry">Ends the wait, but not the delivery.</param>
+    public async Task MailAsync(RunEnd end, CancellationToken hurry)
+    {
+        if (mailBody is not { IsEmpty: false }) return;
+        // Starting a process blocks its thread.
+        var sending = Task.Run(() => SendAsync(command.Mail!, end), CancellationToken.None);
+        OutputClosed = Task.WhenAll(OutputClosed, sending);
+        await ((Task)sending).WaitAsync(MailDelivery.Patience, clock, hurry).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!sending.IsCompleted) output.Append("\n[the output may not have been mailed: sendmail is still running; check the mail log]\n");
+        else if (await sending is { } problem) output.Append($"\n[the output was not mailed: {Hide(problem)}]\n");
+    }
+
+    private async Task<string?> SendAsync(CronMail mail, RunEnd end)
+    {
+        using var body = mailBody!;
+        if (mail.OnlyFailures && end.Outcome == Outcome.Succeeded) return null;
+        return mail.Sendmail is { } sendmail ? await MailDelivery.SendAsync(sendmail, Hide(mail.Headers), body, clock) : mail.Problem;
+    }
+
+    private string Hide(string text) => command.Masking is { } masking ? SecretMask.Hide(masking.Forms, text) : text;
 
     private async Task<RunEnd> StartAsync(CancellationToken stop, CancellationToken kill)
     {
         if (stop.IsCancellationRequested) return RunEnd.Failed("stopped before it was started");
         try
         {
-            using var child = ChildProcess.Start(command.Launch);
+            using var child = command.Launch.Pam is { } pam && !OperatingSystem.IsWindows()
+                ? await PamWrapper.StartAsync(command.Launch, pam, stop)
+                : ChildProcess.Start(command.Launch);
             Began?.Invoke(child.Pid);
             using var cgroup = Confine(child, command.Limits);
             var end = await AttendAsync(child, stop, kill);
@@ -193,6 +224,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
 
     private static RunEnd End(ChildExit exit, string? stopped, Launch launch, OutputBuffer output)
     {
+        if (exit.StartFailure is { } why) return RunEnd.Failed($"not started: {why}");
         if (stopped is not null) return RunEnd.Failed($"{(exit.Code is 0 ? "ended" : exit.Reason)} {stopped}", exit.Code);
         if (exit.Code is 0) return RunEnd.Succeeded(0);
         return launch.RunAsUser is { } user && RunAs.Failure(exit, output) is { } failure

@@ -24,8 +24,9 @@ internal sealed class UnixChild : ChildProcess
     private long mostHeld;
     private bool reaped;
     private bool isStopping;
+    private bool isGrandchild;
 
-    private UnixChild(int pid, AnonymousPipeServerStream output, AnonymousPipeServerStream? input, Unix unix) =>
+    private UnixChild(int pid, Stream output, AnonymousPipeServerStream? input, Unix unix) =>
         (Pid, this.output, this.input, this.unix) = (pid, output, input, unix);
 
     /// <inheritdoc cref="Launch.SamplesMemory"/>
@@ -88,6 +89,21 @@ internal sealed class UnixChild : ChildProcess
         return all;
     }
 
+    /// <summary>Hands the streams over to a child of this process that leads its own session. Its end comes by <see cref="ReportEnd"/>.</summary>
+    public UnixChild FollowChild(int pid)
+    {
+        var child = new UnixChild(pid, output, input, unix) { errors = errors, SamplesMemory = true, isGrandchild = true };
+        Reaper.Watch(child);
+        return child;
+    }
+
+    public void ReportEnd(ChildExit exit, Rusage? used)
+    {
+        lock (gate) (reaped, exit) = (true, exit with { Usage = used is { } known ? UsageOf(known) : null });
+        Reaper.Collect(this);
+        exited.TrySetResult(exit);
+    }
+
     /// <summary>All of its processes were seen to hold so many bytes.</summary>
     public void Held(long bytes)
     {
@@ -98,7 +114,7 @@ internal sealed class UnixChild : ChildProcess
     {
         lock (gate)
         {
-            if (reaped || LibC.HasEnded(Pid)) return false;
+            if (reaped || (isGrandchild ? ProcessStat.Of(Pid) is null : LibC.HasEnded(Pid))) return false;
             isStopping = true;
             Session.Signal(Pid, LibC.SigTerm, unix);
             Session.Signal(Pid, unix.SigCont, unix); // one that is stopped would not hear it
@@ -135,7 +151,7 @@ internal sealed class UnixChild : ChildProcess
         ChildExit exit;
         lock (gate)
         {
-            if (reaped) return true;
+            if (reaped || isGrandchild) return reaped;
             var answer = LibC.wait4(Pid, out var status, LibC.NoHang, out var used);
             if (answer == 0) return false;
             reaped = true;

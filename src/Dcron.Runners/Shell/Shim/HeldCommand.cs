@@ -45,12 +45,12 @@ internal sealed class HeldCommand
     public async Task<Ended> RunAsync(Start start, Func<string, Cgroups> cgroupsIn)
     {
         ResourceUsage? usage = null;
+        Supervisor? supervisor = null;
         RunEnd end;
         try
         {
-            var supervisor = new Supervisor(start.ToCommand(cgroupsIn), output, clock) { Began = its => pid = its, Used = used => usage = used };
+            supervisor = new Supervisor(start.ToCommand(cgroupsIn), output, clock) { Began = its => pid = its, Used = used => usage = used };
             end = await supervisor.RunAsync(Stop.Requested, Stop.Killed);
-            OutputClosed = supervisor.OutputClosed;
         }
         catch (Exception fault)
         {
@@ -59,6 +59,12 @@ internal sealed class HeldCommand
         }
 
         var (explained, at) = (Stop.Explain(end), clock.Now());
+        if (supervisor is not null)
+        {
+            await supervisor.MailAsync(explained, Stop.Killed);
+            OutputClosed = supervisor.OutputClosed;
+        }
+
         if (output.Files is { } files) explained = explained with { Files = await files.CloseAsync(Stop.Killed) };
         return explained.ToProto(Key, at, usage);
     }

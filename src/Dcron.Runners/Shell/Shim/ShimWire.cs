@@ -4,7 +4,10 @@ using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Limits;
 using Dcron.Runners.Output;
+using Dcron.Runners.Platform;
 using Dcron.Runners.Secrets;
+using Dcron.Runners.Shell.Cron;
+using Dcron.Runners.Shell.Pam;
 using Google.Protobuf;
 
 namespace Dcron.Runners.Shell.Shim;
@@ -26,6 +29,7 @@ internal static class ShimWire
         }
 
         if (command.OutputFiles.Count > 0) start.OutputFiles.AddRange(command.OutputFiles.Select(ToProto));
+        if (command.Mail is { } mail) start.Mail = ToProto(mail);
         if (command.Masking is not { } masking) return start;
         start.Secrets.AddRange(masking.Forms.Select(ByteString.CopyFrom));
         start.MaskingNotice = masking.Notice;
@@ -44,6 +48,7 @@ internal static class ShimWire
         {
             Masking = start.HasMaskingNotice ? new Masking([.. start.Secrets.Select(form => form.ToByteArray())], start.MaskingNotice) : null,
             OutputFiles = start.OutputFiles.Count == 0 ? [] : start.OutputFiles.Select(ToOutputFile).ToArray(),
+            Mail = start.Mail is { } mail ? ToMail(mail) : null,
         };
     }
 
@@ -101,6 +106,7 @@ internal static class ShimWire
         if (launch.StreamsOf is var (user, group)) (proto.StreamsUser, proto.StreamsGroup) = (user, group);
         if (launch.MemoryLimit is { } limit) proto.MemoryLimit = limit;
         if (launch.OutputEncoding is not UTF8Encoding) proto.OutputEncoding = launch.OutputEncoding.WebName;
+        if (launch.Pam is { } pam) proto.Pam = ToProto(pam);
         return proto;
     }
 
@@ -113,5 +119,40 @@ internal static class ShimWire
             MemoryLimit = proto.HasMemoryLimit ? proto.MemoryLimit : null,
             OutputEncoding = proto.HasOutputEncoding ? TextEncodings.Find(proto.OutputEncoding)! : Encoding.UTF8,
             MarkStderr = proto.MarkStderr,
+            Pam = proto.Pam is { } pam ? ToPamRequest(pam) : null,
         };
+
+    private static Proto.PamRequest ToProto(PamRequest pam) => new()
+    {
+        Wrapper = { pam.Wrapper },
+        User = pam.Account.Name,
+        Uid = pam.Account.Uid,
+        Gid = pam.Account.Gid,
+        Use = (int)pam.Use,
+        Inherited = UnsafeByteOperations.UnsafeWrap(pam.Inherited),
+        FallbackDirectory = pam.FallbackDirectory,
+    };
+
+    private static PamRequest ToPamRequest(Proto.PamRequest proto) =>
+        new([.. proto.Wrapper], new Account(proto.User, proto.Uid, proto.Gid, Home: ""), (PamUse)proto.Use)
+        {
+            Inherited = proto.Inherited.Memory,
+            FallbackDirectory = proto.FallbackDirectory,
+        };
+
+    private static Proto.Mail ToProto(CronMail mail) => new()
+    {
+        Sendmail = mail.Sendmail is { } sendmail ? ToProto(sendmail) : null,
+        Headers = mail.Headers,
+        Problem = mail.Problem,
+        OnlyFailures = mail.OnlyFailures,
+        Limit = mail.Limit,
+    };
+
+    private static CronMail ToMail(Proto.Mail proto) => new(proto.OnlyFailures, proto.Limit)
+    {
+        Sendmail = proto.Sendmail is { } sendmail ? ToLaunch(sendmail) : null,
+        Headers = proto.Headers,
+        Problem = proto.Problem,
+    };
 }

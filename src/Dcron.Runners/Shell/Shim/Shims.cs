@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using System.Diagnostics.CodeAnalysis;
 using System.Net.Sockets;
 using Dcron.Core.Executions;
@@ -52,6 +53,9 @@ public sealed class Shims
 
     /// <summary>The process that holds the pipes of new commands; null: there is none just now.</summary>
     public int? OwnPid => Volatile.Read(ref own) is { IsCompletedSuccessfully: true, Result: { IsDead: false } shim } ? shim.Pid : null;
+
+    /// <inheritdoc cref="ShimOptions.Program"/>
+    internal ImmutableArray<string> Program => options.Program;
 
     /// <summary>Whether it is one of those that <see cref="Adoptable"/> counts.</summary>
     public bool IsAdoptable(AttemptId id)

@@ -1,0 +1,67 @@
+using System.Text;
+using Dcron.Core.Work;
+
+namespace Dcron.Runners.Output;
+
+/// <summary>All output of a command until it is mailed: in memory at first, then in a temporary file without a name. Thread-safe.</summary>
+/// <param name="limit">Bytes at most; 0: no limit.</param>
+internal sealed class OutputSpool(long limit) : IDisposable
+{
+    private const int InMemory = 256 * 1024;
+
+    private readonly Lock gate = new();
+    private readonly MemoryStream head = new();
+    private FileStream? rest;
+    private long length;
+    private string? whyCut;
+
+    public bool IsEmpty => length == 0;
+
+    public void Append(ReadOnlySpan<byte> bytes)
+    {
+        lock (gate)
+        {
+            if (whyCut is not null) return;
+            if (limit > 0 && length + bytes.Length > limit)
+            {
+                bytes = bytes[..(int)(limit - length)];
+                whyCut = $"cut at {ByteSizeText.Format(limit)} by {OutputFile.LimitKey}";
+            }
+
+            length += bytes.Length;
+            try
+            {
+                if (length <= InMemory) head.Write(bytes);
+                else (rest ??= CreateFile()).Write(bytes);
+            }
+            catch (Exception fault) when (fault is IOException or UnauthorizedAccessException)
+            {
+                whyCut = $"cut, because a temporary file could not be written: {fault.Message}";
+            }
+        }
+    }
+
+    /// <summary>After the last <see cref="Append"/>.</summary>
+    public async Task CopyToAsync(Stream to, CancellationToken cancel)
+    {
+        foreach (var part in new Stream?[] { head, rest }.OfType<Stream>())
+        {
+            part.Position = 0;
+            await part.CopyToAsync(to, cancel);
+        }
+
+        if (whyCut is not null) await to.WriteAsync(Encoding.UTF8.GetBytes($"\n[... {whyCut} ...]\n"), cancel);
+    }
+
+    public void Dispose() => rest?.Dispose();
+
+    private static FileStream CreateFile()
+    {
+        var path = Path.Combine(Path.GetTempPath(), $"dcron-mail-{Guid.NewGuid():n}");
+        var options = new FileStreamOptions { Mode = FileMode.CreateNew, Access = FileAccess.ReadWrite, Share = FileShare.Delete, BufferSize = 0 };
+        if (!OperatingSystem.IsWindows()) options.UnixCreateMode = UnixFileMode.UserRead | UnixFileMode.UserWrite;
+        var file = new FileStream(path, options);
+        File.Delete(path);
+        return file;
+    }
+}

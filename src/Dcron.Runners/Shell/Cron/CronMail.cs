@@ -1,0 +1,77 @@
+using System.Net;
+using System.Text.RegularExpressions;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Shell.Cron;
+
+/// <summary>The message that a watched line's output is mailed in, with the headers and sendmail options of Debian's cron.</summary>
+/// <param name="Limit">Bytes of output at most; 0: no limit.</param>
+internal sealed partial record CronMail(bool OnlyFailures, long Limit)
+{
+    /// <summary>Null: <see cref="Problem"/> prevents the mail.</summary>
+    public Launch? Sendmail { get; init; }
+
+    /// <summary>With the empty line that ends them, and not yet masked.</summary>
+    public string Headers { get; init; } = "";
+
+    /// <summary>Is noted only in the output of a run that has something to mail.</summary>
+    public string Problem { get; init; } = "";
+
+    /// <summary>Blocks on the file system and the account database.</summary>
+    /// <returns>Null: the run sends no mail.</returns>
+    public static CronMail? Of(ShellWork work, Run run)
+    {
+        if (run.Cron is not { Sendmail: { Length: > 0 } program } cron || OperatingSystem.IsWindows()) return null;
+        var to = work.Environment.GetValueOrDefault("MAILTO");
+        // A container has no mailbox for the owner, and its output is in the log.
+        if (to is null ? cron.InheritsEnvironment : string.IsNullOrWhiteSpace(to)) return null;
+
+        var mail = new CronMail(cron.MailsOnlyFailures, run.Rules.Allow.OutputFileLimit);
+        try
+        {
+            var account = CronEnvironment.Apply(work, cron).User is { } user ? Launch.FindAccount(user, Unix.Current, run.Node) : CronEnvironment.NodeAccount();
+            var recipients = (to ?? account.Name).Split(',', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+            if (recipients.Length == 0 || !recipients.All(Address().IsMatch))
+                return mail with { Problem = "a recipient is invalid; set MAILTO to plain addresses, separated by commas" };
+            if (!File.Exists(program)) return mail with { Problem = $"{program} does not exist; install a mail transfer agent, or set MAILTO=\"\"" };
+            to = string.Join(',', recipients);
+            // Headers show the references to secrets, since a short secret cannot be masked.
+            return mail with { Sendmail = LaunchOf(program, to, account, run.Node), Headers = HeadersOf(run.UnresolvedWork as ShellWork ?? work, to, account) };
+        }
+        catch (CannotStartException fault)
+        {
+            return mail with { Problem = fault.Message };
+        }
+    }
+
+    // None of the file's variables: setpriv starts as root, and sendmail is often setuid.
+    private static Launch LaunchOf(string program, string to, Account account, string node)
+    {
+        var variables = new Dictionary<string, string> { ["PATH"] = CronEnvironment.DefaultPath, ["HOME"] = account.Home, ["LOGNAME"] = account.Name };
+        var launch = new Launch(program, ["-FCronDaemon", "-i", "-B8BITMIME", "-oem", to], null, "/", variables, Stdin: "");
+        return account.IsNodesOwn ? launch : RunAs.Wrap(launch, account, [], node);
+    }
+
+    private static string HeadersOf(ShellWork work, string to, Account account)
+    {
+        string[] headers =
+        [
+            $"From: {(Variable("MAILFROM") is { } from && Address().IsMatch(from) ? from : "root (Cron Daemon)")}",
+            $"To: {to}",
+            $"Subject: Cron <{account.Name}@{Dns.GetHostName().Split('.')[0]}> {work.Command}",
+            "MIME-Version: 1.0",
+            $"Content-Type: {Variable("CONTENT_TYPE") ?? "text/plain; charset=UTF-8"}",
+            $"Content-Transfer-Encoding: {Variable("CONTENT_TRANSFER_ENCODING") ?? "8bit"}",
+            .. CronEnvironment.Of(work, account).Select(variable => $"X-Cron-Env: <{variable.Key}={variable.Value}>"),
+        ];
+        return string.Concat(headers.Select(header => header.ReplaceLineEndings(" ") + "\n")) + "\n";
+
+        string? Variable(string name) => work.Environment.GetValueOrDefault(name) is { Length: > 0 } value ? value : null;
+    }
+
+    // Nothing that sendmail would read as an option, a file or a command.
+    [GeneratedRegex(@"\A[A-Za-z0-9_][A-Za-z0-9_@!%.+=-]*\z", RegexOptions.None, Timeout.Infinite)]
+    private static partial Regex Address();
+}

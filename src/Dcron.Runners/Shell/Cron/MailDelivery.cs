@@ -1,0 +1,57 @@
+using System.Text;
+using Dcron.Runners.Output;
+
+namespace Dcron.Runners.Shell.Cron;
+
+/// <summary>Pipes one message to sendmail.</summary>
+internal static class MailDelivery
+{
+    /// <summary>How long the result of an attempt waits, so that a failure can be noted in its output.</summary>
+    public static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
+    /// <summary>Some sendmail programs have no queue, and talk to a slow server themselves.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromMinutes(10);
+
+    private const int MaxComplaint = 1024;
+
+    /// <returns>Why it failed; null: sendmail has accepted the message.</returns>
+    public static async Task<string?> SendAsync(Launch sendmail, string headers, OutputSpool body, TimeProvider clock)
+    {
+        using var timeout = new CancellationTokenSource(Timeout, clock);
+        try
+        {
+            using var child = ChildProcess.Start(sendmail with { SamplesMemory = false });
+            var said = new OutputBuffer(MaxComplaint);
+            var pipe = new OutputPipe(child.Output[0], new EncodedOutput(Encoding.UTF8, said), null, clock);
+            var isComplete = await WriteAsync(child.Input!, headers, body, timeout.Token);
+            var exit = await child.Exited.WaitAsync(timeout.Token);
+            await pipe.Closed.WaitAsync(exit.Code is 0 ? TimeSpan.Zero : Supervisor.OutputGrace, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            pipe.Forget();
+            if (exit.Code is 0) return isComplete ? null : "sendmail did not read the whole message";
+            return $"sendmail failed ({exit.Reason}) {said.ToText().ReplaceLineEndings(" ")}".TrimEnd();
+        }
+        catch (Exception fault)
+        {
+            // No fault in the mail may change the job's result.
+            return timeout.IsCancellationRequested ? "sendmail timed out" : fault.Message;
+        }
+    }
+
+    private static async Task<bool> WriteAsync(Stream input, string headers, OutputSpool body, CancellationToken timeout)
+    {
+        try
+        {
+            await input.WriteAsync(Encoding.UTF8.GetBytes(headers), timeout);
+            await body.CopyToAsync(input, timeout);
+            return true;
+        }
+        catch (IOException)
+        {
+            return false;
+        }
+        finally
+        {
+            await input.DisposeAsync();
+        }
+    }
+}

@@ -1,0 +1,22 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+
+namespace Dcron.Runners.Shell.Pam;
+
+/// <summary>
+/// A C function that takes integers and pointers, on 64-bit Linux. The runtime binds a LibraryImport at its first call, which needs memory.
+/// These are bound in advance and share one stub, so after one call of any of them the others need none.
+/// </summary>
+internal readonly unsafe struct NativeFunction(nint address)
+{
+    public static NativeFunction OfLibC(string name) => Of(NativeLibrary.GetMainProgramHandle(), name);
+
+    /// <param name="library">0: it is not installed, and the function must not be called.</param>
+    public static NativeFunction Of(nint library, string name) => new(library == 0 ? 0 : NativeLibrary.GetExport(library, name));
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public int Call(nint a = 0, nint b = 0, nint c = 0, nint d = 0) => (int)CallForPointer(a, b, c, d);
+
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    public nint CallForPointer(nint a = 0, nint b = 0, nint c = 0, nint d = 0) => ((delegate* unmanaged<nint, nint, nint, nint, nint>)address)(a, b, c, d);
+}

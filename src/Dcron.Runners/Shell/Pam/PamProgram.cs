@@ -1,0 +1,96 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Shell.Pam;
+
+/// <summary>
+/// The process <c>dcrond pam</c>: the parent of one command, which holds its PAM session. PAM modules change the process that calls them,
+/// so neither node nor shim can. Its standard streams are the command's, and its shim is on descriptor <see cref="Channel"/>.
+/// </summary>
+public static unsafe class PamProgram
+{
+    public const string Verb = "pam";
+
+    internal const int Channel = 3;
+
+    /// <summary>The descriptors up to this one are taken while the runtime starts, so that PAM modules find free ones under a low nofile limit.</summary>
+    internal const int LastReserved = 15;
+
+    /// <summary>Set by the shim. Without it, <see cref="Channel"/> is one of the runtime's descriptors.</summary>
+    internal const string Marker = "DCRON_PAM_WRAPPER";
+
+    /// <summary>Must be called on the main thread, because pam_loginuid can change no other. Returns only if no shim has started the process.</summary>
+    [SupportedOSPlatform("linux")]
+    public static int Run()
+    {
+        if (Environment.GetEnvironmentVariable(Marker) is null) return Refuse();
+        LibC.SetThreadName("dcron-pam");
+        var session = new PamSession(ReadBlock(), ReadBlock(), ReadBlock(), ReadBlock());
+        ResetProcess();
+        ReserveMemory();
+        session.Run();
+        return 0;
+    }
+
+    /// <returns>Null: PAM is not configured.</returns>
+    internal static string? FindService() =>
+        Array.Find(["cron", "dcron-cron", "other"], name => File.Exists("/etc/pam.d/" + name) || File.Exists("/usr/lib/pam.d/" + name));
+
+    private static int Refuse()
+    {
+        const int usageError = 64;
+        Console.Error.WriteLine("dcrond: the PAM wrapper is started by its node and cannot be run directly. See 'dcrond --help'.");
+        return usageError;
+    }
+
+    private static nint* ReadBlock() => (nint*)PosixSpawn.Texts(Read(BitConverter.ToInt32(Read(sizeof(int)))));
+
+    private static byte[] Read(int size)
+    {
+        var bytes = new byte[size];
+        for (var at = 0; at < size;)
+        {
+            var count = (int)LibC.read(Channel, bytes.AsSpan(at), size - at);
+            // The shim has died.
+            if (count <= 0) Environment.Exit(1);
+            at += count;
+        }
+
+        return bytes;
+    }
+
+    // To the state of a cron daemon under systemd. The runtime has raised the soft nofile limit, which breaks programs that use select().
+    private static void ResetProcess()
+    {
+        const int setFlags = 2, closeOnExec = 1, noFile = 7, usualFiles = 1024, usualMask = 0b000_010_010, capabilitiesV3 = 0x20080522;
+        NativeFunction.OfLibC("fcntl").Call(Channel, setFlags, closeOnExec);
+        NativeFunction.OfLibC("umask").Call(usualMask);
+
+        var limit = stackalloc ulong[2];
+        NativeFunction.OfLibC("getrlimit").Call(noFile, (nint)limit);
+        limit[0] = Math.Min(limit[1], usualFiles);
+        NativeFunction.OfLibC("setrlimit").Call(noFile, (nint)limit);
+
+        // Inheritable capabilities would survive the change of user.
+        var header = stackalloc int[] { capabilitiesV3, 0 };
+        var sets = stackalloc int[6];
+        if (NativeFunction.OfLibC("capget").Call((nint)header, (nint)sets) != 0) return;
+        sets[2] = sets[5] = 0;
+        NativeFunction.OfLibC("capset").Call((nint)header, (nint)sets);
+    }
+
+    // Under an address space limit neither stack nor C heap can grow, so both grow now. Untouched heap costs no memory.
+    [MethodImpl(MethodImplOptions.NoInlining)]
+    private static void ReserveMemory()
+    {
+        const int trimThreshold = -1, mappingsAtMost = -4, heap = 32 << 20;
+        Span<byte> stack = stackalloc byte[512 << 10];
+        stack.Fill(1);
+        if (!NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "mallopt", out var mallopt)) return;
+        new NativeFunction(mallopt).Call(trimThreshold, int.MaxValue);
+        new NativeFunction(mallopt).Call(mappingsAtMost, 0);
+        NativeMemory.Free(NativeMemory.Alloc(heap));
+    }
+}

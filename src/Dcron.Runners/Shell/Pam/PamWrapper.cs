@@ -1,0 +1,148 @@
+using System.Net.Sockets;
+using System.Runtime.InteropServices;
+using System.Runtime.Versioning;
+using System.Text;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Shell.Pam;
+
+/// <summary>
+/// Starts a command through <see cref="PamProgram"/> and reads its reports. The command leads a session of its own, so that signals, limits
+/// and usage do not involve the wrapper.
+/// </summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed class PamWrapper(Launch launch, PamRequest request, UnixChild process, NetworkStream channel)
+{
+    /// <summary>How long a wrapper may take to close its session. The attempt does not wait for that.</summary>
+    private static readonly TimeSpan CloseTimeout = TimeSpan.FromMinutes(5);
+
+    private static readonly Dictionary<string, string> FixedEnvironment = MakeEnvironment();
+
+    private string service = "";
+    private string? failure;
+
+    /// <exception cref="CannotStartException"/>
+    public static Task<ChildProcess> StartAsync(Launch launch, PamRequest request, CancellationToken stop) => Spawn(launch, request).OpenAsync(stop);
+
+    private static PamWrapper Spawn(Launch launch, PamRequest request)
+    {
+        var (ours, theirs) = LibC.SocketPair();
+        var channel = new NetworkStream(new Socket(ours), ownsSocket: true);
+        try
+        {
+            var process = UnixChild.Start(new Launch(request.Wrapper[0], request.Wrapper[1..], null, "/", FixedEnvironment, launch.Stdin)
+            {
+                StreamsOf = (request.Account.Uid, request.Account.Gid),
+                MarkStderr = launch.MarkStderr,
+                SamplesMemory = false,
+                PamChannel = theirs,
+            });
+            return new PamWrapper(launch, request, process, channel);
+        }
+        catch
+        {
+            channel.Dispose();
+            throw;
+        }
+        finally
+        {
+            theirs.Dispose();
+        }
+    }
+
+    // No runtime thread may be at work when the wrapper forks, and the child must not share its code pages.
+    private static Dictionary<string, string> MakeEnvironment()
+    {
+        var variables = new Dictionary<string, string> { ["PATH"] = Programs.DefaultPath, [PamProgram.Marker] = "1" };
+        foreach (var feature in new[] { "gcServer", "gcConcurrent", "TieredCompilation", "EnableDiagnostics", "EnableWriteXorExecute" })
+            variables["DOTNET_" + feature] = "0";
+        // The node may need these to find its runtime.
+        foreach (var name in new[] { "DOTNET_ROOT", "DOTNET_ROOT_X64", "DOTNET_ROOT_ARM64", "DOTNET_ROLL_FORWARD", "LD_LIBRARY_PATH" })
+        {
+            if (Environment.GetEnvironmentVariable(name) is { } value) variables[name] = value;
+        }
+
+        return variables;
+    }
+
+    private async Task<ChildProcess> OpenAsync(CancellationToken stop)
+    {
+        // A module may hang, for example on a directory server.
+        await using var stopping = stop.Register(process.Kill);
+        await channel.WriteAsync(request.Encode(launch), CancellationToken.None).AsTask().ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (await ReadUntilAsync(PamReport.Started) is var (pid, _))
+        {
+            var command = process.FollowChild(pid);
+            _ = FollowAsync(command);
+            return command;
+        }
+
+        await channel.DisposeAsync();
+        process.Dispose();
+        failure ??= stop.IsCancellationRequested ? "it was stopped while its PAM session was being opened" : await DescribeCrashAsync();
+        foreach (var unread in process.Output) await unread.DisposeAsync();
+        throw new CannotStartException(failure);
+    }
+
+    private async Task<string> DescribeCrashAsync()
+    {
+        var said = new byte[1024];
+        var reading = process.Output[^1].ReadAsync(said).AsTask();
+        await ((Task)reading).WaitAsync(Supervisor.OutputGrace, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var text = reading.IsCompletedSuccessfully ? Encoding.UTF8.GetString(said, 0, await reading).ReplaceLineEndings(" ") : "";
+        return $"the PAM wrapper failed ({(await process.Exited).Reason}); check the installation and the PAM modules. {text}".TrimEnd();
+    }
+
+    private async Task FollowAsync(UnixChild command)
+    {
+        if (await ReadUntilAsync(PamReport.Ended) is var (status, used))
+        {
+            var exit = failure is null ? ChildExit.OfStatus(status) : ChildExit.Unknown with { StartFailure = failure };
+            command.ReportEnd(exit, MemoryMarshal.Read<Rusage>(used));
+        }
+        else
+        {
+            // Without its wrapper, nobody could tell when it ends.
+            command.Kill();
+            command.ReportEnd(new ChildExit(null, LibC.SigKill), null);
+        }
+
+        await channel.DisposeAsync();
+        await ((Task)process.Exited).WaitAsync(CloseTimeout, TimeProvider.System).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        process.Kill();
+    }
+
+    /// <returns>Null: the wrapper has ended without that report.</returns>
+    private async Task<(int Value, byte[] Data)?> ReadUntilAsync(PamReport wanted)
+    {
+        try
+        {
+            while (true)
+            {
+                var header = new byte[3 * sizeof(int)];
+                await channel.ReadExactlyAsync(header);
+                var (kind, data) = ((PamReport)BitConverter.ToInt32(header), new byte[BitConverter.ToInt32(header, 2 * sizeof(int))]);
+                await channel.ReadExactlyAsync(data);
+                if (kind == wanted) return (BitConverter.ToInt32(header, sizeof(int)), data);
+                if (kind == PamReport.Service) service = Encoding.UTF8.GetString(data);
+                else failure ??= Explain(kind, request.Account.Name, Encoding.UTF8.GetString(data));
+            }
+        }
+        catch (IOException)
+        {
+            return null;
+        }
+    }
+
+    private string? Explain(PamReport kind, string user, string message) => kind switch
+    {
+        PamReport.NotInstalled => "the job sets 'pam', but its node lacks libpam.so.0 or a service in /etc/pam.d; install PAM or remove 'pam'",
+        PamReport.AccountDenied =>
+            $"the account '{user}' is expired or denied by the PAM service '{service}' ({message}); check 'chage -l {user}' and the authentication log",
+        PamReport.SessionFailed => $"the PAM service '{service}' could not open a session for '{user}' ({message}); check the authentication log",
+        PamReport.UserFailed => $"the node could not switch to the user '{user}' ({message}); it needs CAP_SETUID and CAP_SETGID",
+        PamReport.DirectoryFailed => $"the user '{user}' cannot enter the working directory '{launch.WorkingDirectory}': {message}",
+        PamReport.ProgramFailed => $"'{launch.Program}' could not be started as '{user}': {message}",
+        _ => null,
+    };
+}

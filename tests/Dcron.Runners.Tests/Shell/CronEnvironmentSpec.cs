@@ -1,0 +1,63 @@
+using System.Collections;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Policy;
+using Dcron.Runners.Shell;
+
+namespace Dcron.Runners.Tests.Shell;
+
+public sealed class CronEnvironmentSpec : IDisposable
+{
+    private static readonly CronLaunch Line = new() { LineCommand = "" };
+
+    private readonly RuledNode node = new();
+
+    public void Dispose() => node.Dispose();
+
+    [Fact]
+    public void Gives_a_line_crons_variables_and_none_of_the_nodes()
+    {
+        var own = Account.FindNodesOwn()!;
+        var work = new ShellWork { Command = "env", User = own.Name, Environment = RuledNode.Map("LOGNAME=other", "A=1") };
+
+        var launch = Launch.Of(work, Runs.Of(work) with { Cron = Line }, new NodeEnvironment(new Hashtable { ["LANG"] = "C", ["PATH"] = "/node" }));
+
+        Assert.Equal(
+            RuledNode.Map("A=1", $"HOME={own.Home}", $"LOGNAME={own.Name}", "PATH=/usr/bin:/bin", "SHELL=/bin/sh").ToDictionary(),
+            launch.Environment.Where(variable => !variable.Key.StartsWith("DCRON_", StringComparison.Ordinal)).ToDictionary());
+    }
+
+    [Fact]
+    public void Passes_a_containers_environment_without_credentials_to_a_user_without_a_name()
+    {
+        var work = new ShellWork { Command = "env", User = "54321", WorkingDirectory = "~", Environment = RuledNode.Map("B=file") };
+        var rules = NodeRules.Of(new RunnerOptions { InheritEnvironment = ["PATH"], CredentialVariables = ["TOKEN"] }, _ => null, _ => { });
+        var variables = new Hashtable { ["A"] = "node", ["B"] = "node", ["TOKEN"] = "hidden", ["DCRON__STORE"] = "hidden" };
+
+        var launch = Launch.Of(work, Runs.Of(work) with { Cron = Line with { InheritsEnvironment = true }, Rules = rules }, new NodeEnvironment(variables));
+
+        Assert.Equal(("node", "file", Environment.CurrentDirectory), (launch.Environment["A"], launch.Environment["B"], launch.WorkingDirectory));
+        Assert.DoesNotContain("hidden", launch.Environment.Values);
+    }
+
+    [Fact]
+    public async Task Runs_only_watched_lines_on_a_node_that_cannot_open_PAM_sessions()
+    {
+        var work = new ShellWork { Command = "umask; pwd", User = Environment.UserName, Pam = true, Environment = RuledNode.Map("HOME=/usr") };
+
+        Assert.Equal(("", "0022\n/usr\n"), await node.RunAsync(node.Rules(""), Runs.Of(work) with { Cron = Line }));
+        Assert.StartsWith("not started: node n1 cannot open a PAM session", (await node.RunAsync("", work)).Reason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false, "${SECRET:DB}\n")]
+    [InlineData(true, "CORRECT-HORSE\n")]
+    public async Task Fills_in_secrets_only_for_a_file_that_may_name_them(bool mayUseSecrets, string output)
+    {
+        node.Write("secrets/db", "correct-horse");
+        var work = new ShellWork { Command = "echo $A | tr a-z A-Z", User = Environment.UserName, Environment = RuledNode.Map("A=${secret:db}") };
+
+        Assert.Equal(("", output), await node.RunAsync(node.Rules(""), Runs.Of(work) with { Cron = Line with { MayUseSecrets = mayUseSecrets } }));
+    }
+}

@@ -1,0 +1,44 @@
+using System.Runtime.CompilerServices;
+using System.Runtime.Versioning;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell;
+using Dcron.Runners.Shell.Pam;
+
+namespace Dcron.Runners.Tests.Shell;
+
+/// <summary>A runner whose PAM wrapper sees a temporary /etc/pam.d in a private mount namespace, and cannot raise a hard limit.</summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed class PamMachine : IDisposable
+{
+    private const string Script = "mount --bind \"$0\" /etc/pam.d && exec setpriv --bounding-set -sys_resource \"$@\"";
+
+    public PamMachine()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux() && Account.NodeIsRoot, "needs root on Linux");
+        Node = new RuledNode();
+        var services = Directory.CreateDirectory(Path.Combine(Node.Data, "pam.d")).FullName;
+        Runner = new ShellRunner { PamWrapper = ["/usr/bin/unshare", "--mount", "sh", "-c", Script, services, .. OwnProgram.CommandLine, PamProgram.Verb] };
+    }
+
+    public RuledNode Node { get; }
+
+    public ShellRunner Runner { get; }
+
+    /// <summary>Writes a service that permits everything that these lines do not refuse.</summary>
+    public void Service(string lines = "", string name = "cron") =>
+        Node.Write($"pam.d/{name}", $"auth required pam_permit.so\naccount required pam_permit.so\nsession required pam_permit.so\n{lines}\n");
+
+    /// <summary>A line that runs a script when the session opens and when it closes.</summary>
+    public string Hook(string script) => $"session required pam_exec.so /bin/sh {Node.Write("hook", $"cd {Node.Data}\n{script}")}";
+
+    public string Read(string name) => Path.Combine(Node.Data, name) is var file && File.Exists(file) ? File.ReadAllText(file) : "";
+
+    public void Dispose() => Node.Dispose();
+
+    /// <summary>Lets the test program stand in for dcrond, on its main thread.</summary>
+    [ModuleInitializer]
+    internal static void RunAsWrapper()
+    {
+        if (OperatingSystem.IsLinux() && Environment.GetCommandLineArgs() is [_, PamProgram.Verb]) Environment.Exit(PamProgram.Run());
+    }
+}

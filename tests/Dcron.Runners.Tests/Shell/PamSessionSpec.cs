@@ -1,0 +1,198 @@
+using System.Runtime.Versioning;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell;
+
+namespace Dcron.Runners.Tests.Shell;
+
+[SystemTest]
+[UnsupportedOSPlatform("windows")]
+public sealed class PamSessionSpec : IDisposable
+{
+    private static readonly CronLaunch Line = new() { LineCommand = "" };
+
+    private readonly PamMachine machine = new();
+
+    public void Dispose() => machine.Dispose();
+
+    [Fact]
+    public async Task Applies_limits_priority_umask_and_login_uid()
+    {
+        var limits = machine.Node.Write("limits", "daemon - nproc 200\ndaemon - nofile 512\ndaemon - priority 19\n");
+        machine.Service($"session required pam_limits.so conf={limits}\nsession required pam_umask.so umask=0077\nsession required pam_loginuid.so");
+
+        var output = await OutputAsync(Job("id -un; id -Gn; ulimit -u; ulimit -Hn; nice; umask; pwd; cat /proc/self/loginuid") with { Shell = "/bin/bash" });
+
+        Assert.Equal("daemon\ndaemon\n200\n512\n19\n0077\n/usr/sbin\n1", output);
+    }
+
+    [Fact]
+    public async Task Runs_under_limits_that_the_runtime_itself_exceeds()
+    {
+        var limits = machine.Node.Write("limits", "daemon - as 32768\ndaemon - data 4096\ndaemon - nofile 16\ndaemon - fsize 1\ndaemon - stack 256\n");
+        machine.Service($"session required pam_limits.so conf={limits}\n{Variables("LATER=module")}\n{machine.Hook("echo $PAM_TYPE >>log")}");
+
+        Assert.Equal("32768\n4096\n16\nmodule\n", await OutputAsync(Job("ulimit -Hv; ulimit -Hd; ulimit -Hn; echo $LATER")));
+        await SessionClosedAsync();
+    }
+
+    [Fact]
+    public async Task Keeps_a_session_limit_that_is_lower_than_the_nodes()
+    {
+        machine.Service($"session required pam_limits.so conf={machine.Node.Write("limits", "daemon - cpu 1\n")}");
+        var run = Runs.Of(Job("ulimit -t; ulimit -d")) with { Rules = machine.Node.Rules("limits { cpu-time = 1h, memory = 64MiB }") };
+
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(machine.Runner, run));
+        Assert.Equal("60\n65536\n", run.Output.ToText());
+    }
+
+    [Fact]
+    public async Task Ranks_its_variables_above_the_nodes_and_below_crons_and_the_jobs()
+    {
+        machine.Service(Variables("APP_ENV=production\nOWN=pam\nPATH=/pam"));
+        var work = Job("echo $APP_ENV $OWN $PATH ${DOTNET_gcServer-none}") with { Environment = RuledNode.Map("OWN=job") };
+
+        Assert.StartsWith("production job /pam ", await OutputAsync(work), StringComparison.Ordinal);
+        Assert.Equal("production job /usr/bin:/bin none\n", await OutputAsync(work, Line));
+    }
+
+    [Theory]
+    [InlineData("cron", "dcron-cron")]
+    [InlineData("dcron-cron", "other")]
+    [InlineData("other", "login")]
+    public async Task Does_not_run_an_account_that_the_first_service_denies(string service, string later)
+    {
+        machine.Service(name: later);
+        machine.Service($"account required pam_access.so accessfile={machine.Node.Write("access", "-:daemon:cron\n")}", service);
+        var run = Runs.Of(Job("echo ran")) with { Cron = Line };
+
+        var end = await Runs.EndOf(machine.Runner, run);
+
+        Assert.StartsWith($"not started: the account 'daemon' is expired or denied by the PAM service '{service}'", end.Reason, StringComparison.Ordinal);
+        Assert.Equal("", run.Output.ToText());
+    }
+
+    [Fact]
+    public async Task Does_not_run_without_its_session()
+    {
+        machine.Service("session required pam_deny.so");
+        Assert.StartsWith("not started: the PAM service 'cron' could not open a session", (await EndAsync(Job("true"))).Reason, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Runs_only_watched_lines_where_PAM_is_missing()
+    {
+        Assert.Contains("install PAM or remove 'pam'", (await EndAsync(Job("true"))).Reason, StringComparison.Ordinal);
+        Assert.Equal("daemon\n", await OutputAsync(Job("id -un"), Line));
+    }
+
+    [Fact]
+    public async Task Gives_the_users_variables_to_no_process_of_root()
+    {
+        machine.Service(machine.Hook("{ env; cat /proc/$PPID/environ; } >>seen; echo $PAM_TYPE >>log"));
+        var work = Job("echo $DOTNET_STARTUP_HOOKS $LD_LIBRARY_PATH") with
+        {
+            Environment = RuledNode.Map("DOTNET_STARTUP_HOOKS=/of-the-user.dll", "LD_LIBRARY_PATH=/of-the-user"),
+        };
+
+        Assert.Equal("/of-the-user.dll /of-the-user\n", await OutputAsync(work, Line));
+        await SessionClosedAsync();
+        Assert.Contains("DCRON_PAM_WRAPPER", machine.Read("seen"), StringComparison.Ordinal);
+        Assert.DoesNotContain("of-the-user", machine.Read("seen"), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Enters_the_directory_and_finds_the_shell_as_the_user()
+    {
+        machine.Service();
+        var hidden = Directory.CreateDirectory(Path.Combine(machine.Node.Data, "readable")).FullName;
+
+        Assert.Equal(
+            RunEnd.Failed($"not started: the user 'daemon' cannot enter the working directory '{hidden}': Permission denied"),
+            await EndAsync(Job("pwd") with { WorkingDirectory = hidden }));
+        Assert.Matches("^/(var/spool/cron)?\n$", await OutputAsync(Job("pwd") with { Environment = RuledNode.Map($"HOME={hidden}") }, Line));
+        Assert.Equal(
+            RunEnd.Failed($"not started: '{hidden}/sh' could not be started as 'daemon': Permission denied"),
+            await EndAsync(Job("pwd") with { Environment = RuledNode.Map($"SHELL={hidden}/sh") }, Line));
+    }
+
+    [Theory]
+    [InlineData("exit 143", "exit code 143", 143)]
+    [InlineData("kill -TERM $$", "killed by SIGTERM", null)]
+    [InlineData("kill -PIPE $$", "killed by SIGPIPE", null)]
+    public async Task Reports_the_exact_status(string command, string reason, int? code)
+    {
+        machine.Service();
+        Assert.Equal(RunEnd.Failed(reason, code), await EndAsync(Job(command)));
+    }
+
+    [Fact]
+    public async Task Passes_the_standard_streams_and_not_its_channel()
+    {
+        machine.Service();
+        Assert.Equal("in\n", await OutputAsync(Job("cat /dev/stdin >/dev/stderr; [ ! -e /proc/$$/fd/3 ]") with { Stdin = "in\n" }));
+    }
+
+    [Fact]
+    public async Task Supervises_the_command_itself_and_closes_the_session_after_a_kill()
+    {
+        machine.Service(machine.Hook("echo $PAM_TYPE >>log"));
+        using var stop = new CancellationTokenSource();
+        var (pid, usage) = (0, (ResourceUsage?)null);
+        var run = Runs.Of(Job("trap '' TERM; echo $$; sleep 600"), killGrace: TimeSpan.Zero) with { Began = its => pid = its, Used = used => usage = used };
+        var end = Runs.EndOf(machine.Runner, run, stop.Token);
+        await Runs.Until(() => run.Output.Written > 0, "the command runs");
+        Assert.Equal(($"{pid}\n", pid), (run.Output.ToText(), LibC.getsid(pid)));
+
+        await stop.CancelAsync();
+
+        Assert.StartsWith("killed by SIGKILL", (await end).Reason, StringComparison.Ordinal);
+        Assert.NotNull(usage);
+        await Runs.Until(() => !Session.HasProcesses(pid), "its processes have ended");
+        await SessionClosedAsync();
+    }
+
+    [Fact]
+    public async Task Stops_while_a_module_hangs()
+    {
+        machine.Service(machine.Hook("echo waiting >log; exec tail --pid=$PPID -f /dev/null"));
+        using var stop = new CancellationTokenSource();
+        var end = Runs.EndOf(machine.Runner, Runs.Of(Job("true")), stop.Token);
+        await Runs.Until(() => machine.Read("log") != "", "the module runs");
+
+        await stop.CancelAsync();
+
+        Assert.Equal(RunEnd.Failed("not started: it was stopped while its PAM session was being opened"), await end);
+    }
+
+    [Fact]
+    public async Task Ends_a_command_whose_wrapper_is_killed()
+    {
+        machine.Service();
+        Assert.Equal(RunEnd.Failed("killed by SIGKILL"), await EndAsync(Job("kill -KILL $PPID; sleep 600") with { User = null }));
+    }
+
+    [Fact]
+    public async Task Says_why_the_wrapper_did_not_start()
+    {
+        var end = await Runs.EndOf(new ShellRunner { PamWrapper = ["/bin/sh", "-c", "echo no runtime >&2; exit 131"] }, Runs.Of(Job("true")));
+        Assert.Matches("^not started: the PAM wrapper failed .* no runtime$", end.Reason);
+    }
+
+    private static ShellWork Job(string command) => new() { Command = command, User = "daemon", Pam = true };
+
+    private string Variables(string lines) => $"session required pam_env.so conffile=/dev/null envfile={machine.Node.Write("environment", lines + "\n")}";
+
+    private Task SessionClosedAsync() => Runs.Until(() => machine.Read("log") == "open_session\nclose_session\n", "the session is closed");
+
+    private Task<RunEnd> EndAsync(ShellWork work, CronLaunch? cron = null) => Runs.EndOf(machine.Runner, Runs.Of(work) with { Cron = cron });
+
+    private async Task<string> OutputAsync(ShellWork work, CronLaunch? cron = null)
+    {
+        var run = Runs.Of(work) with { Cron = cron };
+        var end = await Runs.EndOf(machine.Runner, run);
+        Assert.True(end == RunEnd.Succeeded(0), $"{end.Reason}: {run.Output.ToText()}");
+        return run.Output.ToText();
+    }
+}
