@@ -38,6 +38,7 @@ public sealed class EqualitySpec
         new NodeIdentity("c1", "n1", []),
         new JobSlots(JobId.Of("j"), [], 0, 0, []),
         new Candidates([], 0, [], 0),
+        new CrontabSource { File = "", Line = 1, Key = "", Digest = "", Nodes = [] },
     }.ToDictionary(sample => sample.GetType().Name);
 
     // What no sample has, made anew each time, so that collections are the same by content only.
@@ -52,6 +53,7 @@ public sealed class EqualitySpec
         [typeof(JobId)] = () => JobId.Of("other"),
         [typeof(CalendarId)] = () => CalendarId.Of("other"),
         [typeof(Owner)] = () => new Owner("other", ""),
+        [typeof(CrontabSource)] = () => new CrontabSource { File = "", Line = 1, Key = "", Digest = "", Nodes = ["n1"] },
         [typeof(Expectations)] = () => new Expectations { RunsAtMost = RunLength.Usual },
         [typeof(Schedule)] = () => ScheduleParser.Parse("@hourly", null, JobId.Of("j")),
         [typeof(WorkSpec)] = () => new NoopWork(),

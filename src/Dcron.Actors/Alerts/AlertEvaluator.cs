@@ -30,6 +30,9 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     private readonly Dictionary<JobId, ImmutableArray<Setback>> news = [];
     private readonly Queue<JobId> urgent = [];
     private readonly Queue<JobId> turns = [];
+
+    // The end of an upload may bring no news, so these get turns until then.
+    private readonly HashSet<JobId> catchingUp = [];
     private DateTimeOffset startsKnownAt;
     private DateTimeOffset nodesAt;
 
@@ -48,7 +51,10 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     {
         await ScanAsync(floor, cancel);
         if (turns.Count == 0)
-            foreach (var job in watches.Values.Where(w => w.IsOfJob && !w.Open.IsEmpty).Select(w => JobId.Of(w.Key)).Union(expected.Names)) turns.Enqueue(job);
+        {
+            var firing = watches.Values.Where(w => w.IsOfJob && !w.Open.IsEmpty).Select(w => JobId.Of(w.Key));
+            foreach (var job in firing.Union(expected.Names).Union(catchingUp)) turns.Enqueue(job);
+        }
 
         var now = clock.Now();
         var found = await JudgeJobsAsync([.. urgent.Take(NewsInLook).Union(turns.Take(TurnsInLook))], watches, floor, now, cancel);
@@ -87,12 +93,15 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         await ReadAsync(expected.Reads(sights.Values, now), cancel);
         var gone = names.FindAll(name => !sights.ContainsKey(name));
         gone.ForEach(expected.Forget);
+        catchingUp.ExceptWith(gone);
         List<AlertEntry> found = [new() { Forgotten = [.. gone.Select(name => name.Value).Where(watches.ContainsKey)] }];
         foreach (var sight in sights.Values)
         {
             var job = await expected.CompleteAsync(sight, now, cancel) with { Setbacks = news.GetValueOrDefault(sight.Name, []) };
             if (!now.Reaches(startsKnownAt, LedgersWithin) && sight.Runs.Any(run => run.Length is null && run.Delay > TimeSpan.Zero))
                 job = job with { Runs = [] };
+            if (job.IsCatchingUp(now)) catchingUp.Add(job.Name);
+            else catchingUp.Remove(job.Name);
             found.Add(JobIncidents.Judge(job, watches.GetValueOrDefault(job.Name.Value), floor, now));
         }
 

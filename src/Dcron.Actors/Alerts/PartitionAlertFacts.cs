@@ -4,6 +4,7 @@ using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
 
 namespace Dcron.Actors.Alerts;
 
@@ -46,6 +47,9 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     private static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
     {
         IsPaused = job.Pause is not null,
+        FirstUnreported = job.Pause is null && partition.Quarantine.FaultOf(job.Name) is null
+            ? Unreported.FirstDue(job.Definition, job.Cursor, job.UpdatedAt)
+            : null,
         Downstream = Downstream(job.Name, partition),
         Runs = job.Definition.Expect == Expectations.None || partition.Quarantine.FaultOf(job.Name) is not null
             ? []

@@ -68,11 +68,23 @@ public sealed partial class ClusterBackups
             return begun.Reason == mark ? true : throw new BackupRefusedException(
                 $"In this cluster, {begun.Reason}. Repeat that restore, or start with a new store.");
 
-        var found = (await client.ListJobsAsync(null, 1, cancel)).Items.Select(job => $"the job '{job.Definition.Name}'")
+        var found = (await SomeUnwatchedJobsAsync(cancel)).Select(job => $"the job '{job.Definition.Name}'")
             .Concat((await client.ListCalendarsAsync(cancel)).Select(calendar => $"the calendar '{calendar.Name}'"))
             .Concat(pauses.Select(pause => $"a pause of {pause.Covers}"));
         return found.FirstOrDefault() is not { } thing ? false : throw new BackupRefusedException(
             $"The cluster is not empty: it has {thing}. Backups are never merged: restore into a cluster with no jobs, calendars or pauses.");
+    }
+
+    // Nodes declare their watched crontabs as soon as a new cluster starts, so those jobs must not prevent a restore.
+    private async Task<IEnumerable<JobView>> SomeUnwatchedJobsAsync(CancellationToken cancel)
+    {
+        for (JobId? after = null; ;)
+        {
+            var page = await client.ListJobsAsync(after, limit: 1000, cancel);
+            var found = page.Items.RemoveAll(job => job.Definition.Crontab is not null);
+            if (!found.IsEmpty || page.Next is null || page.Items.IsEmpty) return found;
+            after = page.Items[^1].Definition.Name;
+        }
     }
 
     private async Task CheckRoomAsync(List<AccessToken> tokens, CancellationToken cancel)

@@ -37,7 +37,10 @@ internal readonly record struct JobRow(JobId Name, JobView Job, string Text, lon
     public static string LineOf(JobLabel label) => $"\n{label}\n".ToLowerInvariant();
 
     private static string TextOf(JobDefinition job) =>
-        string.Join('\n', [job.Name.Value, job.Description, .. job.Labels.Select(l => $"{l.Key}={l.Value}"), .. CommandOf(job.Work), ""]).ToLowerInvariant();
+        string.Join('\n', [job.Name.Value, job.Description, .. job.Labels.Select(l => $"{l.Key}={l.Value}"), .. CommandOf(job.Work), .. SourceOf(job), ""])
+            .ToLowerInvariant();
+
+    private static IEnumerable<string> SourceOf(JobDefinition job) => job.Crontab is { } source ? [source.File, .. source.Nodes] : [];
 
     private static IEnumerable<string> CommandOf(WorkSpec work) => work switch
     {

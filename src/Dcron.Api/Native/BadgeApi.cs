@@ -32,7 +32,7 @@ internal static class BadgeApi
             .Answers(200, "Badge", type: Svg);
     }
 
-    private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client, IJobProjection jobs)
+    private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client, IJobProjection jobs, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "label");
         var label = NightApi.ReadLabel(query);
@@ -42,9 +42,10 @@ internal static class BadgeApi
         if (picture.StaleSince is not null) return Draw(label, "no scheduler", "#a04a00");
         if (await TryShowClusterAsync(client, http.RequestAborted) is not { } cluster) return Draw(label, "no scheduler", "#a04a00");
         if (cluster.Stalls is { IsEmpty: false }) return Draw(label, "stalled", "#c81e1e");
-        var health = JobsHealth.Of(picture.Jobs.Where(job => label?.IsOn(job.Definition) != false), cluster.Members);
+        var health = JobsHealth.Of(picture.Jobs.Where(job => label?.IsOn(job.Definition) != false), cluster.Members, clock.GetUtcNow());
         return health switch
         {
+            { Failing: [{ Fate: Fate.Unknown }, ..] } => Draw(label, $"{health.Failing.Length:N0} of {health.Total:N0} unreported", "#a04a00"),
             { Failing.Length: > 0 and var failing } => Draw(label, $"{failing:N0} of {health.Total:N0} failing", "#c81e1e"),
             { Well: 0 } => Draw(label, health.Total == 0 ? "no jobs" : "paused", Grey),
             _ => Draw(label, $"{health.Well:N0} ok" + (health.Paused > 0 ? $", {health.Paused:N0} paused" : ""), "#167a3b"),
@@ -64,14 +65,14 @@ internal static class BadgeApi
     }
 
     // An image in somebody else's page cannot show a token.
-    private static async Task<IResult> ShowPublicAsync(HttpContext http, ApiSettings settings, CallerViews sights)
+    private static async Task<IResult> ShowPublicAsync(HttpContext http, ApiSettings settings, CallerViews sights, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "label");
         var label = NightApi.ReadLabel(query);
         if (query.Refusal is { } refusal) return refusal;
         if (label is not { } asked || !settings.PublicBadges.Contains(asked.ToString())) return Draw(null, "not public", Grey);
         var sight = sights.Of(Caller.Anybody with { Role = Role.Viewer, Labels = [asked] });
-        return await ShowAsync(http, sight.Client, sight.Jobs);
+        return await ShowAsync(http, sight.Client, sight.Jobs, clock);
     }
 
     private static IResult Draw(JobLabel? label, string state, string colour)

@@ -45,10 +45,8 @@ internal static class JobListApi
 
         var found = (await JobReads.AllAsync(http, projection, clock)).Select(wanted, after, limit);
         var next = found.Next is { } rest ? Cursor.Write(list, string.Create(CultureInfo.InvariantCulture, $"{rest.Key} {rest.Job}")) : null;
-        var warnings = await warner.ReadAsync(http.RequestAborted);
-        var items = found.Items.Select(job => job.ToResponse(warnings(job.Definition.Demand, job.Definition.Schedule)
-            .AddRange(warner.WarnIfPassed(job.Definition.Name, job.Definition.Schedule))
-            .AddRange(SecretReferences.Warnings(job.Definition.Work))));
+        var warnings = await warner.ReadStoredAsync(http.RequestAborted);
+        var items = found.Items.Select(job => job.ToResponse(warnings(job)));
         return JsonAnswer.Streamed(new JobListResponse(found.Total, [.. items], next));
     }
 

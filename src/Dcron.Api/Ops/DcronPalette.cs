@@ -68,7 +68,7 @@ public static class DcronPalette
         string[] said = [$"{done} {command.Job}"];
         return accepted.Unreached.Count == 0
             ? said
-            : [.. said, $"not confirmed by {string.Join(", ", accepted.Unreached)}: attempts armed there may still start"];
+            : [.. said, $"not confirmed by {string.Join(", ", accepted.Unreached)}: armed attempts and watched crontab lines may still start there"];
     }
 
     private static async Task<IEnumerable<string>> WhyAsync(IDcronClient client, JobId job, CancellationToken cancel)

@@ -55,14 +55,16 @@ public sealed partial class GuardedClient
     public async Task<ClusterView> ShowClusterAsync(CancellationToken cancel)
     {
         var (caller, cluster) = (Reader, await whole.ShowClusterAsync(cancel));
-        if (!caller.IsLimited || cluster.Stalls is not { IsEmpty: false } stalls) return cluster;
+        if (!caller.IsLimited) return cluster;
+        cluster = cluster with { Members = caller.Sees(cluster.Members) };
+        if (cluster.Stalls is not { IsEmpty: false } stalls) return cluster;
         var seen = jobs.Current;
         return cluster with { Stalls = [.. stalls.Select(stall => stall with { Jobs = stall.Jobs.RemoveAll(job => seen.Find(job) is null) })] };
     }
 
     public Task<ImmutableArray<HistoryHealth>> CheckHistoryAsync(CancellationToken cancel) => ReadAsync(whole.CheckHistoryAsync, cancel);
 
-    public Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel) => ReadAsync(whole.ListNodesAsync, cancel);
+    public async Task<ImmutableArray<NodeView>> ListNodesAsync(CancellationToken cancel) => Reader.Sees(await whole.ListNodesAsync(cancel));
 
     public Task<ImmutableArray<MembersSeen>> CompareMembersAsync(CancellationToken cancel) => ReadAsync(whole.CompareMembersAsync, cancel);
 

@@ -5,6 +5,7 @@ using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Access;
 using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -42,6 +43,7 @@ public sealed partial class GuardedClient(
             if ((LabelLimits.WhyNot(caller, job) ?? await WhyNotAfterAsync(caller, job, cancel)) is { } why) throw access.Refuse(change, why);
             if (command is JobCommand.Put { Restores: null } && await WhyMaskedAsync(caller, job, cancel) is { } masked)
                 return new JobReply.Refused(masked);
+            if (await WhyAfterMirrorAsync(job, cancel) is { } mirror) return new JobReply.Refused(mirror);
         }
 
         if (await WhyRestrictedAsync(caller, command, cancel) is { } restricted) throw access.Refuse(change, restricted);
@@ -191,6 +193,18 @@ public sealed partial class GuardedClient(
             if (await FindAnyJobAsync(parent, cancel) is { } found ? !caller.Covers(found.Definition) : await IsInTrashOfOthersAsync(caller, parent, cancel))
                 return $"'{caller.Name}' has the role {caller.Standing}, and '{parent}' is outside that label scope. "
                     + $"Ask an editor with access to both jobs to make '{job.Name}' depend on it.";
+        return null;
+    }
+
+    private async Task<string?> WhyAfterMirrorAsync(JobDefinition job, CancellationToken cancel)
+    {
+        foreach (var name in (job.Schedule as AfterSchedule)?.Jobs ?? [])
+        {
+            // The read model saves a bulk apply one request for each dependency.
+            var parent = jobs.Current is { Complete: true } known ? known.Find(name) : await FindJobAsync(name, cancel);
+            if (parent is not null && WatchedReasons.WhyNeedsOnce(parent.Definition, "dependent jobs") is { } why) return why;
+        }
+
         return null;
     }
 

@@ -3,6 +3,7 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
@@ -24,6 +25,7 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
     /// <summary>Of one job, which may have been saved a moment ago: a parent that this node has not heard of yet is asked for.</summary>
     public async Task<ImmutableArray<string>> WarnAsync(JobDefinition job, CancellationToken cancel)
     {
+        if (job.Crontab is not null) return jobs.Current.Find(job.Name) is { } watched ? (await ReadStoredAsync(cancel))(watched) : [];
         var parents = job.Schedule is AfterSchedule after ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel))) : [];
         var warnings = JobWarnings.Of(job.Demand, job.Schedule, await NodesAsync(cancel), Exists);
         return [.. warnings, .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.Warnings(job.Work)];
@@ -41,6 +43,18 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
     {
         var (known, picture) = (await NodesAsync(cancel), all.Current);
         return (target, schedule) => JobWarnings.Of(target, schedule, known, parent => exists?.Invoke(parent) ?? picture.Find(parent) is not null);
+    }
+
+    /// <summary>All warnings of stored jobs; to be asked once for a whole list.</summary>
+    public async Task<Func<JobView, ImmutableArray<string>>> ReadStoredAsync(CancellationToken cancel)
+    {
+        var (warn, availability) = (await ReadAsync(cancel), new NodeAvailability(await NodesAsync(cancel), clock.GetUtcNow()));
+        return view =>
+        {
+            var job = view.Definition;
+            var warnings = job.Crontab is null ? warn(job.Demand, job.Schedule) : JobWarnings.OfWatched(view, availability);
+            return [.. warnings, .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.Warnings(job.Work)];
+        };
     }
 
     /// <summary>Of a one-off job whose time had passed when it was saved.</summary>

@@ -5,6 +5,7 @@ using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 
 namespace Dcron.Application.Access;
 
@@ -44,6 +45,10 @@ public static class Visibility
 
     public static ImmutableArray<AccountingEntry> Sees(this Caller caller, ImmutableArray<AccountingEntry> entries, JobView job) =>
         caller.IsLimited ? [.. entries.Where(entry => IsSince(job, entry.Due))] : entries;
+
+    /// <summary>Crontab problems name the files and jobs of every team, and a broken line has no labels to filter by.</summary>
+    public static ImmutableArray<NodeView> Sees(this Caller caller, ImmutableArray<NodeView> nodes) =>
+        caller.IsLimited ? [.. nodes.Select(node => node with { Problems = node.Problems.Remove("crontabs") })] : nodes;
 
     // The history goes by names, and a job of this name before it may have been another's.
     private static bool IsOf(JobView job, ExecutionView run) => run.BelongsToJobCreatedAt(job.CreatedAt);

@@ -20,6 +20,6 @@ public static class JobReplies
 
     /// <summary>What to know of it though it was done; empty: nothing.</summary>
     public static string Note(JobReply reply) => reply is JobReply.Accepted { Unreached: { Count: > 0 } nodes }
-        ? $"{string.Join(", ", nodes)} did not confirm in time and may still start attempts that were already assigned"
+        ? $"{string.Join(", ", nodes)} did not confirm in time and may still start assigned attempts and watched crontab lines"
         : "";
 }

@@ -6,6 +6,9 @@ namespace Dcron.Application.Dkron;
 /// <summary>Shows a job of Dcron's as Dkron would: what its definition says, and over it what a Dkron client wrote in other words.</summary>
 internal static class DkronView
 {
+    /// <summary>The metadata key that marks a watched job, so that a copy or a backup of it is never saved as an ordinary job.</summary>
+    public const string CrontabKey = "watched-crontab";
+
     public static DkronJob Of(JobView view, DateTimeOffset now)
     {
         var (definition, tally) = (view.Definition, view.Counters);
@@ -37,7 +40,7 @@ internal static class DkronView
             Owner = job.Owner.Name,
             OwnerEmail = job.Owner.Email,
             Tags = DkronTags.Show(job.Target),
-            Metadata = job.Labels,
+            Metadata = job.Crontab is { } source ? job.Labels.SetItem(CrontabKey, source.ToString()) : job.Labels,
             Retries = job.Retry.Attempts - 1,
             Processors = DkronProcessors.Show(job.CopyOutput),
             Concurrency = job.Overlap == OverlapPolicy.Allow ? DkronJob.Allow : DkronJob.Forbid,

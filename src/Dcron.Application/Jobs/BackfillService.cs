@@ -1,6 +1,7 @@
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
+using Dcron.Core.Documents;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Schedules;
@@ -13,7 +14,9 @@ public sealed class BackfillService(GuardedClient client)
     /// <summary>Finds the missing due times. The command takes as many of them as one backfill can.</summary>
     public async Task<(BackfillPlan Plan, JobCommand.Backfill Command)> PlanAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel)
     {
-        var schedule = (await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.NotFound(job)).Definition.Schedule;
+        var definition = (await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.NotFound(job)).Definition;
+        if (WatchedReasons.WhyNeedsOnce(definition, "backfills") is { } why) throw RefusalException.Of(new JobReply.Refused(why));
+        var schedule = definition.Schedule;
         if (schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
         {
             throw new RefusalException(ProblemKind.Refused, $"Job '{job}' has no due times of its own ({schedule.Text}), so there is nothing to backfill. "

@@ -56,6 +56,9 @@ public sealed class JobService(GuardedClient client, CallerContext access)
             : new JobReply.Refused(string.Join("; ", problems));
     }
 
+    /// <summary>False for a job of a watched crontab, which returns only with its line.</summary>
+    public static bool CanRestore(DeletedJob job) => !JsonElement.Parse(job.Definitions[0].Document.AsSpan()).TryGetProperty("crontab", out _);
+
     public ChangeRun RestoreAll(IReadOnlyList<JobId> jobs) =>
         ChangeRun.Of(jobs, job => job.Value, async job => await RestoreAsync(job, CancellationToken.None) switch
         {

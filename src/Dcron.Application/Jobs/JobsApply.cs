@@ -93,7 +93,7 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         {
             var from = after;
             var page = await PatientAsync(() => client.ListJobsAsync(from, PageSize, cancel), cancel);
-            old.AddRange(page.Items.Where(j => owner!.Value.IsOn(j.Definition) && !itemOf.ContainsKey(j.Definition.Name)));
+            old.AddRange(page.Items.Where(j => j.Definition.Crontab is null && owner!.Value.IsOn(j.Definition) && !itemOf.ContainsKey(j.Definition.Name)));
             if (page.Next is null || page.Items.IsEmpty) break;
             after = page.Items[^1].Definition.Name;
         }
@@ -213,7 +213,8 @@ public sealed class JobsApply(Caller caller, GuardedClient guarded, TimeProvider
         if (owner is { } mine)
         {
             var present = await PatientAsync(() => client.FindJobAsync(definition.Name, cancel), cancel);
-            if (present is not null && !mine.IsOn(present.Definition))
+            // The scheduler refuses a watched job with its file and line.
+            if (present is { Definition.Crontab: null } && !mine.IsOn(present.Definition))
             {
                 var whose = present.Definition.Labels.TryGetValue(mine.Name, out var theirs) ? $"owner '{theirs}'" : "no owner";
                 return Refuse(item, definition.Name.Value, new Problem("name",

@@ -47,7 +47,8 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
     public async Task<List<(string Name, bool Saved)>> RestoreAsync(List<DkronJob> backup, CancellationToken cancel)
     {
         var names = backup.Select(job => job.Name).ToHashSet(StringComparer.Ordinal);
-        foreach (var job in backup)
+        // Watched jobs fail one by one when they are saved, and must not prevent the rest.
+        foreach (var job in backup.Where(job => job.Metadata?.ContainsKey(DkronView.CrontabKey) != true))
         {
             await jobs.TranslateAsync(job, cancel);
             if (job.ParentJob.Length > 0 && !names.Contains(job.ParentJob) && await jobs.FindViewAsync(job.ParentJob, cancel) is null)

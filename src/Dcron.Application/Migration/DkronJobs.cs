@@ -69,7 +69,9 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     {
         if (await FindToChangeAsync(name, "job.delete", cancel) is not { } view) return null;
         if (!view.Followers.IsEmpty) return null;
-        if (await client.SendAsync(new JobCommand.Delete(view.Definition.Name), cancel) is not JobReply.Accepted) return null;
+        var reply = await client.SendAsync(new JobCommand.Delete(view.Definition.Name), cancel);
+        if (reply is JobReply.Refused refused && view.Definition.Crontab is not null) throw new DkronRefusal(refused.Reason, 409);
+        if (reply is not JobReply.Accepted) return null;
         // With the job its executions go: they are not to be found again under the next one of its name.
         await ForgetExecutionsAsync(view.Definition.Name, cancel);
         await LeaveParentAsync(view, cancel);
@@ -164,6 +166,8 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     public async Task<DkronTranslation> TranslateAsync(DkronJob sent, CancellationToken cancel)
     {
         var stored = await FindViewAsync(sent.Name, cancel);
+        if ((stored?.Definition.Crontab?.ToString() ?? sent.Metadata?.GetValueOrDefault(DkronView.CrontabKey)) is { } source)
+            throw new DkronRefusal($"Job validation failed: it is defined by {source}; edit that line instead.");
         var nodes = await client.ListNodesAsync(cancel);
         return DkronTranslation.Of(sent, stored, tag => nodes.Any(n => n.Tags.ContainsKey(tag)), clock.GetUtcNow());
     }
@@ -185,7 +189,9 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
     /// <summary>Changes a job, if it is still there. What somebody else changes meanwhile stands: then this is done to what the job is by now.</summary>
     private async Task ChangeAsync(JobId name, Func<JobDefinition, JobDefinition> change, CancellationToken cancel)
     {
-        while (await client.FindJobAsync(name, cancel) is { } view && change(view.Definition) is var changed && !changed.Equals(view.Definition))
+        // A watched job is read-only, and needs none of these edits.
+        while (await client.FindJobAsync(name, cancel) is { Definition.Crontab: null } view
+            && change(view.Definition) is var changed && !changed.Equals(view.Definition))
         {
             var put = new JobCommand.Put(changed) { Expected = JobVersion.Of(view) };
             var reply = await client.SendAsync(put, cancel);

@@ -31,6 +31,7 @@ internal static class CrontabExportVerb
     private static async Task<(List<JobDefinition> Jobs, HashSet<JobId> Paused)> ReadJobsAsync(Session session, CancellationToken cancel)
     {
         var (jobs, paused) = (new List<JobDefinition>(), new HashSet<JobId>());
+        var watched = new List<string>();
         await foreach (var view in session.Api.ListJobsAsync(cancel: cancel))
         {
             if (!JobDocument.TryRead(JobShow.DocumentOf(view.Json), null, out var job, out var problems))
@@ -40,10 +41,12 @@ internal static class CrontabExportVerb
                 continue;
             }
 
-            jobs.Add(job);
+            if (job.Crontab is null) jobs.Add(job);
+            else watched.Add(job.Name.Value);
             if (view.Value.Paused is not null) paused.Add(job.Name);
         }
 
+        if (watched.Count > 0) session.Terminal.Note($"warning: jobs of watched crontabs are omitted, because they would run twice: {NameList.Some(watched)}");
         return (jobs, paused);
     }
 

@@ -113,7 +113,7 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
         return answer;
     }
 
-    private bool IsOrphan(JobDefinition job) => crontabs.Covers(ImportRecord.SourceOf(job)) && !crontabs.ByName.ContainsKey(job.Name);
+    private bool IsOrphan(JobDefinition job) => job.Crontab is null && crontabs.Covers(ImportRecord.SourceOf(job)) && !crontabs.ByName.ContainsKey(job.Name);
 
     /// <summary>Null: this program cannot read the document, for example because the server is newer.</summary>
     private static JobDefinition? Read(Response<JobResponse> job, out IReadOnlyList<Problem> problems)

@@ -41,6 +41,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         if (InheritedEnvironment(nodes) is { } inherited) yield return inherited;
         if (Problem(nodes, "reload", names => $"the reloaded configuration is not in effect on {names}") is { } reload) yield return reload;
         if (Problem(nodes, "shim", names => $"the shim that runs the commands has a problem on {names}") is { } shim) yield return shim;
+        foreach (var finding in Crontabs(nodes)) yield return finding;
         if (Adoption(nodes) is { } adoption) yield return adoption;
         if (!hasScheduler) yield break;
 
@@ -166,6 +167,13 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         var example = affected.Find(node => node.Problems![check].Length > 0);
         return Finding.Doubtful(check, summary(Names(affected)), example is null ? "Check their logs." : $"On {example.Name}: {example.Problems![check]}");
     }
+
+    // Each machine has its own files, so one example is not enough. A file that was deployed to many nodes is one finding.
+    private static IEnumerable<Finding> Crontabs(List<NodeResponse> nodes) =>
+        from node in nodes
+        group node by node.Problems?.GetValueOrDefault("crontabs") into same
+        where same.Key is not null
+        select Finding.Doubtful("crontabs", $"on {Names([.. same])}: {(same.Key is "" ? "see the log for the problems" : same.Key)}", "");
 
     private static Finding? Adoption(List<NodeResponse> nodes) =>
         nodes.FindAll(node => node.CouldAdopt) is { Count: > 0 } exposed

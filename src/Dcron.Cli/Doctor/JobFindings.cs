@@ -8,13 +8,15 @@ using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Doctor;
 
-/// <summary>The checks of all jobs: no matching node, a missing upstream job, or a warning about the schedule.</summary>
+/// <summary>The checks of all jobs: no matching node, a missing upstream job, a warning about the schedule, or unreported crontab lines.</summary>
 internal sealed class JobFindings(IEnumerable<NodeResponse> nodes)
 {
     private readonly List<NodeView> nodes = [.. nodes.Select(NodeOf)];
     private readonly List<string> homeless = [];
     private readonly List<string> idle = [];
     private readonly List<string> withScheduleWarning = [];
+    private readonly List<string> unreported = [];
+    private readonly SortedSet<string> silentNodes = new(StringComparer.Ordinal);
     private readonly HashSet<JobId> names = [];
     private readonly List<(string Job, List<JobId> Parents)> followers = [];
 
@@ -22,12 +24,23 @@ internal sealed class JobFindings(IEnumerable<NodeResponse> nodes)
     {
         var name = job.Name;
         if (JobId.TryOf(name, out var id)) names.Add(id);
-        AddTarget(name, job.TargetTags, job.WorkKind);
+        if (job.Crontab is { } crontab) AddWatched(name, crontab, warnings);
+        else AddTarget(name, job.TargetTags, job.WorkKind);
         if (warnings.Any(warning => warning.StartsWith("schedule:", StringComparison.Ordinal))) withScheduleWarning.Add(name);
         if (job.After is { } after) followers.Add((name, [.. after.Jobs.Select(parent => JobId.Of(parent))]));
     }
 
-    public IEnumerable<Finding> All() => withScheduleWarning.Count == 0 ? [Targets(), Parents()] : [Targets(), Parents(), Schedules()];
+    public IEnumerable<Finding> All()
+    {
+        yield return Targets();
+        yield return Parents();
+        if (withScheduleWarning.Count > 0) yield return Schedules();
+        if (unreported.Count > 0) yield return Reports();
+    }
+
+    private Finding Reports() => Finding.Doubtful(
+        "reports", $"no reports from {NameList.Some([.. silentNodes])}, so these crontab lines may not be running: {NameList.Some(unreported)}",
+        "Check that dcrond runs there and can reach the cluster, and read its log.");
 
     // Advice, because such a schedule may be intended, and must not keep 'dcron status' degraded.
     private Finding Schedules() => Finding.Doubtful(
@@ -55,12 +68,24 @@ internal sealed class JobFindings(IEnumerable<NodeResponse> nodes)
         return Finding.Doubtful("parents", $"these jobs depend on jobs that do not exist: {NameList.Some(lost)}", remedy);
     }
 
+    // Only the server knows how far a node has reported.
+    private void AddWatched(string job, JobCrontab crontab, IReadOnlyList<string> warnings)
+    {
+        foreach (var warning in warnings.Select(text => text.Split(": ", 2)))
+        {
+            if (warning is ["target", var why]) idle.Add($"{job}: {why}");
+            if (warning is not ["crontab", _]) continue;
+            unreported.Add(job);
+            silentNodes.UnionWith(crontab.Nodes);
+        }
+    }
+
     private void AddTarget(string job, IReadOnlyDictionary<string, string> asked, string kind)
     {
         var target = Target.AnyOneNode with { Tags = Sorted(asked) };
         if (ConnectorKind.Find(kind) is not null) target = ConnectorTag.AddTo(target);
         if (JobWarnings.WhyNobody(target, nodes) is not { } why) return;
-        if (nodes.Exists(node => node.Roles.Contains(NodeRoles.Executor) && Targeting.Matches(target, node.Tags))) idle.Add($"{job}: {why}");
+        if (nodes.Exists(node => node.Roles.Contains(NodeRoles.Executor) && Targeting.Matches(target, node.Name, node.Tags))) idle.Add($"{job}: {why}");
         else homeless.Add($"{job} ({(target.Tags.ContainsKey(ConnectorTag.Name) ? why : asked.Text())})");
     }
 

@@ -26,6 +26,9 @@ internal static class JobEdit
     private static async Task EditAsync(Session session, string name, CancellationToken cancel)
     {
         var job = await session.Api.GetJobAsync(JobName.Checked(name), cancel);
+        if (JobList.Source(new JobOutline(job.Json)) is { Length: > 0 } source)
+            throw Failure.Refused($"Job '{name}' is defined by {source}. Edit that line instead.", []);
+
         using var text = new StringWriter();
         text.WriteLine($"# Job {name}. Save and exit to apply your changes. Exit without changes to cancel.");
         YamlWriter.Write(text, JobShow.DocumentOf(job.Json));

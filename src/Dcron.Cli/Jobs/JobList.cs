@@ -55,8 +55,9 @@ internal static class JobList
     {
         var rows = new List<string[]>();
         await foreach (var job in jobs) rows.Add(Row(job.Value, new JobOutline(job.Json)));
-        string[] headings = ["Name", "Schedule", "Zone", "State", "Next due", "Last outcome", "Warning"];
-        var columns = rows.Exists(row => row[^1].Length > 0) ? headings.Length : headings.Length - 1;
+        string[] headings = ["Name", "Schedule", "Zone", "State", "Next due", "Last outcome", "Warning", "Source"];
+        // Optional columns are dropped only from the end, so that each keeps its position.
+        var columns = headings.Length - (rows.Exists(row => row[^1].Length > 0) ? 0 : rows.Exists(row => row[^2].Length > 0) ? 1 : 2);
         var grid = new Grid(headings[..columns]);
         foreach (var row in rows) grid.Add(row[..columns]);
         grid.Print(terminal);
@@ -65,8 +66,11 @@ internal static class JobList
     private static string[] Row(JobResponse job, JobOutline outline) =>
     [
         outline.Name, Schedule(outline), outline.Timezone, State(job), job.Next is [var next, ..] ? next.Text() : "",
-        job.Last is [var last, ..] ? last.Outcome : "", string.Join("; ", job.Warnings),
+        job.Last is [var last, ..] ? last.Outcome : "", string.Join("; ", job.Warnings), Source(outline),
     ];
+
+    /// <summary>Empty: no watched crontab defines the job.</summary>
+    public static string Source(JobOutline job) => job.Crontab is { } crontab ? $"{crontab.Location} on {NameList.Some(crontab.Nodes)}" : "";
 
     public static string State(JobResponse job) =>
         job.Fault is { Length: > 0 } ? "quarantined"

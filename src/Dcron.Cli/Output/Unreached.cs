@@ -6,6 +6,6 @@ internal static class Unreached
     public static void Note(Terminal terminal, IEnumerable<string> unreached)
     {
         var nodes = unreached.Distinct(StringComparer.Ordinal).ToList();
-        if (nodes.Count > 0) terminal.Note($"Not confirmed by {string.Join(", ", nodes)}: attempts already armed there may still start.");
+        if (nodes.Count > 0) terminal.Note($"Not confirmed by {string.Join(", ", nodes)}: armed attempts and watched crontab lines may still start there.");
     }
 }

@@ -21,9 +21,19 @@ public sealed class JobOutline(JsonElement document)
         ? new(after.Member("jobs")?.EnumerateArray().Select(job => job.ToString()).ToList() ?? [], after.Text("on"), after.Text("join"))
         : null;
 
+    /// <summary>Null: no watched crontab defines the job.</summary>
+    public JobCrontab? Crontab => document.Member("crontab") is { } crontab
+        ? new($"{crontab.Text("file")}:{crontab.Text("line")}", crontab.Member("nodes")?.EnumerateArray().Select(node => node.ToString()).ToList() ?? [])
+        : null;
+
     public IReadOnlyDictionary<string, string> TargetTags =>
         document.Member("target")?.Member("tags")?.EnumerateObject().ToDictionary(tag => tag.Name, tag => tag.Value.ToString()) ?? [];
 }
 
 /// <summary>The <c>after</c> field of a job's document.</summary>
 public sealed record JobDependencies(IReadOnlyList<string> Jobs, string On, string Join);
+
+/// <summary>The <c>crontab</c> field of a job's document.</summary>
+/// <param name="Location">File and line, such as <c>/etc/cron.d/php:3</c>.</param>
+/// <param name="Nodes">The nodes that have the line.</param>
+public sealed record JobCrontab(string Location, IReadOnlyList<string> Nodes);

@@ -31,7 +31,8 @@ public record NodeResponse(
 
     [OmitEmpty, Description(
         "The cause of each problem that the node reports. `shim`: its commands cannot start or be adopted, or a shim died. `reload`: its last configuration "
-        + "reload failed or needs a restart. When many linked executors have problems, only some have a cause, and the others an empty text.")]
+        + "reload failed or needs a restart. `crontabs`: problems of watched crontabs, omitted for callers with a label scope. "
+        + "When many linked executors have problems, only some have a cause, and the others an empty text.")]
     public IReadOnlyDictionary<string, string>? Problems { get; init; }
 }
 

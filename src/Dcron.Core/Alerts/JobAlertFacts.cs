@@ -9,6 +9,8 @@ namespace Dcron.Core.Alerts;
 /// <param name="Last">As in <see cref="JobState.Last"/>.</param>
 public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset CreatedAt, DateTimeOffset UpdatedAt, ImmutableArray<LastOutcome> Last)
 {
+    private static readonly TimeSpan ReportWithin = TimeSpan.FromSeconds(30);
+
     public bool IsPaused { get; init; }
 
     public ImmutableArray<string> Downstream { get; init; } = [];
@@ -22,7 +24,13 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     /// <summary>The due time that had to be done by the last <see cref="Expectations.DoneBy"/>; null: there is none.</summary>
     public DateTimeOffset? Owed { get; init; }
 
+    /// <summary>Of a plain crontab line that is not paused: the first due time that its node has not reported.</summary>
+    public DateTimeOffset? FirstUnreported { get; init; }
+
     public JobId Name => Definition.Name;
+
+    /// <summary>Its node has reported only a part of an outage, so <see cref="Last"/> may be outdated.</summary>
+    public bool IsCatchingUp(DateTimeOffset now) => now - FirstUnreported > ReportWithin && !Last.Any(end => now - end.At <= ReportWithin);
 }
 
 /// <summary>A due time that did not succeed, and nobody meant it so.</summary>

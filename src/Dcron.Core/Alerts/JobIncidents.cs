@@ -15,10 +15,12 @@ public sealed class JobIncidents
     /// <param name="floor">As in <see cref="AlertState.Floor"/>.</param>
     public static AlertEntry Judge(JobAlertFacts job, Watch? known, DateTimeOffset floor, DateTimeOffset now)
     {
+        // The latest result of a plain crontab line may arrive long after the floor has passed it.
+        if (job.Definition.IsLocal) floor = DateTimeOffset.UnixEpoch;
         known ??= new Watch(job.Name.Value, floor, []);
         var open = known.Open.RemoveAll(alert => alert.At < job.CreatedAt || !ExpectationRules.Holds(job.Definition.Expect, alert.Kind));
         var troubles = new JobIncidents(job, known with { Open = open });
-        troubles.JudgeEnds(Instants.Later(known.Seen, floor));
+        if (!job.IsCatchingUp(now)) troubles.JudgeEnds(Instants.Later(known.Seen, floor));
         troubles.JudgeExpectations(Instants.Later(job.UpdatedAt, floor), now);
         return troubles.watch == known ? new AlertEntry() : new AlertEntry { Watches = [troubles.watch], Alerts = [.. troubles.raised] };
     }
@@ -26,11 +28,16 @@ public sealed class JobIncidents
     private void JudgeEnds(DateTimeOffset seen)
     {
         var ends = job.Setbacks.Where(s => !job.Last.Contains(s.End) && !IsCaughtUp(s)).Select(s => (s.End, Setback: (Setback?)s))
-            .Concat(job.Last.Reverse().Select(end => (End: end, Setback: Setback.Of(end))));
-        foreach (var (end, setback) in ends.Where(x => x.End.At > seen && x.End.At >= job.CreatedAt).OrderBy(x => x.End.At))
+            .Concat(job.Last.Reverse().Select(end => (End: end, Setback: Setback.Of(end))))
+            .OrderBy(x => x.End.At);
+        // A node uploads the results of a whole outage. Only the last one is news, even if it is older than the mirror.
+        var relevant = job.Definition.IsLocal
+            ? ends.Where(x => x.Setback is not null || x.End.Outcome == Outcome.Succeeded).TakeLast(1)
+            : ends.Where(x => x.End.At >= job.CreatedAt);
+        foreach (var (end, setback) in relevant.Where(x => x.End.At > seen))
         {
             var before = raised.Count;
-            if (setback is not null) Raise(setback.Kind, end.At, setback.Cause, setback.IsExecution ? end.Execution : null);
+            if (setback is not null) Raise(setback.Kind, Instants.Later(end.At, job.CreatedAt), setback.Cause, setback.IsExecution ? end.Execution : null);
             else if (end.Outcome == Outcome.Succeeded) Close(open => IsMendedBy(open, end), end.At, end.Execution);
             if (raised.Count > before) watch = watch with { Seen = end.At };
         }

@@ -72,9 +72,9 @@ internal sealed class ForecastWindow(ForecastInput situation, DateTimeOffset aft
 
     private HashSet<string> NodesFor(Target target)
     {
-        var tags = target.Tags.IsEmpty ? "" : string.Join('\n', target.Tags);
-        if (nodes.TryGetValue(tags, out var known)) return known;
+        var key = target.Among is { } holders ? "\0" + string.Join('\n', holders) : target.Tags.IsEmpty ? "" : string.Join('\n', target.Tags);
+        if (nodes.TryGetValue(key, out var known)) return known;
         var working = situation.Nodes.Where(node => node is { Drain: null, Status: "up" or "joining" } && node.Roles.Contains(NodeRoles.Executor));
-        return nodes[tags] = [.. working.Where(node => Targeting.Matches(target, node.Tags)).Select(node => node.Name)];
+        return nodes[key] = [.. working.Where(node => Targeting.Matches(target, node.Name, node.Tags)).Select(node => node.Name)];
     }
 }

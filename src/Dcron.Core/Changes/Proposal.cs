@@ -55,8 +55,18 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
 
     public static Proposal Resume(IEnumerable<JobView> jobs) => OfJobs("Resume", jobs.Select(job => new ChangeStep.JobPause(job.Definition.Name, null)));
 
-    public static Proposal Delete(IEnumerable<JobView> jobs) =>
-        OfJobs("Delete", jobs.Select(job => new ChangeStep.Job(job.Definition.Name, job.Definition, null)));
+    /// <summary>Jobs of watched crontabs are left out, because no undo could restore them.</summary>
+    public static Proposal Delete(IEnumerable<JobView> jobs)
+    {
+        var (steps, left) = (new List<ChangeStep>(), new List<Remark>());
+        foreach (var job in jobs.Select(view => view.Definition))
+        {
+            if (WatchedReasons.WhyReadOnly(job) is { } watched) left.Add(new Remark(job.Name.Value, watched));
+            else steps.Add(new ChangeStep.Job(job.Name, job, null));
+        }
+
+        return OfJobs("Delete", steps) with { LeftOut = [.. left] };
+    }
 
     /// <param name="label">Null: all jobs.</param>
     public static Proposal PauseAll(JobLabel? label, string reason, string by, DateTimeOffset? until) =>

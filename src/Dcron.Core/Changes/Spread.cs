@@ -91,6 +91,7 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
 
     private static string? WhyItStays(JobDefinition job, HashSet<JobId> joined, DateTimeOffset now)
     {
+        if (WatchedReasons.WhyReadOnly(job) is { } watched) return watched;
         if (job.Jitter > TimeSpan.Zero) return "it is already spread by its jitter";
         if (job.Expect.DoneBy is not null) return "it has an SLA deadline";
         if (joined.Contains(job.Name)) return "it is one of several upstream jobs of a dependent job, which must all be due at the same time";

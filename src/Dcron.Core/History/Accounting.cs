@@ -30,7 +30,8 @@ public static class Accounting
     public static ImmutableArray<AccountingEntry> Of(JobView job, RecordedRange recorded, DateTimeOffset from, DateTimeOffset to, DateTimeOffset now,
         CandidateHistory? candidates = null)
     {
-        var book = candidates ?? CandidateHistory.Empty(job);
+        // A plain crontab line runs on its node even if the scheduler does not see that node.
+        var book = candidates is null || job.Definition.IsLocal ? CandidateHistory.Empty(job) : candidates;
         var account = new Account(job.Definition.Name, from, to);
         foreach (var open in job.Open.Where(o => o.Trigger != Trigger.Manual)) account.Add(Open(job, open, book, now));
         // What has run comes before what never started, and what was run again for the same due time before that.
@@ -116,11 +117,15 @@ public static class Accounting
     private static Func<DateTimeOffset, DateTimeOffset?>? Reader(JobDefinition job, SkipRecord skip)
     {
         if (skip.Schedule == job.Schedule.Text && skip.TimeZone == job.Schedule.TimeZone) return job.NextDue;
-        return ScheduleParser.TryParse(skip.Schedule, skip.TimeZone, skip.Job, out var schedule, out _) ? schedule.Next : null;
+        if (!ScheduleParser.TryParse(skip.Schedule, skip.TimeZone, skip.Job, out var schedule, out _)) return null;
+        return (job.Crontab is null ? schedule : schedule.WithCronDaylightSaving()).Next;
     }
 
     private static AccountingEntry WithoutRecord(JobView job, DateTimeOffset due, DateTimeOffset trimmed, DateTimeOffset now, CandidateHistory book)
     {
+        // The node may not have received a pause yet.
+        if (job.Definition.IsLocal && due > job.Cursor && due <= now)
+            return new(due, "Pending", (due > job.Pause?.At ? "the job is paused; " : "") + Unreported.Reason(job.Definition), null, null);
         if (job.Pause is { } pause && due > pause.At) return new(due, "Pending", "the job is paused", null, null);
         if (due > now) return new(due, "Pending", "", null, null);
         if (due > job.Cursor) return new(due, "Pending", "waiting for a node or for the scheduler", null, null) { Candidates = book.At(now) };

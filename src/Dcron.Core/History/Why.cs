@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
@@ -99,7 +100,7 @@ public static class Why
             ? $"The job runs {after.Text} and is waiting for {string.Join(", ", missing)} to finish."
             : null,
         // Having no schedule does not block a job that runs on request.
-        { Definition.Schedule: ManualSchedule } => null,
+        { Definition.Schedule: ManualSchedule } or { Definition: { IsLocal: true, Schedule: ClusterStartSchedule } } => null,
         { Pause: null, Fault: null, Next.IsEmpty: true } => $"The schedule '{job.Definition.Schedule.Text}' has no upcoming runs.",
         _ => null,
     };
@@ -140,7 +141,15 @@ public static class Why
 
     private static void AddNodes(ImmutableArray<string>.Builder said, JobView job, CandidateHistory book, DateTimeOffset now)
     {
-        if (book.At(now > job.UpdatedAt ? now : job.UpdatedAt) is not { Count: 0 } none) return;
+        var candidates = book.At(Instants.Later(now, job.UpdatedAt));
+        if (job.Definition.IsLocal && candidates is not { Others: [{ Reason: Candidates.Drained }] })
+        {
+            if ((Unreported.WhyOverdue(job, now) ?? (candidates is { Count: 0 } ? Unreported.Reason(job.Definition) : null)) is { } silence)
+                said.Add($"Results are {silence}. While dcrond runs there, it starts this line without a scheduler, and reports when it reconnects.");
+            return;
+        }
+
+        if (candidates is not { Count: 0 } none) return;
         var nobody = book.TagsNobodyHas(now);
         var why = nobody.Length > 0 ? $"no node has the tag {string.Join(" or ", nobody)}"
             : none.OtherCount == 0 ? "the cluster has no executor node"

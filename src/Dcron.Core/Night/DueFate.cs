@@ -43,7 +43,10 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     public bool IsDownstream => Fate == Fate.NeverRan && StoredReason.IsDependency(Entry.Reason);
 
     /// <summary>What is downstream would run without what it depends on, and what is unknown may have run.</summary>
-    public bool CanRunAgain => IsBad && !IsDownstream;
+    public bool CanRunAgain => IsBad && !IsDownstream && !IsLocal;
+
+    /// <summary>It belongs to a plain crontab line, whose due times only its node runs.</summary>
+    public bool IsLocal { get; init; }
 
     /// <summary>The job that the reason names, as <see cref="Cause.Text"/> has it.</summary>
     public JobId? Blamed => IsDownstream ? StoredReason.UpstreamJob(Entry.Reason) : null;
@@ -73,10 +76,11 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
             nameof(Outcome.Failed) or nameof(Outcome.TimedOut) or nameof(Outcome.Lost) => Fate.Failed,
             nameof(Outcome.Cancelled) => entry.StartedAt is null ? Fate.NeverRan : Fate.Failed,
             nameof(Outcome.Skipped) => entry.Execution is null && StoredReason.IsIntendedSkip(entry.Reason) ? Fate.LeftOut : Fate.NeverRan,
+            "Pending" when job.Definition.IsLocal && now - entry.Due > Unreported.Tolerance => Fate.Unknown,
             "Open" or "Pending" => Fate.Open,
             "Unknown" when entry.Due > now - ExecutionFacts.RecordUnderWay => Fate.Open,
             _ => Fate.Unknown,
         };
-        return new DueFate(job.Definition.Name, fate, entry);
+        return new DueFate(job.Definition.Name, fate, entry) { IsLocal = job.Definition.IsLocal };
     }
 }

@@ -16,26 +16,19 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
     public int Well => Total - Paused - Failing.Length;
 
     /// <param name="nodes">Empty: they are not known, and nothing is said of them.</param>
-    public static JobsHealth Of(IEnumerable<JobView> jobs, IReadOnlyCollection<NodeView> nodes)
+    public static JobsHealth Of(IEnumerable<JobView> jobs, IReadOnlyCollection<NodeView> nodes, DateTimeOffset now)
     {
-        var (total, paused, failing, byTags) = (0, 0, new List<FailingJob>(), new Dictionary<string, string?>());
+        var (total, paused, failing, availability) = (0, 0, new List<FailingJob>(), new NodeAvailability(nodes, now));
         foreach (var job in jobs)
         {
             total++;
             if (job is { Fault: null, Pause.By: not Runaway.By }) paused++;
-            else if ((job.Fault ?? job.Pause?.Reason ?? WhyNobody(job.Definition.Demand)) is { } why)
-                failing.Add(new(job, Fate.NeverRan, "cannot run", why, null));
+            else if ((job.Fault ?? job.Pause?.Reason ?? availability.ProblemOf(job)) is { } why)
+                failing.Add(Unreported.IsReason(why) ? new(job, Fate.Unknown, "unreported", why, null) : new(job, Fate.NeverRan, "cannot run", why, null));
             else if (job.Last.FirstOrDefault(Counts) is { Outcome: not Outcome.Succeeded } last) failing.Add(Of(job, last));
         }
 
         return new JobsHealth(total, paused, [.. failing.OrderBy(job => job.Fate).ThenByDescending(job => job.At)]);
-
-        string? WhyNobody(Target target)
-        {
-            var tags = target.Tags.IsEmpty ? "" : string.Join('\n', target.Tags);
-            if (!byTags.TryGetValue(tags, out var why)) byTags[tags] = why = nodes.Count > 0 ? JobWarnings.WhyNobody(target, nodes) : null;
-            return why;
-        }
     }
 
     // A kill and an overlap say nothing of whether the job works.

@@ -1,4 +1,5 @@
 using Dcron.Core.Executions;
+using Dcron.Core.Rules;
 
 namespace Dcron.Core.Night;
 
@@ -43,6 +44,8 @@ public static class RootCauses
         (string, bool, string, JobId?) KeyOf(DueFate root)
         {
             var (text, isShared) = Diagnose(root);
+            // The shape ignores digits, which would blame web1 for the silence of web2.
+            if (Unreported.IsReason(text)) return (NightWords.State(root), false, text, null);
             if (!shapes.TryGetValue((root.Job, text), out var shape))
                 shapes[(root.Job, text)] = shape = OutputLines.Shape(text.Replace($"'{root.Job}'", "", StringComparison.Ordinal));
             return (NightWords.State(root), root is { Fate: Fate.Open, IsRerun: true }, shape, isShared ? null : root.Job);

@@ -12,6 +12,8 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
     /// <summary>More names of a kind are not told, only how many there were.</summary>
     public const int MaxTold = 10;
 
+    internal const string Drained = "it was being drained";
+
     /// <param name="standing">As <see cref="Roster.At"/> has it.</param>
     /// <param name="without">Nodes that do not run work.</param>
     /// <param name="excluded">Why a node that would match was left out all the same; null: it was not.</param>
@@ -19,14 +21,17 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
     {
         var names = new List<string>();
         var others = new List<NoCandidate>();
+        // Nodes without the crontab line are not listed: they would crowd out those that have it.
+        var holders = target.Among?.ToHashSet();
         foreach (var (name, node) in standing)
         {
-            if (node.Standing == NodeStanding.Gone) continue;
+            if (node.Standing == NodeStanding.Gone || holders?.Remove(name) == false) continue;
             if ((WhyNot(target, node) ?? excluded(name)) is { } reason) others.Add(new NoCandidate(name, reason));
             else names.Add(name);
         }
 
-        others.AddRange(without.Where(name => !standing.ContainsKey(name)).Select(name => new NoCandidate(name, "it does not have the executor role")));
+        if (holders is not null) others.AddRange(holders.Select(name => new NoCandidate(name, "it was not connected")));
+        else others.AddRange(without.Where(name => !standing.ContainsKey(name)).Select(name => new NoCandidate(name, "it does not have the executor role")));
         others.Sort((a, b) => string.CompareOrdinal(a.Node, b.Node));
         return new Candidates([.. names.Take(MaxTold)], names.Count, [.. others.Take(MaxTold)], others.Count);
     }
@@ -45,7 +50,7 @@ public sealed record Candidates(ImmutableArray<string> Names, int Count, Immutab
         return node.Standing switch
         {
             NodeStanding.Able => null,
-            NodeStanding.Draining => "it was being drained",
+            NodeStanding.Draining => Drained,
             NodeStanding.Unreachable => "it was unreachable",
             NodeStanding.Unheard => "it had not yet reported to the new active scheduler",
             _ => throw new ArgumentOutOfRangeException(nameof(node), node.Standing, "Unknown node state."),

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
 
@@ -18,6 +19,10 @@ public static class JobWarnings
         return nodes.Count > 0 && WhyNobody(target, nodes) is { } why ? warnings.Insert(0, $"target: {why}") : warnings;
     }
 
+    /// <summary>The warnings of a stored job of a watched crontab. <c>crontab:</c> marks runs that are <see cref="Unreported"/>.</summary>
+    public static ImmutableArray<string> OfWatched(JobView job, NodeAvailability nodes) =>
+        nodes.ProblemOf(job) is { } why ? [$"{(Unreported.IsReason(why) ? "crontab" : "target")}: {why}"] : [];
+
     /// <summary>The warnings that depend on the schedule alone. Such a job runs, but perhaps not when its author meant.</summary>
     public static ImmutableArray<string> OfSchedule(Schedule schedule) => [.. ScheduleWarnings.Of(schedule).Select(warning => $"schedule: {warning}")];
 
@@ -25,9 +30,9 @@ public static class JobWarnings
     public static string? WhyNobody(Target target, IEnumerable<NodeView> nodes)
     {
         // Asked for each job of a list, of thousands of nodes: mostly one of the first will do.
-        if (nodes.Any(n => n.Roles.Contains(NodeRoles.Executor) && WhyIdle(n) is null && Targeting.Matches(target, n.Tags))) return null;
+        if (nodes.Any(n => n.Roles.Contains(NodeRoles.Executor) && WhyIdle(n) is null && Targeting.Matches(target, n.Name, n.Tags))) return null;
         var executors = nodes.Where(n => n.Roles.Contains(NodeRoles.Executor) && n.Status is not ("down" or "exiting")).ToList();
-        var fitting = executors.Where(n => Targeting.Matches(target, n.Tags)).ToList();
+        var fitting = executors.Where(n => Targeting.Matches(target, n.Name, n.Tags)).ToList();
         if (fitting.Count == 0) return StoredReason.Display(Targeting.Lacking(target, [.. executors.Select(n => new NodeInfo(n.Name, default, n.Tags))]));
         return $"no node can run it now: {NameList.Some([.. fitting.Select(n => $"{n.Name} {WhyIdle(n)}")])}";
     }

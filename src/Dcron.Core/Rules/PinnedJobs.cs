@@ -9,8 +9,10 @@ public static class PinnedJobs
     /// <summary>Those that of all working nodes only this one can run, by name.</summary>
     public static IReadOnlyList<JobId> To(NodeView node, IEnumerable<NodeView> members, IEnumerable<JobView> jobs)
     {
-        var others = members.Where(m => m.Name != node.Name && m is { Status: "up", Drain: null } && m.Roles.Contains(NodeRoles.Executor)).Select(m => m.Tags).ToList();
-        return [.. jobs.Select(j => j.Definition).Where(j => Targeting.Matches(j.Demand, node.Tags) && !others.Exists(tags => Targeting.Matches(j.Demand, tags))).Select(j => j.Name).Order()];
+        var others = members.Where(m => m.Name != node.Name && m is { Status: "up", Drain: null } && m.Roles.Contains(NodeRoles.Executor)).ToList();
+        return [.. jobs.Select(j => j.Definition).Where(j => Fits(j.Demand, node) && !others.Exists(m => Fits(j.Demand, m))).Select(j => j.Name).Order()];
+
+        static bool Fits(Target target, NodeView member) => Targeting.Matches(target, member.Name, member.Tags);
     }
 
     /// <summary>What it means for them that the node is taken out of work; null: there are none.</summary>

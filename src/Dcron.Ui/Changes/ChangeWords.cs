@@ -20,6 +20,6 @@ internal static class ChangeWords
     /// <summary>Null: all have confirmed.</summary>
     public static string? Unreached(ChangeRun run) =>
         run.Unreached is { Count: > 0 } nodes
-            ? $"{NameList.Some(nodes)} did not confirm in time and may still start attempts that were already assigned"
+            ? $"{NameList.Some(nodes)} did not confirm in time and may still start assigned attempts and watched crontab lines"
             : null;
 }

@@ -15,7 +15,7 @@ public sealed partial class JobLine
     // About as many letters as the column has room for on a desk; frame and gap of a label take as much as three.
     private const int LabelRoom = 72;
 
-    private (JobView? Job, string? Hindrance, bool Picked, string? Last, string? Next) drawn;
+    private (JobView? Job, string? Hindrance, bool Picked, bool IsMember, string? Last, string? Next) drawn;
 
     [Parameter, EditorRequired]
     public JobView Job { get; set; } = null!;
@@ -37,7 +37,14 @@ public sealed partial class JobLine
     [Parameter]
     public EventCallback<bool> PickedChanged { get; set; }
 
-    private string Words => ScheduleWords.Of(Job.Definition.Schedule).Capital();
+    /// <inheritdoc cref="JobListRow.IsMember"/>
+    [Parameter]
+    public bool IsMember { get; set; }
+
+    // The node comes first, because a narrow column cuts off the end.
+    private string About => Job.Definition.Crontab is { } source ? $"{NameList.Some(source.Nodes)} · {source.File}:{source.Line}" : Job.Definition.Description;
+
+    private string Words => JobWords.Schedule(Job.Definition).Capital();
 
     // With the zone in which the words before it have their times.
     private string Written => ScheduleWords.ZoneOf(Job.Definition.Schedule) is { } zone ? $"{Job.Definition.Schedule.Text} · {zone}" : "";
@@ -65,14 +72,16 @@ public sealed partial class JobLine
     {
         AfterSchedule => "after upstream jobs",
         ManualSchedule => "manual",
-        ClusterStartSchedule => "at cluster start",
+        ClusterStartSchedule => Job.Definition.IsLocal ? "at boot" : "at cluster start",
         _ => "no future runs",
     };
 
     // Many look at long lists: a row is drawn again only when it would say something else.
     protected override bool ShouldRender()
     {
-        var wanted = (Job, Hindrance, Picked, Told(RunningSince ?? (Job.Last is [var last, ..] ? (DateTimeOffset?)last.At : null)), Told(Job.Next is [var next, ..] ? (DateTimeOffset?)next : null));
+        var wanted = (Job, Hindrance, Picked, IsMember,
+            Told(RunningSince ?? (Job.Last is [var last, ..] ? (DateTimeOffset?)last.At : null)),
+            Told(Job.Next is [var next, ..] ? (DateTimeOffset?)next : null));
         if (ReferenceEquals(Job, drawn.Job) && wanted == drawn) return false;
         drawn = wanted;
         return true;

@@ -15,15 +15,21 @@ internal sealed class ShownJobs(IJobProjection jobs, TimeProvider clock)
 
     private static readonly TimeSpan PaceWhenHeld = TimeSpan.FromMinutes(1);
 
+    private readonly HashSet<string> expanded = [];
     private JobReadModel order = JobReadModel.Empty;
     private long ordered;
 
+    // Null without plain crontab lines: then only the visible part of the list has to be sorted.
+    private List<JobListRow>? grouped;
+
     public JobQuery Query { get; private set; } = JobQuery.All;
 
-    public IReadOnlyList<JobView> Top { get; private set; } = [];
+    public IReadOnlyList<JobListRow> Top { get; private set; } = [];
 
     /// <summary>How many jobs the query finds.</summary>
     public int Total { get; private set; }
+
+    public int RowCount => grouped?.Count ?? Total;
 
     /// <summary>Nobody should have to aim at a row that moves.</summary>
     public bool Held { get; set; }
@@ -33,6 +39,12 @@ internal sealed class ShownJobs(IJobProjection jobs, TimeProvider clock)
         if (query == Query && order.Version > 0) return;
         Query = query;
         Order();
+    }
+
+    public void Toggle(JobListRow group)
+    {
+        if (!expanded.Remove(group.Key)) expanded.Add(group.Key);
+        Arrange();
     }
 
     /// <summary>Takes over the places of the latest picture when it is time to. True: they may have changed.</summary>
@@ -47,24 +59,32 @@ internal sealed class ShownJobs(IJobProjection jobs, TimeProvider clock)
     }
 
     /// <summary>As it is now; as it was, where it has been deleted since.</summary>
-    public JobView Latest(JobView job) => jobs.Current.Find(job.Definition.Name) ?? job;
+    public JobListRow Latest(JobListRow row) => row with { Jobs = [.. row.Jobs.Select(job => jobs.Current.Find(job.Definition.Name) ?? job)] };
 
     /// <summary>Every job that the query finds, now.</summary>
     public IReadOnlyList<JobView> All() => Total == 0 ? [] : jobs.Current.Select(Query, 0, int.MaxValue).Items;
 
     /// <summary>Those after <see cref="Top"/>.</summary>
-    public ValueTask<ItemsProviderResult<JobView>> RestAsync(ItemsProviderRequest request)
+    public ValueTask<ItemsProviderResult<JobListRow>> RestAsync(ItemsProviderRequest request)
     {
-        var rest = Math.Max(0, Total - First);
-        var items = request.Count == 0 || rest == 0 ? [] : order.Select(Query, First + request.StartIndex, request.Count).Items;
-        return ValueTask.FromResult(new ItemsProviderResult<JobView>(items, rest));
+        var rest = Math.Max(0, RowCount - First);
+        var items = request.Count == 0 || rest == 0 ? [] : Rows(First + request.StartIndex, request.Count);
+        return ValueTask.FromResult(new ItemsProviderResult<JobListRow>(items, rest));
     }
 
     private void Order()
     {
         order = jobs.Current;
         ordered = clock.GetTimestamp();
-        var selection = order.Select(Query, 0, First);
-        (Top, Total) = (selection.Items, selection.Total);
+        Arrange();
     }
+
+    private void Arrange()
+    {
+        grouped = order.Jobs.Any(job => job.Definition.IsLocal) ? [.. JobListRow.Grouped(order.Select(Query, 0, int.MaxValue).Items, expanded)] : null;
+        (Top, Total) = (Rows(0, First), order.Select(Query, 0, First).Total);
+    }
+
+    private List<JobListRow> Rows(int offset, int count) =>
+        [.. grouped?.Skip(offset).Take(count) ?? order.Select(Query, offset, count).Items.Select(JobListRow.Of)];
 }

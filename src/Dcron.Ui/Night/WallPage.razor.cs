@@ -39,6 +39,7 @@ public sealed partial class WallPage
     private string? Doubt =>
         Projection.Current is not { Complete: true, StaleSince: null } || Cluster.Problem is not null ? "No scheduler is reachable"
         : !Cluster.Stalls.IsEmpty ? null
+        : health.Failing is [{ Fate: Fate.Unknown }, ..] ? "Crontab lines are unreported"
         : health.Total == 0 ? AskedLabel is null ? "No jobs" : "No jobs have this label"
         : health.Paused == health.Total ? "All jobs are paused"
         : Cluster.Current is null && health.Failing.IsEmpty ? "Checking the cluster…"
@@ -65,7 +66,7 @@ public sealed partial class WallPage
         var isLabel = JobLabel.TryParse(AskedLabel ?? "", out var label);
         var jobs = Projection.Current.Jobs.Where(job => AskedLabel is null || (isLabel && label.IsOn(job.Definition))).ToList();
         var attempts = jobs.SelectMany(job => job.Open).SelectMany(open => open.Attempts).Where(attempt => attempt.State == AttemptState.Running);
-        (health, lookedAt) = (JobsHealth.Of(jobs, Cluster.Current?.Members ?? []), now);
+        (health, lookedAt) = (JobsHealth.Of(jobs, Cluster.Current?.Members ?? [], now), now);
         running = [.. attempts.OrderBy(attempt => attempt.Since).Select(attempt => (attempt.Id.Execution.Job, attempt.Since))];
         next = [.. jobs.Where(job => !job.Next.IsEmpty).OrderBy(job => job.Next[0]).Take(MaxLines).Select(job => (job.Definition.Name, job.Next[0]))];
         return Task.CompletedTask;

@@ -29,6 +29,7 @@ public sealed partial class EditorPage
     private bool deleted;
     private string begun = "";
     private string? missing;
+    private CrontabSource? watched;
     private (string Yaml, string Why)? refusal;
     private bool saving;
     private bool hasAsked;
@@ -93,6 +94,7 @@ public sealed partial class EditorPage
     protected override async Task OnParametersSetAsync()
     {
         if (draft is not null) return;
+        watched = null;
         if ((Name ?? From) is not { Length: > 0 } wanted)
         {
             Begin(JobDraft.New(Viewer.Zone, IsTaken, CallerContext.Caller!.Labels));
@@ -101,6 +103,7 @@ public sealed partial class EditorPage
 
         var view = JobId.TryOf(wanted, out var job) ? await Client.FindJobAsync(job, CancellationToken.None) : null;
         if (view is null) missing = wanted;
+        else if (view.Definition.Crontab is { } source) watched = source;
         else if (Name is not null) await BeginAsync(view);
         else Begin(JobDraft.CopyOf(view.Definition, FreeName(job), IsTaken));
     }

@@ -74,9 +74,9 @@ public sealed partial class JobPage
     private DateTimeOffset? At =>
         DateTimeOffset.TryParse(AskedAt, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var at) && at.Year is > 1970 and < 9000 ? at : null;
 
-    private IEnumerable<(string Key, string Words)> Tabs => AllTabs.Where(tab => tab.Key != "backfill" || job?.Backfill is not null || HasDueTimes);
+    private IEnumerable<(string Key, string Words)> Tabs => AllTabs.Where(tab => tab.Key != "backfill" || job?.Backfill is not null || CanBackfill);
 
-    private bool HasDueTimes => job?.Definition.Schedule is not (AfterSchedule or ManualSchedule or ClusterStartSchedule);
+    private bool CanBackfill => job?.Definition is not ({ IsLocal: true } or { Schedule: AfterSchedule or ManualSchedule or ClusterStartSchedule });
 
     private string Tab => Tabs.Any(t => t.Key == AskedTab) ? AskedTab! : "";
 
@@ -120,7 +120,7 @@ public sealed partial class JobPage
 
     private void NoteChange()
     {
-        hindrance = job is null ? null : JobBlockers.Of(Jobs.Current, Cluster).Why(job);
+        hindrance = job is null ? null : JobBlockers.Of(Jobs.Current, Cluster, Clock.GetUtcNow()).Why(job);
         if (Known != known) (known, changedAt, recorded) = (Known, Clock.GetUtcNow(), false);
         else recorded |= Clock.GetUtcNow() - changedAt > RecordWithin;
     }

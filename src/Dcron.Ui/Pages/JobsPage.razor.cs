@@ -18,7 +18,7 @@ public sealed partial class JobsPage
     private readonly HashSet<JobId> picked = [];
     private readonly Queue<string> asked = new();
     private ShownJobs shown = null!;
-    private Virtualize<JobView>? rest;
+    private Virtualize<JobListRow>? rest;
     private DateTimeOffset now;
     private bool reaching;
     private JobBlockers hindrances = JobBlockers.None;
@@ -80,7 +80,7 @@ public sealed partial class JobsPage
     protected override void OnInitialized()
     {
         shown = new ShownJobs(Jobs, Clock);
-        hindrances = JobBlockers.Of(Jobs.Current, Cluster);
+        hindrances = JobBlockers.Of(Jobs.Current, Cluster, Clock.GetUtcNow());
         now = ThisSecond();
     }
 
@@ -102,7 +102,7 @@ public sealed partial class JobsPage
     protected override async Task RefreshAsync()
     {
         now = ThisSecond();
-        hindrances = JobBlockers.Of(Jobs.Current, Cluster);
+        hindrances = JobBlockers.Of(Jobs.Current, Cluster, Clock.GetUtcNow());
         shown.Held = reaching || picked.Count > 0;
         if (shown.Follow() && rest is not null) await rest.RefreshDataAsync();
     }
@@ -126,15 +126,23 @@ public sealed partial class JobsPage
         if (picked.Count > 0 && query with { Sort = before.Sort, Descending = before.Descending } != before) picked.IntersectWith(shown.All().Select(j => j.Definition.Name));
     }
 
-    private void Pick(JobView job, bool on)
+    private Task ToggleAsync(JobListRow group)
     {
-        if (on) picked.Add(job.Definition.Name);
-        else picked.Remove(job.Definition.Name);
+        shown.Toggle(group);
+        return rest?.RefreshDataAsync() ?? Task.CompletedTask;
+    }
+
+    private bool IsPicked(JobListRow row) => row.Jobs.All(j => picked.Contains(j.Definition.Name));
+
+    private void Pick(JobListRow row, bool on)
+    {
+        if (on) picked.UnionWith(row.Jobs.Select(j => j.Definition.Name));
+        else picked.ExceptWith(row.Jobs.Select(j => j.Definition.Name));
     }
 
     private void PickTop(ChangeEventArgs change)
     {
-        if (change.Value is true) picked.UnionWith(shown.Top.Select(j => j.Definition.Name));
+        if (change.Value is true) picked.UnionWith(shown.Top.SelectMany(row => row.Jobs).Select(j => j.Definition.Name));
         else picked.Clear();
     }
 

@@ -1,5 +1,7 @@
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
 
 namespace Dcron.Ui.Parts;
 
@@ -22,13 +24,18 @@ internal static class JobWords
         "quarantined" => "Quarantined",
         "running" => "Running",
         "paused" => "Paused",
-        _ when hindrance is not null => "Cannot run",
+        _ when hindrance is not null => Hindered(hindrance),
         "idle" => "Idle",
         _ => Failed(job) ? "Scheduled, last run did not succeed" : "Scheduled",
     };
 
+    public static string Hindered(string hindrance) => Unreported.IsReason(hindrance) ? "Unreported" : "Cannot run";
+
+    public static string Schedule(JobDefinition job) =>
+        job is { IsLocal: true, Schedule: ClusterStartSchedule } ? "when its machine boots" : ScheduleWords.Of(job.Schedule);
+
     // What was skipped or ended on purpose needs no look.
-    private static bool Failed(JobView job) => job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
+    public static bool Failed(JobView job) => job.Last is [{ Outcome: Outcome.Failed or Outcome.TimedOut or Outcome.Lost }, ..];
 
     public static string Why(JobView job) =>
         StoredReason.Display(job.Fault) ?? (job.Pause is { } pause ? Paused(pause) : job.Last is [var last, ..] ? StoredReason.Display(last.Reason) : "");

@@ -57,7 +57,7 @@ public sealed partial class RunDialog
     [Parameter]
     public ExecutionId? Again { get; set; }
 
-    private bool MayOverride => Job.Definition.Work is ShellWork && CallerContext.May(Right.Edit);
+    private bool MayOverride => Job.Definition is { Work: ShellWork, Crontab: null } && CallerContext.May(Right.Edit);
 
     protected override void OnInitialized()
     {

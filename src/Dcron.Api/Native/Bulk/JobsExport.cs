@@ -11,10 +11,12 @@ namespace Dcron.Api.Native.Bulk;
 /// </summary>
 internal static class JobsExport
 {
-    public static async Task<ExportedJobs> MakeAsync(IReadOnlyCollection<JobView> jobs, bool full, IDcronClient client, CancellationToken cancel)
+    public static async Task<ExportedJobs> MakeAsync(IReadOnlyCollection<JobView> all, bool full, IDcronClient client, CancellationToken cancel)
     {
         var drained = (await client.ListNodesAsync(cancel)).Where(n => n.Drain is not null).Select(n => n.Name).ToList();
+        var jobs = all.Where(job => job.Definition.Crontab is null).ToList();
         var notes = Notes(jobs, full, drained).ToList();
+        if (jobs.Count < all.Count) notes.Add($"This export omits {Count(all.Count - jobs.Count, "job", "jobs")} of watched crontabs. Copy the files instead.");
         return new ExportedJobs(jobs, full ? (await client.ReadCalendarsAsync(cancel)).All.Values.ToImmutableArray() : null, notes);
     }
 

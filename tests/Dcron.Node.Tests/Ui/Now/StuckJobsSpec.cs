@@ -22,7 +22,7 @@ public sealed class StuckJobsSpec
     {
         var jobs = new[] { Job("train", "0 3 * * *", "gpu=a100"), Job("plain", "0 3 * * *", "dc=eu"), After("report", "load"), After("mail", "plain"), Job("held", "0 3 * * *", "gpu=a100") with { Pause = new Pause(Noon, "") } };
 
-        var stuck = StuckJobs.Of(jobs, new JobBlockers(Nodes, name => jobs.Any(j => j.Definition.Name == name)));
+        var stuck = StuckJobs.Of(jobs, new JobBlockers(Nodes, name => jobs.Any(j => j.Definition.Name == name), default));
 
         Assert.Equal([("report", "upstream job not found: load"), ("train", "none of 1 executors has gpu=a100")], stuck.First.Select(j => (j.Job.Value, j.Why)));
     }
@@ -30,14 +30,14 @@ public sealed class StuckJobsSpec
     [Fact]
     public void Shows_a_page_of_many()
     {
-        var stuck = StuckJobs.Of(Enumerable.Range(0, 100).Select(i => Job("job-" + i, "0 3 * * *", "gpu=a100")), new JobBlockers(Nodes, _ => true));
+        var stuck = StuckJobs.Of(Enumerable.Range(0, 100).Select(i => Job("job-" + i, "0 3 * * *", "gpu=a100")), new JobBlockers(Nodes, _ => true, default));
 
         Assert.Equal((100, StuckJobs.MaxShown), (stuck.Total, stuck.First.Length));
     }
 
     [Fact]
     public void Says_nothing_of_nodes_that_are_not_known_yet() =>
-        Assert.Null(new JobBlockers([], _ => true).Why(Job("train", "0 3 * * *", "gpu=a100")));
+        Assert.Null(new JobBlockers([], _ => true, default).Why(Job("train", "0 3 * * *", "gpu=a100")));
 
     private static JobView Job(string name, string schedule, string tag)
     {

@@ -1,0 +1,30 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>
+/// Past due times of a plain crontab line that its node has not reported. The node needs no scheduler to run them, so nobody else knows
+/// whether they ran. These texts are never stored.
+/// </summary>
+public static class Unreported
+{
+    /// <summary>A shorter silence is normal during a restart or a failover.</summary>
+    public static readonly TimeSpan Tolerance = TimeSpan.FromMinutes(5);
+
+    private const string Prefix = "not reported yet by node ";
+
+    public static bool IsReason(string? text) => text?.StartsWith(Prefix, StringComparison.Ordinal) == true;
+
+    internal static string Reason(JobDefinition mirror) => Prefix + mirror.Crontab!.Nodes[0];
+
+    /// <summary>The first due time without a report, which may be in the future. Null: there is none, or the job is no mirror.</summary>
+    public static DateTimeOffset? FirstDue(JobDefinition job, DateTimeOffset cursor, DateTimeOffset updatedAt) =>
+        job.IsLocal ? job.NextDue(Instants.Later(cursor, updatedAt)) : null;
+
+    /// <summary>Null: no report is overdue.</summary>
+    internal static string? WhyOverdue(JobView job, DateTimeOffset now) =>
+        job is { Pause: null, Fault: null } && FirstDue(job.Definition, job.Cursor, job.UpdatedAt) is { } due && now - due > Tolerance
+            ? $"{Reason(job.Definition)}: runs due since {Instants.Text(due)}"
+            : null;
+}

@@ -1,0 +1,33 @@
+using Dcron.Core.Jobs;
+
+namespace Dcron.Ui.Jobs;
+
+/// <summary>A row of the job list: one job, or a plain crontab line that several nodes have in files of the same name.</summary>
+/// <param name="Key">Unique in the list, and the same in every order.</param>
+public sealed record JobListRow(string Key, IReadOnlyList<JobView> Jobs)
+{
+    /// <summary>It is listed under its expanded group.</summary>
+    public bool IsMember { get; private init; }
+
+    public bool IsExpanded { get; private init; }
+
+    public static JobListRow Of(JobView job) => new(job.Definition.Name.Value, [job]);
+
+    /// <summary>A group takes the place of its first job.</summary>
+    public static IEnumerable<JobListRow> Grouped(IEnumerable<JobView> jobs, IReadOnlySet<string> expanded)
+    {
+        foreach (var same in jobs.GroupBy(KeyOf))
+        {
+            var isGroup = same.Skip(1).Any(job => NodeOf(job) != NodeOf(same.First()));
+            if (isGroup) yield return new JobListRow(same.Key, [.. same]) { IsExpanded = expanded.Contains(same.Key) };
+            if (isGroup && !expanded.Contains(same.Key)) continue;
+            foreach (var job in same) yield return Of(job) with { IsMember = isGroup };
+        }
+    }
+
+    public static string NodeOf(JobView mirror) => mirror.Definition.Crontab!.Nodes[0];
+
+    // No job name contains a slash.
+    private static string KeyOf(JobView job) =>
+        job.Definition.Crontab is { IsLocal: true } source ? $"{source.Digest}/{Path.GetFileName(source.File)}" : job.Definition.Name.Value;
+}

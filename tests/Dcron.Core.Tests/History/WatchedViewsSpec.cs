@@ -1,0 +1,134 @@
+using System.Collections.Immutable;
+using Dcron.Core.Alerts;
+using Dcron.Core.Changes;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Night;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using static Dcron.Core.Tests.Changes.Scene;
+
+namespace Dcron.Core.Tests.History;
+
+/// <summary>What reports, forecasts and alerts say about the jobs of watched crontabs. Nodes a and b are up.</summary>
+public sealed class WatchedViewsSpec
+{
+    private static readonly DateTimeOffset Later = Now.AddMinutes(111);
+    private static readonly ImmutableArray<NodeView> Nodes = With().Nodes;
+
+    [Fact]
+    public void Past_due_times_beyond_the_cursor_are_unreported_and_cannot_be_rerun()
+    {
+        var fates = FatesOf(Line("a"));
+
+        Assert.Equal([Fate.Unknown, Fate.Open], fates.Select(due => due.Fate));
+        Assert.All(fates, due => Assert.Equal(("Pending", "not reported yet by node a"), (due.Entry.Outcome, due.Entry.Reason)));
+        Assert.False((fates[0] with { Fate = Fate.Failed }).CanRunAgain);
+    }
+
+    [Fact]
+    public void The_run_report_names_each_silent_node()
+    {
+        JobView[] jobs = [Line("web1"), Line("web2")];
+        var chains = new JobChains(name => Array.Find(jobs, job => job.Definition.Name == name));
+
+        var groups = RootCauses.Of([.. jobs.Select(job => FatesOf(job)[0])], chains, _ => null);
+
+        Assert.Equal(["not reported yet by node web1", "not reported yet by node web2"], groups.Select(group => group.Cause));
+    }
+
+    [Theory]
+    [InlineData("a", false, 54, null)]
+    [InlineData("a", false, 56, "unreported: not reported yet by node a: runs due since 2026-11-24T13:00:00Z")]
+    [InlineData("c", false, 1, "unreported: not reported yet by node c: the node is not connected")]
+    [InlineData("b", false, 56, "cannot run: no node can run it now: b is drained")]
+    [InlineData("a", true, 56, null)]
+    [InlineData("c", true, 1, "cannot run: no node with this crontab line is up (c)")]
+    public void Health_depends_only_on_the_nodes_that_have_the_line(string node, bool once, int minutes, string? expected)
+    {
+        NodeView[] nodes = [Nodes[0], Nodes[1] with { Drain = new Drain("b", "", "", Now) }];
+
+        var health = JobsHealth.Of([Job("other", "@hourly"), Line(node, once)], nodes, Now.AddMinutes(minutes));
+
+        Assert.Equal(expected, health.Failing.Select(job => $"{job.What}: {job.Reason}").SingleOrDefault());
+    }
+
+    [Theory]
+    [InlineData(false, "Results are not reported yet by node c: runs due since 2026-11-24T13:00:00Z.")]
+    [InlineData(true, "No node can run the job: c: it was not connected.")]
+    public void Why_names_the_missing_node(bool once, string expected)
+    {
+        var job = Line("c", once) with { Next = [Later.AddMinutes(59)] };
+        var roster = Roster.None.Add([new RosterChange(Now, "a", NodeStanding.Able, Nodes[0].Tags)]);
+
+        Assert.StartsWith(expected, Assert.Single(Why.NotNow(job, new CandidateHistory(job, roster, ["api"]), _ => null, Later)));
+    }
+
+    [Fact]
+    public void A_drain_affects_only_the_lines_of_that_node()
+    {
+        JobView[] jobs = [Line("a"), Line("b")];
+
+        var impact = Assert.Single(Forecast.Of(With(jobs), Proposal.Drain("b", "", ""), Now, cancel: TestContext.Current.CancellationToken));
+
+        Assert.Equal(ImpactKind.LosesNode, impact.Kind);
+        Assert.Equal([JobId.Of("php-b")], PinnedJobs.To(Nodes[1], Nodes, jobs));
+    }
+
+    [Fact]
+    public void Bulk_changes_leave_watched_jobs_out_but_pause_them()
+    {
+        JobView[] jobs = [Line("a", once: true)];
+        var spread = Spread.Of(With(jobs), jobs, _ => true, Now.AddMinutes(50), Now);
+
+        Assert.All([Proposal.Edit(jobs, Edit("'timeout': '1m'")), Proposal.Delete(jobs), spread.Proposal], proposal =>
+        {
+            Assert.Empty(proposal.Steps);
+            Assert.Contains("/etc/cron.d/php:3 on a", Assert.Single(proposal.LeftOut).Text);
+        });
+        Assert.Single(Proposal.Pause(jobs, "", "", until: null).Steps);
+    }
+
+    [Theory]
+    [InlineData("Failed Succeeded Failed Succeeded", true, "")]
+    [InlineData("Failed Succeeded Lost Failed Cancelled", true, "failed")]
+    [InlineData("Failed Succeeded Failed Failed", false, "failed recovered failed")]
+    public void An_upload_alerts_only_on_its_last_result(string outcomes, bool isUpload, string expected)
+    {
+        var (all, told, watch) = (outcomes.Split(' '), new List<Alert>(), (Watch?)null);
+        var reconnected = Now.AddHours(all.Length).AddMinutes(30);
+        var job = new JobAlertFacts(Line("a").Definition, isUpload ? reconnected : Now, Now, []);
+        foreach (var (i, outcome) in all.Index())
+        {
+            var at = Now.AddHours(i + 1);
+            job = job with { Last = [new(new(job.Name, at, ""), Enum.Parse<Outcome>(outcome), "", at), .. job.Last], FirstUnreported = at.AddHours(1) };
+            var now = isUpload ? reconnected : at;
+            var found = JobIncidents.Judge(job, watch, now.AddHours(-1), now);
+            told.AddRange(found.Alerts);
+            watch = found.Watches.SingleOrDefault() ?? watch;
+            Assert.True(JobIncidents.Judge(job, watch, now.AddHours(-1), now).IsEmpty, "A new scheduler would repeat it.");
+        }
+
+        Assert.Equal(expected, string.Join(' ', told.Select(alert => alert.Kind.Word())));
+    }
+
+    [Fact]
+    public void The_same_failure_on_many_machines_is_one_section_of_a_notification()
+    {
+        var alerts =
+            from node in Nodes
+            let job = Line(node.Name).Definition
+            let failure = new LastOutcome(new(job.Name, Later, ""), Outcome.Failed, "exit code 1", Later)
+            select Assert.Single(JobIncidents.Judge(new JobAlertFacts(job, Now, Now, [failure]), null, Now, Later).Alerts);
+
+        Assert.Equal("2 jobs failed", AlertWords.Title(Assert.Single(AlertWords.ByReason(alerts)), 0));
+    }
+
+    private static List<DueFate> FatesOf(JobView job) => [.. DueFate.Of(job, Accounting.Of(job, new RecordedRange([], []), Now, Later, Later), Later)];
+
+    private static JobView Line(string node, bool once = false) => Job(
+        $"php-{node}", "0 * * * *",
+        $"'crontab': {{'file': '/etc/cron.d/php', 'line': 3, 'nodes': ['{node}'], 'key': 'k', 'digest': 'd', 'once': {(once ? "true" : "false")}}}");
+}
