@@ -19,6 +19,7 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
         List<string> errors = [.. result.Errors.Select(error => error.Message)];
         var verb = root.Subcommands.FirstOrDefault(command => result.GetResult(command) is not null) ?? root;
         if (verb != root && args[0] != verb.Name) errors.Add($"'{verb.Name}' must come before its options.");
+        if (errors.Count == 0 && result.GetValue(syntax.Crontab) is "") errors.Add("--crontab needs the path of a file.");
         if (errors.Count > 0)
         {
             foreach (var error in errors) await console.Error.WriteLineAsync($"dcrond: {error}");
@@ -34,7 +35,8 @@ internal sealed record NodeCommandLine(string[] Files, string[] Settings, bool P
             return new NodeCommandLine([], [], false, NodeExitCode.Configuration);
         }
 
-        string[] settings = [.. options.SettingsOf(result), .. syntax.Webhooks.SelectMany(hook => hook.SettingsOf(result))];
+        var crontab = NodeOptions.AsSetting(CrontabKeys.FileKey, result.GetValue(syntax.Crontab));
+        string[] settings = [.. options.SettingsOf(result), .. crontab, .. syntax.Webhooks.SelectMany(hook => hook.SettingsOf(result))];
         return new NodeCommandLine([.. first, .. options.FilesOf(result)], settings, result.GetValue(syntax.PrintConfig), null);
     }
 

@@ -23,6 +23,7 @@ internal sealed class NodeSyntax
 
         Examples:
           dcrond                                             one node, SQLite under ./data, HTTP on 127.0.0.1:8080
+          dcrond --crontab /app/crontab                      run one crontab and log its output, as in a container
           dcrond init --address host1 --store etcd           set up the first node of a cluster; then run dcrond
           dcrond --set dcron.http.port=8081 --set dcron.data-dir=/var/lib/dcron
           dcrond --config executor.conf --config /etc/dcron/node.conf
@@ -34,7 +35,7 @@ internal sealed class NodeSyntax
         var setup = new SetupCommands(Options, environment, clock);
         Root = new RootCommand(Description)
         {
-            Options.Config, OptionalConfig, Options.Set, Options.DataDir, PrintConfig, setup.Init(), setup.Join(), setup.AdminToken(),
+            Options.Config, OptionalConfig, Options.Set, Options.DataDir, Crontab, PrintConfig, setup.Init(), setup.Join(), setup.AdminToken(),
             CertifyVerb.Create(clock),
             new StoreCommands(Options, environment, clock).Create(), new ServiceCommands(Options, clock).Create(),
         };
@@ -47,6 +48,9 @@ internal sealed class NodeSyntax
     public RootCommand Root { get; }
 
     public NodeOptions Options { get; } = new();
+
+    public Option<string?> Crontab { get; } =
+        new("--crontab") { Description = "Watch and run one user crontab, and log its jobs' output (dcron.crontabs.file)", HelpName = "FILE" };
 
     public Option<bool> PrintConfig { get; } = new("--print-config") { Description = "Print the effective configuration and exit" };
 

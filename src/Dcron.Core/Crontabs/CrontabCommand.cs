@@ -9,7 +9,8 @@ namespace Dcron.Core.Crontabs;
 /// </summary>
 internal static partial class CrontabCommand
 {
-    public static (string Command, string? Stdin) Decode(string raw)
+    /// <param name="unescapesBackslash">Two backslashes become one, as in Debian's cron. Imports keep both.</param>
+    public static (string Command, string? Stdin) Decode(string raw, bool unescapesBackslash = false)
     {
         var command = new StringBuilder();
         var escaped = false;
@@ -17,13 +18,17 @@ internal static partial class CrontabCommand
         {
             var c = raw[i];
             if (c == '%' && !escaped) return (command.ToString(), DecodeInput(raw[(i + 1)..]));
-            if (c == '%') command.Length--;
+            if (c == '%' || (c == '\\' && escaped && unescapesBackslash)) command.Length--;
             command.Append(c);
             escaped = c == '\\' && !escaped;
         }
 
         return (command.ToString(), null);
     }
+
+    /// <summary>Blanks at the end mean nothing to a shell, unless the first is escaped.</summary>
+    public static string Trim(string command, string? stdin) =>
+        stdin is null && !command.TrimEnd(' ', '\t').EndsWith('\\') ? command.TrimEnd(' ', '\t') : command;
 
     /// <summary>Whether the percent sign that ended the command most likely belongs to it: in quotes, in brackets, in a format of date, in an address.</summary>
     /// <param name="raw">The line that <paramref name="command"/> was decoded from.</param>

@@ -56,6 +56,19 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
         return Finish(schedule, rest, format, told, note);
     }
 
+    /// <summary>Splits a line by position alone, as cron does. Missing parts are empty.</summary>
+    public static CrontabEntry Split(string line, bool system)
+    {
+        var start = IsUnlogged(line) ? line[1..] : line;
+        var rest = start;
+        var schedule = TakeSchedule(ref rest) ?? [.. CronFields.Split(start)];
+        var written = string.Join(' ', schedule);
+        string[]? fields = start[0] == '@' ? null : [.. schedule, .. Enumerable.Repeat("", 5 - schedule.Count)];
+        var user = system ? Take(ref rest) : null;
+        var flags = TakeFlags(ref rest);
+        return new CrontabEntry(CrontabTimes.Words.GetValueOrDefault(written, written), fields, user, rest) { Flags = flags };
+    }
+
     /// <summary>What follows the schedule of a line; null where nothing does.</summary>
     public static string? CommandOf(string line)
     {

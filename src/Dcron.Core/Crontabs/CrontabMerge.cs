@@ -14,6 +14,8 @@ public static class CrontabMerge
     private const string VariableField = "work.environment.";
     private const string StdinField = "work.stdin";
     private const string OverlapField = "overlap";
+    private const string TimeoutField = "timeout";
+    private const string AttemptsField = "retry.attempts";
 
     /// <param name="line">Labels in its definition are added to the job's. Target tags, if it has any, replace the job's.</param>
     /// <param name="existing">The job of that name, with unmasked values; null: there is none.</param>
@@ -21,7 +23,8 @@ public static class CrontabMerge
     public static JobDefinition Apply(CrontabJob line, JobDefinition? existing, string? source = null)
     {
         var imported = line.Definition;
-        var fields = WorkFieldsOf(imported).Concat(imported.Overlap == OverlapPolicy.Allow ? [] : [OverlapField]);
+        var fields = WorkFieldsOf(imported).Concat(imported.Overlap == OverlapPolicy.Allow ? [] : [OverlapField])
+            .Concat(imported.Timeout is null ? [] : [TimeoutField]).Concat(imported.Retry.Attempts == 1 ? [] : [AttemptsField]);
         if (existing is null) return ImportRecord.Write(imported, fields, source);
 
         // Without a record, as after an import by release 0.2.0, all variables are taken to be the crontab's.
@@ -40,6 +43,7 @@ public static class CrontabMerge
         var setsZone = line.HasTimeZone || WasSet(CrontabSurroundings.Zone) || existing.Schedule is AfterSchedule;
         // A cooldown requires the policy that -s has set.
         var resetsOverlap = previous.Contains(OverlapField) && existing.Cooldown == TimeSpan.Zero;
+        var setsAttempts = imported.Retry.Attempts > 1 || previous.Contains(AttemptsField);
         return existing with
         {
             Schedule = setsZone ? imported.Schedule : InZone(imported, existing.Schedule.TimeZone),
@@ -47,6 +51,8 @@ public static class CrontabMerge
             Labels = existing.Labels.SetItems(imported.Labels),
             Target = imported.Target.Tags.IsEmpty ? existing.Target : existing.Target with { Tags = imported.Target.Tags },
             Overlap = imported.Overlap != OverlapPolicy.Allow || resetsOverlap ? imported.Overlap : existing.Overlap,
+            Timeout = imported.Timeout is not null || previous.Contains(TimeoutField) ? imported.Timeout : existing.Timeout,
+            Retry = setsAttempts ? existing.Retry with { Attempts = imported.Retry.Attempts } : existing.Retry,
             Work = old with
             {
                 Command = work.Command,

@@ -26,7 +26,12 @@ internal static class CrontabNames
         var program = command.Split(["&&", "||", ";", "|", "{", "}"], StringSplitOptions.TrimEntries)
             .Select(Program)
             .FirstOrDefault(word => word.Length > 0, "");
-        var letters = program.ToLowerInvariant().Select(c => char.IsAsciiLetterOrDigit(c) || c == '_' ? c : '-').ToArray();
+        return ToSlug(program);
+    }
+
+    internal static string ToSlug(string text)
+    {
+        var letters = text.ToLowerInvariant().Select(c => char.IsAsciiLetterOrDigit(c) || c == '_' ? c : '-').ToArray();
         var slug = string.Join('-', new string(letters).Split('-', StringSplitOptions.RemoveEmptyEntries));
         if (slug.Length > MaxSlug) slug = slug[..MaxSlug].Trim('-');
         return slug.Length == 0 ? "job" : slug;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using System.Text.RegularExpressions;
 using Dcron.Core.Definitions;
 using Dcron.Core.Files;
@@ -27,6 +28,32 @@ public static class CrontabReader
         return reading.Result();
     }
 
+    /// <summary>Reads a watched crontab. It takes bytes, because cron accepts comments in any encoding.</summary>
+    /// <param name="memory">From the previous reading of this file.</param>
+    /// <param name="accountExists">Called for the users of a system crontab.</param>
+    public static WatchedReading ReadWatched(ReadOnlySpan<byte> content, WatchedFile file, WatchedMemory memory, Func<string, bool> accountExists) =>
+        new WatchedPass(file, memory, accountExists).Read(file.IsStandalone ? Normalize(content) : content);
+
+    /// <summary>What a node would report about this user crontab. An error that cron knows starts with cron's words, up to the first colon.</summary>
+    public static ImmutableArray<CrontabNote> Check(ReadOnlySpan<byte> content, bool isRoots) =>
+        ReadWatched(content, new WatchedFile("/crontab", "node") { Account = "user", IsRoots = isRoots }, WatchedMemory.None, _ => true).Notes;
+
+    /// <summary>Whether Debian's cron reads a file of this name in <c>/etc/cron.d</c>.</summary>
+    public static bool IsCronFileName(string name) => name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
+
+    private static byte[] Normalize(ReadOnlySpan<byte> content)
+    {
+        try
+        {
+            return Encoding.UTF8.GetBytes(FileText.Decode(content));
+        }
+        catch (UnreadableTextException)
+        {
+            // Latin-1 keeps every byte, so the invalid ones are reported with their line, unless they are in a comment.
+            return Encoding.Latin1.GetBytes(FileText.WithLineFeeds(Encoding.Latin1.GetString(content)));
+        }
+    }
+
     private static void CheckOptions(CrontabOptions options)
     {
         if (options.Prefix.Length > CrontabNames.MaxPrefix || (options.Prefix.Length > 0 && !JobId.TryOf(options.Prefix, out _)))
@@ -49,8 +76,7 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
     private readonly HashSet<string> names = [];
     private readonly Dictionary<string, int> nextNumbers = [];
     private readonly CrontabDocumentCheck documents = new();
-    private string? pinnedName;
-    private bool bare;
+    private CrontabDirectives pending = CrontabDirectives.None;
     private bool written;
 
     // UTC is what a job without a zone has. The writer leaves it out.
@@ -74,28 +100,29 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
             variables.Set(name, value, number, Note);
     }
 
-    // What the writer puts before each line: the name of the job, and whether it is without what cron gives a command.
+    // "once" needs no handling: every imported job runs on one node.
     private void Comment(string text, Action<CrontabSeverity, string> note)
     {
         written |= text.StartsWith(CrontabWriting.Mark, StringComparison.Ordinal);
         var directive = Directive().Match(text);
         if (!directive.Success) return;
 
-        var setting = directive.Groups["setting"].Value.Trim();
-        if (setting == CrontabSurroundings.Bare)
-            bare = true;
-        else if (!setting.StartsWith("name=", StringComparison.Ordinal))
-            note(CrontabSeverity.Error, $"unknown directive '{setting}' after '# dcron:'; expected name=NAME");
-        else if (!JobId.TryOf(setting[5..], out _))
-            note(CrontabSeverity.Error, $"'{setting[5..]}' is not a valid job name: expected {JobId.WhyNot(setting[5..])}");
-        else
-            pinnedName = setting[5..];
+        var read = pending;
+        foreach (var word in CrontabDirectives.Split(directive.Groups["setting"].Value).DefaultIfEmpty(""))
+        {
+            read = read.With(word, out var wrong);
+            if (read is not null) continue;
+            note(CrontabSeverity.Error, wrong ?? $"unknown directive '{word}' after '# dcron:'; {CrontabDirectives.Expected}");
+            return;
+        }
+
+        pending = read;
     }
 
     private void Entry(int number, string line, Action<CrontabSeverity, string> note)
     {
-        var (pinned, isBare) = (pinnedName, bare);
-        (pinnedName, bare) = (null, false);
+        var (directives, pinned) = (pending, pending.Name);
+        pending = CrontabDirectives.None;
         if (CrontabEntry.Read(line, format, told: options.System is not null || options.User is not null, note) is not { } entry) return;
         if (variables.WrongZoneLine is { } zoneLine)
         {
@@ -112,7 +139,8 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
             return;
         }
 
-        if (Define(JobId.Of(name), entry, user, isBare, note) is not { } definition) return;
+        if (Define(JobId.Of(name), entry, user, directives.IsBare, note) is not { } definition) return;
+        definition = directives.ApplyTo(definition, entry.Flags);
         if (documents.FirstProblem(definition) is { } problem)
             note(CrontabSeverity.Warning, $"the API rejects this job, so it cannot be edited or restored; later lines may have the same problem: {problem}");
         names.Add(name);
@@ -152,11 +180,9 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
             Name = name,
             Schedule = schedule,
             Owner = variables.Owner,
-            Overlap = entry.Flags.HasFlag(CrontabFlags.SingleInstance) ? OverlapPolicy.Skip : OverlapPolicy.Allow,
             Work = new ShellWork
             {
-                // Blanks at the end mean nothing to a shell, unless the first is escaped.
-                Command = stdin is null && !command.TrimEnd(' ', '\t').EndsWith('\\') ? command.TrimEnd(' ', '\t') : command,
+                Command = CrontabCommand.Trim(command, stdin),
                 Stdin = stdin,
                 Shell = variables.Shell,
                 WorkingDirectory = isBare ? variables.Home : CrontabSurroundings.FolderOf(variables.Home, user),

@@ -17,7 +17,7 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
 
     public static readonly WatchedCrontabs None = new([], []);
 
-    /// <summary>Jobs whose file or account could not be read since the node started. They cannot run, but they are not deleted.</summary>
+    /// <summary>Jobs that cannot run but are not deleted: their line is broken, their file is unreadable or refused, or cron is running it.</summary>
     public ImmutableArray<JobId> Unreadable { get; init; } = [];
 
     /// <summary>The <c>@reboot</c> lines to start now. The marker of this boot is written, so no later scan lists them again.</summary>
@@ -32,9 +32,16 @@ public sealed record WatchedCrontabs(ImmutableArray<WatchedLine> Lines, Immutabl
 public sealed record WatchedLine(JobDefinition Job, CronLaunch Launch)
 {
     /// <summary>The job as it is stored and sent. Variables and standard input may hold passwords, so they stay in the file.</summary>
-    public JobDefinition Declared => Job with
+    public JobDefinition Declared => Job with { Work = Declare((ShellWork)Job.Work) };
+
+    // cron runs commands with control characters, which a job document cannot hold.
+    private static ShellWork Declare(ShellWork work) => work with
     {
-        Work = (ShellWork)Job.Work with { Environment = ImmutableSortedDictionary<string, string>.Empty, Stdin = null },
+        Command = work.Command?.Any(char.IsControl) == true
+            ? string.Concat(work.Command.Select(c => char.IsControl(c) && c != '\t' ? '\uFFFD' : c))
+            : work.Command,
+        Environment = ImmutableSortedDictionary<string, string>.Empty,
+        Stdin = null,
     };
 }
 

@@ -11,10 +11,12 @@ namespace Dcron.Core.Crontabs;
 /// </summary>
 public static class WatchedNames
 {
+    public const int MaxSlug = JobId.MaxLength - SuffixLength - 1;
+
     private const string Alphabet = "0123456789abcdefghjkmnpqrstvwxyz";
     private const int SuffixLength = 12;
 
-    /// <param name="slug">A valid job name of at most 115 characters.</param>
+    /// <param name="slug">A valid job name of at most <see cref="MaxSlug"/> characters.</param>
     public static JobId Of(string slug, CrontabSource source, string account) => JobId.Of($"{slug}-{Suffix(source, account)}");
 
     /// <summary>Whether the job's name follows from its source and account.</summary>

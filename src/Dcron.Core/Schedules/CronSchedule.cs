@@ -33,7 +33,8 @@ public sealed class CronSchedule : Schedule
     internal bool Spreads { get; private init; }
 
     /// <summary>cron's term for a line whose minute or hour starts with a star.</summary>
-    internal bool IsWildcard => Expression.Split(' ') is [.., var minute, var hour, _, _, _] && (minute[0] == '*' || hour[0] == '*');
+    internal bool IsWildcard =>
+        CronFields.Split(Text[0] == '@' ? Expression : Text) is [.., var minute, var hour, _, _, _] && (minute[0] == '*' || hour[0] == '*');
 
     private bool SkipsGap { get; init; }
 

@@ -10,6 +10,7 @@ using Dcron.Application.Access;
 using Dcron.Application.Alerts;
 using Dcron.Application.Options;
 using Dcron.Application.Webhooks;
+using Dcron.Core.Crontabs;
 using Dcron.Core.Nodes;
 using Dcron.Node.Certificates;
 using Dcron.Node.Discovery;
@@ -120,6 +121,8 @@ internal sealed record NodeConfig
     /// <summary>An absolute path; null: none.</summary>
     public required string? FirstStartCrontab { get; init; }
 
+    public required CrontabSettings Crontabs { get; init; }
+
     public required string LogLevel { get; init; }
     public required string LogFormat { get; init; }
 
@@ -166,7 +169,7 @@ internal sealed record NodeConfig
     public static NodeConfig Load(IReadOnlyCollection<string> files, IEnumerable<string> options, IDictionary environment)
     {
         var warnings = new List<string>();
-        var config = Of(GivenSettings.Of(files, OverlaysOf(options, environment), warnings), isDraft: false);
+        var config = Of(CrontabKeys.WithWritableDataDir(GivenSettings.Of(files, OverlaysOf(options, environment), warnings), warnings), isDraft: false);
         var telemetry = TelemetrySettings.Read(config.Given, environment, warnings);
         return config with { Telemetry = telemetry, Warnings = [.. config.Warnings, .. warnings] };
     }

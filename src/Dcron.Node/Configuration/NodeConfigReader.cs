@@ -57,6 +57,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
         var signIn = new SignInSettingsReader(settings, problems).Read(access.Required, https: secured || httpsFiles is not null);
         if (!secured) CheckBindings(http, httpIsGuarded: httpsFiles is not null && access.Required);
         CheckCrontab(crontab);
+        var crontabs = CrontabKeys.Read(settings, roles, problems, warnings);
         GiveUpOnProblems();
         CheckTimes();
         problems.AddRange(ExecutorKeys.Check(settings));
@@ -93,6 +94,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
             History = history,
             Etcd = etcd,
             FirstStartCrontab = crontab,
+            Crontabs = crontabs,
             LogLevel = Text("dcron.log.level"),
             LogFormat = Text("dcron.log.format"),
             Hocon = ConfigurationFactory.ParseString(settings.ToHocon()),

@@ -63,7 +63,10 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
         }
 
         File.Delete(unfinished);
-        log.LogInformation("Loaded {Count} jobs from {File} because the cluster had no jobs", crontab.Jobs.Length, file);
+        var zones = crontab.Jobs.Select(job => job.Definition.Schedule.TimeZone ?? "UTC").Distinct().DefaultIfEmpty("UTC");
+        log.LogInformation(
+            "Loaded {Count} jobs from {File} because the cluster had no jobs. Time zone: {Zone}. To follow edits and the node's TZ, use 'dcrond --crontab'",
+            crontab.Jobs.Length, file, string.Join(", ", zones));
     }
 
     private async Task<T> WhenSchedulerAnswersAsync<T>(Func<Task<T>> call, CancellationToken cancel)

@@ -36,7 +36,7 @@ public static partial class SmallFile
     public static string? PathOf(SafeFileHandle handle) =>
         OperatingSystem.IsLinux() ? new FileInfo($"/proc/self/fd/{handle.DangerousGetHandle()}").LinkTarget : null;
 
-    private static SafeFileHandle Open(string path)
+    internal static SafeFileHandle Open(string path)
     {
         if (OperatingSystem.IsWindows()) return File.OpenHandle(path);
         // File.OpenHandle would block if the file had just been replaced by a named pipe.

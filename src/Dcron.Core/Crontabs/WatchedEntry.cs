@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+using Dcron.Core.Definitions;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Crontabs;
+
+/// <summary>A valid line of a watched crontab, before it has a job name.</summary>
+/// <param name="Entries">Several if <c>once</c> lines differ only in their schedule.</param>
+/// <param name="Name">From <c># dcron: name=</c>, else from <c>#Ansible:</c>.</param>
+internal sealed record WatchedEntry(
+    int Line, ImmutableArray<CrontabEntry> Entries, ShellWork Work, string? TimeZone, CrontabDirectives Directives, string? Name)
+{
+    private static readonly MisfirePolicy SkipMisfires = MisfirePolicy.Default with { Policy = CatchUp.Skip };
+
+    public string Account => Work.User!;
+
+    public string Command => Work.Command!;
+
+    public string Schedule => string.Join(UnionSchedule.Separator, Ordered.Select(entry => entry.Schedule));
+
+    /// <summary>A hash of everything that the digest covers, except the schedule.</summary>
+    public string Options => Hash(
+    [
+        TimeZone, Account, Command, $"{Directives.Timeout?.Ticks}", $"{Directives.Retries}", $"{(int)Directives.OverlapWith(Flags)}",
+        MailsOnlyFailures ? "n" : "", .. Directives.Labels.Select(label => $"{label.Key}={label.Value}").Order(StringComparer.Ordinal),
+    ]);
+
+    private CrontabFlags Flags => Entries[0].Flags;
+
+    private bool MailsOnlyFailures => Flags.HasFlag(CrontabFlags.MailOnlyOnFailure);
+
+    private IEnumerable<CrontabEntry> Ordered => Entries.DistinctBy(entry => entry.Schedule).OrderBy(entry => entry.Schedule, StringComparer.Ordinal);
+
+    /// <summary>Keys and digests are compared between releases, so neither this hash nor its inputs may change.</summary>
+    public static string Hash(params string?[] parts) =>
+        Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(string.Join('\0', parts))).AsSpan(0, 16));
+
+    /// <summary>Null: the joined schedule is too long.</summary>
+    public WatchedLine? Define(WatchedFile file, KnownLine identity)
+    {
+        // H and ~ depend on the job name, which is equal on all nodes for a once line.
+        var name = identity.NameIn(file);
+        var parts = Ordered
+            .Select(entry => entry.Fields is null ? entry.Schedule : CrontabTimes.TranslateWatched(entry.Fields, name, !file.IsStandalone, (_, _) => { }))
+            .Where(part => part != ManualSchedule.Word).DefaultIfEmpty(ManualSchedule.Word);
+        if (!ScheduleParser.TryParse(string.Join($" {UnionSchedule.Separator} ", parts), TimeZone, name, out var schedule, out _)) return null;
+
+        var job = new JobDefinition
+        {
+            Name = name,
+            Schedule = schedule.WithCronDaylightSaving(),
+            Work = Work,
+            Misfire = SkipMisfires,
+            CopyOutput = file.IsStandalone ? [new OutputCopy(OutputPlace.Log)] : [],
+            Crontab = new CrontabSource
+            {
+                File = file.Path, Line = Line, Key = identity.Key, Digest = Hash(Schedule, Options), Nodes = [file.Node], IsLocal = !Directives.IsOnce,
+            },
+        };
+        return new WatchedLine(Directives.ApplyTo(job, Flags), new CronLaunch
+        {
+            LineCommand = Entries[0].Command,
+            Sendmail = file.IsStandalone ? null : file.Sendmail,
+            MailsOnlyFailures = MailsOnlyFailures,
+            MayUseSecrets = file.IsRoots,
+            InheritsEnvironment = file.IsStandalone,
+        });
+    }
+}

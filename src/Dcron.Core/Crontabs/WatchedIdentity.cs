@@ -1,0 +1,70 @@
+using static Dcron.Core.Crontabs.WatchedEntry;
+
+namespace Dcron.Core.Crontabs;
+
+/// <summary>Decides which job each line of a watched crontab is. Line numbers never count.</summary>
+internal static class WatchedIdentity
+{
+    /// <summary>Joins the <c>once</c> lines that differ only in their schedule.</summary>
+    public static List<WatchedEntry> Join(List<WatchedEntry> entries) =>
+    [
+        .. entries.GroupBy(entry => entry.Directives.IsOnce ? (0, entry.Name, entry.Options, entry.Work) : (entry.Line, null, "", entry.Work))
+            .Select(equal => equal.First() with { Entries = [.. equal.SelectMany(entry => entry.Entries)] }),
+    ];
+
+    /// <summary>One identity for each entry, with distinct keys within an account.</summary>
+    public static KnownLine[] Assign(List<WatchedEntry> entries, WatchedFile file, IReadOnlyList<KnownLine> before)
+    {
+        var lines = entries.Select(Describe).ToArray();
+        var free = before.Where(line => line.Command.Length > 0).ToList();
+        Match(lines, free, line => line.Schedule + line.Command, mustBeUnique: false);
+        Match(lines, free, line => line.Command, mustBeUnique: false);
+        Match(lines, free, line => line.Schedule + line.Program, mustBeUnique: true);
+
+        var taken = lines.Select(line => (line.Account, line.Key)).ToHashSet();
+        var counters = new Dictionary<(string, string), int>();
+        for (var i = 0; i < lines.Length; i++)
+        {
+            if (lines[i].Key.Length > 0) continue;
+            var (account, basis) = (entries[i].Account, BasisOf(entries[i], file));
+            var counter = counters.GetValueOrDefault((account, basis));
+            while (!taken.Add((account, Hash(basis, $"{counter}")))) counter++;
+            counters[(account, basis)] = counter;
+            lines[i] = lines[i] with { Key = Hash(basis, $"{counter}") };
+        }
+
+        return lines;
+    }
+
+    // Without IsRoots, alice's own crontab could join a once line that root wrote for her in /etc/cron.d/alice.
+    private static string BasisOf(WatchedEntry entry, WatchedFile file) => Hash(
+        entry.Directives.IsOnce ? $"once {(file.IsRoots ? "root" : "user")} {file.Group}" : "plain",
+        entry.Name is { } name ? $"name {name}" : $"command {entry.Command}");
+
+    private static KnownLine Describe(WatchedEntry entry)
+    {
+        var slug = entry.Name is { } name ? WatchedSlugs.OfName(name) : WatchedSlugs.OfCommand(entry.Command);
+        var line = new KnownLine(entry.Account, "", slug, entry.Directives.IsOnce, "", "", "", IsBroken: false);
+        if (line.IsOnce || entry.Name is not null) return line;
+        return line with { Schedule = Hash(entry.Schedule), Command = Hash(entry.Command), Program = Hash(slug) };
+    }
+
+    // Equal lines pair in the order of the file.
+    private static void Match(KnownLine[] lines, List<KnownLine> free, Func<KnownLine, string> by, bool mustBeUnique)
+    {
+        var candidates = free.ToLookup(line => (line.Account, by(line)));
+        var open = Enumerable.Range(0, lines.Length).Where(i => lines[i] is { Key: "", Command: not "" }).ToLookup(i => (lines[i].Account, by(lines[i])));
+        var used = new HashSet<KnownLine>();
+        foreach (var equal in open)
+        {
+            if (mustBeUnique && (equal.Skip(1).Any() || candidates[equal.Key].Skip(1).Any())) continue;
+            foreach (var (i, old) in equal.Zip(candidates[equal.Key]))
+            {
+                lines[i] = lines[i] with { Key = old.Key, Slug = old.Slug };
+                used.Add(old);
+            }
+        }
+
+        free.RemoveAll(used.Contains);
+    }
+}

@@ -1,0 +1,224 @@
+using System.Collections.Immutable;
+using System.Text;
+using System.Text.Json;
+using System.Text.Unicode;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Crontabs;
+
+/// <summary>
+/// One pass over a watched crontab. It shares the import's parsers for entries, times, variables and commands, but guesses nothing: a line
+/// means what it means to Debian's cron.
+/// </summary>
+internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<string, bool> accountExists)
+{
+    // Debian's limits. Its count of lines allows for the header that the crontab command writes.
+    private const int MaxCommandBytes = 998;
+    private const int MaxFileLines = 10_003;
+
+    private const int MaxLineBytes = 32 * 1024;
+
+    private static readonly JobId AnyName = JobId.Of("job");
+
+    private readonly List<WatchedEntry> entries = [];
+    private readonly List<CrontabNote> notes = [];
+    private readonly List<string> brokenLines = [];
+    private readonly WatchedComments comments = new(file);
+    private ImmutableSortedDictionary<string, string> variables = ImmutableSortedDictionary<string, string>.Empty;
+    private string? zone = file.TimeZone;
+    private bool cronRejects;
+    private int number;
+
+    private bool IsStrict => !file.IsStandalone;
+
+    private int MaxJobs => file.IsRoots ? WatchedCrontabs.MaxLines : WatchedFile.MaxJobsPerUser;
+
+    public WatchedReading Read(ReadOnlySpan<byte> content)
+    {
+        foreach (var range in content.Split((byte)'\n'))
+        {
+            number++;
+            var bytes = content[range].TrimStart(" \t"u8);
+            if (bytes.IsEmpty) continue;
+            if (number > MaxFileLines)
+            {
+                Reject("too many lines: a crontab can have at most 10000");
+                break;
+            }
+
+            var line = Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, MaxLineBytes)]);
+            if (line[0] == '#') comments.Read(number, line, Warn);
+            else if (!ReadLine(line, bytes, isTerminated: range.End.Value < content.Length)) brokenLines.Add(line);
+        }
+
+        if (comments.PendingLine is { } dangling) Note(dangling, CrontabSeverity.Warning, "the directive has no effect: put it above its line");
+        return Finish();
+    }
+
+    private bool ReadLine(string line, ReadOnlySpan<byte> bytes, bool isTerminated)
+    {
+        if (IsStrict && !isTerminated) return Reject("missing newline before EOF: end the last line with a line break");
+        if (line[0] == '\uFEFF') return Reject("bad minute: the line starts with a byte order mark; save the file as UTF-8 without one");
+        if (line == "\r") return Reject("bad minute: the file has Windows line endings; convert it with dos2unix");
+        if (bytes.Contains((byte)0)) return Reject("bad minute: the line contains NUL characters; save the file as UTF-8");
+        if (CrontabVariables.TryRead(line.TrimEnd(' ', '\t', '\r'), out var variable, out var value, out var wrong))
+        {
+            if (!Utf8.IsValid(bytes)) Warn("the value is not valid UTF-8, so commands get replacement characters; convert the file with iconv");
+            if (bytes.Length > MaxLineBytes) Warn($"the value is cut off, because the line is longer than {MaxLineBytes} bytes");
+            SetVariable(variable, value, written: line[(line.IndexOf('=') + 1)..].Trim(), wrong);
+            return true;
+        }
+
+        var (directives, name) = comments.Take();
+        if (bytes.Length > MaxLineBytes) return Reject($"command too long: a line can have at most {MaxLineBytes} bytes; move it to a script");
+        var entry = CrontabEntry.Split(line, system: file.Account is null);
+        if (!CheckSchedule(entry) || !CheckCommand(entry, line)) return false;
+        if (!Utf8.IsValid(bytes)) return Skip("the command is not valid UTF-8; convert the file with iconv, or move the command to a script");
+        if (entries.Count >= MaxJobs) return Skip($"this crontab can have at most {MaxJobs} jobs");
+        if (directives.IsOnce && entry.Schedule.Equals(ClusterStartSchedule.Word, StringComparison.OrdinalIgnoreCase))
+        {
+            Warn("'once' cannot be used with @reboot, so the line runs on every machine that has it; remove the directive");
+            directives = directives with { IsOnce = false };
+        }
+
+        entries.Add(new WatchedEntry(number, [entry], WorkOf(entry), zone, directives, name));
+        return true;
+    }
+
+    private void SetVariable(string name, string value, string written, string? wrong)
+    {
+        if (wrong is not null) Reject($"bad minute: invalid variable: {wrong}");
+        else if (IsStrict && written.Length == 0) Reject("bad minute: an empty value needs quotes, as in MAILTO=\"\"");
+        if (name.Contains('='))
+        {
+            Reject("bad minute: a variable name cannot contain '='");
+            return;
+        }
+
+        // cron also trims inside the quotes, and then removes a second pair.
+        value = value.TrimEnd(' ', '\t');
+        if (value is ['"', .., '"'] or ['\'', .., '\'']) value = value[1..^1];
+        // A broken value stays as it is written: without the variable, "rm -r $DIR/*" would do more harm.
+        variables = variables.SetItem(name, wrong is null ? value : written);
+        if (!file.IsRoots && value.Contains(SecretReferences.Opening, StringComparison.Ordinal))
+            Warn("the secret reference is passed as plain text: only root's crontabs can use secrets");
+        if (name != CrontabSurroundings.Zone) return;
+
+        var isKnown = ZoneNames.IsIana(value) && TimeZones.OffsetsOf(value) is not null;
+        if (!isKnown && value.Length > 0) Warn("CRON_TZ is not an IANA time zone such as Europe/Berlin, so the following lines use the machine's zone");
+        zone = !isKnown ? file.TimeZone : value is "UTC" or "Etc/UTC" ? null : value;
+    }
+
+    private bool CheckSchedule(CrontabEntry entry)
+    {
+        if (entry.Fields is { } fields) return CrontabTimes.TranslateWatched(fields, AnyName, IsStrict, Report) is not null;
+        var word = entry.Schedule.Split(' ')[0];
+        var isCronSpelling = !word.Any(char.IsAsciiLetterUpper) && !word.Contains(UnionSchedule.Separator);
+        return ((isCronSpelling || !IsStrict) && ScheduleParser.TryParse(entry.Schedule, zone, AnyName, out _, out _))
+            || Reject("bad time specifier: expected @reboot, @hourly, @daily, @weekly, @monthly, @yearly, or an interval such as @every 30s");
+
+        void Report(CrontabSeverity severity, string message)
+        {
+            if (severity == CrontabSeverity.Error) Reject(message);
+            else Warn(message);
+        }
+    }
+
+    private bool CheckCommand(CrontabEntry entry, string line)
+    {
+        if (entry.User is "" || (entry is { User: not null, Command: "" } && line[^1] is not (' ' or '\t')))
+            return Reject("bad command: a system crontab needs a user and a command after the schedule");
+        if (entry is { User: null, Command: ['*', ..] }) return Reject("bad command: a schedule has five fields; for seconds, write @every 30s");
+        if (IsStrict && Encoding.UTF8.GetByteCount(entry.Command) > MaxCommandBytes)
+            return Reject($"command too long: cron allows {MaxCommandBytes} bytes; move it to a script");
+        if (entry.User is { } user && !accountExists(user))
+        {
+            Reject("bad username: the user after the schedule does not exist, or the lookup failed");
+            // An unreachable directory server looks the same. Each launch looks the user up again.
+            if (!memory.Lines.Any(known => known.Account == user)) return false;
+        }
+
+        if (entry.Command is "" or ['%', ..])
+        {
+            Warn("the line has no command");
+            return false;
+        }
+
+        if (line[^1] == '\r') Warn("the command ends with a carriage return, which the shell receives, as under cron; convert the file with dos2unix");
+        if (WatchedComments.HasDirective(entry.Command)) Warn("a directive after the command has no effect: put it on its own line above");
+        return true;
+    }
+
+    private ShellWork WorkOf(CrontabEntry entry)
+    {
+        var (command, stdin) = CrontabCommand.Decode(entry.Command, unescapesBackslash: true);
+        return new ShellWork
+        {
+            Command = CrontabCommand.Trim(command, stdin),
+            Stdin = stdin,
+            Shell = variables.GetValueOrDefault(CrontabSurroundings.Shell) is { Length: > 0 } shell ? shell : null,
+            WorkingDirectory = variables.GetValueOrDefault("HOME") is { Length: > 0 } home ? home : null,
+            Environment = variables,
+            User = entry.User ?? file.Account,
+            Pam = file.Pam && !file.IsStandalone,
+        };
+    }
+
+    private WatchedReading Finish()
+    {
+        if (cronRejects && IsStrict && !memory.WasValid) return new WatchedReading([], [.. notes], memory, IsIgnored: true);
+
+        var joined = WatchedIdentity.Join(entries);
+        var (lines, known, names) = (new List<WatchedLine>(), new List<KnownLine>(), new HashSet<(string, string)>());
+        foreach (var (entry, identity) in joined.Zip(WatchedIdentity.Assign(joined, file, memory.Lines)))
+        {
+            number = entry.Line;
+            if (entry.Directives.Name is { } name && !names.Add((entry.Account, name)))
+                Warn($"an earlier line is also named {name}, so their order decides which job is which; rename one");
+            var line = entry.Define(file, identity);
+            if ((line is null ? "schedule" : InvalidField(line.Declared)) is { } field)
+            {
+                Skip($"the job's {field} is too long or has invalid characters");
+                brokenLines.Add(entry.Command);
+                continue;
+            }
+
+            lines.Add(line!);
+            known.Add(identity);
+        }
+
+        // A job that disappears in the edit that breaks a line is probably that line.
+        var broken = brokenLines.Count == 0 ? "" : WatchedEntry.Hash([.. brokenLines]);
+        var present = known.Select(line => (line.Account, line.Key)).ToHashSet();
+        var kept = memory.Lines.Where(old => broken.Length > 0 && (old.IsBroken || broken != memory.BrokenLines) && !present.Contains((old.Account, old.Key)));
+        known.AddRange(kept.Take(MaxJobs - known.Count).Select(old => old with { IsBroken = true }));
+        var next = new WatchedMemory(memory.WasValid || lines.Count > 0, broken, known);
+        return new WatchedReading([.. lines], [.. notes.Distinct().OrderBy(note => note.Line)], next, IsIgnored: false);
+    }
+
+    // The trash and earlier revisions are read from documents.
+    private static string? InvalidField(JobDefinition job) =>
+        JobDocument.TryRead(JsonElement.Parse(JobDocument.ToJson(job)), null, out _, out var problems) ? null : problems[0].Field;
+
+    /// <summary>Reports an error for which cron ignores the whole file.</summary>
+    private bool Reject(string message)
+    {
+        cronRejects = true;
+        Note(number, CrontabSeverity.Error, message);
+        return false;
+    }
+
+    /// <summary>Reports a line that cron would run, but Dcron cannot.</summary>
+    private bool Skip(string message)
+    {
+        Note(number, CrontabSeverity.Error, $"the line does not run: {message}");
+        return false;
+    }
+
+    private void Warn(string message) => Note(number, CrontabSeverity.Warning, message);
+
+    private void Note(int line, CrontabSeverity severity, string message) => notes.Add(new CrontabNote(line, severity, message, ""));
+}

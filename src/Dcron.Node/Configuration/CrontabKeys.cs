@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Nodes;
+using Dcron.Node.Hocon;
+using Dcron.Runners.Crontabs;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Node.Configuration;
+
+/// <summary>Reads the section <c>dcron.crontabs</c>.</summary>
+internal static class CrontabKeys
+{
+    public const string FileKey = Section + ".file";
+
+    private const string Section = "dcron.crontabs";
+    private const string SystemKey = Section + ".system";
+    private const string SpoolKey = Section + ".spool";
+
+    public static CrontabSettings Read(Settings settings, ImmutableArray<string> roles, List<Problem> problems, List<string> warnings)
+    {
+        var read = new CrontabSettings
+        {
+            System = [.. (settings.Find(SystemKey)?.List ?? []).Select(path => FullPath(SystemKey, path)).OfType<string>().Distinct()],
+            Spool = PathAt(SpoolKey),
+            File = PathAt(FileKey),
+            Group = settings.Find(Section + ".group")?.Text ?? "",
+            Sendmail = PathAt(Section + ".sendmail"),
+        };
+        if (!read.WatchesAny) return read;
+
+        if (OperatingSystem.IsWindows())
+            problems.Add(new Problem(Section, "watched crontabs are not supported on Windows; load the file with 'dcron crontab import'"));
+        if (!roles.Contains(NodeRoles.Executor))
+            problems.Add(new Problem(Section, "a node needs the executor role to watch crontabs; add it to akka.cluster.roles, or remove these settings"));
+        if (read.File is { } file && !File.Exists(file))
+            problems.Add(new Problem(FileKey, $"{file} {(Directory.Exists(file) ? "is a directory" : "does not exist")}: expected a crontab file"));
+        if (read.Spool is { } spool && (File.Exists(spool) || read.System.Contains(spool)))
+            problems.Add(new Problem(SpoolKey, $"{spool} is invalid: expected a directory that holds only users' crontabs", "/var/spool/cron/crontabs"));
+        foreach (var path in read.System.Append(read.Spool).Where(path => path is not null && !Path.Exists(path)))
+            warnings.Add($"{path} ({Section}) does not exist. It is read as soon as it is created");
+        return read;
+
+        string? PathAt(string key) => FullPath(key, settings.Find(key)?.Text ?? "");
+
+        string? FullPath(string key, string path)
+        {
+            if (!path.Any(char.IsControl)) return path.Length == 0 ? null : Path.TrimEndingDirectorySeparator(HoconFile.FullPath(path));
+            problems.Add(new Problem(key, "is invalid: a path cannot contain control characters"));
+            return null;
+        }
+    }
+
+    /// <summary>Adds a temporary data directory if <c>dcrond --crontab</c> was given none and cannot write the default one.</summary>
+    public static List<Setting> WithWritableDataDir(List<Setting> given, List<string> warnings)
+    {
+        if (OperatingSystem.IsWindows() || given.Exists(setting => setting.Path == ConfigLayers.DataDirKey)) return given;
+        if (given.FindLast(setting => setting.Path == FileKey)?.Text is not { Length: > 0 } file || !File.Exists(file)) return given;
+
+        const int writeAndSearch = 2 | 1; // W_OK | X_OK
+        var usual = ConfigLayers.DataDirOf(given);
+        if (LibC.access(Path.Exists(usual) ? usual : Path.GetDirectoryName(usual)!, writeAndSearch) == 0 || File.Exists(NodeFile.In(usual))) return given;
+
+        // The name is fixed, so that a restarted node finds its state. A container with a read-only root still has /dev/shm.
+        var name = $"dcron-{LibC.geteuid()}-{StableHash.Of(HoconFile.FullPath(file)) >> 32:x8}";
+        string[] candidates = [Path.Join(Path.GetTempPath(), name), Path.Join("/dev/shm", name)];
+        if (Array.Find(candidates, TryCreatePrivate) is not { } folder) return given;
+        warnings.Add($"{usual} is not writable, so the history is stored in {folder}. To keep it, pass --data-dir");
+        return [.. given, new Setting(ConfigLayers.DataDirKey, folder, null, "derived")];
+    }
+
+    // Another user could have created it first.
+    private static bool TryCreatePrivate(string folder)
+    {
+        try
+        {
+            PrivateFile.CreateFolder(folder);
+            return FileStatus.Of(folder, followLinks: false) is { IsDirectory: true } status && status.Owner == LibC.geteuid()
+                && (status.Permissions & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) == UnixFileMode.None;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using System.Runtime.InteropServices;
+using Microsoft.Win32.SafeHandles;
+
+namespace Dcron.Runners.Crontabs;
+
+/// <summary>
+/// The flock by which cron daemons exclude each other, and cron's <c>@reboot</c> marker. cron writes its pid into the locked file. Dcron leaves
+/// it empty, which shows who held it last, and keeps cron's init script from signalling the node.
+/// </summary>
+internal sealed partial class CronLock(CrontabMachine machine) : IDisposable
+{
+    private const int WouldBlock = 11; // EWOULDBLOCK
+    private const int ExclusiveWithoutWaiting = 2 | 4; // LOCK_EX | LOCK_NB
+
+    private readonly string path = Path.Join(machine.Root, "run/crond.pid");
+    private SafeFileHandle? held;
+    private bool cronHasRun;
+
+    public bool IsHeld => held is not null;
+
+    public bool IsCronRunning { get; private set; }
+
+    public string? Problem { get; private set; }
+
+    public string? MarkerProblem { get; private set; }
+
+    public void Refresh()
+    {
+        try
+        {
+            // cron's init script deletes the file, and a lock on a deleted file excludes nobody.
+            var present = FileStatus.Of(path);
+            if (held is null || !FileStatus.Of(held).IsSameFile(present)) Acquire(isNew: present is null);
+            // Only after the caller has had a result with CronHasRun, so that a crash cannot lose it.
+            else if (!cronHasRun && present!.Size > 0) RandomAccess.SetLength(held, 0);
+            (IsCronRunning, Problem) = (false, null);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Dispose();
+            IsCronRunning = e.HResult == WouldBlock;
+            cronHasRun |= IsCronRunning;
+            Problem = IsCronRunning
+                ? $"{path}: a cron daemon is running (or another node holds its lock), so Dcron does not run cron's own crontabs. Stop and disable cron"
+                : $"{path}: cannot take cron's lock, so Dcron does not run cron's own crontabs. Run the node as root, or watch other paths. {e.Message}";
+        }
+    }
+
+    /// <summary>True once after the lock has passed from a cron daemon, or from an unknown holder, to this node.</summary>
+    public bool TakeCronHasRun()
+    {
+        if (!IsHeld || !cronHasRun) return false;
+        cronHasRun = false;
+        return true;
+    }
+
+    /// <summary>Whether this call created the marker, so that nobody has run the <c>@reboot</c> lines since the boot.</summary>
+    public bool ClaimReboot()
+    {
+        var marker = Path.Join(machine.Root, "run/crond.reboot");
+        try
+        {
+            if (Path.Exists(marker)) return false;
+            File.OpenHandle(marker, FileMode.CreateNew, FileAccess.Write).Dispose();
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            MarkerProblem = $"{marker}: cannot create the file, so @reboot lines did not run. Fix this and restart the node. {e.Message}";
+            return false;
+        }
+    }
+
+    public void Dispose()
+    {
+        held?.Dispose();
+        held = null;
+    }
+
+    private void Acquire(bool isNew)
+    {
+        Dispose();
+        // The runtime opens it close-on-exec. It also locks it, unless its file locking is turned off.
+        held = File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        if (flock((int)held.DangerousGetHandle(), ExclusiveWithoutWaiting) != 0)
+        {
+            var error = Marshal.GetLastPInvokeError();
+            throw new IOException(Marshal.GetPInvokeErrorMessage(error), error);
+        }
+
+        cronHasRun |= isNew || RandomAccess.GetLength(held) > 0;
+    }
+
+    [LibraryImport("libc", SetLastError = true)]
+    private static partial int flock(int handle, int operation);
+}

@@ -1,0 +1,48 @@
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Crontabs;
+
+/// <summary>What the watcher needs from the machine besides the crontabs. A value, so that tests never touch the real cron's files.</summary>
+internal sealed record CrontabMachine
+{
+    /// <summary>The directory that holds <c>etc</c>, <c>run</c> and <c>var</c>.</summary>
+    public string Root { get; init; } = "/";
+
+    public uint NodeUid { get; init; } = LibC.geteuid();
+
+    public string? ZoneVariable { get; init; } = Environment.GetEnvironmentVariable("TZ");
+
+    /// <summary>Returns null if the account does not exist or the lookup failed: the C library does not reliably tell them apart.</summary>
+    public Func<string, uint?> FindUid { get; init; } = name => Find(() => Account.Find(name))?.Uid;
+
+    public Func<string?> FindOwnName { get; init; } = () => Find(Account.FindNodesOwn)?.Name;
+
+    public Func<TimeProvider, string> Boot { get; init; } = clock => BootId.Current(clock, new BootClock());
+
+    /// <summary>When process 1 started. Containers share their host's boot id, but each start has a new process 1.</summary>
+    public long ContainerStart { get; init; } = ProcessStat.Of(1)?.Started ?? 0;
+
+    /// <summary>On a node that is not root, its own user has the same power over it.</summary>
+    public bool CountsAsRoot(uint uid) => uid == 0 || uid == NodeUid;
+
+    /// <summary>Whether a cron daemon would read this file, or the files in this directory.</summary>
+    /// <exception cref="IOException"/>
+    public bool IsCronPath(string path)
+    {
+        string[] own = ["etc/crontab", "etc/cron.d", "var/spool/cron"];
+        string[] spellings = [RealPath.Of(path), RealPath.KeepingName(path)];
+        return own.Any(each => spellings.Any(real => RealPath.IsWithin(real, Path.Join(Root, each))));
+    }
+
+    private static Account? Find(Func<Account?> lookup)
+    {
+        try
+        {
+            return lookup();
+        }
+        catch (CannotStartException)
+        {
+            return null;
+        }
+    }
+}

@@ -1,0 +1,65 @@
+using Dcron.Core.Crontabs;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Runners.Crontabs;
+
+/// <summary>A crontab as it was on disk at one moment.</summary>
+/// <param name="Entry">The directory entry, which may be a symbolic link; null: there is none.</param>
+/// <param name="Target">The opened file; null: there is none.</param>
+/// <param name="Content">Empty unless it is a regular file within the size limit.</param>
+internal sealed record CrontabSnapshot(FileStatus? Entry, FileStatus? Target, byte[] Content)
+{
+    /// <summary>It is missing, empty or ends within a line, as a file does while it is rewritten.</summary>
+    public bool LooksUnfinished => Target is null or { IsRegular: true, Size: <= WatchedFile.MaxBytes } && Content is not [.., (byte)'\n'];
+
+    /// <summary>Null: it changed while it was read.</summary>
+    /// <exception cref="IOException"/>
+    public static CrontabSnapshot? Take(string path)
+    {
+        var (entry, target) = Stat(path);
+        // Opening a device can have side effects.
+        if (target is not { IsRegular: true, Size: <= WatchedFile.MaxBytes }) return new(entry, target, []);
+
+        using var handle = SmallFile.Open(path);
+        if (FileStatus.Of(handle) != target) return null;
+        using var stream = new FileStream(handle, FileAccess.Read, bufferSize: 0);
+        var content = new byte[target.Size];
+        var isWhole = stream.ReadAtLeast(content, content.Length, throwOnEndOfStream: false) == content.Length;
+        return isWhole && FileStatus.Of(handle) == target && FileStatus.Of(path, followLinks: false) == entry ? new(entry, target, content) : null;
+    }
+
+    /// <exception cref="IOException"/>
+    public bool IsCurrent(string path) => Stat(path) == (Entry, Target);
+
+    /// <summary>Why the file must not run; null: it may. These are the rules of Debian's cron.</summary>
+    /// <param name="account">The uid of a spool file's user.</param>
+    public string? Refusal(WatchedFile file, uint? account, CrontabMachine machine)
+    {
+        if (Entry is null || Target is null) return "it is a broken symbolic link; repair or remove it";
+        if (!Target.IsRegular) return "it is not a regular file";
+        if (Target.Size > WatchedFile.MaxBytes) return $"it is larger than {WatchedFile.MaxBytes / 1024} KiB";
+        if (file.IsStandalone) return null;
+
+        if (file.Account is null)
+        {
+            if (!machine.CountsAsRoot(Target.Owner)) return "wrong file owner; run chown root on it";
+            if (!machine.CountsAsRoot(Entry.Owner)) return "wrong symbolic link owner; run chown -h root on it";
+            if ((Target.Permissions & (UnixFileMode.GroupWrite | UnixFileMode.OtherWrite)) != UnixFileMode.None)
+                return "insecure mode (writable by group or others); run chmod go-w on it";
+        }
+        else
+        {
+            if (Entry.IsLink) return "a user's crontab cannot be a symbolic link; install it with the crontab command";
+            if (Target.Owner != account && !machine.CountsAsRoot(Target.Owner)) return $"wrong file owner; run chown {file.Account} on it";
+            if (Target.Permissions != (UnixFileMode.UserRead | UnixFileMode.UserWrite)) return "insecure mode; run chmod 600 on it";
+        }
+
+        return Target.Links > 1 ? "it has more than one hard link; replace it with a copy" : null;
+    }
+
+    private static (FileStatus? Entry, FileStatus? Target) Stat(string path)
+    {
+        var entry = FileStatus.Of(path, followLinks: false);
+        return (entry, entry is { IsLink: true } ? FileStatus.Of(path) : entry);
+    }
+}

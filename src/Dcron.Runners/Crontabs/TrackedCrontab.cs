@@ -1,0 +1,128 @@
+using System.Collections.Immutable;
+using System.Text.RegularExpressions;
+using Dcron.Core.Crontabs;
+
+namespace Dcron.Runners.Crontabs;
+
+/// <summary>Follows one crontab: waits until a change is stable, then reads it. A failure to read leaves its lines as they are.</summary>
+internal sealed class TrackedCrontab(WatchedFile file, WatchedMemory memory, CrontabMachine machine, TimeProvider clock)
+{
+    private const int MaxProblems = 10;
+
+    // With one scan per second, these are the next scan and the third one.
+    private static readonly TimeSpan SettleTime = TimeSpan.FromSeconds(0.5);
+    private static readonly TimeSpan UnfinishedSettleTime = TimeSpan.FromSeconds(2.5);
+
+    private static readonly TimeSpan LookupRetry = TimeSpan.FromSeconds(3);
+
+    private readonly Dictionary<string, uint?> lookups = [];
+    private CrontabSnapshot? accepted;
+    private CrontabSnapshot? pending;
+    private long pendingSince;
+    private long lookedUpAt;
+    private uint? lastUid;
+    private string? readError;
+    private List<string> problems = [];
+
+    public WatchedFile File { get; private set; } = file;
+
+    public WatchedMemory Memory { get; private set; } = memory;
+
+    public ImmutableArray<WatchedLine> Lines { get; private set; } = [];
+
+    public required bool IsCronPath { get; init; }
+
+    public IEnumerable<string> Problems => readError is null ? problems : problems.Prepend(readError);
+
+    public bool HasResult => accepted is not null || readError is not null;
+
+    public bool IsGone => accepted is { Entry: null } && pending is null && readError is null;
+
+    /// <param name="isFirstScan">An old file is then taken without a second look.</param>
+    /// <returns>Whether its lines or its memory may have changed.</returns>
+    public bool Refresh(string? zone, bool isFirstScan)
+    {
+        try
+        {
+            var stable = Poll(isFirstScan);
+            readError = null;
+            if ((stable ?? accepted) is not { } snapshot || (stable is null && zone == File.TimeZone && !HasAccountAppeared())) return false;
+            File = File with { TimeZone = zone };
+            Read(snapshot);
+            accepted = snapshot;
+            return true;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or RegexMatchTimeoutException)
+        {
+            readError = $"{File.Path}: cannot read the file, so changes to it have no effect: {e.Message}";
+            return false;
+        }
+    }
+
+    private CrontabSnapshot? Poll(bool isFirstScan)
+    {
+        if (pending is null && accepted?.IsCurrent(File.Path) == true) return null;
+        if (CrontabSnapshot.Take(File.Path) is not { } now) return null;
+
+        // By content, so that a file which is rewritten unchanged every second still settles.
+        if (pending is null || !pending.Content.AsSpan().SequenceEqual(now.Content)) pendingSince = clock.GetTimestamp();
+        pending = now;
+        var wait = now.LooksUnfinished ? UnfinishedSettleTime : SettleTime;
+        var age = clock.GetUtcNow() - DateTimeOffset.UnixEpoch.AddTicks((now.Target?.Modified ?? 0) / TimeSpan.NanosecondsPerTick);
+        if (clock.GetElapsedTime(pendingSince) < wait && !(isFirstScan && age.Duration() >= wait)) return null;
+        pending = null;
+        return now;
+    }
+
+    private void Read(CrontabSnapshot snapshot)
+    {
+        lookups.Clear();
+        if (snapshot.Entry is null || (snapshot.Target is { IsDirectory: true } && !File.IsStandalone))
+        {
+            (Lines, Memory, problems) = ([], WatchedMemory.None, File.IsStandalone ? [$"{File.Path}: the file does not exist"] : []);
+            return;
+        }
+
+        if (File is { IsStandalone: false, Account: { } account })
+        {
+            lastUid = Lookup(account) ?? lastUid;
+            if (lastUid is not { } uid)
+            {
+                // Debian's crontab command leaves files named tmp.* behind.
+                var isTemporary = account.StartsWith("tmp.", StringComparison.Ordinal);
+                problems = isTemporary ? [] : [$"{File.Path}: the file does not run: its user does not exist, or the lookup failed"];
+                return;
+            }
+
+            File = File with { IsRoots = machine.CountsAsRoot(uid) };
+        }
+
+        if (snapshot.Refusal(File, lastUid, machine) is { } refusal)
+        {
+            (Lines, problems) = ([], [$"{File.Path}: the file does not run: {refusal}"]);
+            return;
+        }
+
+        var reading = CrontabReader.ReadWatched(snapshot.Content, File, Memory, user => Lookup(user) is not null);
+        (Lines, Memory) = (reading.Lines, reading.Memory);
+        problems = [.. reading.Notes.OrderByDescending(note => note.Severity).Take(MaxProblems).Select(note => $"{File.Path}:{note.Line}: {note.Message}")];
+        if (reading.IsIgnored) problems[0] += ". As under cron, no line of this file runs until its errors are fixed";
+        if (reading.Notes.Length > MaxProblems) problems.Add($"{File.Path}: {reading.Notes.Length - MaxProblems} more problems are not listed");
+    }
+
+    private uint? Lookup(string account)
+    {
+        if (lookups.TryGetValue(account, out var uid)) return uid;
+        uid = lookups[account] = machine.FindUid(account);
+        lookedUpAt = clock.GetTimestamp();
+        return uid;
+    }
+
+    private bool HasAccountAppeared()
+    {
+        if (!lookups.ContainsValue(null) || clock.GetElapsedTime(lookedUpAt) < LookupRetry) return false;
+        var hasAppeared = lookups.Any(lookup => lookup.Value is null && machine.FindUid(lookup.Key) is not null);
+        lookedUpAt = clock.GetTimestamp();
+        return hasAppeared;
+    }
+}
