@@ -4,6 +4,7 @@ using Dcron.Node;
 using Dcron.Node.Configuration;
 using Dcron.Node.Hocon;
 using Dcron.Node.Logging;
+using Dcron.Node.Spool;
 using Dcron.Node.Windows;
 using Dcron.Runners.Shell;
 using Dcron.Runners.Shell.Pam;
@@ -11,7 +12,8 @@ using Dcron.Runners.Shell.Shim;
 using Microsoft.Extensions.Hosting.WindowsServices;
 using Serilog.Events;
 
-// A shim and a PAM wrapper load neither the settings nor Akka.
+// The crontab command, a shim and a PAM wrapper load neither the settings nor Akka.
+if (OperatingSystem.IsLinux() && CrontabProgram.IsCalled()) return await CrontabProgram.RunAsync(args);
 if (OperatingSystem.IsLinux() && args is [PamProgram.Verb]) return PamProgram.Run();
 if (!OperatingSystem.IsWindows()) return args is [ShimProgram.Verb] ? ShimProgram.Run() : await RunAsync(args, null);
 // JSON is UTF-8, whatever the code page of the console.

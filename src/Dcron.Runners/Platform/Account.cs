@@ -14,6 +14,9 @@ public sealed record Account(string Name, uint Uid, uint Gid, string Home)
     /// <returns>Null: there is no such user.</returns>
     public static Account? Find(string name) => Find(name, 0);
 
+    /// <inheritdoc cref="Find(string)"/>
+    public static Account? Find(uint uid) => Find(null, uid);
+
     /// <summary>The account that the node runs as; null: it has a number only, as in some containers.</summary>
     /// <exception cref="CannotStartException">The lookup itself failed.</exception>
     public static Account? FindNodesOwn() => Find(null, LibC.geteuid());

@@ -27,14 +27,7 @@ internal sealed record ShimSocket(string Folder, ProcessIdentity Shim)
     ];
 
     /// <summary>Whether the other process runs as this one's user. Where the system does not tell, the folder's mode has to do.</summary>
-    public static bool IsOfOwnUser(Socket connected)
-    {
-        if (!OperatingSystem.IsLinux()) return true;
-        const int socketLevel = 1, peerCredentials = 17; // SOL_SOCKET, SO_PEERCRED
-        Span<byte> credentials = stackalloc byte[12];
-        connected.GetRawSocketOption(socketLevel, peerCredentials, credentials);
-        return BitConverter.ToUInt32(credentials[4..]) == LibC.geteuid();
-    }
+    public static bool IsOfOwnUser(Socket connected) => !OperatingSystem.IsLinux() || PeerCredentials.UserOf(connected) == LibC.geteuid();
 
     [UnsupportedOSPlatform("windows")]
     public Socket Listen()

@@ -1,0 +1,77 @@
+namespace Dcron.Node.Spool;
+
+/// <summary>Ends the <c>crontab</c> command with a message on standard error.</summary>
+internal sealed class CrontabException(string message, int exitCode = 1) : Exception(message)
+{
+    public int ExitCode => exitCode;
+}
+
+/// <summary>The command line of <c>crontab</c>. As with GNU getopt, options may be combined and may follow the file.</summary>
+internal sealed record CrontabArguments
+{
+    private const string Usage = "usage:\tcrontab [-u user] [-n] file\n\tcrontab [ -u user ] [ -i ] { -e | -l | -r }\n\n" + """
+          file     replace the crontab with this file, or with standard input for -
+          -n       only check the syntax
+          -u user  use this user's crontab
+          -e       edit the crontab
+          -l       print the crontab
+          -r       remove the crontab
+          -i       ask before removing
+          -h       show this help
+        """;
+
+    /// <summary>The letter of <c>-e</c>, <c>-l</c> or <c>-r</c>. Null: install <see cref="File"/>.</summary>
+    public char? Operation { get; private init; }
+
+    public string File { get; private init; } = "-";
+
+    public string? User { get; private init; }
+
+    public bool Confirms { get; private init; }
+
+    public bool IsDryRun { get; private init; }
+
+    /// <exception cref="CrontabException"/>
+    public static CrontabArguments Parse(string[] args)
+    {
+        var (parsed, rest, files) = (new CrontabArguments(), new Queue<string>(args), new List<string>());
+        while (rest.TryDequeue(out var word) && word != "--")
+        {
+            if (word is ['-', _, ..]) parsed = parsed.With(word[1..], rest);
+            else files.Add(word);
+        }
+
+        files.AddRange(rest);
+        return (parsed.Operation, files) switch
+        {
+            (null, [var file, ..]) => parsed with { File = file },
+            (null, _) when args.Length > 0 => throw UsageError("file name must be specified for replace"),
+            (_, [_, ..]) => throw UsageError("no arguments permitted after this option"),
+            ('h', _) => throw new CrontabException(Usage),
+            _ => parsed,
+        };
+    }
+
+    private CrontabArguments With(string letters, Queue<string> rest)
+    {
+        var parsed = this;
+        for (var i = 0; i < letters.Length; i++)
+        {
+            if (letters[i] == 'u' && (i + 1 < letters.Length || rest.Count > 0))
+                return parsed with { User = i + 1 < letters.Length ? letters[(i + 1)..] : rest.Dequeue() };
+            parsed = letters[i] switch
+            {
+                'i' => parsed with { Confirms = true },
+                'n' => parsed with { IsDryRun = true },
+                'e' or 'l' or 'r' or 'h' =>
+                    parsed.Operation is null ? parsed with { Operation = letters[i] } : throw UsageError("only one operation permitted"),
+                'u' => throw UsageError("unrecognized option", "crontab: option requires an argument -- 'u'\n"),
+                var other => throw UsageError("unrecognized option", $"crontab: invalid option -- '{other}'\n"),
+            };
+        }
+
+        return parsed;
+    }
+
+    private static CrontabException UsageError(string problem, string before = "") => new($"{before}crontab: usage error: {problem}\n{Usage}");
+}

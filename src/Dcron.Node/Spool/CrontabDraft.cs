@@ -1,0 +1,41 @@
+using System.Runtime.Versioning;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Node.Spool;
+
+/// <summary>A crontab in a private temporary folder. Editors choose their syntax by its name.</summary>
+[SupportedOSPlatform("linux")]
+internal sealed class CrontabDraft
+{
+    private static readonly string[] DefaultEditors = ["/usr/bin/sensible-editor", "/usr/bin/editor"];
+
+    private readonly DirectoryInfo folder = Directory.CreateTempSubdirectory("crontab.");
+
+    public CrontabDraft(byte[] content)
+    {
+        File.WriteAllBytes(Path, content);
+        File.SetUnixFileMode(Path, SpoolFolder.OwnerOnly);
+    }
+
+    public string Path => System.IO.Path.Combine(folder.FullName, "crontab");
+
+    public string Notice => $"crontab: edits left in {Path}";
+
+    public byte[] Read() => CrontabContent.Read(Path) ?? throw new CrontabException($"crontab: the editor removed {Path}. The crontab is unchanged.");
+
+    /// <returns>How the editor failed. Null: it succeeded.</returns>
+    public string? Edit()
+    {
+        var editor = Variable("VISUAL") ?? Variable("EDITOR") ?? DefaultEditors.FirstOrDefault(File.Exists) ?? "vi";
+        var status = CommandCalls.RunInForeground($"{editor} '{Path.Replace("'", @"'\''", StringComparison.Ordinal)}'");
+        var (signal, hasCore, exitCode) = (status & 0x7f, (status & 0x80) != 0, status >> 8);
+        return status == 0 ? null
+            : status < 0 ? $"crontab: cannot start \"{editor}\""
+            : signal == 0 ? $"crontab: \"{editor}\" exited with status {exitCode}"
+            : $"crontab: \"{editor}\" killed; signal {signal} ({(hasCore ? "" : "no ")}core dumped)";
+    }
+
+    public void Delete() => folder.Delete(recursive: true);
+
+    private static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is [_, ..] value ? value : null;
+}

@@ -1,0 +1,152 @@
+using System.Runtime.Versioning;
+using System.Text;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Node.Spool;
+
+/// <summary><c>dcrond</c> under the name <c>crontab</c>. Tools parse its messages and exit codes, so they are those of Debian's cron.</summary>
+[SupportedOSPlatform("linux")]
+internal sealed class CrontabProgram(CrontabArguments arguments, Account caller, Account owner, SpoolAccess spool)
+{
+    private static ReadOnlySpan<byte> Template => """
+        # One job per line. For example, every day at 03:30:
+        # 30 3 * * * /usr/local/bin/backup
+        #
+        # minute hour day-of-month month day-of-week command
+
+        """u8;
+
+    /// <summary>The runtime resolves the symbolic link, so only the kernel still has its name.</summary>
+    public static bool IsCalled() => LibC.ReadProc("/proc/self/comm", stackalloc byte[16]).SequenceEqual("crontab\n"u8);
+
+    public static async Task<int> RunAsync(string[] args)
+    {
+        try
+        {
+            var caller = Account.FindNodesOwn() ?? throw new CrontabException("crontab: your UID isn't in the passwd file.\nbailing out.");
+            var arguments = CrontabArguments.Parse(args);
+            var owner = arguments.User is not { } user ? caller : Account.Find(user) ?? throw new CrontabException($"crontab:  user `{user}' unknown");
+            // The node knows a caller only by its id, and so would change the wrong crontab for a second name of that id.
+            if (caller.Uid != 0 && owner.Name != caller.Name) throw new CrontabException("must be privileged to use -u");
+            SpoolAccess spool = caller.Uid == 0
+                ? request => Task.FromResult(new SpoolFolder(TimeProvider.System).Perform(owner, request))
+                : new SpoolClient(SpoolServer.SocketPath, TimeProvider.System).SendAsync;
+            await new CrontabProgram(arguments, caller, owner, spool).PerformAsync();
+            return 0;
+        }
+        catch (Exception e) when (e is CrontabException or IOException or UnauthorizedAccessException)
+        {
+            Terminal.Report(e.Message);
+            return (e as CrontabException)?.ExitCode ?? 1;
+        }
+    }
+
+    private Task PerformAsync() => arguments.Operation switch { 'l' => ListAsync(), 'e' => EditAsync(), 'r' => RemoveAsync(), _ => ReplaceAsync() };
+
+    private async Task ListAsync()
+    {
+        var file = Require(await spool(new(SpoolCode.Read)));
+        if (Environment.GetEnvironmentVariable("CRONTAB_NOHEADER") is not ['n' or 'N', ..]) file = CrontabContent.WithoutHeader(file);
+
+        // On a terminal, these two characters could hide a job. Latin-1 preserves all other bytes.
+        var shown = new StringBuilder(Encoding.Latin1.GetString(file)).Replace("\b", @"\b").Replace("\r", @"\r");
+        CommandCalls.Write(Terminal.Output, Encoding.Latin1.GetBytes(shown.ToString()));
+    }
+
+    private async Task RemoveAsync()
+    {
+        if (arguments.Confirms)
+        {
+            Require(await spool(new(SpoolCode.Read)));
+            var answer = Terminal.Ask($"crontab: really delete {owner.Name}'s crontab? (y/n) ");
+            while (answer is null) answer = Terminal.Ask("Please enter Y or N: ", Terminal.Error);
+            if (answer == false) return;
+        }
+
+        Require(await spool(new(SpoolCode.Remove)));
+    }
+
+    private async Task ReplaceAsync()
+    {
+        // Asked before the input is read: in "(crontab -l; echo ...) | crontab -", the input is incomplete if the node was down at the start.
+        var access = await spool(new(SpoolCode.Check));
+        if (access.Code == SpoolCode.NotAllowed) throw Failure(access);
+
+        var file = arguments.File;
+        var content = file == "-" ? CrontabContent.Read(Terminal.Input) : ReadFile(file);
+        if (CrontabContent.WhyInvalid(content, file, owner, Terminal.Report) is { } problem) throw new CrontabException(problem);
+        var reply = access.Code == SpoolCode.Ok || arguments.IsDryRun ? await InstallAsync(content) : access;
+        if (reply.Code == SpoolCode.Ok) return;
+        var failure = Failure(reply);
+        if (file != "-") throw failure;
+        Terminal.Report(failure.Message);
+        throw new CrontabException(new CrontabDraft(content).Notice, failure.ExitCode);
+    }
+
+    private static byte[] ReadFile(string file) => Directory.Exists(file)
+        ? throw new CrontabException($"{file}: Not a regular file.")
+        : CrontabContent.Read(file) ?? throw new CrontabException($"{file}: No such file or directory");
+
+    private async Task EditAsync()
+    {
+        var current = await spool(new(SpoolCode.Read));
+        if (current.Code == SpoolCode.NoCrontab) Terminal.Report($"no crontab for {owner.Name} - using an empty one");
+        var original = current.Code == SpoolCode.NoCrontab ? Template.ToArray() : CrontabContent.WithoutHeader(Require(current));
+        var draft = new CrontabDraft(original);
+        do
+        {
+            var editorFailure = draft.Edit();
+            var edited = draft.Read();
+            if (edited.AsSpan().SequenceEqual(original))
+            {
+                draft.Delete();
+                if (editorFailure is not null) throw new CrontabException(editorFailure);
+                Terminal.Report("No modification made");
+                return;
+            }
+
+            if (editorFailure is not null) throw new CrontabException($"{editorFailure}\n{draft.Notice}");
+            Terminal.Report("crontab: installing new crontab");
+            if (CrontabContent.WhyInvalid(edited, draft.Path, owner, Terminal.Report) is not { } problem)
+            {
+                if (await InstallAsync(edited) is { Code: not SpoolCode.Ok } reply && Failure(reply) is var failure)
+                    throw new CrontabException($"{failure.Message}\n{draft.Notice}", failure.ExitCode);
+                draft.Delete();
+                return;
+            }
+
+            Terminal.Report(problem);
+        }
+        while (WantsRetry());
+
+        Terminal.Report(draft.Notice);
+    }
+
+    private static bool WantsRetry()
+    {
+        while (true)
+        {
+            if (Terminal.Ask("Do you want to retry the same edit? (y/n) ") is { } answer) return answer;
+            Terminal.Report("Enter Y or N");
+        }
+    }
+
+    private async Task<SpoolMessage> InstallAsync(byte[] content)
+    {
+        if (!arguments.IsDryRun) return await spool(new(SpoolCode.Replace, content));
+        Terminal.Report("The syntax of the crontab file was successfully checked.");
+        return new(SpoolCode.Ok);
+    }
+
+    private byte[] Require(SpoolMessage reply) => reply.Code == SpoolCode.Ok ? reply.Content : throw Failure(reply);
+
+    private CrontabException Failure(SpoolMessage reply) => reply.Code switch
+    {
+        SpoolCode.NoCrontab => new($"no crontab for {owner.Name}"),
+        SpoolCode.NotAllowed when caller.Uid == 0 => new($"The user {owner.Name} cannot use this program (crontab)"),
+        SpoolCode.NotAllowed => new($"You ({owner.Name}) are not allowed to use this program (crontab)\nSee crontab(1) for more information"),
+        SpoolCode.Failed => new($"crontab: {reply.Text}"),
+        // Ansible takes exit code 1 for an empty crontab.
+        _ => new($"crontab: {reply.Text}", (int)NodeExitCode.Unreachable),
+    };
+}

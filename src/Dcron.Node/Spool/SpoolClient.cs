@@ -1,0 +1,53 @@
+using System.Net.Sockets;
+
+namespace Dcron.Node.Spool;
+
+/// <summary>Sends an ordinary user's requests to the node.</summary>
+internal sealed class SpoolClient(string path, TimeProvider clock)
+{
+    private static readonly TimeSpan RestartWait = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
+
+    public async Task<SpoolMessage> SendAsync(SpoolMessage request)
+    {
+        var start = clock.GetTimestamp();
+        using var timeout = new CancellationTokenSource(SpoolServer.Timeout * 2, clock);
+        try
+        {
+            while (true)
+            {
+                var reply = await TrySendAsync(request, timeout.Token);
+                if (reply is { Code: not SpoolCode.Busy }) return reply;
+
+                // Only a read waits for the node. Many scripts take a failed read for an empty crontab, so the write after it must fail too.
+                if (reply is null && (request.Code != SpoolCode.Read || clock.GetElapsedTime(start) >= RestartWait))
+                    return new(SpoolCode.Unavailable, $"cannot reach dcrond at {path}. Your crontab is unchanged. Ask root to run: service dcrond start");
+                await Task.Delay(RetryDelay, clock, timeout.Token);
+            }
+        }
+        catch (Exception e) when (e is IOException or OperationCanceledException)
+        {
+            return new(SpoolCode.Unavailable, $"dcrond did not answer at {path}. Check your crontab with 'crontab -l', then try again.");
+        }
+    }
+
+    // Null: no node listens.
+    private async Task<SpoolMessage?> TrySendAsync(SpoolMessage request, CancellationToken cancel)
+    {
+        using var socket = SpoolServer.NewSocket();
+        try
+        {
+            await socket.ConnectAsync(new UnixDomainSocketEndPoint(path), cancel);
+        }
+        catch (SocketException e)
+        {
+            return e.SocketErrorCode == SocketError.WouldBlock ? new SpoolMessage(SpoolCode.Busy) : null;
+        }
+
+        await using var stream = new NetworkStream(socket);
+        var greeting = await SpoolMessage.ReadAsync(stream, cancel);
+        if (greeting.Code != SpoolCode.Ok) return greeting;
+        await request.WriteAsync(stream, cancel);
+        return await SpoolMessage.ReadAsync(stream, cancel);
+    }
+}

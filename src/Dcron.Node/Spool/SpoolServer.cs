@@ -1,0 +1,161 @@
+using System.Net.Sockets;
+using System.Runtime.Versioning;
+using Dcron.Core.Crontabs;
+using Dcron.Runners.Platform;
+using ILogger = Serilog.ILogger;
+
+namespace Dcron.Node.Spool;
+
+/// <summary>Serves the <c>crontab</c> command of ordinary users, who cannot reach the spool. The kernel identifies each caller.</summary>
+internal sealed class SpoolServer : IAsyncDisposable
+{
+    public const string SocketPath = "/run/dcron-crontab.sock";
+
+    /// <summary>A user's further connections are told to retry, so that one user cannot take the slots or processors of others.</summary>
+    public const int MaxPerUser = 2;
+
+    private const int MaxConnections = 64;
+
+    /// <summary>For a whole connection. The command holds none while it waits for an editor or its input.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(30);
+
+    private readonly CancellationTokenSource stop = new();
+    private readonly List<uint> callers = [];
+    private readonly Socket listener;
+    private readonly Func<Account, SpoolMessage, SpoolMessage> perform;
+    private readonly ILogger log;
+    private readonly TimeProvider clock;
+    private readonly Task accepting;
+
+    private SpoolServer(Socket listener, Func<Account, SpoolMessage, SpoolMessage> perform, ILogger log, TimeProvider clock)
+    {
+        (this.listener, this.perform, this.log, this.clock) = (listener, perform, log, clock);
+        accepting = Task.Run(AcceptAsync, CancellationToken.None);
+    }
+
+    /// <returns>Null: the node does not watch cron's own spool, or cannot listen, which is logged.</returns>
+    public static SpoolServer? Start(CrontabSettings settings, ILogger log, TimeProvider clock) =>
+        OperatingSystem.IsLinux() && settings.Spool?.TrimEnd('/') == SpoolFolder.OfCron ? Start(SocketPath, new SpoolFolder(clock), log, clock) : null;
+
+    [SupportedOSPlatform("linux")]
+    public static SpoolServer? Start(string path, SpoolFolder spool, ILogger log, TimeProvider clock)
+    {
+        Socket? listener = null;
+        try
+        {
+            if (IsServed(path)) throw new IOException("another node is listening there");
+            File.Delete(path);
+            listener = NewSocket();
+            listener.Bind(new UnixDomainSocketEndPoint(path));
+            File.SetUnixFileMode(path, SpoolFolder.OwnerOnly | UnixFileMode.GroupWrite | UnixFileMode.OtherWrite);
+            listener.Listen();
+            // The init script waits for this text.
+            log.Information("Listening for the crontab command on {Socket}", path);
+            return new SpoolServer(listener, spool.Perform, log, clock);
+        }
+        catch (Exception e) when (e is IOException or SocketException or UnauthorizedAccessException)
+        {
+            listener?.Dispose();
+            log.Warning("Cannot listen on {Socket}, so this node does not serve the crontab command until it is restarted: {Reason}", path, e.Message);
+            return null;
+        }
+    }
+
+    public static Socket NewSocket() => new(AddressFamily.Unix, SocketType.Stream, ProtocolType.Unspecified);
+
+    /// <summary>Does not wait for requests: each ends in one rename, and its file system may hang.</summary>
+    public async ValueTask DisposeAsync()
+    {
+        await stop.CancelAsync();
+        await accepting;
+        listener.Dispose();
+    }
+
+    private static bool IsServed(string path)
+    {
+        using var probe = NewSocket();
+        probe.Blocking = false;
+        try
+        {
+            probe.Connect(new UnixDomainSocketEndPoint(path));
+            return true;
+        }
+        catch (SocketException e)
+        {
+            return e.SocketErrorCode == SocketError.WouldBlock;
+        }
+    }
+
+    private async Task AcceptAsync()
+    {
+        while (!stop.IsCancellationRequested)
+        {
+            try
+            {
+                _ = ServeAsync(await listener.AcceptAsync(stop.Token));
+            }
+            catch (Exception e) when (e is SocketException or OperationCanceledException)
+            {
+                // The node is stopping, or out of file descriptors.
+                await Task.Delay(TimeSpan.FromSeconds(1), clock, stop.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
+        }
+    }
+
+    private async Task ServeAsync(Socket socket)
+    {
+        await using var stream = new NetworkStream(socket, ownsSocket: true);
+        uint? admitted = null;
+        try
+        {
+            using var timeout = new CancellationTokenSource(Timeout, clock);
+            using var cancel = CancellationTokenSource.CreateLinkedTokenSource(timeout.Token, stop.Token);
+            admitted = Admit(PeerCredentials.UserOf(socket));
+            var reply = admitted is { } uid ? await AnswerAsync(stream, uid, cancel.Token) : new SpoolMessage(SpoolCode.Busy);
+            await reply.WriteAsync(stream, cancel.Token);
+        }
+        catch (Exception e) when (e is IOException or SocketException or OperationCanceledException)
+        {
+            log.Debug("Dropped a connection of the crontab command: {Reason}", e.Message);
+        }
+        catch (Exception e)
+        {
+            log.Warning(e, "A request of the crontab command failed for user id {Uid}", admitted);
+        }
+        finally
+        {
+            lock (callers)
+            {
+                if (admitted is { } uid) callers.Remove(uid);
+            }
+        }
+    }
+
+    private uint? Admit(uint uid)
+    {
+        lock (callers)
+        {
+            if (callers.Count >= MaxConnections || callers.Count(other => other == uid) >= MaxPerUser) return null;
+            callers.Add(uid);
+            return uid;
+        }
+    }
+
+    private async Task<SpoolMessage> AnswerAsync(Stream stream, uint uid, CancellationToken cancel)
+    {
+        if (await OffPoolAsync(() => Account.Find(uid)) is not { } caller) return new(SpoolCode.Unavailable, $"the node finds no account with user id {uid}.");
+        var greeting = await OffPoolAsync(() => perform(caller, new(SpoolCode.Check)));
+        if (greeting.Code != SpoolCode.Ok) return greeting;
+        await greeting.WriteAsync(stream, cancel);
+
+        var request = await SpoolMessage.ReadAsync(stream, cancel);
+        var reply = await OffPoolAsync(() => perform(caller, request));
+        if (reply.Code == SpoolCode.Ok && request.Code is SpoolCode.Replace or SpoolCode.Remove)
+            log.Information("User {User} {Change} their crontab", caller.Name, request.Code == SpoolCode.Replace ? "replaced" : "removed");
+        return reply;
+    }
+
+    // LDAP or a disk may hang. The caller keeps its slot meanwhile, which bounds these threads.
+    private static Task<T> OffPoolAsync<T>(Func<T> call) =>
+        Task.Factory.StartNew(call, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+}

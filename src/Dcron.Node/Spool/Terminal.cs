@@ -1,0 +1,30 @@
+using System.Text;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Node.Spool;
+
+/// <summary>The standard streams. <see cref="Console"/> would write escape sequences to a terminal, and change its mode under the editor.</summary>
+internal static class Terminal
+{
+    public const int Input = 0, Output = 1, Error = 2;
+
+    public static void Write(int stream, string text) => CommandCalls.Write(stream, Encoding.UTF8.GetBytes(text));
+
+    public static void Report(string line) => Write(Error, line + "\n");
+
+    /// <summary>Reads one line, and no further, because the editor shares the input. The end of the input means no.</summary>
+    /// <returns>Null: neither yes nor no.</returns>
+    public static bool? Ask(string question, int stream = Output)
+    {
+        Write(stream, question);
+        Span<byte> next = stackalloc byte[1];
+        char? first = null;
+        while (CommandCalls.Read(Input, next) > 0)
+        {
+            first ??= (char)next[0];
+            if (next[0] == '\n') break;
+        }
+
+        return first switch { 'y' or 'Y' => true, 'n' or 'N' or null => false, _ => null };
+    }
+}
