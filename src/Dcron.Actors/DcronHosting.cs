@@ -85,10 +85,11 @@ public static class DcronHosting
     });
 
     public static AkkaConfigurationBuilder WithExecutor(
-        this AkkaConfigurationBuilder builder, DcronSettings settings, ExecutionTraces? traces, TimeProvider clock) => builder.WithActors((system, _) =>
+        this AkkaConfigurationBuilder builder, DcronSettings settings, ExecutionTraces? traces, TimeProvider clock,
+        NodeCrontabs? crontabs = null) => builder.WithActors((system, _) =>
     {
         var self = new Incarnation(Cluster.Get(system).SelfUniqueAddress.Uid);
-        var executor = StartExecutor(system, settings, self, new ClusterPeers(system), traces, clock);
+        var executor = StartExecutor(system, settings, self, new ClusterPeers(system), traces, clock, crontabs);
         Draining.RegisterFarewell(system, executor, stoppedBy => Draining.ReportStopAsync(system, self, stoppedBy));
     });
 
@@ -153,18 +154,18 @@ public static class DcronHosting
     }
 
     internal static IActorRef StartExecutor(
-        ActorSystem system, DcronSettings settings, Incarnation incarnation, IPeers peers, ExecutionTraces? traces, TimeProvider clock)
+        ActorSystem system, DcronSettings settings, Incarnation incarnation, IPeers peers, ExecutionTraces? traces, TimeProvider clock, NodeCrontabs? crontabs)
     {
         // A node that cannot keep this file, or that runs already, fails at its start and not at its first job.
         using var starts = StartLedger.Open(settings.StartsFile, incarnation, BootId.Current(clock, new BootClock()), system.Log);
         var rules = RulesOf(RunnerSettings.Read(system.Settings.Config));
-        var connectors = ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key));
+        var connectors = peers.AreLocal ? [] : ConnectorFolder.Open(system.Settings.Config.GetString(ConnectorFolder.Key));
         var runners = RunnerSet.All(rules, connectors, settings.ShimProgram.IsEmpty ? null : OpenShims(system, settings, incarnation, clock));
         starts.Dispose();
         ReloadedSettings.Of(system).Runners.Subscribe(reloaded => runners.Rules = reloaded is null ? rules : RulesOf(reloaded));
         _ = Task.Run(() => LaunchWarmUp.RunAsync(runners, settings.NodeName, settings.OutputLimit, clock));
         var executor = system.ActorOf(
-            Props.Create(() => new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces)), ClusterPeers.ExecutorName);
+            Props.Create(() => new ExecutorActor(settings, incarnation, peers, runners, clock, new BootClock(), traces, crontabs)), ClusterPeers.ExecutorName);
         Draining.Register(system, executor, settings, clock);
         return executor;
 

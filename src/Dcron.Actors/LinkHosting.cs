@@ -22,7 +22,7 @@ namespace Dcron.Actors;
 /// <param name="Follow">Takes who belongs to a cluster with certificates.</param>
 public sealed record LinkedExecutor(
     ClusterContact Contact, ExecutionTraces? Traces, ImmutableSortedDictionary<string, string> Tags, IPEndPoint Port, Action Ready,
-    Action<ClusterTrust> Follow);
+    Action<ClusterTrust> Follow, NodeCrontabs? Crontabs = null);
 
 /// <summary>Starts the actors of a linked executor: in a system without remoting, gossip or a store.</summary>
 public static class LinkHosting
@@ -41,7 +41,7 @@ public static class LinkHosting
                 var (self, peers, shutdown) = (NewProcess(settings, node.Tags), new LinkedPeers(), CoordinatedShutdown.Get(system));
                 var port = new LivenessPort(node.Port, self.Process, clock);
                 system.RegisterOnTermination(port.Dispose);
-                var executor = DcronHosting.StartExecutor(system, settings, self.Process, peers, node.Traces, clock);
+                var executor = DcronHosting.StartExecutor(system, settings, self.Process, peers, node.Traces, clock, node.Crontabs);
                 var served = new Uplink(executor, peers, node.Ready, reason => _ = shutdown.Run(reason), node.Follow);
                 var uplink = system.ActorOf(Props.Create<UplinkActor>(node.Contact, new LinkCall(self, 0, port.Number), served, clock), "uplink");
                 Draining.RegisterFarewell(system, executor, stoppedBy => uplink.Ask<Done>(new LinkShutdown(stoppedBy)));

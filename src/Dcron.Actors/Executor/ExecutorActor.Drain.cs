@@ -29,6 +29,7 @@ internal sealed partial class ExecutorActor
         var others = ledger.Running - left;
         if (left > 0) log.Info("Running commands left for the next process of this node to adopt: {0}.", left);
         if (isUnheard) log.Info("This node is no longer in the cluster: terminating its {0} running attempts.", others);
+        else if (peers.AreLocal) log.Info("Waiting for {0} running crontab lines to finish.", others);
         else log.Info("Draining: waiting for {0} running attempts to finish; returning {1} armed attempts to the scheduler.", others, ledger.Armed);
         scheduler.Tell(new DrainNotice(ledger.Term, self));
         ReportDrained();

@@ -47,7 +47,10 @@ internal sealed partial class ExecutorActor
         foreach (var (attempt, reason) in skipped) Conclude(attempt, new AttemptResult(Outcome.Skipped, null, reason, null, clock.Now()), "", 0);
     }
 
-    private NodeAttempts ShowAttempts(AskAttempts asked) => NodeAttempts.Of(ledger.Unfinished(clock.Now(), asked.Job), asked.Max) with
+    private IEnumerable<AttemptView> Unfinished(JobId? job) =>
+        LocalAttempts.Where(local => job is null || local.Id.Execution.Job == job).Concat(ledger.Unfinished(clock.Now(), job));
+
+    private NodeAttempts ShowAttempts(AskAttempts asked) => NodeAttempts.Of(Unfinished(asked.Job), asked.Max) with
     {
         WaitReason = asked.Job is { } job ? ledger.WaitReason(job, settings.NodeName) : null,
     };

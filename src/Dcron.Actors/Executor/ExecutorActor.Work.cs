@@ -38,7 +38,8 @@ internal sealed partial class ExecutorActor
 
             foreach (var (attempt, at) in due)
             {
-                if (running.Start(attempt, HandoverOf(attempt, at)) is { } ended) over.Add((ended, at));
+                if (attempt.LineDigest is not null) StartLine(attempt, at);
+                else if (running.Start(attempt, HandoverOf(attempt, at)) is { } ended) over.Add((ended, at));
                 else NoteRuns(attempt, at);
             }
         }

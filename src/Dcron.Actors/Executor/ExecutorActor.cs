@@ -42,7 +42,8 @@ internal sealed partial class ExecutorActor : UntypedActor
     private readonly PulsePace pulses;
     private readonly RoundTrips roundTrips;
     private readonly ExecutorReports reports;
-    private readonly ExecutorMeters meters = new();
+    private readonly ExecutorMeters meters;
+    private readonly NodeCrontabs? crontabs;
     private readonly WakeTimer timer;
     private readonly ITimer everySecond;
     private IActorRef scheduler = ActorRefs.Nobody;
@@ -53,15 +54,20 @@ internal sealed partial class ExecutorActor : UntypedActor
     private DateTimeOffset? missedSince;
 
     public ExecutorActor(
-        DcronSettings settings, Incarnation self, IPeers peers, RunnerSet runners, TimeProvider clock, IBootClock bootClock, ExecutionTraces? traces = null)
+        DcronSettings settings, Incarnation self, IPeers peers, RunnerSet runners, TimeProvider clock, IBootClock bootClock, ExecutionTraces? traces = null,
+        NodeCrontabs? crontabs = null)
     {
+        (this.crontabs, meters) = (crontabs, crontabs?.Meters ?? new());
         (this.settings, this.self, this.peers, this.runners, this.clock, this.traces) = (settings, self, peers, runners, clock, traces);
         lookedAt = lastStart = clock.Now();
         var actor = Self;
         starts = StartLedger.Open(settings.StartsFile, self, BootId.Current(clock, bootClock), log);
         reports = new ExecutorReports(ledger, starts, runners.Shims, self, log);
         running = new RunningWork(
-            runners, new OutputCopier(log, clock, new SystemLog()), settings, traces, clock, ended => actor.Tell(ended, ActorRefs.NoSender), starts.Began);
+            runners, new OutputCopier(log, clock, new SystemLog()), settings, traces, clock, ended => actor.Tell(ended, ActorRefs.NoSender), starts.Began)
+        {
+            Outputs = crontabs?.Outputs ?? [],
+        };
         orphans = new Orphans(settings.Orphans, clock, ended => actor.Tell(ended, ActorRefs.NoSender));
         lease = new ExecutionLease(settings.Warrant, bootClock);
         pulses = new PulsePace(peers.AreLinked ? PulsePace.SecondsFor(settings.Warrant) : 1);
@@ -82,7 +88,8 @@ internal sealed partial class ExecutorActor : UntypedActor
     {
         timer.Dispose();
         everySecond.Dispose();
-        meters.Dispose();
+        if (crontabs is null) meters.Dispose();
+        Relayed?.Session = null;
         running.CutOffAll(except: IsLeftToSuccessor);
         orphans.Dispose();
         reports.FlushSettled();
@@ -102,6 +109,8 @@ internal sealed partial class ExecutorActor : UntypedActor
             case Beat: OnBeat(); break;
             case AttemptsRecorded m when m.To == self: OnRecorded(m.Number); break;
             case Hello m: OnHello(m); break;
+            case CrontabReport m: scheduler.Tell(m); break;
+            case CrontabOrders m when m.To == self && m.Term == ledger.Term: TellPlanner(m); break;
             case StopWork m: OnDrain(m); break;
             case AskStopTime: TellStopTime(); break;
             case EndAll: EndAllWork(); break;
@@ -128,6 +137,7 @@ internal sealed partial class ExecutorActor : UntypedActor
         NoteScheduler(hello);
         NoteSession(hello);
         TellLedger(hello, before);
+        ConnectPlanner(hello);
         if (reports.StartOver(clock.Now())) Self.Tell(Flush.Instance);
         SayIfNothingStarts(Sender);
     }
@@ -142,6 +152,7 @@ internal sealed partial class ExecutorActor : UntypedActor
                 Predecessors = predecessors,
                 Profile = profile.Value,
                 ReturnGrace = settings.Adopts ? settings.ReturnGrace : TimeSpan.Zero,
+                WatchesCrontabs = crontabs is not null,
             });
         }
     }
@@ -181,6 +192,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             case Order.Disarm x: Add(ledger.Disarm(x.Attempt, x.Revocation)); break;
             case Order.Acknowledge x: reports.Acknowledged(x.Attempt); break;
             case Order.Kill x: End(x.Attempt, Outcome.Cancelled, x.Reason); break;
+            case Order.SyncCrontabs: TellPlanner(order); break;
             case Order.CutOff x: CutOffLate(x.Attempt); break;
             default: throw new InvalidOperationException($"Unknown order {order.GetType().Name}.");
         }
@@ -209,24 +221,13 @@ internal sealed partial class ExecutorActor : UntypedActor
         SendHistory();
     }
 
-    private void OnPulse(Pulse pulse)
-    {
-        if (pulse.To != self) return;
-        roundTrips.Note(Sender.Path.Address, pulse.Stamp);
-        var hadWarrant = lease.IsValid;
-        lease.Confirm(Sender.Path.Address, pulse.Stamp, pulse.Word);
-        if (hadWarrant || !lease.IsValid) return;
-        log.Info("Execution lease acquired: this node can start armed attempts.");
-        StartDue();
-    }
-
     private void OnBeat()
     {
         Volatile.Write(ref beatWaits, 0);
         LookAtClock();
         var now = clock.Now();
         ReviewSlots();
-        meters.Note(ledger.Armed, ledger.Running, ledger.Term);
+        if (!peers.AreLocal) meters.Note(ledger.Armed, RunningOnNode, ledger.Term);
         AskForWarrant(now);
         AskForHelloIfRetagged();
         WarnOfNoWarrant(now);
@@ -238,27 +239,6 @@ internal sealed partial class ExecutorActor : UntypedActor
         ReportDrained();
     }
 
-    private void AskForWarrant(DateTimeOffset now)
-    {
-        var (confirmers, coming) = (peers.Confirmers(), peers.Coming());
-        var stamp = lease.Ask([.. confirmers.Select(AddressOf)], [.. coming.Select(AddressOf)]);
-        if (!pulses.TakeDue(lease.IsValid, now, stamp)) return;
-        var queued = MayDecide ? ledger.Held + ledger.AwaitingSlot : ledger.Waiting(now);
-        var capacity = ledger.Capacity.Limit;
-        var request = new PulseRequest(settings.NodeName, self, stamp, now, ledger.Armed, ledger.Running, queued)
-        {
-            Capacity = capacity,
-            InheritsAllVariables = runners.Rules.Inherited.IsUnrestricted,
-            CouldAdopt = settings.Orphans != OrphanPolicy.Adopt && !settings.ShimProgram.IsEmpty,
-            Adoptable = MayLeaveCommands ? runners.Shims!.Adoptable : 0,
-            ShimProblem = runners.Shims?.Problem,
-            Profile = peers.AreLinked ? profile.Value : null,
-        };
-        foreach (var directory in confirmers.Concat(coming)) directory.Tell(request with { RoundTrip = roundTrips.ShortestTo(AddressOf(directory)) }, Self);
-    }
-
-    private static Address AddressOf(ICanTell directory) => directory is ActorSelection selection ? selection.Anchor.Path.Address : ((IActorRef)directory).Path.Address;
-
     private void SendHistory() => reports.SendHistory(peers.Histories(), clock.Now(), Self);
 
     private void OnRecorded(long number)
@@ -266,17 +246,6 @@ internal sealed partial class ExecutorActor : UntypedActor
         if (!reports.Recorded(number)) return;
         SendHistory();
         ReportDrained();
-    }
-
-    // At once, and then twice a minute.
-    private void WarnOfNoWarrant(DateTimeOffset now)
-    {
-        if (!lease.IsMissing || ledger.Armed == 0) warnAgainAt = DateTimeOffset.MinValue;
-        else if (now >= warnAgainAt)
-        {
-            log.Warning("No valid execution lease: too few scheduler nodes confirm this node. {0} armed attempts are on hold.", ledger.Armed);
-            warnAgainAt = now + WarnAgainAfter;
-        }
     }
 
     /// <summary>Entries of the ledger in one message, which must stay well below the frame size of remoting.</summary>

@@ -27,7 +27,7 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     public int Count => running.Count;
 
     /// <summary>What each has written so far; may be read by others.</summary>
-    public ConcurrentDictionary<AttemptId, OutputBuffer> Outputs { get; } = [];
+    public ConcurrentDictionary<AttemptId, OutputBuffer> Outputs { get; init; } = [];
 
     /// <summary>How long until the next attempt has run for as long as it may; null: none is limited.</summary>
     public TimeSpan? NextDeadline
@@ -45,19 +45,19 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     }
 
     /// <summary>Starts the work of an attempt. What is over at once is returned; else <c>ended</c> is called when it is, on any thread.</summary>
-    public WorkEnded? Start(ArmedAttempt attempt, Handover? handover = null)
+    public WorkEnded? Start(ArmedAttempt attempt, Handover? handover = null, CronLaunch? cron = null)
     {
         // A no-op ends at once: it needs no place among what runs, and nobody could stop it.
         if (attempt.Work is not NoopWork)
         {
-            Begin(attempt, handover, runners.RunAsync);
+            Begin(attempt, handover, cron, runners.RunAsync);
             return null;
         }
 
         var begun = runners.RunAsync(new Run(attempt, settings.NodeName, NoOutput, clock), CancellationToken.None);
         if (begun is { IsCompletedSuccessfully: true } && begun.Result is var end)
             return new WorkEnded(attempt, end.Outcome, end.ExitCode, end.Reason, clock.Now(), NoOutput);
-        Begin(attempt, handover: null, (_, _) => begun);
+        Begin(attempt, handover: null, cron: null, (_, _) => begun);
         return null;
     }
 
@@ -65,12 +65,13 @@ internal sealed class RunningWork(RunnerSet runners, OutputCopier copier, DcronS
     public void Adopt(ArmedAttempt attempt, ShimCommand command) =>
         Follow(new Run(attempt, settings.NodeName, command.Output, clock), (run, stop) => new(command.WaitAsync(run, stop)));
 
-    private void Begin(ArmedAttempt attempt, Handover? handover, Func<Run, CancellationToken, ValueTask<RunEnd>> perform)
+    private void Begin(ArmedAttempt attempt, Handover? handover, CronLaunch? cron, Func<Run, CancellationToken, ValueTask<RunEnd>> perform)
     {
         var run = new Run(attempt, settings.NodeName, new OutputBuffer(settings.OutputLimit), clock, pid => began(attempt.Id, pid))
         {
             TraceParent = traces?.TraceParentOf(attempt.Id),
             Handover = handover,
+            Cron = cron,
         };
         if (attempt.Timeout is { } timeout) deadlines.Enqueue(attempt.Id, clock.GetTimestamp() + (long)(timeout.TotalSeconds * clock.TimestampFrequency));
         Follow(run, perform);

@@ -1,5 +1,4 @@
 using System.Collections.Immutable;
-using System.Text;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Wire;
 using Dcron.Core.Executions;
@@ -162,10 +161,7 @@ public sealed class HistoryOutbox
 
         public void DropOutput(string why)
         {
-            var record = Attempt!;
-            var reason = record.Result.Reason.Length > 0 ? record.Result.Reason + "; " + why : why;
-            var cut = record.OutputCut + Encoding.UTF8.GetByteCount(record.Output);
-            Attempt = record with { Result = record.Result with { Reason = reason }, Output = "", OutputCut = cut };
+            Attempt = Attempt!.WithoutOutput(why);
             Bytes = RecordOverhead + MessageSize.Of(Attempt);
         }
     }

@@ -13,6 +13,9 @@ public interface IPeers
     /// <summary>They are reached by a link, and not by remoting.</summary>
     bool AreLinked => false;
 
+    /// <summary>The only peer is the planner of this node's own crontab lines.</summary>
+    bool AreLocal => false;
+
     /// <summary>Node directories of the reachable scheduler-role members, the oldest first.</summary>
     IReadOnlyList<ICanTell> Directories();
 

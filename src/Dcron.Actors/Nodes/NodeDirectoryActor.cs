@@ -91,7 +91,8 @@ public sealed class NodeDirectoryActor : UntypedActor
         if (!members.Values.Any(x => x.UniqueAddress.Uid == m.From.Value && x.Status is MemberStatus.Up or MemberStatus.Leaving or MemberStatus.WeaklyUp)) return;
         var offset = clocks.Add(m.From, m.Clock - clock.Now());
         if (clocks.IsNewsOf(m.From, offset)) log.Warning("Node {0}: {1}.", m.Node, NodeView.ClockWarning(offset));
-        loads[m.From] = new Load(m.Armed, m.Running, m.Queued, offset, m.Capacity, m.InheritsAllVariables, m.CouldAdopt, m.Adoptable, m.ShimProblem);
+        loads[m.From] = new Load(
+            m.Armed, m.Running, m.Queued, offset, m.Capacity, m.InheritsAllVariables, m.CouldAdopt, m.Adoptable, m.ShimProblem, m.CrontabProblem);
         Context.System.EventStream.Publish(new NodeClock(m.From, offset, m.RoundTrip));
         var pulse = new Pulse(term, m.From, m.Stamp);
         if (membership is null) Sender.Tell(pulse);
@@ -247,7 +248,7 @@ public sealed class NodeDirectoryActor : UntypedActor
             InheritsAllVariables = load is { InheritsAllVariables: true },
             CouldAdopt = load is { CouldAdopt: true },
             Adoptable = load?.Adoptable ?? 0,
-            Problems = NodeProblems.Of(load?.ShimProblem, ProfileOf(member)?.ReloadProblem),
+            Problems = NodeProblems.Of(load?.ShimProblem, ProfileOf(member)?.ReloadProblem, load?.CrontabProblem),
             Drain = drains.Find(name),
             Version = member.AppVersion is { } version && !version.Equals(AppVersion.Zero) ? version.ToString() : null,
             Disagreement = differs.Count > 0 ? string.Join("; ", differs) : null,
@@ -255,5 +256,6 @@ public sealed class NodeDirectoryActor : UntypedActor
     }
 
     private sealed record Load(
-        int Armed, int Running, int Queued, TimeSpan ClockOffset, int Capacity, bool InheritsAllVariables, bool CouldAdopt, int Adoptable, string? ShimProblem);
+        int Armed, int Running, int Queued, TimeSpan ClockOffset, int Capacity, bool InheritsAllVariables, bool CouldAdopt, int Adoptable,
+        string? ShimProblem, string? CrontabProblem);
 }

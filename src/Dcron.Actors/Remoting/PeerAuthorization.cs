@@ -88,6 +88,7 @@ internal sealed class PeerAuthorization(NodeIdentity peer, NodeProcessId process
         LedgerReport m => m.From == own && m.Entries.All(entry => entry.Id.Node == node) && m.Predecessors.All(earlier => (nameOf(earlier) ?? node) == node),
         PulseRequest m => m.From == own && m.Node == node,
         TrustReport m => m.Node == node,
+        CrontabReport m => m.From == own,
         OrdersTaken m => m.From == own,
         DrainNotice m => m.From == own,
         MemberReloaded m => m.From == own,

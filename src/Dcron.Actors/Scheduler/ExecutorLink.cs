@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.AkkaInternals;
+using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
@@ -18,6 +19,9 @@ namespace Dcron.Actors.Scheduler;
 /// </summary>
 internal sealed class ExecutorLink : UntypedActor
 {
+    /// <summary>The term of the link between a node's local planner and its local executor. A scheduler's terms begin at 1.</summary>
+    public const long LocalTerm = 0;
+
     private const int MaxOrders = 500;
     private const int MaxInFlight = 8;
     private static readonly TimeSpan RepeatAfter = TimeSpan.FromSeconds(1);
@@ -40,6 +44,7 @@ internal sealed class ExecutorLink : UntypedActor
     private bool draining;
     private long number;
     private long session;
+    private long lastCrontabs;
 
     public ExecutorLink(long term, NodeInfo node, ICanTell executor, IReadOnlyList<IActorRef> partitions, TimeProvider clock)
     {
@@ -57,12 +62,14 @@ internal sealed class ExecutorLink : UntypedActor
         {
             case SendOrders m when m.Session == session: Enqueue(m.Orders); break;
             case SendOrders: break; // of an earlier session
+            case Exchanged m: executor.Tell(m.Orders, Self); break;
             case Pump: SendWaiting(); break;
             case ExecutorMessage when isLinked && !executor.Equals(Sender): break; // by the hub of an earlier session
             case OrdersTaken { WantsHello: true } m when up && m.From == node.Incarnation && m.Term == term: SayHello(); break;
             case OrdersTaken m when m.From == node.Incarnation && m.Term == term: Taken(m.Number); break;
             case ReportBatch m when m.From == node.Incarnation && m.Term == term: SpreadReports(m.Reports); break;
             case LedgerReport m when m.From == node.Incarnation && m.Term == term && m.Session == session: Gather(m); break;
+            case CrontabReport m when up && m.From == node.Incarnation && m.Term == term && m.Session == session: Exchange(m); break;
             case DrainNotice m when m.From == node.Incarnation: Drain(); break;
             case NodeLeaving: Drain(); break;
             case LinkReachable m: ReachabilityChanged(m.Reachable); break;
@@ -113,12 +120,17 @@ internal sealed class ExecutorLink : UntypedActor
         if (report.Profile is { } reloaded) node = node with { Tags = reloaded.Tags };
         isRemote = Sender is { } from && ForwardingRef.IsRemote(from);
         if (wasUp) log.Debug("Executor {0} resent its ledger: {1} attempts.", node.Name, entries.Length);
-        else if (!isLinked) log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);
+        else if (!isLinked && term != LocalTerm) log.Info("Executor {0} is up in term {1} and holds {2} attempts.", node.Name, term, entries.Length);
         wasUp = true;
         var parts = entries.ToLookup(e => e.Id.Execution.Job.PartitionOf(partitions.Count));
-        var ready = new NodeReady(node, Self, [], report.PreviousTerm, session, report.Predecessors) { ReturnGrace = report.ReturnGrace };
+        var ready = new NodeReady(node, Self, [], report.PreviousTerm, session, report.Predecessors)
+        {
+            ReturnGrace = report.ReturnGrace,
+            WatchesCrontabs = report.WatchesCrontabs,
+        };
         for (var i = 0; i < partitions.Count; i++) partitions[i].Tell(ready with { Entries = [.. parts[i]] });
-        Context.Parent.Tell(ready);
+        // A local planner is both the parent and the partition, and would take this for an empty ledger.
+        if (term != LocalTerm) Context.Parent.Tell(ready);
         if (isLinked && !reachable) TellPartitions(new NodeUnavailable(node.Incarnation));
         if (draining) TellPartitions(new NodeLeaving(node.Incarnation));
         // The first batch tells the executor that the scheduler knows of its adopted commands, so the shim may lift its fence.
@@ -193,6 +205,15 @@ internal sealed class ExecutorLink : UntypedActor
         }
     }
 
+    private void Exchange(CrontabReport report)
+    {
+        if (report.Number <= lastCrontabs) return;
+        lastCrontabs = report.Number;
+        var rejected = new Exchanged(new CrontabOrders(term, report.From, report.Number) { IsRejected = true });
+        _ = CrontabExchange.RunAsync(node, report, partitions, Context.ActorSelection($"/user/{ClusterPeers.HistoryName}"))
+            .PipeTo(Self, success: orders => new Exchanged(orders), failure: _ => rejected);
+    }
+
     // What is of an earlier term only is told again after the hello.
     private void NoteMisaddressed(ReportBatch batch)
     {
@@ -229,7 +250,7 @@ internal sealed class ExecutorLink : UntypedActor
     {
         if (draining) return;
         draining = true;
-        log.Info("Executor {0} is draining: withdrawing its armed attempts.", node.Name);
+        if (term != LocalTerm) log.Info("Executor {0} is draining: withdrawing its armed attempts.", node.Name);
         TellPartitions(new NodeLeaving(node.Incarnation));
     }
 
@@ -237,6 +258,8 @@ internal sealed class ExecutorLink : UntypedActor
     {
         foreach (var partition in partitions) partition.Tell(message);
     }
+
+    private sealed record Exchanged(CrontabOrders Orders) : IDeadLetterSuppression;
 
     private sealed class Pump
     {

@@ -32,6 +32,9 @@ internal sealed record NodeReady(
 {
     /// <inheritdoc cref="LedgerReport.ReturnGrace"/>
     public TimeSpan ReturnGrace { get; init; }
+
+    /// <inheritdoc cref="LedgerReport.WatchesCrontabs"/>
+    public bool WatchesCrontabs { get; init; }
 }
 
 /// <summary>To partitions: plan nothing more there; what is armed stays armed.</summary>

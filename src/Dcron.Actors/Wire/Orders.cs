@@ -37,6 +37,7 @@ internal static partial class WireMapper
     {
         RoundTrip = pulse.HasRoundTrip ? Duration(pulse.RoundTrip) : null,
         ShimProblem = pulse.HasShimProblem ? pulse.ShimProblem : null,
+        CrontabProblem = pulse.HasCrontabProblem ? pulse.CrontabProblem : null,
     };
 
     [UserMapping(Default = false)]
@@ -73,6 +74,7 @@ internal static partial class WireMapper
         Order.Disarm disarm => new() { Disarm = disarm.Attempt.ToProto(), Revocation = disarm.Revocation },
         Order.Kill kill => new() { Kill = new() { Attempt = kill.Attempt.ToProto(), Reason = kill.Reason } },
         Order.CutOff cutOff => new() { CutOff = cutOff.Attempt.ToProto() },
+        Order.SyncCrontabs => new() { SyncCrontabs = true },
         Order.Acknowledge acknowledge => new() { Acknowledge = acknowledge.Attempt.ToProto() },
         _ => throw Unknown("Order", order.GetType().Name),
     };
@@ -83,6 +85,7 @@ internal static partial class WireMapper
         Proto.Order.KindOneofCase.Disarm => new Order.Disarm(order.Disarm.ToCore(), order.Revocation),
         Proto.Order.KindOneofCase.Kill => new Order.Kill(order.Kill.Attempt.ToCore(), order.Kill.Reason),
         Proto.Order.KindOneofCase.CutOff => new Order.CutOff(order.CutOff.ToCore()),
+        Proto.Order.KindOneofCase.SyncCrontabs => new Order.SyncCrontabs(),
         Proto.Order.KindOneofCase.Acknowledge => new Order.Acknowledge(order.Acknowledge.ToCore()),
         _ => throw Unknown("Order", order.KindCase),
     };
@@ -107,6 +110,7 @@ internal static partial class WireMapper
         TurnAt = Instant(attempt.HasTurnAt, attempt.TurnAt),
         Request = attempt.Request.ToCore(),
         CopyOutput = attempt.CopyOutput.Read(ToCore),
+        LineDigest = attempt.HasLineDigest ? attempt.LineDigest : null,
         Labels = attempt.Labels.Read(),
     };
 

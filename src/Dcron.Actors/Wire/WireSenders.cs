@@ -28,7 +28,7 @@ internal static class WireSenders
     private static readonly Type[] OfExecutors =
     [
         typeof(LedgerReport), typeof(OrdersTaken), typeof(ReportBatch), typeof(PulseRequest), typeof(DrainNotice), typeof(RecordAttempts),
-        typeof(OutputRead), typeof(NodeAttempts), typeof(LinkCall), typeof(LinkShutdown),
+        typeof(OutputRead), typeof(NodeAttempts), typeof(LinkCall), typeof(LinkShutdown), typeof(CrontabReport),
     ];
 
     private static readonly Type[] OfApiNodes =
@@ -45,7 +45,7 @@ internal static class WireSenders
     [
         // Orders and news.
         typeof(Hello), typeof(OrderBatch), typeof(Pulse), typeof(SchedulerBeat), typeof(RecordFromScheduler), typeof(Drains), typeof(JobsUpdate),
-        typeof(UpdateBatch), typeof(TokensUpdate), typeof(TokenCommand.Adopt),
+        typeof(UpdateBatch), typeof(TokensUpdate), typeof(TokenCommand.Adopt), typeof(CrontabOrders),
 
         // Answers.
         typeof(JobReply), typeof(JobFound), typeof(JobsListed), typeof(OpenFound), typeof(EarlierFound), typeof(QueueShown), typeof(PauseAnswer),

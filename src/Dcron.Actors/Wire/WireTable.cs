@@ -35,6 +35,8 @@ internal static class WireTable
         Row("rb", WireMapper.ToProto, Proto.ReportBatch.Parser, WireMapper.ToCore),
         Row("pr", WireMapper.ToProto, Proto.PulseRequest.Parser, WireMapper.ToCore),
         Row("dn", WireMapper.ToProto, Proto.DrainNotice.Parser, WireMapper.ToCore),
+        Row("ctr", WireMapper.ToProto, Proto.CrontabReport.Parser, WireMapper.ToCore),
+        Row("cto", WireMapper.ToProto, Proto.CrontabOrders.Parser, WireMapper.ToCore),
         Row("pu", WireMapper.ToProto, Proto.Pulse.Parser, WireMapper.ToCore),
 
         // Among the crash watches.

@@ -38,7 +38,7 @@ public sealed class CalendarCatalogue
     /// <summary>Those that apply to a job: what it names first, then blackouts. A name that is not known applies nothing.</summary>
     public ImmutableArray<CalendarDefinition> AppliedTo(JobDefinition job)
     {
-        if (job.Calendars.IsEmpty && (blackouts.IsEmpty || job.IgnoreBlackouts)) return [];
+        if (job.Calendars.IsEmpty && (blackouts.IsEmpty || job.IgnoreBlackouts || job.IsLocal)) return [];
         var applied = ImmutableArray.CreateBuilder<CalendarDefinition>();
         foreach (var name in job.Calendars)
             if (Find(name) is { } calendar) applied.Add(calendar);

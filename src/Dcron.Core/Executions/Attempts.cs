@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using System.Text;
 using Dcron.Core.Definitions;
 using Dcron.Core.Work;
 
@@ -55,6 +56,9 @@ public sealed record ArmedAttempt(
     /// <summary>Where its output goes besides the history.</summary>
     public ImmutableArray<OutputCopy> CopyOutput { get; init; } = [];
 
+    /// <summary>For a watched crontab line: the executor takes the command from its own line with this digest. Otherwise null.</summary>
+    public string? LineDigest { get; init; }
+
     /// <summary>Of its job: by them a node may refuse it, or a secret.</summary>
     public ImmutableSortedDictionary<string, string> Labels { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
 }
@@ -97,6 +101,14 @@ public sealed record AttemptRecord(
 
     /// <summary>What the run was asked for with; null: nothing, or that is not known.</summary>
     public RunRequest? Request { get; init; }
+
+    /// <param name="why">Added to its reason, if it had output.</param>
+    public AttemptRecord WithoutOutput(string why) => Output.Length == 0 ? this : this with
+    {
+        Result = Result with { Reason = Result.Reason.Length > 0 ? $"{Result.Reason}; {why}" : why },
+        Output = "",
+        OutputCut = OutputCut + Encoding.UTF8.GetByteCount(Output),
+    };
 }
 
 /// <summary>

@@ -34,6 +34,9 @@ public sealed record LedgerReport(long Term, Incarnation From, long PreviousTerm
 
     /// <summary>How long its attempts stay open after this process is gone, so that a successor can adopt them. Zero: the node does not adopt.</summary>
     public TimeSpan ReturnGrace { get; init; }
+
+    /// <summary>False: the node has no crontab lines, and sends no <see cref="CrontabReport"/>.</summary>
+    public bool WatchesCrontabs { get; init; }
 }
 
 /// <summary>Scheduler to executor: orders, numbered from 1 per link; carried out once and in order, repeated until acknowledged.</summary>
@@ -67,6 +70,9 @@ public sealed record PulseRequest(string Node, Incarnation From, long Stamp, Dat
 
     /// <summary>Why its commands cannot start, cannot be adopted or were recently lost, with the remedy; null: its shim works, or it has none.</summary>
     public string? ShimProblem { get; init; }
+
+    /// <summary>What is wrong with its watched crontabs; null: nothing.</summary>
+    public string? CrontabProblem { get; init; }
 
     /// <summary>Only from a linked executor, after a reload that changed its tags or failed.</summary>
     public NodeProfile? Profile { get; init; }
@@ -104,6 +110,9 @@ public abstract record Order
 
     /// <summary>Stop an adopted attempt that the scheduler has closed or that this process may not answer for. Its outcome is then Lost.</summary>
     public sealed record CutOff(AttemptId Attempt) : Order;
+
+    /// <summary>Send a <see cref="CrontabReport"/>, because the answer has changed.</summary>
+    public sealed record SyncCrontabs : Order;
 
     /// <summary>The result is durable with the scheduler.</summary>
     public sealed record Acknowledge(AttemptId Attempt) : Order;

@@ -128,7 +128,7 @@ internal sealed class ExecutorSlots
         var host = job.Backlog.First.Host!;
         if (Admits(ReserveOf(job, host))) return null;
         var share = InUse >= Capacity.Limit ? ""
-            : ReserveOf(host) > 0 && host.Held > job.Held ? $"; requests to {host.Name} hold {host.Held}, and the rest is reserved for other work"
+            : ReserveOf(host) > 0 && host.Held > job.Held ? $"; {host.Name} hold {host.Held}, and the rest is reserved for other work"
             : $"; this job holds {job.Held}, and the rest is reserved for other jobs";
         var files = Capacity.OpenFileLimit is { } limit ? $"; the open file limit of {limit} (LimitNOFILE, ulimit -n) allows no more slots" : "";
         return $"waiting for a free slot on {node}, {InUse} of {Capacity.Limit} in use{share}{files}";
@@ -138,7 +138,7 @@ internal sealed class ExecutorSlots
     {
         var name = item.Attempt.Id.Execution.Job;
         if (!jobs.TryGetValue(name, out var job)) jobs[name] = job = new JobShare(name);
-        (item.Host = HostOf(item.Attempt.Work)).Attempts++;
+        (item.Host = HostOf(item.Attempt)).Attempts++;
         return job;
     }
 
@@ -183,11 +183,17 @@ internal sealed class ExecutorSlots
 
     private int ReserveOf(HostShare host) => host == noHost ? 0 : Capacity.ReserveForHost(host.Held);
 
-    private HostShare HostOf(WorkSpec work)
+    private HostShare HostOf(ArmedAttempt attempt)
     {
-        // The authority has no user name or password, so it may be shown.
-        if (work is not HttpWork http || !Uri.TryCreate(http.Url, UriKind.Absolute, out var url)) return noHost;
-        var name = url.Authority;
+        var name = attempt.Work switch
+        {
+            // The authority has no user name or password, so it may be shown.
+            HttpWork http when Uri.TryCreate(http.Url, UriKind.Absolute, out var url) => $"requests to {url.Authority}",
+            // Any user can add crontab lines, so an account shares slots as a host does.
+            ShellWork line when attempt.LineDigest is not null => $"crontab lines of {line.User}",
+            _ => null,
+        };
+        if (name is null) return noHost;
         return hosts.TryGetValue(name, out var host) ? host : hosts[name] = new HostShare(name);
     }
 

@@ -95,6 +95,8 @@ public sealed partial record JobState
     {
         get
         {
+            // Its node plans it.
+            if (Definition.IsLocal) return null;
             var due = Definition.NextDue(Cursor);
             while (due is { } at && IsTaken(at)) due = Definition.NextDue(at);
             return due;

@@ -5,6 +5,9 @@ namespace Dcron.Core.Nodes;
 /// <summary>One process of an executor between its start and its end. A restarted node is another incarnation.</summary>
 public readonly record struct Incarnation(long Value)
 {
+    /// <summary>Stands for a node's own planner in the mirror of a plain crontab line. No process has this value.</summary>
+    public static readonly Incarnation Local = new(long.MinValue);
+
     public override string ToString() => Value.ToString("x");
 }
 

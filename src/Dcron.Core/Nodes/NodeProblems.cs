@@ -13,10 +13,19 @@ public static class NodeProblems
 
     /// <param name="shim">Why the node's commands cannot start, cannot be adopted or were recently lost, with the remedy.</param>
     /// <param name="reload">See <see cref="NodeProfile.ReloadProblem"/>.</param>
-    public static ImmutableSortedDictionary<string, string> Of(string? shim, string? reload)
+    public static ImmutableSortedDictionary<string, string> Of(string? shim, string? reload, string? crontabs = null)
     {
         var problems = shim is null ? None : None.Add("shim", Shorten(shim));
+        if (crontabs is not null) problems = problems.Add("crontabs", Shorten(crontabs));
         return reload is null ? problems : problems.Add("reload", Shorten(reload));
+    }
+
+    /// <summary>As many whole problems as fit, and the number of the others.</summary>
+    public static string Join(IReadOnlyList<string> problems)
+    {
+        var length = " and 99999 more in the node's log".Length;
+        var shown = Math.Max(1, problems.TakeWhile(problem => (length += problem.Length + 2) <= MaxLength).Count());
+        return Shorten(string.Join("; ", problems.Take(shown)) + (shown < problems.Count ? $"; and {problems.Count - shown} more in the node's log" : ""));
     }
 
     /// <summary>One short line without control characters, because it comes from another node and ends up in a terminal.</summary>

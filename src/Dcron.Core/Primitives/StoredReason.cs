@@ -12,13 +12,15 @@ public static class StoredReason
     internal const string CooldownPrefix = "cooldown: ";
 
     private const string DependencyPrefix = "after: ";
+    private const string DeclinedPrefix = "declined: ";
+    private const string DuplicatePrefix = "duplicate: ";
     private const string NotStartedPrefix = "not started: ";
 
     // Real reasons nest about four deep. The limit bounds the work on text that a job or a user supplied.
     private const int MaxDepth = 8;
 
     private static readonly string[] IntendedPrefixes =
-        ["calendar '", "blackout '", "the job was paused", "misfire: the job was paused", DependencyPrefix + "'", CooldownPrefix];
+        ["calendar '", "blackout '", "the job was paused", "misfire: the job was paused", DependencyPrefix + "'", CooldownPrefix, DuplicatePrefix];
 
     /// <summary>In order of precedence.</summary>
     internal static readonly ReasonTemplate[] Templates = [.. SchedulerReasons.All, .. RunnerReasons.All];
@@ -32,6 +34,12 @@ public static class StoredReason
 
     /// <summary>The node refused the attempt or could not start it, so there is no output.</summary>
     public static bool IsNotStarted(string reason) => IsNotAllowed(reason) || Starts(reason, NotStartedPrefix);
+
+    public static string Declined(string node) => $"{DeclinedPrefix}the crontab line has changed on node {node}, or cannot be read there";
+
+    public static string Duplicate(JobId imported) => $"{DuplicatePrefix}the job {imported} runs this line; delete that job to let the line run";
+
+    internal static bool IsDeclined(string reason) => Starts(reason, DeclinedPrefix);
 
     /// <summary>The job was skipped because of an upstream job.</summary>
     internal static bool IsDependency(string reason) => Starts(reason, DependencyPrefix);

@@ -7,15 +7,17 @@ namespace Dcron.Core.Rules;
 // Runs by hand, and their end.
 public static partial class JobDecisions
 {
-    private static Decision Run(Decision decision, JobCommand.Run run)
+    internal static Decision Run(Decision decision, JobCommand.Run run, DateTimeOffset due)
     {
         var job = decision.Job;
         if (AnswerKnown(job, run) is { } known) return decision.Answer(known);
         if (!run.Force && Runaway.Refuse(decision) is { } runaway) return decision.Answer(new JobReply.Refused(runaway));
         if (WhyNot(job, run, decision.Context) is { } reason) return decision.Answer(new JobReply.Refused(reason));
 
-        var id = new ExecutionId(job.Name, run.InPlaceOf?.Due ?? JobState.WholeSecond(decision.Now), run.Suffix);
-        var nodes = OverlapRules.Choose(job, decision.Context, id, run.Force);
+        var id = new ExecutionId(job.Name, due, run.Suffix);
+        var nodes = job.Definition.IsLocal
+            ? [.. Placement.Choose(job, decision.Context, id).Select(node => node with { Incarnation = Incarnation.Local })]
+            : OverlapRules.Choose(job, decision.Context, id, run.Force);
         if (nodes is { Count: 0 } && !(job.Definition.Target.Wait > TimeSpan.Zero))
             return decision.Answer(new JobReply.Refused(Targeting.WhyNone(job.Definition.Demand, decision.Context.Nodes)));
         if (nodes is { Count: > 0 } && !decision.Context.Slots.IsLimited(job.Definition))

@@ -20,7 +20,7 @@ public static partial class JobDecisions
             JobCommand.Delete => Delete(decision),
             JobCommand.Pause x => Pauses.Pause(decision, x),
             JobCommand.Resume => Pauses.Resume(decision),
-            JobCommand.Run x => Run(decision, x),
+            JobCommand.Run x => Run(decision, x, x.InPlaceOf?.Due ?? JobState.WholeSecond(context.Now)),
             JobCommand.Backfill x => Backfills.Begin(decision, x),
             JobCommand.CancelBackfill => Backfills.Cancel(decision),
             JobCommand.RestartTally => RestartTally(decision),
@@ -33,7 +33,7 @@ public static partial class JobDecisions
     public static Decision ClusterStarted(JobState state, PlanningContext context, TimeSpan doubtGrace)
     {
         var decision = new Decision(state, context);
-        if (state.Definition.Schedule is not ClusterStartSchedule || state.Pause is not null || state.Deleted) return decision;
+        if (state.Definition is not { Schedule: ClusterStartSchedule, IsLocal: false } || state.Pause is not null || state.Deleted) return decision;
         var id = ExecutionId.Scheduled(state.Name, JobState.WholeSecond(context.Now));
         if (state.Find(id) is not null) return decision;
         if (OverlapRules.WhySkipped(state) is not null)
@@ -139,6 +139,7 @@ public static partial class JobDecisions
     internal static void Revoke(Decision decision, Func<OpenExecution, bool> which, string reason)
     {
         var job = decision.Job;
+        if (job.Definition.IsLocal) return;
         var armed = ImmutableArray.CreateBuilder<AttemptId>();
         var unplaced = new List<AttemptId>();
         foreach (var attempt in job.Open.Where(which).SelectMany(o => o.Attempts))

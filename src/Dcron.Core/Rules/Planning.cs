@@ -31,6 +31,7 @@ public static class Planning
 
         Rollbacks.Settle(decision);
         Pauses.EndIfOver(decision);
+        if (decision.State is { Definition.IsLocal: true }) return;
         Runaway.Guard(decision);
         PendingPlacement.PlaceAll(decision);
         while (decision.State is { } job && job.NextDue is { } due && due <= horizon)

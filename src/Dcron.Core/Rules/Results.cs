@@ -163,6 +163,9 @@ public static class Results
         var retry = result.Outcome is Outcome.Failed or Outcome.TimedOut ? definition.Retry.DelayAfter(id) : null;
         var rerun = result.Outcome == Outcome.Lost && definition.OnLost == OnLost.Rerun
             && id.Number < Math.Max(definition.Retry.Attempts, MaxReruns) && !IsExcludedDoubt(job, open);
+        // It did not start. The delay lets the node's new lines reach the scheduler.
+        var isDeclined = result.Outcome == Outcome.Skipped && StoredReason.IsDeclined(result.Reason) && id.Number < definition.Retry.Attempts + MaxReruns;
+        if (isDeclined) (retry, rerun) = (TimeSpan.FromSeconds(1), true);
         if (retry is null && !rerun) return false;
 
         var next = id with { Number = id.Number + 1 };

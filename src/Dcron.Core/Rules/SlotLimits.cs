@@ -20,7 +20,7 @@ public sealed record SlotLimits(int Cluster, ImmutableArray<(JobLabel Label, int
     /// <summary>The names of the limits that a job falls under; mostly none.</summary>
     public ImmutableArray<string> Of(JobDefinition job)
     {
-        if (Cluster == 0 && Labels.IsEmpty) return [];
+        if ((Cluster == 0 && Labels.IsEmpty) || job.IsLocal) return [];
         var names = ImmutableArray.CreateBuilder<string>();
         if (Cluster > 0) names.Add(AllJobs);
         foreach (var (label, _) in Labels)

@@ -8,7 +8,10 @@ public static class PrivateFile
     private const UnixFileMode Own = UnixFileMode.UserRead | UnixFileMode.UserWrite;
 
     /// <summary>Replaces the file at once: nobody finds half of it, also after a power cut.</summary>
-    public static void Write(string path, string text)
+    public static void Write(string path, string text) => Write(path, Encoding.UTF8.GetBytes(text));
+
+    /// <inheritdoc cref="Write(string, string)"/>
+    public static void Write(string path, byte[] content)
     {
         var beside = path + ".new";
         File.Delete(beside);
@@ -16,11 +19,15 @@ public static class PrivateFile
         if (!OperatingSystem.IsWindows()) how.UnixCreateMode = Own;
         using (var file = OperatingSystem.IsWindows() ? PrivateAccess.CreateFile(beside) : new FileStream(beside, how))
         {
-            file.Write(Encoding.UTF8.GetBytes(text));
+            file.Write(content);
             file.Flush(flushToDisk: true);
         }
 
         File.Move(beside, path, overwrite: true);
+        if (!OperatingSystem.IsLinux()) return;
+        // Otherwise a power cut could undo the rename.
+        using var folder = LibC.OpenFolder(Path.GetDirectoryName(Path.GetFullPath(path))!);
+        RandomAccess.FlushToDisk(folder);
     }
 
     /// <summary>One that is there stays as it is.</summary>

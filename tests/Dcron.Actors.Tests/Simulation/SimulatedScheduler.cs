@@ -60,6 +60,7 @@ internal sealed class SimulatedScheduler
         foreach (var message in inbox)
             if (!inFlight.Take(message)) throw new InvalidOperationException($"A partition does not take {message}.");
         inbox.Clear();
+        inFlight.ReviewCrontabs();
         inFlight.TakeDoubts();
         inFlight.TakeDue(Partition.Queue.TakeDue(now));
         if (repeatRevocationsAt is { } at && now >= at)
@@ -101,7 +102,7 @@ internal sealed class SimulatedScheduler
         + string.Join("\n  ", job.FollowerInbox.Heard.Select(h => h.ToString())) + $" {string.Join(", ", job.FollowerInbox.Missed.Select(j => $"{j.Due:O} {j.Suffix} {string.Join(", ", j.Ends)}"))} {job.FollowerInbox.Floor:O} {job.FollowerInbox.PlannedThrough:O}\n  "
         + string.Join("\n  ", job.ParentOutbox.Undelivered.Select(u => $"{u.Number} {u.Due:O} {u.Suffix} {u.Outcome} " + string.Join(", ", u.Followers)));
 
-    private static DcronSettings Settings { get; } = new()
+    public static DcronSettings Settings { get; } = new()
     {
         NodeName = "s",
         DrainTimeout = TimeSpan.FromSeconds(30),

@@ -20,6 +20,16 @@ internal static partial class Samples
 
     private static NodeProfile Reloaded => new(2, NodeRoles.TagsOf(["tag:dc=us"]), NodeRoles.SettingsOf(["setting:dcron.limits.cluster=7"]));
 
+    private static OpenExecution Mirrored =>
+        new(First.Execution, Trigger.Schedule, 1, [new OpenAttempt(First, Incarnation.Local, Noon, AttemptPhase.Armed, null)]);
+
+    private static CrontabSource Line => new() { File = "/etc/cron.d/backup", Line = 3, Key = "k", Digest = "d", Nodes = ["node-1"], IsLocal = true };
+
+    private static LocalResults Unreported => new(
+        [new LocalRun(Mirrored, At, null), new LocalRun(Mirrored, null, new LastOutcome(First.Execution, Outcome.Failed, "exit code 1", At))],
+        [new SkipRecord(Backup, Noon, Noon.AddHours(1), "misfire", "@hourly", null, At)],
+        [new AttemptRecord(First, Trigger.Schedule, 1, new AttemptResult(Outcome.Failed, 1, "exit code 1", Noon, At), "oops", 0, HistoryPolicy.Default)]);
+
     private static (string, object)[] OfThirdRelease() =>
     [
         ("pe.inherited", new PartitionEvents([new JobEvent.ParentEnded(Backup, At, Manual, Outcome.Failed, 1, 2) { Inputs = Inherited }])),
@@ -62,6 +72,29 @@ internal static partial class Samples
         ("vn.adoption", Stranger with { CouldAdopt = true }),
         ("nrl.rejected", new MemberReloaded(Process, Reloaded with { ReloadProblem = "bad" })),
         ("vn.problems", Stranger with { Problems = NodeProblems.Of(shim: null, reload: "bad") }),
+        ("ctr", new CrontabReport(3, Process, 7, 8, At, Unreported)
+        {
+            Declaration = new CrontabDeclaration("web1", [new DeclaredLine(Plain with { Crontab = Line }, Noon)]),
+            IsComplete = true,
+            Paused = [Backup],
+        }),
+        ("ctr.unchanged", new CrontabReport(3, Process, 7, 9, At, LocalResults.None)),
+        ("cto", new CrontabOrders(3, Process, 8)
+        {
+            IsRecorded = true,
+            Pauses = [new LinePause(Backup, new Pause(At, "audit"))],
+            Executions = [Mirrored with { KillReason = "killed" }],
+            Duplicates = [new DuplicateLine(Backup, JobId.Of("imported"))],
+            IsProvisional = true,
+        }),
+        ("cto.rejected", new CrontabOrders(3, Process, 8) { IsRejected = true, Problems = ["held back"] }),
+        ("lr.crontabs", new LedgerReport(3, Process, 2, []) { WatchesCrontabs = true }),
+        ("pr.crontabs", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { CrontabProblem = "bad minute" }),
+        ("ob.crontabs", new OrderBatch(3, Process, 18,
+        [
+            new Order.Arm(new ArmedAttempt(First, Noon, Trigger.Schedule, 4, Arguments.Work, null, TimeSpan.Zero, HistoryPolicy.Default) { LineDigest = "d" }),
+            new Order.SyncCrontabs(),
+        ])),
         ("dn.stopped", new DrainNotice(3, Process) { StoppedBy = At }),
         ("tb.rollback", new TermBegan(3, "node-1", At) { Rollback = new StoreRollback(At, Noon) }),
         ("sn.stalls", new SchedulerShown("node-1", "127.0.0.1:4053", 3, At, 8) { Stalls = [new Stall("node-2", "slots", At, "200 of 200", [Backup])] }),

@@ -92,6 +92,7 @@ internal sealed partial class GatewayActor : UntypedActor
 
             // From the scheduler and from clients.
             case OrderBatch m: Pass(m.To, m.Term, m); break;
+            case CrontabOrders m: Pass(m.To, m.Term, m); break;
             case Hello m: Pass(m.To, m.Term, m); break;
             case RegistryUpdate m: Take(m); break;
             case AskLinked m: Ask(m); break;
@@ -199,7 +200,7 @@ internal sealed partial class GatewayActor : UntypedActor
             InheritsAllVariables = pulse is { InheritsAllVariables: true },
             CouldAdopt = pulse is { CouldAdopt: true },
             Adoptable = pulse?.Adoptable ?? 0,
-            Problems = NodeProblems.Of(pulse?.ShimProblem, pulse?.Profile?.ReloadProblem),
+            Problems = NodeProblems.Of(pulse?.ShimProblem, pulse?.Profile?.ReloadProblem, pulse?.CrontabProblem),
             Disagreement = node.Warrant == settings.Warrant ? null : $"its dcron.executor.warrant is {DurationText.Format(node.Warrant)}, "
                 + $"but {DurationText.Format(settings.Warrant)} on {settings.NodeName}; use the same value on all nodes",
         };

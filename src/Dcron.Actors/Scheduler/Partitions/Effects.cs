@@ -5,6 +5,7 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Core.Updates;
+using Dcron.Core.Work;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
@@ -132,7 +133,7 @@ internal static class Effects
         var definition = job.Definition;
         partition.Nodes.Order(planned.On, new Order.Arm(Armed(job, execution, trigger, planned, armed.PlannedAt) with
         {
-            Work = open.Overrides is { } overrides ? overrides.Apply(definition.WorkToRun) : definition.WorkToRun,
+            Work = open.Overrides is { } overrides ? overrides.Apply(WorkOf(definition)) : WorkOf(definition),
             Overlap = OverlapRules.PolicyAtExecutor(definition, open),
             TurnAt = PendingPlacement.TurnAt(definition, job.Last, partition.Slots.AskedAt(id), planned.StartAt),
             Request = RunRequests.Of(open),
@@ -142,7 +143,7 @@ internal static class Effects
     private static ArmedAttempt Armed(JobState job, ExecutionId execution, Trigger trigger, PlannedAttempt planned, DateTimeOffset? plannedAt)
     {
         var (id, definition) = (new AttemptId(execution, planned.Node, planned.Number), job.Definition);
-        return new ArmedAttempt(id, planned.StartAt, trigger, job.Revision, definition.WorkToRun, definition.Timeout, definition.KillGrace, definition.History)
+        return new ArmedAttempt(id, planned.StartAt, trigger, job.Revision, WorkOf(definition), definition.Timeout, definition.KillGrace, definition.History)
         {
             Overlap = definition.Overlap,
             Exclusive = definition.Overlap != OverlapPolicy.Allow,
@@ -151,8 +152,13 @@ internal static class Effects
             PlannedAt = plannedAt,
             CopyOutput = definition.CopyOutput,
             Labels = definition.Labels,
+            LineDigest = definition.Crontab?.Digest,
         };
     }
+
+    // A node runs only lines from its own files, so their orders carry no command.
+    private static WorkSpec WorkOf(JobDefinition job) =>
+        job is { Crontab: not null, Work: ShellWork line } ? new ShellWork { User = line.User } : job.WorkToRun;
 
     /// <summary>Tells the executor of an attempt that its execution has been killed.</summary>
     public static void KillAgain(Partition partition, OpenExecution open, OpenAttempt attempt)

@@ -1,5 +1,4 @@
 using Akka.Actor;
-using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
@@ -17,19 +16,16 @@ internal sealed class HeldReplies
     public void Hold(IReadOnlyCollection<JobId> jobs, DateTimeOffset deadline, Action<IReadOnlyList<string>, IActorRef> answer) => held.Add(new Held(jobs, answer, deadline));
 
     /// <summary>Sends what no longer has to wait.</summary>
-    public void Release(Func<JobId, JobState?> find, DateTimeOffset now, IActorRef self)
+    public void Release(Partition partition, DateTimeOffset now, IActorRef self)
     {
         held.RemoveAll(h =>
         {
-            var revoking = Unconfirmed(h.Jobs.Select(find));
+            var revoking = h.Jobs.Select(partition.Jobs.Find).SelectMany(partition.Unconfirmed).Distinct(StringComparer.Ordinal).ToList();
             if (revoking.Count > 0 && now < h.Deadline) return false;
             h.Answer(revoking, self);
             return true;
         });
     }
-
-    private static IReadOnlyList<string> Unconfirmed(IEnumerable<JobState?> jobs) =>
-        [.. jobs.SelectMany(job => job?.Open ?? []).SelectMany(o => o.Attempts).Where(a => a.Phase == AttemptPhase.Revoking).Select(a => a.Id.Node).Distinct(StringComparer.Ordinal)];
 
     private sealed record Held(IReadOnlyCollection<JobId> Jobs, Action<IReadOnlyList<string>, IActorRef> Answer, DateTimeOffset Deadline);
 }

@@ -57,6 +57,8 @@ internal static class JobViews
     private static ExecutionView Shorten(ExecutionView open) =>
         MessageSize.Of(open.Request.Overrides) > MaxOverrides ? open with { Request = open.Request with { Overrides = RunOverrides.Omitted } } : open;
 
+    private const string Unreported = "its node is not connected, and reports the result when it returns";
+
     private const string InDoubt = "its node is down and the attempt may or may not have started: waiting for the node to return and report";
 
     private static AttemptView Of(JobState job, OpenExecution open, OpenAttempt attempt, Partition partition, DateTimeOffset now)
@@ -77,6 +79,7 @@ internal static class JobViews
         var reason = awaited is { } until ? $"node {attempt.Id.Node} is away; the attempt is awaited until {Instants.Text(until)}" : waits ?? (
             attempt.Phase == AttemptPhase.Unplaced ? PendingPlacement.Why(job, partition.Context(now), open, attempt)
             : attempt.Phase == AttemptPhase.Armed && started is null && partition.UncertainNodes.IsAbout(attempt.On) ? InDoubt
+            : job.Definition.IsLocal && !attempt.IsOver && !partition.Crontabs.HasDeclared(attempt.Id.Node) ? Unreported
             : "");
         return new AttemptView(attempt.Id, state, attempt.StartAt, started, attempt.Result)
         {

@@ -32,6 +32,8 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public JobTable Jobs { get; } = new();
 
+    public CrontabTable Crontabs => field ??= new(Jobs);
+
     public KnownNodes Nodes { get; } = new();
 
     public StoppedNodes Stopped { get; } = new(Draining.Longest(settings));
@@ -144,8 +146,17 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
         // Beyond all that the partition has counted before, should it be started again within its term.
         lastRevocation = now.UtcTicks;
         var context = Context(now);
-        foreach (var job in Jobs.All) Requeue(job.Name, job, context);
+        foreach (var job in Jobs.All)
+        {
+            Requeue(job.Name, job, context);
+            Crontabs.Note(null, job.Definition);
+        }
     }
+
+    /// <summary>The nodes that may still start what a pause, an edit or a delete has stopped.</summary>
+    public IEnumerable<string> Unconfirmed(JobState? job) => Crontabs.UnconfirmedPause(job) is { } node ? [node]
+        : job is not { Revoking: true } ? []
+        : job.Open.SelectMany(open => open.Attempts).Where(attempt => attempt.Phase == AttemptPhase.Revoking).Select(attempt => attempt.Id.Node);
 
     public long NextRevocation() => ++lastRevocation;
 
@@ -232,7 +243,7 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
 
     public WorkSample SampleWork(DateTimeOffset now)
     {
-        var jobs = Jobs.OpenSince(Sampler.Cutoff(now)).Where(job => Quarantine.FaultOf(job.Name) is null);
+        var jobs = Jobs.OpenSince(Sampler.Cutoff(now)).Where(job => !job.Definition.IsLocal && Quarantine.FaultOf(job.Name) is null);
         var context = new SampleContext(now, Since, Started, Nodes.Eligible, Jobs.Find, UncertainNodes.IsAbout);
         return Sampler.Sample(jobs, context) with { Quarantined = [.. Quarantine.Jobs.Where(id => Jobs.Find(id) is { Pause: null, Deleted: false })] };
     }

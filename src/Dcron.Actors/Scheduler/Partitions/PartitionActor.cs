@@ -205,6 +205,7 @@ internal sealed class PartitionActor : UntypedPersistentActor
         foreach (var message in inbox)
             if (!round.Take(message)) Unhandled(message);
         inbox.Clear();
+        round.ReviewCrontabs();
         round.TakeDoubts();
         round.TakeDue(partition.Queue.TakeDue(now));
         RepeatRevocations(round, now);

@@ -13,6 +13,7 @@ internal sealed partial class PartitionRound
         {
             case Asked m: Take(m); break;
             case NodeReports m: Take(m); break;
+            case CrontabsReported m: Take(m); break;
             case NodeReady m: Take(m); break;
             case NodeUnavailable m: Take(m); break;
             case NodeLeaving m: Take(m); break;

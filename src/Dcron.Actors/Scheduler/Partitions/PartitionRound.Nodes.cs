@@ -40,6 +40,7 @@ internal sealed partial class PartitionRound
         {
             NoteStanding(on);
             TakeBackIfDrained(on);
+            AskToSync(Crontabs.Find(on));
         }
 
         // There may be a node again for what waits for one.
@@ -53,6 +54,7 @@ internal sealed partial class PartitionRound
 
     private void Take(NodeGone gone)
     {
+        ForgetCrontabsOf(gone.On);
         // Otherwise its node has come back and answers for it.
         if (!partition.Nodes.IsAnsweredFor(gone.On)) Settle(gone);
         foreach (var earlier in partition.ReturnGraces.InheritedBy(gone.On).ToList())
@@ -87,6 +89,7 @@ internal sealed partial class PartitionRound
     {
         var gone = partition.Jobs.All.SelectMany(j => j.Open).SelectMany(o => o.Attempts)
             .Where(a => a.Phase is AttemptPhase.Armed or AttemptPhase.Revoking && !known.Members.Contains(a.On)).Select(a => a.On).ToHashSet();
+        gone.Remove(Incarnation.Local);
         // A successor that has not reported to this scheduler yet may still supervise their commands. They are gone when it is.
         gone.RemoveWhere(process => known.Members.Contains(partition.ReturnGraces.SupervisorOf(process)));
         foreach (var incarnation in gone) Take(known.List?.IsFree(incarnation) != false ? new NodeGone(incarnation) : NodeGone.WithoutWord(incarnation));

@@ -22,7 +22,7 @@ internal sealed partial class PartitionRound
         foreach (var job in partition.Jobs.All.Where(j => j.Pause is not null || partition.PauseRules.For(j.Definition) is not null).ToList())
             Decide(job.Name, before => Followed(before!));
         replies.Add(_ => partition.Held.Hold(
-            [.. partition.Jobs.All.Where(j => j.Revoking).Select(j => j.Name)],
+            [.. partition.Jobs.All.Where(j => partition.Unconfirmed(j).Any()).Select(j => j.Name)],
             now + partition.Settings.RevocationTimeout,
             (unreached, self) => follow.Asker.Tell(new PausesFollowed(partition.Index, follow.Rules.Version, unreached), self)));
     }

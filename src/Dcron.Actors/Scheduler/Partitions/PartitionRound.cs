@@ -37,12 +37,13 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     {
         var known = context with { Fault = partition.Quarantine.FaultOf(asked.Command.Job) };
         var reply = LabelLimits.Refuse(asked.Command, partition.Jobs.Find(asked.Command.Job)?.Definition, partition.Deleted.Find(asked.Command.Job, now))
+            ?? WatchedJobs.Refuse(asked.Command, partition.Jobs.Find(asked.Command.Job), Crontabs.HasDeclared)
             ?? RefuseClosing(asked.Command)
             ?? Decide(asked.Command.Job, before => JobDecisions.Decide(before, asked.Command, known));
         var answer = reply ?? new JobReply.Refused($"job '{asked.Command.Job}' could not be changed: internal error; see the active scheduler's log");
         if (asked.Reservation > 0) toScheduler.Add(new ParentsSaved(asked.Command.Job, asked.Reservation, ParentsOf(partition.Jobs.Find(asked.Command.Job))));
         // Also where this command changed nothing: it may repeat one whose revocations are not answered yet.
-        if (answer is JobReply.Accepted accepted && partition.Jobs.Find(asked.Command.Job) is { Revoking: true })
+        if (answer is JobReply.Accepted accepted && partition.Unconfirmed(partition.Jobs.Find(asked.Command.Job)).Any())
             replies.Add(_ => partition.Held.Hold(
                 [asked.Command.Job],
                 now + partition.Settings.RevocationTimeout,
@@ -68,9 +69,16 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     private void Take(ClusterStarted _)
     {
-        foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList())
-            Decide(job.Name, before => JobDecisions.ClusterStarted(before!, context, LongestWait(job) + SettledAfter));
+        foreach (var job in partition.Jobs.All.Where(j => j.Definition.Schedule is ClusterStartSchedule).ToList()) RunAtStart(job.Name);
     }
+
+    /// <summary>Runs an <c>@reboot</c> job.</summary>
+    public void RunAtStart(JobId id)
+    {
+        if (partition.Jobs.Find(id) is { } job) Decide(id, _ => JobDecisions.ClusterStarted(job, context, LongestWait(job) + SettledAfter));
+    }
+
+    public void Apply(JobId id, Action<Decision> rule) => Decide(id, before => Ruled(before, rule));
 
     private void Take(NodeReports reports)
     {
@@ -133,6 +141,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             ForJobsOn(predecessor, d => Results.NodeIsBack(d, predecessor, knownThere.Contains));
         }
 
+        if (!ready.WatchesCrontabs) DropCrontabsOf(ready.Node);
         hasNewNodes = true;
     }
 
@@ -149,7 +158,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
     {
         partition.Nodes.SendOrders(self);
         foreach (var reply in replies) reply(self);
-        partition.Held.Release(partition.Jobs.Find, now, self);
+        partition.Held.Release(partition, now, self);
         return updates;
     }
 
@@ -262,6 +271,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
             if (decision.State is not null) Effects.Order(partition, e, decision.State);
             if (Effects.Publish(e) is { } update) updates.Add(update);
             Revoked |= e is JobEvent.AttemptsRevoked;
+            AskAffectedToSync(before, e);
             Warn(e);
             Spans?.Note(before, e);
             events.Add(e);
@@ -269,6 +279,7 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
         if (decision.Steps.Count > 0 && decision.State?.Definition.Target.Place == PlacementPolicy.LeastRunning) SeeLoads();
         NoteParents(id, partition.Jobs.Find(id), decision.State);
+        Crontabs.Note(partition.Jobs.Find(id)?.Definition, decision.State?.Definition);
         partition.Jobs.Set(id, decision.State);
         if (decision.Steps.Count > 0 || partition.Quarantine.FaultOf(id) is not null) partition.Feed.Note(id);
         partition.Quarantine.Release(id);

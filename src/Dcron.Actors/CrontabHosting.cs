@@ -1,0 +1,87 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Event;
+using Akka.Hosting;
+using Dcron.Actors.Crontabs;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Executor.Starts;
+using Dcron.Actors.Settings;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Nodes;
+using Dcron.Runners.Platform;
+
+namespace Dcron.Actors;
+
+/// <summary>Starts the actors that run a node's plain crontab lines: in a system of their own, which needs no cluster, store or certificate.</summary>
+public static class CrontabHosting
+{
+    private static readonly TimeSpan ScanEvery = TimeSpan.FromSeconds(1);
+
+    /// <param name="folder">For the planner's and the executor's files.</param>
+    /// <param name="watch">Called once this process owns the directory.</param>
+    public static AkkaConfigurationBuilder WithLocalJobs(
+        this AkkaConfigurationBuilder builder, DcronSettings settings, NodeCrontabs crontabs, string folder, Func<ICrontabWatcher> watch, TimeProvider clock) =>
+        builder.AddHocon("akka { actor.provider = local, extensions = [] }", HoconAddMode.Prepend)
+            .AddHocon(Draining.Config(settings), HoconAddMode.Prepend)
+            .WithActors((system, registry) =>
+            {
+                var store = OpenStore(folder, system.Log);
+                system.RegisterOnTermination(store.Dispose);
+                var self = new Incarnation(Random.Shared.NextInt64(1, long.MaxValue));
+                var node = new NodeInfo(settings.NodeName, self, ImmutableSortedDictionary<string, string>.Empty);
+                var boot = BootId.Current(clock, new BootClock());
+                crontabs.Planner = system.ActorOf(Props.Create(() => new LocalPlannerActor(settings, node, crontabs, store, boot, clock)), "planner");
+                // Its work never moves to another node, so it needs neither a fence nor a short lease.
+                var own = settings with { StartsFile = Path.Combine(folder, "local.starts"), IsOnlyScheduler = true, Warrant = TimeSpan.FromDays(1) };
+                StartExecutor(system, own, self, crontabs, clock);
+                _ = Task.Run(() => ScanAsync(watch, crontabs, system, clock));
+            });
+
+    private static LocalStore OpenStore(string folder, ILoggingAdapter log)
+    {
+        try
+        {
+            return new LocalStore(folder, text => log.Warning("{0}", text));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new StartException(NodeExitCode.Store, $"Cannot open {folder}: {e.Message} "
+                + "Check that no node with the same name and dcron.data-dir is already running, and that this user can write there.");
+        }
+    }
+
+    private static void StartExecutor(ActorSystem system, DcronSettings settings, Incarnation self, NodeCrontabs crontabs, TimeProvider clock)
+    {
+        try
+        {
+            DcronHosting.StartExecutor(system, settings, self, new LocalPeers(crontabs.Planner), traces: null, clock, crontabs);
+        }
+        catch (StartsUnusableException e) when (settings.StartsFile is not null)
+        {
+            system.Log.Warning("Crontab lines run without a start ledger, so their commands will not survive a restart: {0}", e.InnerException?.Message);
+            StartExecutor(system, settings with { StartsFile = null }, self, crontabs, clock);
+        }
+    }
+
+    private static async Task ScanAsync(Func<ICrontabWatcher> watch, NodeCrontabs crontabs, ActorSystem system, TimeProvider clock)
+    {
+        ICrontabWatcher? watcher = null;
+        using var timer = new PeriodicTimer(ScanEvery, clock);
+        system.RegisterOnTermination(timer.Dispose);
+        do
+        {
+            try
+            {
+                if ((watcher ??= watch()).Scan() is { } scan) crontabs.Publish(scan);
+                crontabs.ScanProblem = null;
+            }
+            catch (Exception e)
+            {
+                if (crontabs.ScanProblem is null) system.Log.Error(e, "Cannot read the watched crontabs. The last lines that were read keep running.");
+                crontabs.ScanProblem = "The watched crontabs cannot be read, so changes have no effect. See the node's log";
+            }
+        }
+        while (await timer.WaitForNextTickAsync());
+        watcher?.Dispose();
+    }
+}

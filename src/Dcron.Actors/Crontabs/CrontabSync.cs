@@ -1,0 +1,86 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Wire;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Crontabs;
+
+/// <summary>The node's side of the exchange with the scheduler: when to report, and what. Free of clocks and I/O, and not thread-safe.</summary>
+/// <param name="number">Higher than any report of an earlier planner in this process.</param>
+internal sealed class CrontabSync(string host, long number)
+{
+    private static readonly TimeSpan RepeatAfter = (2 * CrontabExchange.Timeout) + TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(30);
+
+    private SchedulerSession? session;
+    private Flight? inFlight;
+    private DateTimeOffset sentAt;
+    private TimeSpan wait;
+    private bool hasNews;
+    private bool mustDeclare;
+
+    /// <summary>The scheduler has everything in the outbox up to this entry.</summary>
+    public long RecordedThrough { get; private set; }
+
+    /// <summary>The scheduler has told this node its pauses and duplicates.</summary>
+    public bool HasSynced { get; private set; }
+
+    public ImmutableArray<string> Problems { get; private set; } = [];
+
+    /// <summary>Since when reports have not been recorded; null: the last one was.</summary>
+    public DateTimeOffset? FailingSince { get; private set; }
+
+    public void NoteNews(bool ofLines = false) => (hasNews, mustDeclare) = (true, mustDeclare || ofLines);
+
+    public bool IsDue(SchedulerSession? current, DateTimeOffset now) =>
+        current is not null && (!ReferenceEquals(current, session) || now.Reaches(sentAt + (hasNews || inFlight is not null ? wait : Heartbeat), Heartbeat));
+
+    /// <param name="head">The oldest results, read after the planner's last round was saved.</param>
+    /// <param name="isSaved">The planner's state is on disk.</param>
+    public CrontabReport Report(SchedulerSession current, LocalPlanner planner, OutboxHead head, bool isSaved, DateTimeOffset now)
+    {
+        var declares = mustDeclare || inFlight is { Declares: true } || !ReferenceEquals(current, session);
+        var declaration = declares ? new CrontabDeclaration(host, planner.Declare(Oldest(head.Results, planner))) : null;
+        // Both together might not fit a message.
+        if (declares && head.Bytes > MessageSize.BatchBytes) head = new OutboxHead(LocalResults.None, RecordedThrough, 0, IsAll: false);
+        (session, inFlight, sentAt, wait) = (current, new Flight(++number, head.Through, declares), now, RepeatAfter);
+        (hasNews, mustDeclare) = (!head.IsAll, false);
+        FailingSince ??= now;
+        var results = head.IsAll ? head.Results with { Runs = head.Results.Runs.AddRange(planner.Unfinished) } : head.Results;
+        return new CrontabReport(current.Term, current.Process, current.Number, number, planner.Now, results)
+        {
+            Declaration = declaration,
+            IsComplete = head.IsAll,
+            Paused = isSaved ? planner.Paused : [],
+        };
+    }
+
+    /// <summary>Sees each message before the planner's round. False: the planner is to ignore it.</summary>
+    public bool Take(object message)
+    {
+        if (message is CrontabOrders orders) return Accept(orders);
+        NoteNews(ofLines: message is WatchedCrontabs);
+        return message is not Order.SyncCrontabs;
+    }
+
+    private bool Accept(CrontabOrders orders)
+    {
+        if (inFlight is not { } flight || flight.Number != orders.Number) return false;
+        var mustRetry = !orders.IsRecorded || orders.IsProvisional;
+        (inFlight, Problems, wait) = (null, orders.Problems, mustRetry ? RetryAfter : TimeSpan.Zero);
+        if (mustRetry) NoteNews(ofLines: orders.IsRejected);
+        if (orders.IsRecorded) (RecordedThrough, FailingSince) = (Math.Max(RecordedThrough, flight.Through), null);
+        HasSynced |= orders is { IsRejected: false, IsProvisional: false };
+        return !orders.IsRejected;
+    }
+
+    private static DateTimeOffset Oldest(LocalResults results, LocalPlanner planner) =>
+        results.Runs.Concat(planner.Unfinished).Select(run => run.Execution.Id).Concat(results.Records.Select(record => record.Id.Execution))
+            .Select(id => id.Due.AddSeconds(-1)).Concat(results.Skips.Select(skip => skip.After)).Append(planner.Now).Min();
+
+    private sealed record Flight(long Number, long Through, bool Declares);
+}

@@ -1,0 +1,117 @@
+using System.Globalization;
+using Dcron.Actors.Wire;
+using Dcron.Core.Jobs;
+using Dcron.Runners.Platform;
+using Google.Protobuf;
+using Proto = Dcron.Actors.Wire.Proto;
+
+namespace Dcron.Actors.Crontabs;
+
+/// <summary>
+/// Results that the scheduler has not recorded yet, in numbered files. What cannot be written stays in memory. Beyond the bound, the oldest
+/// output is dropped, and then the oldest results. Not thread-safe.
+/// </summary>
+internal sealed class LocalOutbox
+{
+    public const long DefaultBound = 256L * 1024 * 1024;
+
+    private const int BlockBytes = 4096;
+    private const int MaxEntryBytes = MessageSize.MaxBytes - (2 * MessageSize.BatchBytes);
+
+    private readonly string folder;
+    private readonly long bound;
+    private readonly Action<string> warn;
+    private readonly Queue<Entry> entries = new();
+    private readonly Queue<Entry> mayHaveOutput = new();
+    private long last;
+    private long used;
+    private bool isOverflowing;
+
+    public LocalOutbox(string folder, Action<string> warn, long bound = DefaultBound)
+    {
+        (this.folder, this.warn, this.bound) = (folder, warn, bound);
+        PrivateFile.CreateFolder(folder);
+        foreach (var file in new DirectoryInfo(folder).GetFiles().OrderBy(file => file.Name, StringComparer.Ordinal))
+            if (long.TryParse(file.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var number))
+                Enqueue(new Entry(last = number) { Bytes = (int)file.Length });
+    }
+
+    public void Add(LocalResults results)
+    {
+        var entry = new Entry(++last);
+        Write(entry, results.ToProto().CalculateSize() > MaxEntryBytes ? WithoutOutput(results, "it was too large to send") : results);
+        Enqueue(entry);
+        while (used > bound && mayHaveOutput.TryDequeue(out var oldest))
+        {
+            used -= oldest.Used;
+            Write(oldest, WithoutOutput(Read(oldest), "the history was away"));
+            used += oldest.Used;
+        }
+
+        if (used <= bound) return;
+        if (!isOverflowing) warn($"No scheduler has taken the results in {folder} for too long. The oldest are dropped until this node reaches one.");
+        while (used > bound) RemoveThrough(entries.Peek().Number);
+        isOverflowing = true;
+    }
+
+    public void RemoveThrough(long number)
+    {
+        while (mayHaveOutput.TryPeek(out var entry) && entry.Number <= number) mayHaveOutput.Dequeue();
+        while (entries.TryPeek(out var entry) && entry.Number <= number)
+        {
+            used -= entries.Dequeue().Used;
+            LocalStore.Try(() => File.Delete(PathOf(entry)));
+        }
+
+        isOverflowing &= entries.Count > 0;
+    }
+
+    public OutboxHead ReadHead()
+    {
+        var head = MessageBudget.Take(entries.Take(500), entry => entry.Bytes, MessageSize.BatchBytes);
+        return new OutboxHead(LocalResults.Concat([.. head.Select(Read)]), head.LastOrDefault()?.Number ?? 0,
+            head.Sum(entry => entry.Bytes), head.Length == entries.Count);
+    }
+
+    private static LocalResults WithoutOutput(LocalResults results, string why) =>
+        results with { Records = [.. results.Records.Select(record => record.WithoutOutput($"output dropped: {why}"))] };
+
+    private void Enqueue(Entry entry)
+    {
+        entries.Enqueue(entry);
+        if (entry.Bytes > BlockBytes) mayHaveOutput.Enqueue(entry);
+        used += entry.Used;
+    }
+
+    private void Write(Entry entry, LocalResults results)
+    {
+        var bytes = results.ToProto().ToByteArray();
+        (entry.Bytes, entry.Unwritten) = (bytes.Length, LocalStore.Try(() => PrivateFile.Write(PathOf(entry), bytes)) is null ? null : bytes);
+    }
+
+    private LocalResults Read(Entry entry)
+    {
+        var results = LocalResults.None;
+        if (LocalStore.Try(() => results = Proto.LocalResults.Parser.ParseFrom(entry.Unwritten ?? File.ReadAllBytes(PathOf(entry))).ToCore()) is { } cause)
+            warn($"Cannot read {PathOf(entry)}, so its results will be missing from the history: {cause}");
+        return results;
+    }
+
+    private string PathOf(Entry entry) => Path.Combine(folder, entry.Number.ToString("D19", CultureInfo.InvariantCulture));
+
+    private sealed class Entry(long number)
+    {
+        public long Number => number;
+
+        public int Bytes { get; set; }
+
+        public int Used => Math.Max(Bytes, BlockBytes);
+
+        public byte[]? Unwritten { get; set; }
+    }
+}
+
+/// <summary>The oldest results that fit one report.</summary>
+/// <param name="Through">The number of their last entry.</param>
+/// <param name="IsAll">The outbox has no others.</param>
+internal sealed record OutboxHead(LocalResults Results, long Through, int Bytes, bool IsAll);

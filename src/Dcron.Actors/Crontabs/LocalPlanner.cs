@@ -1,0 +1,176 @@
+using System.Collections.Immutable;
+using Akka.Event;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Settings;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
+
+namespace Dcron.Actors.Crontabs;
+
+/// <summary>
+/// Plans a node's plain crontab lines with a partition of its own, so they follow the same rules as all jobs. It arms nothing ahead, because
+/// there is no failover to bridge. Free of clocks and I/O, and not thread-safe.
+/// </summary>
+internal sealed class LocalPlanner
+{
+    private const string NodeWasDown = "its node was not running";
+
+    private readonly Partition partition;
+    private readonly Dictionary<JobId, DateTimeOffset> lastEnds = [];
+    private readonly string boot;
+    private readonly bool hasRebooted;
+    private ImmutableArray<JobDefinition> onceLines = [];
+    private bool hasLines;
+
+    /// <param name="saved">Null: all lines begin now.</param>
+    public LocalPlanner(DcronSettings settings, LocalState? saved, string boot, DateTimeOffset clock, ILoggingAdapter log)
+    {
+        var own = settings with
+        {
+            ArmAhead = TimeSpan.Zero,
+            NoNodeGrace = 2 * MisfirePolicy.Threshold,
+            DoubtGrace = TimeSpan.Zero,
+            Limits = SlotLimits.None,
+            Runaway = RunawayLimits.Off,
+            TakesLinks = false,
+        };
+        (this.boot, hasRebooted, Duplicates) = (boot, saved is not null && saved.Boot != boot, saved?.Duplicates ?? []);
+        Now = Instants.Later(clock, saved?.Cursor ?? clock);
+        partition = new Partition(own, log);
+        partition.Recover(new PartitionSnapshot(saved?.Jobs ?? [], [], []) { Deleted = saved?.Removed ?? [] });
+        partition.TakeOver(Now);
+    }
+
+    /// <summary>The time of the last round. It stands still while the clock is behind it.</summary>
+    public DateTimeOffset Now { get; private set; }
+
+    public DateTimeOffset? NextWake => partition.Queue.Next;
+
+    public ImmutableArray<DuplicateLine> Duplicates { get; private set; }
+
+    public LocalState State => new(Now, boot, partition.Jobs.Snapshot(), Duplicates, partition.Deleted.Snapshot(Now).RemoveAll(job => job.Pause is null));
+
+    public ImmutableArray<JobId> Paused => [.. partition.Jobs.All.Where(job => job is { Pause: not null, Revoking: false }).Select(job => job.Name)];
+
+    public IEnumerable<LocalRun> Unfinished => partition.Jobs.All.SelectMany(job => job.Open).Select(open =>
+        new LocalRun(open, partition.Started.TryGetValue(open.Attempts[^1].Id, out var at) ? at : null, End: null));
+
+    public ImmutableArray<AttemptView> Attempts =>
+        [.. partition.Jobs.All.SelectMany(job => JobViews.OpenOf(job, partition, Now)).SelectMany(open => open.Attempts).Where(one => one.Result is null)];
+
+    public IEnumerable<string> Faults =>
+        partition.Quarantine.Jobs.Select(id => $"The job {id} cannot be planned because of an internal error. See the node's log");
+
+    /// <param name="reportedSince">No result that is still to be reported is older.</param>
+    public ImmutableArray<DeclaredLine> Declare(DateTimeOffset reportedSince) =>
+    [
+        .. partition.Jobs.All.Where(job => !job.Deleted).Select(job =>
+            new DeclaredLine(AsLocal(job.Definition, true), Instants.Later(job.CreatedAt, Instants.Earlier(job.Cursor, reportedSince)))),
+        .. onceLines.Select(job => new DeclaredLine(job, Now)),
+    ];
+
+    /// <summary>Call it about once a second. The first call must have the lines, which may have changed while the node was down.</summary>
+    /// <param name="messages">Scans, the scheduler's orders, and what the local executor's link tells a partition.</param>
+    public LocalRound Decide(IReadOnlyList<object> messages, DateTimeOffset clock)
+    {
+        var (jump, duplicates, isFirst) = (clock - Now, Duplicates, !hasLines);
+        Now = Instants.Later(Now, clock);
+        var round = new PartitionRound(partition, Now);
+        if (!isFirst && jump > MisfirePolicy.Threshold) ApplyToAll(round, decision => CatchUp(decision, jump));
+        foreach (var message in messages)
+        {
+            switch (message)
+            {
+                case WatchedCrontabs scan: Take(round, scan); break;
+                case CrontabOrders orders: Take(round, orders); break;
+                case NodeReady ready: Take(round, ready); break;
+                default: round.Take(message); break;
+            }
+        }
+
+        round.TakeDoubts();
+        round.TakeDue(partition.Queue.TakeDue(Now));
+        return new LocalRound(round, TakeResults(round), HasChanged: isFirst || round.Events.Count > 0 || !duplicates.SequenceEqual(Duplicates));
+    }
+
+    // To this partition they are ordinary jobs. Only the scheduler must not plan them.
+    private static JobDefinition AsLocal(JobDefinition job, bool isLocal) => job with { Crontab = job.Crontab! with { IsLocal = isLocal } };
+
+    private static void CatchUp(Decision decision, TimeSpan jump)
+    {
+        const string cause = "its machine was suspended, or its clock jumped forward";
+        LocalJobs.CatchUp(decision, jump, cause);
+        Planning.Plan(decision, cause);
+    }
+
+    private void Take(PartitionRound round, WatchedCrontabs scan)
+    {
+        if (!hasLines) ApplyToAll(round, decision => SettleDowntime(decision, scan.CronHasRun));
+        hasLines = true;
+        var lines = scan.Lines.Select(line => line.Declared).ToLookup(job => job.IsLocal);
+        onceLines = [.. lines[false]];
+        var gone = partition.Jobs.All.Select(job => job.Name).Except(lines[true].Select(job => job.Name)).Except(scan.Unreadable).ToList();
+        foreach (var id in lastEnds.Keys.Where(id => partition.Jobs.Find(id) is null)) lastEnds.Remove(id);
+        foreach (var id in gone) round.Remove(id);
+        foreach (var job in lines[true]) round.Define(AsLocal(job, false), Now);
+        foreach (var id in scan.RebootLines) round.RunAtStart(id);
+    }
+
+    private void SettleDowntime(Decision decision, bool cronHasRun)
+    {
+        if (cronHasRun) LocalJobs.SkipOverdue(decision, "cron was in charge of this line");
+        else if (hasRebooted) LocalJobs.SkipOverdue(decision, NodeWasDown);
+        else Planning.Plan(decision, NodeWasDown);
+    }
+
+    private void Take(PartitionRound round, CrontabOrders orders)
+    {
+        var pauses = orders.Pauses.DistinctBy(line => line.Job).ToDictionary(line => line.Job, line => line.Pause);
+        foreach (var job in partition.Jobs.All.Where(job => job.Pause is not null || pauses.ContainsKey(job.Name)).ToList())
+            round.Apply(job.Name, decision => LocalJobs.Follow(decision, pauses.GetValueOrDefault(job.Name)));
+        // The scheduler repeats them, so they can wait for the executor.
+        foreach (var wanted in orders.Executions.Where(wanted => wanted.KillReason is not null || partition.Nodes.Eligible.Count > 0))
+            round.Apply(wanted.Id.Job, decision => LocalJobs.Follow(decision, wanted));
+        if (!orders.IsProvisional) Duplicates = orders.Duplicates;
+    }
+
+    // An earlier process that the executor does not answer for ran before a reboot. Nobody knows what it started, whatever the clock says now.
+    private void Take(PartitionRound round, NodeReady ready)
+    {
+        round.Take(ready);
+        var earlier = partition.Jobs.Placements.Select(placed => placed.On).Except(ready.Predecessors.Add(ready.Node.Incarnation)).ToList();
+        foreach (var process in earlier) round.Take(NodeGone.WithoutWord(process));
+    }
+
+    private void ApplyToAll(PartitionRound round, Action<Decision> rule)
+    {
+        foreach (var job in partition.Jobs.Snapshot()) round.Apply(job.Name, rule);
+    }
+
+    private LocalResults TakeResults(PartitionRound round)
+    {
+        // The mirror derives the records of attempts that never started from the runs.
+        var skips = ImmutableArray.CreateBuilder<SkipRecord>();
+        while (partition.Outbox.Count > 0)
+            foreach (var send in partition.Outbox.Due(Now)) skips.AddRange(partition.Outbox.Acknowledge(send.Batch.Number)!.Skips);
+        var runs = from end in round.Events.OfType<JobEvent.ExecutionEnded>()
+                   let execution = partition.Closed.Find(end.Execution, Now)
+                   where execution is not null
+                   select new LocalRun(execution, StartedAt: null, new LastOutcome(end.Execution, end.Outcome, end.Reason, Stamp(end)));
+        return new LocalResults([.. runs], skips.ToImmutable(), []);
+    }
+
+    // The mirror recognizes a repeated end by its time, so no two ends of a job may share one.
+    private DateTimeOffset Stamp(JobEvent.ExecutionEnded end) =>
+        lastEnds[end.Job] = Instants.Later(end.At, lastEnds.GetValueOrDefault(end.Job).AddMilliseconds(1));
+}
+
+/// <param name="Round">To be concluded when the results and the state are on disk. That sends its orders.</param>
+/// <param name="HasChanged">The state must be saved.</param>
+internal sealed record LocalRound(PartitionRound Round, LocalResults Results, bool HasChanged);

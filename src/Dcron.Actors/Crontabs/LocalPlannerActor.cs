@@ -1,0 +1,149 @@
+using System.Net;
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Settings;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Crontabs;
+
+/// <summary>
+/// Runs the <see cref="LocalPlanner"/> in the node's local actor system, where it is the local executor's scheduler, history and lease. It works
+/// in rounds, and nothing starts or is acknowledged before its round is on disk. After a failure it starts again from the saved state.
+/// </summary>
+internal sealed class LocalPlannerActor : UntypedActor
+{
+    /// <summary>How long a node without saved state waits to hear of pauses and duplicates. What is due meanwhile starts late.</summary>
+    private static readonly TimeSpan FirstSyncWithin = TimeSpan.FromSeconds(20);
+
+    private static readonly TimeSpan Minute = TimeSpan.FromMinutes(1);
+
+    private readonly NodeInfo node;
+    private readonly NodeCrontabs crontabs;
+    private readonly LocalStore store;
+    private readonly TimeProvider clock;
+    private readonly ILoggingAdapter log = Context.GetLogger();
+    private readonly LocalPlanner planner;
+    private readonly CrontabSync sync;
+    private readonly WakeTimer timer;
+    private readonly DateTimeOffset holdUntil;
+    private readonly List<object> inbox = [];
+    private readonly List<(RecordAttempts Batch, IActorRef Executor)> records = [];
+    private List<string> problems = [];
+    private WatchedCrontabs? scan;
+    private string? diskProblem;
+    private long removedThrough;
+    private bool isSaving;
+    private bool isLinked;
+
+    public LocalPlannerActor(DcronSettings settings, NodeInfo node, NodeCrontabs crontabs, LocalStore store, string boot, TimeProvider clock)
+    {
+        (this.node, this.crontabs, this.store, this.clock) = (node, crontabs, store, clock);
+        var (saved, now) = (store.State, clock.Now());
+        planner = new LocalPlanner(settings, saved, boot, now, log);
+        sync = new CrontabSync(Dns.GetHostName(), clock.GetTimestamp());
+        timer = new WakeTimer(clock, Self);
+        holdUntil = saved is null ? now + FirstSyncWithin : now;
+    }
+
+    protected override void PostRestart(Exception reason)
+    {
+        crontabs.Problem = "The planner of this node's crontabs has failed. See the node's log";
+        // Its @reboot lines may have run.
+        if ((scan = crontabs.Scan) is not null) inbox.Add(scan with { RebootLines = [] });
+        timer.At(clock.Now().AddSeconds(1));
+    }
+
+    protected override void PostStop() => timer.Dispose();
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case PulseRequest m: crontabs.LocalPulse = m; Sender.Tell(new Pulse(ExecutorLink.LocalTerm, m.From, m.Stamp)); return;
+            case RecordAttempts m: records.Add((m, Sender)); break;
+            case WatchedCrontabs m: inbox.Add(scan = m); break;
+            case CrontabOrders or Order.SyncCrontabs or NodeReports or NodeLeaving or NodeReady: inbox.Add(message); break;
+            case Saved m: Conclude(m); return;
+            case Status.Failure m: throw new InvalidOperationException("Cannot save the state of the watched crontabs.", m.Cause);
+            case Wake: break;
+            default: Unhandled(message); return;
+        }
+
+        Work();
+    }
+
+    private void Work()
+    {
+        if (isSaving || scan is null) return;
+        var now = clock.Now();
+        var round = planner.Decide(inbox.FindAll(sync.Take), now);
+        if (round.HasChanged || records.Count > 0) sync.NoteNews();
+        var session = crontabs.Session is var current && sync.IsDue(current, now) ? current : null;
+        var saved = new Saved(round, [.. records], session, new Committed(null, diskProblem));
+        inbox.Clear();
+        records.Clear();
+        if (round.HasChanged || saved.Records.Count > 0 || session is not null || removedThrough != sync.RecordedThrough) Save(saved);
+        else Conclude(saved);
+    }
+
+    private void Save(Saved pending)
+    {
+        var (state, through) = (pending.Round.HasChanged ? planner.State : null, sync.RecordedThrough);
+        var results = pending.Records.Select(one => new LocalResults([], [], one.Batch.Records)).Append(pending.Round.Results).Where(part => !part.IsEmpty);
+        (isSaving, removedThrough) = (true, through);
+        _ = Task.Run(() => pending with { Disk = store.Commit(state, results, through, readsHead: pending.Session is not null) }).PipeTo(Self);
+    }
+
+    private void Conclude(Saved saved)
+    {
+        var now = clock.Now();
+        (isSaving, diskProblem) = (false, saved.Disk.Problem);
+        (crontabs.Duplicates, crontabs.Attempts) = (planner.Duplicates, planner.Attempts);
+        saved.Round.Round.Conclude(Self);
+        foreach (var (batch, executor) in saved.Records) executor.Tell(new AttemptsRecorded(batch.From, batch.Number));
+        if (saved is { Session: { } session, Disk.Head: { } head })
+            session.Relay.Tell(sync.Report(session, planner, head, isSaved: diskProblem is null, now), ActorRefs.NoSender);
+        if (!isLinked && (sync.HasSynced || now.Reaches(holdUntil, FirstSyncWithin))) LinkExecutor();
+        PublishProblems(now);
+        timer.At(Instants.Earliest(planner.NextWake, now.AddSeconds(1)));
+        if (inbox.Count > 0 || records.Count > 0) Self.Tell(Wake.Instance);
+    }
+
+    private void LinkExecutor()
+    {
+        isLinked = true;
+        var (executor, partitions) = (Context.ActorSelection($"/user/{ClusterPeers.ExecutorName}"), new[] { Self });
+        Context.ActorOf(Props.Create(() => new ExecutorLink(ExecutorLink.LocalTerm, node, executor, partitions, clock)));
+    }
+
+    private void PublishProblems(DateTimeOffset now)
+    {
+        List<string> current = [.. OwnProblems(now), .. planner.Faults, .. sync.Problems, .. scan?.Problems ?? []];
+        foreach (var problem in current.Except(problems)) log.Warning("Watched crontabs: {0}", problem);
+        problems = current;
+        crontabs.Problem = current.Count == 0 ? null : NodeProblems.Join(current);
+    }
+
+    private IEnumerable<string> OwnProblems(DateTimeOffset now)
+    {
+        if (planner.Now - now > Minute)
+        {
+            yield return $"The clock was set back, so no line runs before {Instants.Text(planner.Now)}. "
+                + $"If the clock is correct now, stop the node, delete {store.StateFile} and start it";
+        }
+
+        if (diskProblem is not null) yield return diskProblem;
+        if (sync.FailingSince is { } since && now - since > Minute)
+            yield return $"Plain lines run, but no result has been recorded since {Instants.Text(since)}. Check the scheduler and its store";
+    }
+
+    /// <param name="Session">Null: no report is due.</param>
+    private sealed record Saved(LocalRound Round, IReadOnlyList<(RecordAttempts Batch, IActorRef Executor)> Records, SchedulerSession? Session, Committed Disk);
+}

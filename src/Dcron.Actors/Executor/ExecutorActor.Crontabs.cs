@@ -1,0 +1,48 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+
+namespace Dcron.Actors.Executor;
+
+// Watched crontab lines: launching them from this node's own files, and relaying between the local planner and the scheduler.
+internal sealed partial class ExecutorActor
+{
+    /// <summary>Null in the local executor, and on a node that watches nothing.</summary>
+    private NodeCrontabs? Relayed => peers.AreLocal ? null : crontabs;
+
+    private ImmutableArray<AttemptView> LocalAttempts => Relayed?.Attempts ?? [];
+
+    private int RunningOnNode => ledger.Running + LocalAttempts.Count(attempt => attempt.State == AttemptState.Running);
+
+    private string? CrontabProblem => Relayed is not null && !schedulerAwaits
+        ? "Plain lines run without history, and once lines do not run, because the scheduler runs an earlier release. Upgrade the scheduler nodes"
+        : Relayed?.ScanProblem ?? Relayed?.Problem;
+
+    private void ConnectPlanner(Hello hello)
+    {
+        if (Relayed is not { } relayed) return;
+        // The releases that do not await a node do not know crontabs either.
+        relayed.Session = hello.AwaitsReturn ? new SchedulerSession(hello.Term, self, hello.Session, Self) : null;
+        TellPlanner(new Order.SyncCrontabs());
+    }
+
+    private void TellPlanner(object message) => Relayed?.Planner.Tell(message, ActorRefs.NoSender);
+
+    private void StartLine(ArmedAttempt ordered, DateTimeOffset at)
+    {
+        var why = StoredReason.Declined(settings.NodeName);
+        if (crontabs?.Resolve(ordered, out why) is { } line)
+        {
+            var attempt = ordered with { Work = line.Job.Work, Labels = line.Job.Labels, CopyOutput = line.Job.CopyOutput, Timeout = line.Job.Timeout };
+            running.Start(attempt, HandoverOf(attempt, at), line.Launch);
+            NoteRuns(attempt, at);
+            return;
+        }
+
+        // A declined attempt is tried again, which is pointless for a plain line that cannot be read.
+        if (peers.AreLocal && crontabs?.Scan?.Unreadable.Contains(ordered.Id.Execution.Job) == true)
+            why = $"the line is inactive on node {settings.NodeName}; 'dcron doctor' says why";
+        Conclude(ordered, new AttemptResult(Outcome.Skipped, null, why, null, at), "", 0);
+    }
+}

@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using System.Collections.Immutable;
+using Akka.Actor;
+using Dcron.Actors.Telemetry;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Nodes;
+using Dcron.Runners.Output;
+
+namespace Dcron.Actors.Executor;
+
+/// <summary>
+/// What the two halves of a node with watched crontabs share. The local half plans and runs plain lines for as long as the process lives. The
+/// cluster's executor comes and goes with the node's membership, runs once lines, and relays the local half's reports. Thread-safe.
+/// </summary>
+public sealed class NodeCrontabs : IDisposable
+{
+    private volatile Dictionary<JobId, WatchedLine> lines = [];
+
+    /// <summary>Null before the first scan.</summary>
+    internal WatchedCrontabs? Scan { get; private set; }
+
+    internal ImmutableArray<DuplicateLine> Duplicates { get; set; } = [];
+
+    /// <summary>The unfinished attempts of plain lines.</summary>
+    internal ImmutableArray<AttemptView> Attempts { get; set; } = [];
+
+    /// <summary>The local executor's latest report of its load and its shim.</summary>
+    internal PulseRequest? LocalPulse { get; set; }
+
+    internal string? Problem { get; set; }
+
+    internal string? ScanProblem { get; set; }
+
+    internal IActorRef Planner { get; set; } = ActorRefs.Nobody;
+
+    /// <summary>Null: no scheduler that knows crontabs has greeted the cluster's executor.</summary>
+    internal SchedulerSession? Session { get; set; }
+
+    internal ConcurrentDictionary<AttemptId, OutputBuffer> Outputs { get; } = [];
+
+    internal ExecutorMeters Meters { get; } = new();
+
+    public void Dispose() => Meters.Dispose();
+
+    internal void Publish(WatchedCrontabs scan)
+    {
+        (lines, Scan) = (scan.Lines.ToDictionary(line => line.Job.Name), scan);
+        Planner.Tell(scan, ActorRefs.NoSender);
+    }
+
+    /// <summary>The line that an order refers to, from this node's own files. Null: the attempt is to be skipped.</summary>
+    internal WatchedLine? Resolve(ArmedAttempt attempt, out string whySkipped)
+    {
+        var (job, node) = (attempt.Id.Execution.Job, attempt.Id.Node);
+        var line = lines.GetValueOrDefault(job);
+        var duplicate = attempt.Trigger == Trigger.Manual ? null : Duplicates.FirstOrDefault(one => one.Job == job);
+        whySkipped = line is null || line.Job.Crontab!.Digest != attempt.LineDigest ? StoredReason.Declined(node)
+            : duplicate is not null ? StoredReason.Duplicate(duplicate.Of)
+            : "";
+        return whySkipped.Length == 0 ? line : null;
+    }
+}
+
+/// <param name="Relay">Passes a <see cref="CrontabReport"/> on to the scheduler.</param>
+internal sealed record SchedulerSession(long Term, Incarnation Process, long Number, IActorRef Relay);

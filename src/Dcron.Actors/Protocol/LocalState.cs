@@ -1,0 +1,12 @@
+using System.Collections.Immutable;
+using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Protocol;
+
+/// <summary>What a node keeps on its disk about its plain crontab lines. It is flushed before anything starts.</summary>
+/// <param name="Cursor">The planner's time, which never goes back. It covers all lines, so even a renamed line cannot repeat a due time.</param>
+/// <param name="Boot">The machine's boot ID.</param>
+/// <param name="Removed">Removed lines that were paused, in case they return.</param>
+internal sealed record LocalState(
+    DateTimeOffset Cursor, string Boot, ImmutableArray<JobState> Jobs, ImmutableArray<DuplicateLine> Duplicates, ImmutableArray<DeletedJob> Removed);

@@ -1,0 +1,87 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Nodes;
+using Dcron.Core.Rules;
+
+namespace Dcron.Actors.Scheduler;
+
+/// <summary>Takes one <see cref="CrontabReport"/> to all partitions and to the history, and merges their answers.</summary>
+internal static class CrontabExchange
+{
+    /// <summary>For the partitions, and again for the history.</summary>
+    public static readonly TimeSpan Timeout = TimeSpan.FromSeconds(5);
+
+    public static async Task<CrontabOrders> RunAsync(NodeInfo node, CrontabReport report, IReadOnlyList<IActorRef> partitions, ICanTell history)
+    {
+        var admitted = Admit(report, node.Name);
+        var answers = await Task.WhenAll(partitions.Select(partition => partition.Ask<CrontabsAnswered>(
+            reply => new CrontabsReported(node, admitted, partitions.Count, reply), Timeout, CancellationToken.None)));
+        var orders = Merge(answers);
+        if (orders.IsRejected) return orders;
+        if (RecordsOf(admitted, answers) is not { IsEmpty: false } records) return orders with { IsRecorded = true };
+
+        // A pause must reach the node even if the history is down.
+        Task recorded = history.Ask<SchedulerRecorded>(new RecordFromScheduler(report.Number, records, []), Timeout);
+        await recorded.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return orders with { IsRecorded = recorded.IsCompletedSuccessfully };
+    }
+
+    /// <summary>The report without anything that this node may not say.</summary>
+    public static CrontabReport Admit(CrontabReport report, string node) => report with
+    {
+        Declaration = report.Declaration is not { } declared ? null : declared with
+        {
+            Lines =
+            [
+                .. from line in declared.Lines.Take(WatchedCrontabs.MaxLines).DistinctBy(line => line.Job.Name)
+                   let job = WatchedJobs.Admit(line.Job, node)
+                   where job is not null
+                   select line with { Job = job },
+            ],
+        },
+        Results = report.Results with
+        {
+            Runs = report.Results.Runs.RemoveAll(run => run.Execution is { IsScheduled: false, Trigger: not Trigger.Manual }),
+            Records = report.Results.Records.RemoveAll(record => record.Id.Node != node),
+        },
+    };
+
+    public static CrontabOrders Merge(IReadOnlyList<CrontabsAnswered> answers)
+    {
+        var parts = answers.Select(answer => answer.Orders).ToList();
+        return parts.Find(part => part.IsRejected) ?? parts[0] with
+        {
+            Pauses = [.. parts.SelectMany(part => part.Pauses)],
+            Executions = [.. parts.SelectMany(part => part.Executions)],
+            Duplicates = [.. parts.SelectMany(part => part.Duplicates).DistinctBy(line => line.Job)],
+            IsProvisional = parts.Exists(part => part.IsProvisional),
+            Problems = [.. parts.SelectMany(part => part.Problems)],
+        };
+    }
+
+    // The node counts its own revisions, which nobody can look up.
+    private static ImmutableArray<AttemptRecord> RecordsOf(CrontabReport report, CrontabsAnswered[] answers) =>
+    [
+        .. from record in report.Results.Records
+           let job = record.Id.Execution.Job
+           let answer = answers[job.PartitionOf(answers.Length)]
+           where !answer.Foreign.Contains(job)
+           select record with { Revision = answer.Revisions.GetValueOrDefault(job, record.Revision) },
+    ];
+}
+
+/// <summary>Link to each partition. Answered by <see cref="CrontabsAnswered"/> when its effects are durable.</summary>
+internal sealed record CrontabsReported(NodeInfo Node, CrontabReport Report, int Partitions, IActorRef Asker);
+
+internal sealed record CrontabsAnswered(CrontabOrders Orders)
+{
+    /// <summary>Of the node's mirrors.</summary>
+    public ImmutableDictionary<JobId, long> Revisions { get; init; } = ImmutableDictionary<JobId, long>.Empty;
+
+    /// <summary>Other jobs that have the name of a line. Its output must not appear in their history.</summary>
+    public ImmutableHashSet<JobId> Foreign { get; init; } = [];
+}

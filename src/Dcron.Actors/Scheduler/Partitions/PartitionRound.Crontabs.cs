@@ -1,0 +1,183 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Rules;
+
+namespace Dcron.Actors.Scheduler.Partitions;
+
+// Keeps the jobs of watched crontab lines in line with what their nodes report.
+internal sealed partial class PartitionRound
+{
+    private static readonly TimeSpan NodesDeclareWithin = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan SweepEvery = TimeSpan.FromHours(1);
+    private static readonly TimeSpan AbsentNodesKeptFor = TimeSpan.FromDays(7);
+
+    private HashSet<Incarnation>? askedToSync;
+
+    private CrontabTable Crontabs => partition.Crontabs;
+
+    private bool AwaitsDeclarations => !now.Reaches(partition.Since + NodesDeclareWithin, NodesDeclareWithin);
+
+    private void Take(CrontabsReported reported)
+    {
+        var answer = Answer(reported);
+        replies.Add(self => reported.Asker.Tell(answer, self));
+    }
+
+    private CrontabsAnswered Answer(CrontabsReported reported)
+    {
+        var (node, report) = (reported.Node, reported.Report);
+        if (!partition.Nodes.Knows(node.Incarnation) || partition.Nodes.IsAnsweredFor(node.Incarnation)) return CrontabAnswers.Rejection(report);
+        if (report.Declaration is { } declaration)
+        {
+            // An earlier release would take a mirror for an ordinary job, and run it on any node.
+            if (!declaration.Lines.IsEmpty && partition.Options.Formats is { } gate && !gate.TryPass(StoreFormat.V3))
+                return CrontabAnswers.Rejection(report, gate.HoldersOf(StoreFormat.V3));
+            Declare(new WatchingNode(node, declaration, job => job.PartitionOf(reported.Partitions) == partition.Index));
+        }
+
+        if (Crontabs.Find(node.Name) is not { } watching || watching.Node.Incarnation != node.Incarnation) return CrontabAnswers.Rejection(report);
+        Reconcile(watching, report);
+        var answer = new CrontabAnswers(partition, watching, now).To(report, AwaitsDeclarations);
+        watching.Paused = [.. answer.Orders.Pauses.Select(pause => pause.Job).Intersect(report.Paused)];
+        return answer;
+    }
+
+    private void Declare(WatchingNode node)
+    {
+        // A node that was alone with an imported line must stop yielding to it.
+        foreach (var line in node.Declaration.Lines)
+        {
+            if (ImportedLines.KeyOf(line.Job) is { } key && Crontabs.OrdinaryJobsLike(key).Count > 0 && Crontabs.NodesWith(key) is { Count: 1 } alone)
+                AskToSync(alone.First());
+        }
+
+        Crontabs.Declare(node);
+    }
+
+    private void Reconcile(WatchingNode node, CrontabReport report)
+    {
+        var name = node.Node.Name;
+        foreach (var line in node.Own.Values.Where(line => line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }))
+            Define(line.Job, Instants.Earlier(line.Since, now));
+        foreach (var skip in report.Results.Skips.Where(skip => IsMirrorOn(name, skip.Job))) Apply(skip.Job, decision => Mirrors.Record(decision, skip));
+        foreach (var run in report.Results.Runs.Where(run => IsMirrorOn(name, run.Job))) Record(run, report.Clock);
+
+        var (known, paused) = (report.Results.Runs.Select(run => run.Execution.Id).ToHashSet(), report.Paused.ToHashSet());
+        foreach (var id in Crontabs.JobsOf(name).Union(node.Own.Keys).ToList())
+        {
+            var line = node.Own.GetValueOrDefault(id)?.Job;
+            if ((line ?? partition.Jobs.Find(id)?.Definition) is { IsLocal: false }) Elect(id);
+            // An edit moves the cursor, so it waits for the older results.
+            if (!report.IsComplete || !IsMirrorOn(name, id)) continue;
+            Apply(id, decision => Mirrors.EndUnknown(
+                decision, open => !known.Contains(open.Id) && (line is null || !Mirrors.IsRequested(open, now)), report.Clock));
+            if (line is null) Remove(id);
+            else Define(line, now);
+            Apply(id, decision => Mirrors.SettleUnreported(decision, report.Clock, paused.Contains(id)));
+        }
+    }
+
+    private void Record(LocalRun run, DateTimeOffset nodeClock)
+    {
+        Apply(run.Job, decision => Mirrors.Record(decision, run, nodeClock));
+        if (run.StartedAt is not { } at || partition.Jobs.Find(run.Job)?.Find(run.Execution.Id)?.Attempts is not [.., { IsOver: false } attempt]) return;
+        if (!partition.HasStarted(attempt.Id)) NoteStarted(Incarnation.Local, new Report.Started(attempt.Id, at));
+    }
+
+    // Whatever it watched before, for example until cron was reinstalled, is gone.
+    private void DropCrontabsOf(NodeInfo node)
+    {
+        if (Crontabs.JobsOf(node.Name).Count == 0 || partition.Nodes.IsAnsweredFor(node.Incarnation)) return;
+        var empty = new WatchingNode(node, new CrontabDeclaration("", []), _ => true);
+        Crontabs.Declare(empty);
+        Reconcile(empty, new CrontabReport(0, node.Incarnation, 0, 0, now, LocalResults.None) { IsComplete = true });
+        Crontabs.Forget(empty);
+    }
+
+    private void ForgetCrontabsOf(Incarnation gone)
+    {
+        if (Crontabs.Find(gone) is not { } node) return;
+        Crontabs.Forget(node);
+        foreach (var job in Crontabs.JobsOf(node.Node.Name)) partition.Feed.Note(job);
+    }
+
+    private void Elect(JobId id)
+    {
+        var (job, holders) = (partition.Jobs.Find(id), Crontabs.HoldersOf(id));
+        Crontabs.Contested.Remove(id);
+        if (job is { Definition.Crontab: null }) return;
+        var current = job is { Deleted: false } ? job.Definition : null;
+        if (OnceLines.Elect(current, holders, Crontabs.HasDeclared, node => Targeting.Find(context.Nodes, node) is not null, AwaitsDeclarations)
+            is not { } elected)
+        {
+            Remove(id);
+            return;
+        }
+
+        Define(elected, now);
+        if (holders.Values.Any(variant => variant.Crontab!.Digest != elected.Crontab!.Digest)) Crontabs.Contested.Add(id);
+    }
+
+    /// <summary>Creates or updates the job of a line. A line that returns gets its pause back.</summary>
+    public void Define(JobDefinition line, DateTimeOffset at)
+    {
+        var job = partition.Jobs.Find(line.Name);
+        if (job is { Definition.Crontab: null } || (job is { Deleted: false } && job.Definition.Equals(line))) return;
+        var trashed = job is { Deleted: false } ? null : partition.Deleted.Find(line.Name, now);
+        var put = new JobCommand.Put(line) { Restores = trashed, Paused = trashed?.Pause };
+        Decide(line.Name, before => JobDecisions.Decide(before, put, context with { Now = at }));
+    }
+
+    public void Remove(JobId id) => Decide(id, before => JobDecisions.Decide(before, new JobCommand.Delete(id), context));
+
+    private bool IsMirrorOn(string node, JobId id) => partition.Jobs.Find(id)?.Definition.Crontab is { IsLocal: true } source && source.Nodes[0] == node;
+
+    /// <summary>After the messages: repeats contested elections, and moves the jobs of nodes that are long gone to the trash.</summary>
+    public void ReviewCrontabs()
+    {
+        if (Crontabs.Contested.Count > 0)
+            foreach (var id in Crontabs.Contested.ToList()) Elect(id);
+        if (!now.Reaches(Crontabs.NextSweep, SweepEvery)) return;
+        Crontabs.NextSweep = now + SweepEvery;
+        var before = Crontabs.AbsentSince;
+        Crontabs.AbsentSince = Crontabs.AllJobs.Where(id => !partition.Jobs.Find(id)!.Definition.Crontab!.Nodes.Any(Crontabs.HasDeclared))
+            .ToDictionary(id => id, id => before.GetValueOrDefault(id, now));
+        foreach (var (id, since) in Crontabs.AbsentSince.Where(absent => before.ContainsKey(absent.Key))) RemoveIfAbandoned(partition.Jobs.Find(id)!, since);
+    }
+
+    // A failover forgets since when a node is absent, but a mirror's first unreported due time shows it.
+    private void RemoveIfAbandoned(JobState job, DateTimeOffset absentSince)
+    {
+        var unreported = job is { Definition.IsLocal: true, Pause: null } ? job.Definition.NextDue(job.Cursor) : null;
+        if (now - Instants.Earliest(absentSince, unreported) < AbsentNodesKeptFor) return;
+        if (job.Definition.IsLocal) Apply(job.Name, decision => Mirrors.EndUnknown(decision, _ => true, job.Cursor));
+        Remove(job.Name);
+    }
+
+    private void AskAffectedToSync(JobState? job, JobEvent e)
+    {
+        if (job?.Definition.Crontab is { IsLocal: true } source)
+        {
+            if (e is JobEvent.Paused or JobEvent.Resumed or JobEvent.ExecutionKilled or JobEvent.ExecutionPlanned { Trigger: Trigger.Manual })
+                AskToSync(Crontabs.Find(source.Nodes[0]));
+        }
+        else if (e is JobEvent.Put or JobEvent.Deleted or JobEvent.Paused or JobEvent.Resumed)
+        {
+            AskDuplicatesToSync(job?.Definition);
+            AskDuplicatesToSync((e as JobEvent.Put)?.Definition);
+        }
+    }
+
+    private void AskDuplicatesToSync(JobDefinition? job)
+    {
+        if (job is not { Crontab: null } || ImportedLines.KeyOf(job) is not { } key) return;
+        foreach (var node in Crontabs.NodesWith(key)) AskToSync(node);
+    }
+
+    private void AskToSync(WatchingNode? node)
+    {
+        if (node is not null && (askedToSync ??= []).Add(node.Node.Incarnation)) partition.Nodes.Order(node.Node.Incarnation, new Order.SyncCrontabs());
+    }
+}

@@ -1,0 +1,56 @@
+using Dcron.Actors.Protocol;
+using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
+using static Dcron.Actors.Wire.Values;
+
+namespace Dcron.Actors.Wire;
+
+// Watched crontabs.
+internal static partial class WireMapper
+{
+    public static partial Proto.CrontabReport ToProto(this CrontabReport model);
+    public static partial Proto.CrontabOrders ToProto(this CrontabOrders model);
+    public static partial Proto.LocalResults ToProto(this LocalResults model);
+    public static partial Proto.LocalState ToProto(this LocalState model);
+
+    public static CrontabReport ToCore(this Proto.CrontabReport report) =>
+        new(report.Term, Process(report.From), report.Session, report.Number, Instant(report.Clock), Require(report.Results).ToCore())
+        {
+            Declaration = report.Declaration is { } declared
+                ? new CrontabDeclaration(declared.Host, declared.Lines.Read(line => new DeclaredLine(line.Job.ToCore(), Instant(line.Since))))
+                : null,
+            IsComplete = report.IsComplete,
+            Paused = report.Paused.Read(Job),
+        };
+
+    public static CrontabOrders ToCore(this Proto.CrontabOrders orders) => new(orders.Term, Process(orders.To), orders.Number)
+    {
+        IsRejected = orders.IsRejected,
+        IsRecorded = orders.IsRecorded,
+        Pauses = orders.Pauses.Read(line => new LinePause(Job(line.Job), Require(line.Pause).ToCore())),
+        Executions = orders.Executions.Read(WithJobName),
+        Duplicates = orders.Duplicates.Read(ToCore),
+        IsProvisional = orders.IsProvisional,
+        Problems = orders.Problems.Read(),
+    };
+
+    public static LocalResults ToCore(this Proto.LocalResults results) =>
+        new(results.Runs.Read(ToCore), results.Skips.Read(ToCore), results.Records.Read(ToCore));
+
+    public static LocalState ToCore(this Proto.LocalState state) =>
+        new(Instant(state.Cursor), state.Boot, state.Jobs.Read(ToCore), state.Duplicates.Read(ToCore), state.Removed.Read(ToCore));
+
+    private static DuplicateLine ToCore(Proto.DuplicateLine line) => new(Job(line.Job), Job(line.Of));
+
+    private static Proto.OpenExecution WithJobName(OpenExecution execution) => ToProto(execution, default);
+    private static OpenExecution WithJobName(Proto.OpenExecution execution) => ToCore(Require(execution), default);
+
+    private static Proto.LocalRun ToProto(LocalRun run)
+    {
+        var proto = new Proto.LocalRun { Execution = WithJobName(run.Execution), End = run.End?.ToProto(default) };
+        if (run.StartedAt is { } at) proto.StartedAt = Millis(at);
+        return proto;
+    }
+
+    private static LocalRun ToCore(Proto.LocalRun run) => new(WithJobName(run.Execution), Instant(run.HasStartedAt, run.StartedAt), run.End?.ToCore(default));
+}

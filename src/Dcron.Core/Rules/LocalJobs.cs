@@ -1,0 +1,59 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>What a node needs besides the usual rules to plan its own crontab lines.</summary>
+public static class LocalJobs
+{
+    /// <summary>cron takes a longer jump for a correction of the clock.</summary>
+    private static readonly TimeSpan LongestCatchUp = TimeSpan.FromHours(3);
+
+    /// <summary>Skips even what is less than a minute late.</summary>
+    public static void SkipOverdue(Decision decision, string cause)
+    {
+        if (decision.State is { Pause: null, Deleted: false } job)
+            Planning.SkipThrough(decision, JobState.WholeSecond(decision.Now), Misfires.Reason(job.Definition.Misfire, cause), unintended: true);
+    }
+
+    /// <summary>The clock has jumped forward, or the machine was suspended. As in cron, a line with fixed times catches up once.</summary>
+    public static void CatchUp(Decision decision, TimeSpan jump, string cause)
+    {
+        if (jump > LongestCatchUp || decision.State is not { Pause: null, Deleted: false, Revoking: false } job || !HasFixedTimes(job.Definition.Schedule))
+            return;
+        if (DueTimes.Latest(job.Definition, job.Cursor, JobState.WholeSecond(decision.Now), 1) is not [var due] || job.IsTaken(due)) return;
+        Planning.SkipThrough(decision, Planning.Before(due), Misfires.Reason(job.Definition.Misfire, cause), unintended: true);
+        Planning.PlanOne(decision, due, Trigger.CatchUp);
+    }
+
+    /// <summary>Follows the pause of the job's mirror; null: it has none.</summary>
+    public static void Follow(Decision decision, Pause? pause)
+    {
+        if (decision.State is not { Deleted: false } job) return;
+        if (pause is null || pause.Until <= decision.Now) Pauses.Resume(decision);
+        else Pauses.Pause(decision, new JobCommand.Pause(job.Name, pause.Reason) { By = pause.By, Until = pause.Until });
+    }
+
+    /// <summary>Starts a manual run of the job's mirror under the same ID, or kills an execution. Repeating it changes nothing.</summary>
+    public static void Follow(Decision decision, OpenExecution wanted)
+    {
+        var id = wanted.Id;
+        if (wanted.IsByHand && decision.State is { Deleted: false } job && job.Find(id) is null && !job.RecentRuns.Any(run => run.Execution == id))
+        {
+            JobDecisions.Run(decision, new JobCommand.Run(id.Job, id.Suffix) { Force = wanted.Forced, By = wanted.By }, id.Due);
+            // The user already has the execution's ID, so a refusal must become its outcome.
+            if (decision.Reply is JobReply.Refused refused)
+            {
+                PendingPlacement.Plan(decision, id, wanted.Trigger, decision.Now);
+                Results.Finish(decision, decision.Job.Find(id)!.Attempts[0].Id, new AttemptResult(Outcome.Skipped, null, refused.Reason, null, decision.Now));
+            }
+        }
+
+        if (wanted.KillReason is { } reason) Kills.Kill(decision, id, reason);
+    }
+
+    private static bool HasFixedTimes(Schedule schedule) =>
+        schedule is CronSchedule { IsWildcard: false } || (schedule is UnionSchedule union && union.Parts.All(HasFixedTimes));
+}

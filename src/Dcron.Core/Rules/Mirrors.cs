@@ -1,0 +1,87 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>
+/// The scheduler's rules for a plain crontab line. Its node plans and runs it; the scheduler's job is a mirror that records what the node
+/// reports. A mirror's attempts are on <see cref="Incarnation.Local"/>, so no order reaches an executor.
+/// </summary>
+public static class Mirrors
+{
+    /// <summary>A node has settled a due time by then, unless the line is paused there.</summary>
+    private static readonly TimeSpan SettledWithin = 2 * MisfirePolicy.Threshold;
+
+    /// <param name="nodeClock">The node's time when it reported.</param>
+    public static void Record(Decision decision, LocalRun run, DateTimeOffset nodeClock)
+    {
+        var (reported, id) = (run.Execution, run.Execution.Id);
+        if (decision.State is not { } job || reported.Attempts.IsEmpty) return;
+        if (job.Find(id) is null)
+        {
+            if (job.Deleted || HasEnded(job, run, nodeClock)) return;
+            var first = reported.Attempts[0];
+            decision.Emit(new JobEvent.ExecutionPlanned(id.Job, first.StartAt, id, reported.Trigger, [Planned(job, first)])
+            {
+                Forced = reported.Forced,
+                By = reported.By,
+            });
+        }
+
+        foreach (var attempt in reported.Attempts)
+        {
+            var attemptId = new AttemptId(id, NodeOf(job), attempt.Id.Number);
+            var known = decision.Job.Find(id)!.Attempts.FirstOrDefault(one => one.Id == attemptId);
+            if (known is null) decision.Emit(new JobEvent.AttemptPlanned(id.Job, attempt.PlannedAt ?? attempt.StartAt, id, Planned(job, attempt)));
+            if (attempt.Result is { } result && known?.IsOver != true)
+                decision.Emit(new JobEvent.AttemptFinished(id.Job, result.FinishedAt, attemptId, result));
+        }
+
+        if (run.End is { } end) decision.Emit(new JobEvent.ExecutionEnded(id.Job, end.At, id, end.Outcome, end.Reason));
+    }
+
+    public static void Record(Decision decision, SkipRecord skip) => Skip(decision, skip.After, skip.Through, skip.Reason, skip.At);
+
+    /// <summary>Ends the executions that the node does not know, for example because its data directory was lost.</summary>
+    public static void EndUnknown(Decision decision, Func<OpenExecution, bool> isUnknown, DateTimeOffset at)
+    {
+        foreach (var open in (decision.State?.Open ?? []).Where(isUnknown))
+        {
+            var lost = new AttemptResult(Outcome.Lost, null, $"node {NodeOf(decision.Job)} has reported no result", null, at);
+            foreach (var attempt in open.Attempts.Where(one => !one.IsOver)) decision.Emit(new JobEvent.AttemptFinished(open.Id.Job, at, attempt.Id, lost));
+            decision.Emit(new JobEvent.ExecutionEnded(open.Id.Job, at, open.Id, lost.Outcome, lost.Reason));
+        }
+    }
+
+    /// <summary>Accounts for old due times that a complete report leaves open.</summary>
+    public static void SettleUnreported(Decision decision, DateTimeOffset nodeClock, bool isPausedOnNode)
+    {
+        var through = JobState.WholeSecond(Instants.Earlier(nodeClock, decision.Now) - SettledWithin);
+        if (decision.State is not { Pause: null } job || !(job.Definition.NextDue(job.Cursor) <= through)) return;
+        var reason = isPausedOnNode ? $"the job was paused on node {NodeOf(job)}" : $"node {NodeOf(job)} has no record of this due time; it may have run";
+        Skip(decision, job.Cursor, through, reason, decision.Now);
+    }
+
+    /// <summary>Whether a manual run is still sent to the node. Nobody expects it to start when the node returns days later.</summary>
+    public static bool IsRequested(OpenExecution open, DateTimeOffset now) => open.IsByHand && !Misfires.IsMisfire(open.Due, now);
+
+    private static void Skip(Decision decision, DateTimeOffset after, DateTimeOffset through, string reason, DateTimeOffset at)
+    {
+        if (decision.State is not { Deleted: false } job || through <= job.Cursor) return;
+        decision.Emit(new JobEvent.DueTimesSkipped(job.Name, at, Instants.Later(after, job.Cursor), through, reason)
+        {
+            Unintended = !StoredReason.IsIntendedSkip(reason),
+        });
+    }
+
+    // Ends arrive in order, so one before the latest is a repetition. That does not hold after the node's clock was reset.
+    private static bool HasEnded(JobState job, LocalRun run, DateTimeOffset nodeClock) =>
+        job.Last.Any(last => last.Execution == run.Execution.Id)
+        || (job.Last is [var latest, ..] && run.End?.At < latest.At && latest.At <= nodeClock + MisfirePolicy.Threshold);
+
+    private static PlannedAttempt Planned(JobState job, OpenAttempt attempt) => new(NodeOf(job), Incarnation.Local, attempt.Id.Number, attempt.StartAt);
+
+    private static string NodeOf(JobState job) => job.Definition.Crontab!.Nodes[0];
+}

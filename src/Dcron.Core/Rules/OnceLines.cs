@@ -1,0 +1,39 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>
+/// Chooses the definition of a <c># dcron: once</c> line while its nodes disagree, as in a rolling deploy. The variant on most working nodes
+/// wins, and a tie keeps the current one. If the newest won, one stale machine could decide.
+/// </summary>
+public static class OnceLines
+{
+    /// <param name="current">Null: there is no such job yet.</param>
+    /// <param name="holders">The line as each connected node has it.</param>
+    /// <param name="hasDeclared">Whether the scheduler knows the node's lines.</param>
+    /// <param name="awaitsNodes">The scheduler is new, so a silent node probably still has the line.</param>
+    /// <returns>Null: no node has the line.</returns>
+    public static JobDefinition? Elect(
+        JobDefinition? current, IReadOnlyDictionary<string, JobDefinition> holders,
+        Func<string, bool> hasDeclared, Func<string, bool> isWorking, bool awaitsNodes)
+    {
+        var active = current?.Crontab;
+        var variants = holders.ToLookup(holder => holder.Value.Crontab!.Digest, holder => holder.Key);
+        var silent = active?.Nodes.RemoveAll(node => hasDeclared(node)) ?? [];
+        // A restart alone must not create a revision, so absent nodes are dropped only when the list changes anyway.
+        if (active is not null && !awaitsNodes && !NodesOf(active.Digest).SequenceEqual(active.Nodes)) silent = [];
+
+        var winner = variants.Select(variant => variant.Key).Concat(silent.IsEmpty ? [] : [active!.Digest])
+            .OrderByDescending(Votes).ThenByDescending(digest => digest == active?.Digest).ThenBy(digest => digest, StringComparer.Ordinal)
+            .FirstOrDefault();
+        if (winner is null) return null;
+        var nodes = NodesOf(winner);
+        var elected = holders.GetValueOrDefault(nodes[0]) ?? current!;
+        return elected with { Crontab = elected.Crontab! with { Nodes = nodes } };
+
+        ImmutableArray<string> NodesOf(string digest) => [.. variants[digest].Concat(digest == active?.Digest ? silent : []).Order(StringComparer.Ordinal)];
+
+        int Votes(string digest) => variants[digest].Count(isWorking) + (awaitsNodes && digest == active?.Digest ? silent.Length : 0);
+    }
+}

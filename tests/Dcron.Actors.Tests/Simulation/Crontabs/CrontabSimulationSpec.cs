@@ -1,0 +1,121 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Tests.Simulation.Crontabs;
+
+/// <summary>Plain and once lines under seeded edits, pauses, crashes, power cuts, partitions, lost answers and failovers.</summary>
+[Collection(nameof(SchedulingSpec))]
+public sealed class CrontabSimulationSpec
+{
+    private static readonly Line Steady = new("steady");
+
+    [Fact]
+    public void Keeps_the_guarantees_in_a_hundred_scenarios() => RunSeeds(1, 100);
+
+    /// <summary>New seeds each time. Run by <c>build.sh explore</c>.</summary>
+    [Fact(Explicit = true)]
+    public void Keeps_its_promises_whatever_happens() => RunSeeds(Random.Shared.Next(1_000_000_000), 1000);
+
+    private static void RunSeeds(int first, int count) => Parallel.For(first, first + count, seed =>
+    {
+        try
+        {
+            Run(new Random(seed));
+        }
+        catch (Exception e)
+        {
+            throw new InvalidOperationException($"Seed {seed}: {e.Message}", e);
+        }
+    });
+
+    private static void Run(Random random)
+    {
+        using var world = new CrontabWorld();
+        for (var i = 0; i < 3; i++) world.Add($"n{i}", Crontab(random));
+        world.Run(0.25);
+        for (var step = 0; step < 50; step++)
+        {
+            Strike(world, world.Machines[random.Next(3)], random);
+            world.Run(random.Next(0, 8) / 4.0);
+        }
+
+        Settle(world);
+        Check(world);
+    }
+
+    private static Line[] Crontab(Random random) =>
+    [
+        Steady,
+        Variant("edited", random),
+        Variant("shared", random) with { IsOnce = true },
+        .. random.Next(3) == 0 ? [] : new[] { Variant("fleeting", random) with { IsOnce = random.Next(2) == 0 } },
+    ];
+
+    private static Line Variant(string name, Random random) => random.Next(3) switch
+    {
+        0 => new Line(name),
+        1 => new Line(name, "*/3 * * * * *", "fail") { Attempts = 2, Overlap = OverlapPolicy.Skip },
+        _ => new Line(name, "* * * * * *", "other") { Overlap = OverlapPolicy.Replace },
+    };
+
+    private static void Strike(CrontabWorld world, Machine machine, Random random)
+    {
+        var job = machine.Lines[random.Next(machine.Lines.Count)].IdOn(machine.Name);
+        switch (random.Next(20))
+        {
+            case 0: machine.Crash(); break;
+            case 1: machine.LosePower(); break;
+            case 2: machine.CrashesAfterSaving = true; break;
+            case 3: machine.SetOnline(false); break;
+            case 4: machine.LosesNextAnswer = true; break;
+            case 5: world.FailOver(written: random.Next(2) == 0); break;
+            case 6 or 7: world.Tell(new JobCommand.Pause(job, "")); break;
+            case 8: world.Tell(new JobCommand.Resume(job)); break;
+            case 9: world.Tell(new JobCommand.Run(job, $"m{world.NextNumber()}")); break;
+            case 10 when world.Job(job)?.Open is [var open, ..]: world.Tell(new JobCommand.Kill(open.Id, "killed")); break;
+            case 11: world.Scheduler.Tell(random.Next(2) == 0 ? Drains.None : Drains.None.With(new Drain(machine.Name, "", "", world.Now))); break;
+            case 12 or 13 or 14: machine.Write(Crontab(random)); break;
+            case 15 or 16: machine.SetOnline(true); break;
+            default: machine.Start(); break;
+        }
+    }
+
+    private static void Settle(CrontabWorld world)
+    {
+        world.Scheduler.Tell(Drains.None);
+        foreach (var machine in world.Machines)
+        {
+            machine.CrashesAfterSaving = false;
+            machine.SetOnline(true);
+            machine.Start();
+        }
+
+        world.Run(30);
+        foreach (var job in world.Scheduler.Partition.Jobs.Snapshot()) world.Tell(new JobCommand.Resume(job.Name));
+        world.Run(35);
+    }
+
+    private static void Check(CrontabWorld world)
+    {
+        var recently = world.Now.AddSeconds(-15);
+        var jobs = world.Scheduler.Partition.Jobs.Snapshot();
+        var lines = world.Machines.SelectMany(machine => machine.Lines, (machine, line) => line.IdOn(machine.Name));
+        Assert.Equal(lines.Distinct().Order(), jobs.Select(job => job.Name).Order());
+        Assert.All(jobs, job => Assert.Contains(world.Starts, start => start.Id.Execution.Job == job.Name && start.Id.Execution.Due > recently));
+        Assert.DoesNotContain(jobs.SelectMany(job => job.Open), open => open.Due < recently);
+
+        // Each start is reported exactly once, and each due time of an unedited line has one execution or one skip (P2).
+        var ends = world.Events.OfType<JobEvent.ExecutionEnded>().ToLookup(end => end.Execution);
+        var started = world.Starts.Select(start => start.Id.Execution).Where(id => id.Due < recently && !id.Job.Value.StartsWith('f'));
+        Assert.All(started, id => Assert.Single(ends[id]));
+        foreach (var job in world.Machines.Select(machine => Steady.On(machine.Name).Job))
+        {
+            var skips = world.Events.OfType<JobEvent.DueTimesSkipped>().Where(skip => skip.Job == job.Name).ToList();
+            Assert.All(DueTimes.Between(job, CrontabWorld.Origin, recently), due =>
+                Assert.Equal(1, ends[new(job.Name, due, "")].Count() + skips.Count(skip => skip.After < due && due <= skip.Through)));
+        }
+
+        world.CheckRecovery();
+    }
+}

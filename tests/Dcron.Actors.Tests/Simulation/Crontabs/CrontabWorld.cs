@@ -1,0 +1,120 @@
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Actors.Tests.Simulation.Crontabs;
+
+/// <summary>
+/// Machines with watched crontabs and a scheduler, in one thread. At every start it checks that nothing runs twice (P1), and that nothing
+/// runs after its pause was acknowledged (P5).
+/// </summary>
+internal sealed class CrontabWorld : IDisposable
+{
+    public static readonly DateTimeOffset Origin = new(2026, 3, 2, 10, 0, 0, TimeSpan.Zero);
+
+    private readonly List<PartitionEvents> journal = [];
+    private readonly List<PauseRules> pauses = [];
+    private readonly Dictionary<JobId, JobCommand> lastCommands = [];
+    private readonly HashSet<JobId> acknowledgedPauses = [];
+    private readonly Dictionary<ExecutionId, (int Number, string Command)> lastStarts = [];
+    private long number;
+
+    public CrontabWorld() => Scheduler = NewScheduler(1);
+
+    public DateTimeOffset Now { get; set; } = Origin.AddMilliseconds(100);
+
+    public SimulatedScheduler Scheduler { get; private set; }
+
+    public List<Machine> Machines { get; } = [];
+
+    public HashSet<Incarnation> Members { get; } = [];
+
+    public List<(AttemptId Id, string Command)> Starts { get; } = [];
+
+    public IEnumerable<JobEvent> Events => journal.SelectMany(entry => entry.Events);
+
+    public long NextNumber() => ++number;
+
+    public void Dispose() => Machines.ForEach(machine => machine.Crontabs.Dispose());
+
+    public JobState? Job(JobId id) => Scheduler.Partition.Jobs.Find(id);
+
+    /// <summary>The due times that started, in seconds since <see cref="Origin"/>.</summary>
+    public int[] Seconds(JobId job) =>
+        [.. Starts.Select(start => start.Id.Execution).Where(id => id.Job == job).Select(id => (int)(id.Due - Origin).TotalSeconds)];
+
+    public Machine Add(string name, params Line[] lines) => Add(name, isOnline: true, lines);
+
+    public Machine Add(string name, bool isOnline, params Line[] lines)
+    {
+        var machine = new Machine(name, this);
+        Machines.Add(machine);
+        machine.SetOnline(isOnline);
+        machine.Write(lines);
+        machine.Start();
+        return machine;
+    }
+
+    public void Run(double seconds)
+    {
+        for (var until = Now.AddSeconds(seconds); Now < until;)
+        {
+            Now = Now.AddMilliseconds(250);
+            Scheduler.Decide(Now);
+            Scheduler.Persist(Now);
+            foreach (var machine in Machines) machine.Work();
+        }
+    }
+
+    public void Tell(JobCommand command, Action<JobReply>? answered = null)
+    {
+        if (command is JobCommand.Pause or JobCommand.Resume)
+        {
+            lastCommands[command.Job] = command;
+            acknowledgedPauses.Remove(command.Job);
+        }
+
+        Scheduler.Tell(new Asked(command, new Mailbox("client", reply =>
+        {
+            var isLatest = command is JobCommand.Pause { Until: null } && ReferenceEquals(lastCommands.GetValueOrDefault(command.Job), command);
+            if (isLatest && reply is JobReply.Accepted { Unreached.Count: 0 } && Job(command.Job) is { Deleted: false }) acknowledgedPauses.Add(command.Job);
+            answered?.Invoke((JobReply)reply);
+        })));
+    }
+
+    public JobReply Ask(JobCommand command)
+    {
+        List<JobReply> replies = [];
+        Tell(command, replies.Add);
+        for (var i = 0; i < 100 && replies.Count == 0; i++) Run(0.25);
+        return Assert.Single(replies);
+    }
+
+    /// <param name="written">The last round reaches the journal, but nothing follows from it.</param>
+    /// <param name="restored">The store is replaced by an empty one.</param>
+    public void FailOver(bool written = false, bool restored = false)
+    {
+        if (written && Scheduler.Decide(Now)) Scheduler.Persist(Now, conclude: false);
+        if (restored) journal.Clear();
+        Scheduler = NewScheduler(Scheduler.Term + 1);
+        foreach (var machine in Machines) machine.Connect();
+        Scheduler.Tell(new NodesKnown([.. Members]));
+    }
+
+    public void NoteStart(AttemptId id, string command)
+    {
+        var isFirstOrRetry = !lastStarts.TryGetValue(id.Execution, out var last) || (last.Command == "fail" && last.Number < id.Number);
+        Assert.True(isFirstOrRetry, $"{id} runs its due time a second time.");
+        Assert.False(id.Execution.Suffix.Length == 0 && acknowledgedPauses.Contains(id.Execution.Job), $"{id} starts although its job is paused.");
+        lastStarts[id.Execution] = (id.Number, command);
+        Starts.Add((id, command));
+    }
+
+    public void CheckRecovery() =>
+        Assert.Equal(SimulatedScheduler.Describe(Scheduler.Partition), SimulatedScheduler.Describe(NewScheduler(Scheduler.Term).Partition));
+
+    private SimulatedScheduler NewScheduler(long term) => new(term, journal, [], pauses, new DependencyGraph(), Now);
+}

@@ -1,0 +1,39 @@
+using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
+using Dcron.Core.Work;
+
+namespace Dcron.Actors.Tests.Simulation.Crontabs;
+
+/// <summary>A named crontab line. The command <c>fail</c> fails, <c>hang</c> runs until it is killed, and any other takes 700 ms.</summary>
+internal sealed record Line(string Name, string Schedule = "*/2 * * * * *", string Command = "work")
+{
+    public bool IsOnce { get; init; }
+
+    public int Attempts { get; init; } = 1;
+
+    public OverlapPolicy Overlap { get; init; }
+
+    public string? Zone { get; init; }
+
+    public JobId IdOn(string node) => On(node).Job.Name;
+
+    public WatchedLine On(string node)
+    {
+        var digest = $"{StableHash.Of(ToString())}";
+        var source = new CrontabSource { File = "/etc/cron.d/app", Line = 1, Key = Name, Digest = digest, Nodes = [node], IsLocal = !IsOnce };
+        var id = WatchedNames.Of(Name, source, "root");
+        var job = new JobDefinition
+        {
+            Name = id,
+            Crontab = source,
+            Schedule = ScheduleParser.Parse(Schedule, Zone, id).WithCronDaylightSaving(),
+            Work = new ShellWork { Command = Command, User = "root", Stdin = "password" },
+            Misfire = MisfirePolicy.Default with { Policy = CatchUp.Skip },
+            Retry = RetryPolicy.None with { Attempts = Attempts, Delay = TimeSpan.FromSeconds(3) },
+            Overlap = Overlap,
+        };
+        return new WatchedLine(job, new CronLaunch { LineCommand = Command });
+    }
+}

@@ -1,0 +1,165 @@
+using Akka.Actor;
+using Dcron.Actors.Crontabs;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler;
+using Dcron.Actors.Wire;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Tests.Simulation.Crontabs;
+
+/// <summary>A machine that watches a crontab: the real planner and exchange over a disk in memory.</summary>
+internal sealed class Machine(string name, CrontabWorld world)
+{
+    /// <summary>Small, so that a backlog needs several reports.</summary>
+    private const int EntriesPerReport = 8;
+
+    private readonly List<object> inbox = [];
+    private readonly List<LocalResults> outbox = [];
+    private int recorded;
+    private int boot;
+    private LineExecutor? local;
+    private LineExecutor? member;
+    private (LocalPlanner Planner, CrontabSync Sync)? process;
+    private SchedulerSession? session;
+
+    public string Name => name;
+
+    public CrontabWorld World => world;
+
+    public NodeCrontabs Crontabs { get; } = new();
+
+    public IReadOnlyList<Line> Lines { get; private set; } = [];
+
+    public LocalState? Saved { get; set; }
+
+    public TimeSpan ClockError { get; set; }
+
+    public DateTimeOffset Clock => world.Now + ClockError;
+
+    public bool Watches { get; set; } = true;
+
+    public bool IsUp => process is not null;
+
+    public bool IsOnline { get; private set; } = true;
+
+    public bool LosesNextAnswer { get; set; }
+
+    /// <summary>The next round that changes anything is saved, but the process dies before it acts.</summary>
+    public bool CrashesAfterSaving { get; set; }
+
+    public IReadOnlyList<string> Problems => process?.Sync.Problems ?? [];
+
+    public void Tell(object message) => inbox.Add(message);
+
+    public void Write(params Line[] lines)
+    {
+        Lines = lines;
+        Scan(isBoot: false, cronHasRun: false);
+    }
+
+    public void Start(bool cronHasRun = false)
+    {
+        if (IsUp) return;
+        inbox.Clear();
+        var planner = new LocalPlanner(SimulatedScheduler.Settings, Saved?.ToProto().ToCore(), $"boot {boot}", Clock, new ErrorsFail());
+        process = (planner, new CrontabSync(name, world.NextNumber() << 20));
+        Scan(isBoot: local is null, cronHasRun);
+        (local, member) = (new LineExecutor(this, world.NextNumber(), local), new LineExecutor(this, world.NextNumber(), member));
+        local.Connect(Tell);
+        Connect();
+    }
+
+    public void Crash()
+    {
+        Leave();
+        process = null;
+    }
+
+    public void LosePower()
+    {
+        Crash();
+        (local, member, boot) = (null, null, boot + 1);
+    }
+
+    public void SetOnline(bool isOnline)
+    {
+        if (IsOnline == isOnline) return;
+        IsOnline = isOnline;
+        Leave();
+        if (!IsUp || !isOnline) return;
+        member = new LineExecutor(this, world.NextNumber(), member);
+        Connect();
+    }
+
+    /// <summary>Answers the hello of the active scheduler.</summary>
+    public void Connect()
+    {
+        if (!IsUp || !IsOnline) return;
+        member!.Connect(world.Scheduler.Tell);
+        session = new SchedulerSession(world.Scheduler.Term, member.Node.Incarnation, world.NextNumber(), ActorRefs.Nobody);
+        world.Members.Add(member.Node.Incarnation);
+    }
+
+    public void Work()
+    {
+        if (process is not var (planner, sync)) return;
+        member!.Work();
+        if (!Watches) return;
+        var round = planner.Decide(inbox.FindAll(sync.Take), Clock);
+        inbox.Clear();
+        if (!round.Results.IsEmpty) outbox.Add(round.Results.ToProto().ToCore());
+        if (round.HasChanged)
+        {
+            Saved = planner.State;
+            sync.NoteNews();
+            if (CrashesAfterSaving)
+            {
+                CrashesAfterSaving = false;
+                Crash();
+                return;
+            }
+        }
+
+        Crontabs.Duplicates = planner.Duplicates;
+        round.Round.Conclude(ActorRefs.Nobody);
+        local!.Work();
+        if (session is not null && sync.IsDue(session, Clock)) Report(session, planner, sync);
+    }
+
+    private void Report(SchedulerSession current, LocalPlanner planner, CrontabSync sync)
+    {
+        recorded = Math.Max(recorded, (int)sync.RecordedThrough);
+        var entries = outbox.Skip(recorded).Take(EntriesPerReport).ToList();
+        var head = new OutboxHead(LocalResults.Concat(entries), recorded + entries.Count, 0, recorded + entries.Count == outbox.Count);
+        var report = CrontabExchange.Admit(sync.Report(current, planner, head, isSaved: true, Clock).ToProto().ToCore(), name);
+        world.Scheduler.Tell(new CrontabsReported(member!.Node, report, 1, new Mailbox("link", answer =>
+        {
+            var orders = ((CrontabsAnswered)answer).Orders;
+            if (session == current && !LosesNextAnswer) Tell((orders with { IsRecorded = !orders.IsRejected }).ToProto().ToCore());
+            LosesNextAnswer = false;
+        })));
+    }
+
+    private void Scan(bool isBoot, bool cronHasRun)
+    {
+        var scan = new WatchedCrontabs([.. Lines.Select(line => line.On(name))], [])
+        {
+            RebootLines = [.. Lines.Where(line => isBoot && line.Schedule == "@reboot").Select(line => line.IdOn(name))],
+            CronHasRun = cronHasRun,
+        };
+        Crontabs.Publish(scan);
+        Tell(scan);
+    }
+
+    private void Leave()
+    {
+        session = null;
+        if (member is not { IsConnected: true }) return;
+        member.Disconnect();
+        world.Members.Remove(member.Node.Incarnation);
+        world.Scheduler.Tell(new NodeGone(member.Node.Incarnation, Instants.Later(Clock, world.Now)));
+    }
+}

@@ -1,0 +1,104 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Work;
+
+namespace Dcron.Actors.Tests.Simulation.Crontabs;
+
+public sealed class OnceLinesSpec : IDisposable
+{
+    private static readonly Line Old = new("report", "*/10 * * * * *", "old") { IsOnce = true };
+    private static readonly Line New = Old with { Command = "new" };
+    private static readonly JobId Id = Old.IdOn("a");
+
+    private readonly CrontabWorld world = new();
+
+    public OnceLinesSpec()
+    {
+        foreach (var name in new[] { "a", "b", "c" }) world.Add(name, Old);
+        world.Add("without");
+        world.Run(5);
+    }
+
+    public void Dispose() => world.Dispose();
+
+    [Fact]
+    public void A_rolling_deploy_runs_each_due_time_once_and_switches_with_the_majority()
+    {
+        foreach (var machine in world.Machines.Take(3))
+        {
+            machine.Write(New);
+            world.Run(20);
+        }
+
+        Assert.Equal([10, 20, 30, 40, 50, 60], world.Seconds(Id));
+        Assert.Equal(["old", "old", "new", "new", "new", "new"], world.Starts.Select(start => start.Command));
+        Assert.Equal(["a", "b", "c"], world.Job(Id)!.Definition.Crontab!.Nodes.AsEnumerable());
+    }
+
+    [Fact]
+    public void An_attempt_whose_line_changed_while_it_was_armed_moves_even_if_the_scheduler_dies()
+    {
+        var armed = world.Machines.Single(machine => machine.Name == world.Job(Id)!.Open[0].Attempts[0].Id.Node);
+        world.Run(4.75);
+        armed.Write(New);
+        world.Run(0.25);
+        world.FailOver();
+        world.Run(5);
+
+        var (id, command) = Assert.Single(world.Starts);
+        Assert.Equal(("old", 2), (command, id.Number));
+        Assert.NotEqual(armed.Name, id.Node);
+        Assert.Equal(Outcome.Succeeded, world.Job(Id)!.Last[0].Outcome);
+    }
+
+    [Fact]
+    public void The_minority_takes_over_when_the_majority_is_down()
+    {
+        world.Machines[0].Write(New);
+        world.Run(10);
+        world.Machines[1].LosePower();
+        world.Machines[2].LosePower();
+        world.Run(10);
+
+        Assert.Equal(["old", "new"], world.Starts.Select(start => start.Command));
+    }
+
+    [Fact]
+    public void Neither_a_failover_nor_a_restart_creates_a_revision()
+    {
+        world.Machines[0].Write(New);
+        world.Run(10);
+        var revision = world.Job(Id)!.Revision;
+
+        world.FailOver();
+        world.Run(15);
+        world.Machines[1].Crash();
+        world.Run(5);
+        world.Machines[1].Start();
+        world.Run(5);
+
+        Assert.Equal(revision, world.Job(Id)!.Revision);
+    }
+
+    [Fact]
+    public void A_node_in_another_zone_is_advised_to_set_one()
+    {
+        world.Machines[0].Write(Old with { Zone = "Europe/Berlin" });
+        world.Run(2);
+
+        Assert.EndsWith("Set CRON_TZ in the file", Assert.Single(world.Machines[0].Problems));
+    }
+
+    [Fact]
+    public void A_node_can_declare_only_its_own_lines_and_only_the_fields_of_a_line()
+    {
+        var (once, plain) = (Old.On("a").Declared, (Old with { IsOnce = false }).On("b").Declared);
+
+        Assert.Null(WatchedJobs.Admit(plain, "a"));
+        Assert.Null(WatchedJobs.Admit(plain with { Crontab = plain.Crontab! with { Nodes = ["a"] } }, "a"));
+        Assert.Null(WatchedJobs.Admit(once with { Name = JobId.Of("payroll") }, "a"));
+        Assert.Null(WatchedJobs.Admit(once with { Work = (ShellWork)once.Work with { User = "eve" } }, "a"));
+        Assert.Equal(once, WatchedJobs.Admit(once with { Priority = 100, OnLost = OnLost.Rerun, Target = once.Target with { Nodes = null } }, "a"));
+    }
+}

@@ -1,0 +1,268 @@
+using Dcron.Actors.Scheduler;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+
+namespace Dcron.Actors.Tests.Simulation.Crontabs;
+
+public sealed class PlainLinesSpec : IDisposable
+{
+    private static readonly Line Tick = new("tick", "*/10 * * * * *");
+    private static readonly JobId Id = Tick.IdOn("a");
+
+    private readonly CrontabWorld world = new();
+
+    public void Dispose() => world.Dispose();
+
+    [Fact]
+    public void Lines_run_after_an_offline_boot_and_their_history_follows()
+    {
+        var vpn = new Line("vpn", "@reboot");
+        var a = world.Add("a", isOnline: false, Tick, vpn);
+        world.Run(202);
+        a.SetOnline(true);
+        world.Run(5);
+
+        Assert.Equal(20, world.Seconds(Id).Length);
+        Assert.Equal(20, world.Job(Id)!.Counters.Succeeded);
+        Assert.True(world.Job(Id)!.CreatedAt < CrontabWorld.Origin.AddSeconds(10));
+        Assert.Null(((ShellWork)world.Job(Id)!.Definition.Work).Stdin);
+
+        world.Scheduler.Tell(new ClusterStarted());
+        world.Run(2);
+        Assert.Equal([0], world.Seconds(vpn.IdOn("a")));
+        Assert.Equal((1, 0), (world.Job(vpn.IdOn("a"))!.Counters.Succeeded, world.Job(vpn.IdOn("a"))!.Open.Length));
+    }
+
+    [Fact]
+    public void Nothing_repeats_after_a_power_cut_that_sets_the_clock_back_even_under_another_name()
+    {
+        var (a, renamed) = (world.Add("a", Tick), Tick with { Name = "renamed" });
+        world.Run(30);
+        a.LosePower();
+        a.ClockError = TimeSpan.FromSeconds(-25);
+        a.Write(Tick, renamed);
+        a.Start();
+        world.Run(38);
+
+        Assert.Equal([10, 20, 30, 40], world.Seconds(Id));
+        Assert.Equal([40], world.Seconds(renamed.IdOn("a")));
+        Assert.Equal(Outcome.Lost, world.Job(Id)!.Last[1].Outcome);
+    }
+
+    [Theory]
+    [InlineData("restart", 70, new[] { 20, 30, 40, 50, 60, 70 })]
+    [InlineData("reboot", 10, new int[0])]
+    [InlineData("cron", 10, new int[0])]
+    [InlineData("no state", 10, new int[0])]
+    public void Only_a_restart_runs_what_is_less_than_a_minute_late(string outage, int seconds, int[] expected)
+    {
+        var a = world.Add("a", Tick);
+        world.Run(5);
+        if (outage == "reboot") a.LosePower();
+        else a.Crash();
+        if (outage == "no state") a.Saved = null;
+        world.Run(seconds);
+        a.Start(cronHasRun: outage == "cron");
+        world.Run(3);
+
+        Assert.Equal(expected, world.Seconds(Id));
+    }
+
+    [Theory]
+    [InlineData("20,40 10 * * *", 50, new[] { 2400 })]
+    [InlineData("20,40 * * * *", 50, new int[0])]
+    [InlineData("20,40 10 * * *", 190, new int[0])]
+    public void A_forward_jump_of_up_to_three_hours_runs_a_line_with_fixed_times_once(string schedule, int minutes, int[] expected)
+    {
+        world.Add("a", Tick with { Schedule = schedule });
+        world.Run(2);
+        world.Now = world.Now.AddMinutes(minutes);
+        world.Run(3);
+
+        Assert.Equal(expected, world.Seconds(Id));
+    }
+
+    [Fact]
+    public void A_pause_is_pending_during_a_partition_and_survives_an_offline_reboot_once_acknowledged()
+    {
+        var a = world.Add("a", Tick);
+        world.Run(2);
+        a.SetOnline(false);
+        Assert.Equal(["a"], Assert.IsType<JobReply.Accepted>(world.Ask(new JobCommand.Pause(Id, ""))).Unreached);
+        world.Run(5);
+        a.SetOnline(true);
+        Assert.Empty(Assert.IsType<JobReply.Accepted>(world.Ask(new JobCommand.Pause(Id, ""))).Unreached);
+
+        a.SetOnline(false);
+        a.LosePower();
+        a.Start();
+        world.Run(30);
+        a.SetOnline(true);
+        world.Ask(new JobCommand.Resume(Id));
+        world.Run(10);
+
+        Assert.Equal([10, 50], world.Seconds(Id));
+    }
+
+    [Fact]
+    public void A_pause_of_all_jobs_waits_for_the_nodes_and_names_those_that_are_away()
+    {
+        world.Add("a", Tick);
+        var b = world.Add("b", Tick);
+        world.Run(2);
+        b.SetOnline(false);
+        List<object> answers = [];
+
+        world.Scheduler.Tell(new FollowPauses(PauseRules.None.With(new PauseRule(null, "", "", world.Now, null)), new Mailbox("pauses", answers.Add)));
+        world.Run(12);
+
+        Assert.Equal(["b"], Assert.IsType<PausesFollowed>(Assert.Single(answers)).Unreached);
+        Assert.Equal("b", Assert.Single(world.Starts).Id.Node);
+    }
+
+    [Fact]
+    public void A_drain_stops_all_lines_but_those_for_the_boot()
+    {
+        var a = world.Add("a", Tick, new Line("vpn", "@reboot", "vpn"));
+        world.Run(2);
+        world.Scheduler.Tell(Drains.None.With(new Drain("a", "", "", world.Now)));
+        world.Run(2);
+        a.LosePower();
+        a.Start();
+        world.Run(30);
+
+        Assert.Equal(["vpn", "vpn"], world.Starts.Select(start => start.Command));
+    }
+
+    [Fact]
+    public void A_manual_run_counts_for_the_overlap_policy_and_can_be_killed_after_a_failover()
+    {
+        world.Add("a", Tick with { Command = "hang", Overlap = OverlapPolicy.Skip });
+        world.Run(2);
+        var run = Assert.IsType<JobReply.RunAccepted>(world.Ask(new JobCommand.Run(Id, "m1"))).Execution;
+        world.FailOver();
+        world.Run(10);
+        Assert.True(world.Scheduler.Partition.HasStarted(new AttemptId(run, "a", 1)));
+
+        world.Ask(new JobCommand.Kill(run, "enough"));
+        world.Run(3);
+
+        Assert.Equal(run, Assert.Single(world.Starts).Id.Execution);
+        Assert.Equal((run, Outcome.Cancelled), (world.Job(Id)!.Last[0].Execution, world.Job(Id)!.Last[0].Outcome));
+    }
+
+    [Fact]
+    public void A_manual_run_that_does_not_reach_its_node_within_a_minute_never_starts()
+    {
+        var a = world.Add("a", Tick with { Schedule = "@daily" });
+        world.Run(2);
+        world.Tell(new JobCommand.Run(Id, "m1"));
+        a.SetOnline(false);
+        world.Run(70);
+        a.SetOnline(true);
+        world.Run(3);
+
+        Assert.Empty(world.Starts);
+        Assert.Equal(Outcome.Lost, Assert.Single(world.Job(Id)!.Last).Outcome);
+    }
+
+    [Fact]
+    public void Clients_cannot_change_what_a_line_runs()
+    {
+        world.Add("a", Tick);
+        world.Run(2);
+        JobCommand[] commands =
+        [
+            new JobCommand.Put(world.Job(Id)!.Definition with { Crontab = null }),
+            new JobCommand.Delete(Id),
+            new JobCommand.Run(Id, "m1") { Overrides = RunOverrides.None with { Arguments = ["x"] } },
+            new JobCommand.Backfill(Id, "b1", 1, world.Now, world.Now, [CrontabWorld.Origin], 1),
+        ];
+
+        Assert.All(commands, command => Assert.Contains("/etc/cron.d/app:1 on a", Assert.IsType<JobReply.Refused>(world.Ask(command)).Reason));
+        Assert.IsType<JobReply.Refused>(world.Ask(new JobCommand.Put(Tick.On("b").Job)));
+    }
+
+    [Fact]
+    public void Nodes_declare_again_after_a_restore()
+    {
+        world.Add("a", Tick);
+        world.Run(15);
+        world.FailOver(restored: true);
+        world.Run(10);
+
+        Assert.Equal([10, 20], world.Seconds(Id));
+        Assert.Equal(1, world.Job(Id)!.Counters.Succeeded);
+    }
+
+    [Fact]
+    public void The_jobs_of_a_node_go_to_the_trash_after_a_week_and_return_with_it()
+    {
+        var a = world.Add("a", Tick);
+        world.Run(15);
+        a.LosePower();
+        for (var day = 0; day < 8; day++)
+        {
+            Assert.Equal(CrontabWorld.Origin.AddSeconds(10), world.Job(Id)!.Cursor);
+            world.Now = world.Now.AddHours(23);
+            world.Run(1);
+        }
+
+        Assert.Null(world.Job(Id));
+        a.Start();
+        world.Run(2);
+        Assert.Equal(1, world.Job(Id)!.Counters.Succeeded);
+    }
+
+    [Fact]
+    public void A_node_that_stops_watching_loses_its_jobs()
+    {
+        var a = world.Add("a", Tick, new Line("shared") { IsOnce = true });
+        world.Run(11);
+        a.Crash();
+        a.Watches = false;
+        a.Start();
+        world.Run(3);
+
+        Assert.Empty(world.Scheduler.Partition.Jobs.All);
+    }
+
+    [Fact]
+    public void A_line_cannot_replace_an_ordinary_job_of_its_name()
+    {
+        world.Ask(new JobCommand.Put((Tick with { Schedule = "@daily" }).On("a").Job with { Crontab = null }));
+        var a = world.Add("a", Tick);
+        world.Run(12);
+
+        Assert.Equal((null, 0), (world.Job(Id)!.Definition.Crontab, world.Job(Id)!.Counters.Succeeded));
+        Assert.Contains("another job has this line's name", Assert.Single(a.Problems));
+    }
+
+    [Theory]
+    [InlineData("a:/etc/cron.d/app", 2, true)]
+    [InlineData(null, 1, true)]
+    [InlineData(null, 2, false)]
+    public void A_line_yields_to_its_import_only_on_the_machine_that_it_came_from(string? source, int machines, bool yields)
+    {
+        var line = Tick with { Schedule = "*/20 * * * * *" };
+        var imported = line.On("a").Job with { Name = JobId.Of("imported"), Crontab = null };
+        var a = world.Add("a", line);
+        if (machines > 1) world.Add("b", line);
+        world.Run(2);
+        world.Ask(new JobCommand.Put(source is null ? imported : imported with { Labels = imported.Labels.Add("crontab-source", source) }));
+        world.Run(20);
+        Assert.StartsWith("/etc/cron.d/app:1: duplicate of the job imported", Assert.Single(a.Problems));
+
+        world.Ask(new JobCommand.Delete(imported.Name));
+        world.Run(20);
+
+        Assert.Equal([20], world.Seconds(imported.Name));
+        Assert.Equal(yields ? [40] : [20, 40], world.Seconds(Id));
+        Assert.Equal(2 * (machines - 1), world.Seconds(line.IdOn("b")).Length);
+        Assert.Empty(a.Problems);
+    }
+}
