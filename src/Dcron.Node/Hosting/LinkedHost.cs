@@ -1,6 +1,7 @@
 using System.Net;
 using Akka.Hosting;
 using Dcron.Actors;
+using Dcron.Actors.Executor;
 using Dcron.Actors.Links;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Remoting;
@@ -36,7 +37,7 @@ internal static class LinkedHost
         return why is null;
     }
 
-    public static IHost Build(NodeConfig config, ILogger log)
+    public static IHost Build(NodeConfig config, ILogger log, NodeCrontabs? crontabs = null)
     {
         var (builder, settings, systemd) = (Host.CreateEmptyApplicationBuilder(null), config.ActorSettings, new SystemdNotifier());
         var port = new IPEndPoint(PortCheck.RemotingAddress(config.RemotingHost), config.RemotingPort);
@@ -53,7 +54,7 @@ internal static class LinkedHost
                 .AddHocon(config.Hocon, HoconAddMode.Prepend)
                 .WithNodeLog(log, services)
                 .WithReloads(config, services)
-                .WithLink(settings, new LinkedExecutor(ContactOf(config), config.Traces, config.Tags, port, SayReady, Follow), TimeProvider.System))
+                .WithLink(settings, new LinkedExecutor(ContactOf(config), config.Traces, config.Tags, port, SayReady, Follow, crontabs), TimeProvider.System))
             .AddDcronTrust(config);
         var host = builder.Build();
         host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() => systemd.Notify(ServiceState.Stopping));

@@ -7,6 +7,7 @@ using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Sql;
 using Dcron.Actors;
 using Dcron.Actors.Alerts;
+using Dcron.Actors.Executor;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
@@ -49,14 +50,15 @@ internal static partial class NodeHost
     // Akka itself would join by the seeds, or begin a cluster where the first of them is this node.
     private static readonly Config JoinsByItself = "akka.cluster.seed-nodes = []";
 
-    public static IHost Build(NodeConfig config, ILogger log, LogRing ring) => config.Has(NodeRoles.Api) ? BuildWeb(config, log, ring) : BuildPlain(config, log);
+    public static IHost Build(NodeConfig config, ILogger log, LogRing ring, NodeCrontabs? crontabs = null) =>
+        config.Has(NodeRoles.Api) ? BuildWeb(config, log, ring, crontabs) : BuildPlain(config, log, crontabs);
 
-    private static WebApplication BuildWeb(NodeConfig config, ILogger log, LogRing ring)
+    private static WebApplication BuildWeb(NodeConfig config, ILogger log, LogRing ring, NodeCrontabs? crontabs)
     {
         // The files of the UI lie beside the program, wherever it was started.
         var builder = WebApplication.CreateSlimBuilder(new WebApplicationOptions { ApplicationName = typeof(NodeHost).Assembly.GetName().Name, ContentRootPath = AppContext.BaseDirectory });
         builder.WebHost.UseStaticWebAssets();
-        AddNode(builder, config, log);
+        AddNode(builder, config, log, crontabs);
         builder.WebHost.ConfigureKestrel(kestrel =>
         {
             kestrel.AddServerHeader = false;
@@ -80,16 +82,17 @@ internal static partial class NodeHost
         return builder.Build().UseJoinDesk(config).UsePublicUrl(config.PublicUrl).UseDkronApi().MapDcronApi().MapDcronMetrics().MapDcronUi();
     }
 
-    private static IHost BuildPlain(NodeConfig config, ILogger log)
+    private static IHost BuildPlain(NodeConfig config, ILogger log, NodeCrontabs? crontabs)
     {
         var builder = Host.CreateEmptyApplicationBuilder(null);
-        AddNode(builder, config, log);
+        AddNode(builder, config, log, crontabs);
         return builder.Build();
     }
 
-    private static void AddNode(IHostApplicationBuilder builder, NodeConfig config, ILogger log)
+    private static void AddNode(IHostApplicationBuilder builder, NodeConfig config, ILogger log, NodeCrontabs? crontabs)
     {
         builder.Logging.ClearProviders();
+        if (crontabs is not null) builder.Services.AddSingleton(crontabs);
         builder.Services
             .AddSerilog(log)
             .Configure<HostOptions>(host => host.ShutdownTimeout = config.DrainTimeout + ShutdownMargin)
@@ -173,7 +176,7 @@ internal static partial class NodeHost
                 .WithScheduler(settings, formats, traces, clock);
         }
 
-        if (config.Has(NodeRoles.Executor)) akka.WithExecutor(settings, traces, clock);
+        if (config.Has(NodeRoles.Executor)) akka.WithExecutor(settings, traces, clock, services.GetService<NodeCrontabs>());
         return akka.WithSchedulerProxy().WithTransport(settings, config.Trust, clock);
     }
 

@@ -14,9 +14,13 @@ namespace Dcron.Node.Hosting;
 internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLevels levels, ILogger log)
 {
     private readonly Lock gate = new();
+    private readonly NodeConfig started = started;
     private NodeConfig? reloaded;
     private Reloadable<NodeConfig>? ofHost;
     private string? problem;
+
+    /// <summary>For what lives as long as the process.</summary>
+    public Reloadable<NodeConfig> OfProcess { get; } = new(started);
 
     /// <summary>Builds a host with the reloaded settings. Later reloads go to it.</summary>
     public IHost Build(NodeConfig config, Func<NodeConfig, IHost> build)
@@ -76,6 +80,7 @@ internal sealed class Reloader(NodeConfig started, Func<NodeConfig> load, LogLev
         // 'systemctl reload' prints nothing, so doctor must name these too.
         var needsRestart = pending.Count == 0 ? null : NodeProblems.Shorten($"Restart the node to apply {string.Join(", ", pending)}.");
         ofHost?.Set(ConfigReload.Merge(ofHost.Value, read) with { ReloadProblem = needsRestart });
+        OfProcess.Set(next);
         (reloaded, problem) = (next, needsRestart);
 
         // The outcome is logged if either level allows it.

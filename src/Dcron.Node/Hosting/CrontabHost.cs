@@ -1,0 +1,61 @@
+using Akka.Actor;
+using Akka.Hosting;
+using Dcron.Actors;
+using Dcron.Actors.Executor;
+using Dcron.Actors.Nodes;
+using Dcron.Node.Configuration;
+using Dcron.Node.Logging;
+using Dcron.Node.Spool;
+using Dcron.Runners.Crontabs;
+using Microsoft.Extensions.Hosting.Systemd;
+using ILogger = Serilog.ILogger;
+
+namespace Dcron.Node.Hosting;
+
+/// <summary>The part of a node that replaces cron. It starts before the cluster's host and outlives it, so plain lines run without a cluster.</summary>
+internal sealed class CrontabHost : IAsyncDisposable
+{
+    private readonly IHost host;
+    private readonly SpoolServer? spool;
+
+    private CrontabHost(IHost host, NodeCrontabs crontabs, SpoolServer? spool) => (this.host, Crontabs, this.spool) = (host, crontabs, spool);
+
+    public NodeCrontabs Crontabs { get; }
+
+    /// <summary>Null: the node watches no crontab.</summary>
+    public static async Task<CrontabHost?> StartAsync(NodeConfig config, Reloader reloader, ILogger log)
+    {
+        if (!config.Crontabs.WatchesAny) return null;
+        var (builder, crontabs, clock) = (Host.CreateEmptyApplicationBuilder(null), new NodeCrontabs(), TimeProvider.System);
+        var folder = Path.GetFullPath(Path.Combine(config.DataDir, $"{config.Name}.crontabs"));
+        builder.Services
+            .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)
+            .AddSingleton(reloader.OfProcess)
+            .AddAkka("crontabs", (akka, services) => akka
+                .AddHocon(config.Hocon, HoconAddMode.Prepend)
+                .WithNodeLog(log, services)
+                .WithReloads(config, services)
+                .WithLocalJobs(config.ActorSettings, crontabs, folder, () => new CrontabWatcher(config.Crontabs, config.Name, folder, clock), clock));
+        var host = builder.Build();
+        await host.StartAsync();
+        var started = new CrontabHost(host, crontabs, SpoolServer.Start(config.Crontabs, log, clock));
+        var paths = config.Crontabs.System.Append(config.Crontabs.Spool).Append(config.Crontabs.File).OfType<string>();
+        log.Information("Watching crontabs: {Paths:l}", string.Join(", ", paths));
+        // The boot must not wait for a cluster that an @reboot line may have to connect first.
+        new SystemdNotifier().Notify(ServiceState.Ready);
+        return started;
+    }
+
+    /// <summary>Begins to drain, at the same time as the cluster's host.</summary>
+    /// <param name="isRestart">Running commands are left to the next process, if the node adopts them.</param>
+    public void BeginStop(bool isRestart) => _ = CoordinatedShutdown.Get(host.Services.GetRequiredService<ActorSystem>())
+        .Run(isRestart ? Restarting.Instance : CoordinatedShutdown.ClrExitReason.Instance);
+
+    public async ValueTask DisposeAsync()
+    {
+        await host.StopAsync();
+        if (spool is not null) await spool.DisposeAsync();
+        host.Dispose();
+        Crontabs.Dispose();
+    }
+}
