@@ -1,0 +1,86 @@
+using System.Runtime.Versioning;
+
+namespace Dcron.Runners.Tests.Crontabs;
+
+[UnsupportedOSPlatform("windows")]
+public sealed class CronHandoverSpec : IDisposable
+{
+    private readonly WatchedMachine machine = new();
+
+    public CronHandoverSpec()
+    {
+        machine.Write("etc/crontab", "@reboot root system\n");
+        machine.Write("app/jobs", "@reboot root app\n");
+    }
+
+    public void Dispose() => machine.Dispose();
+
+    [Fact]
+    public void Takes_over_from_cron_and_hands_back_without_repeating_reboot_lines()
+    {
+        using (StartCron())
+        {
+            Assert.Single(machine.Start().Unreadable);
+            Assert.Equal("app", machine.Settle());
+            machine.AssertProblem("a cron daemon is running");
+        }
+
+        Assert.True(machine.Scan() is { CronHasRun: true, Lines.Length: 2, RebootLines: [], Problems: [] });
+        Assert.Throws<IOException>(StartCron);
+        Assert.Null(machine.Scan());
+        Assert.False(machine.Start().CronHasRun);
+
+        machine.Stop();
+        StartCron().Dispose();
+        Assert.True(machine.Start() is { CronHasRun: true, RebootLines: [] });
+    }
+
+    [Fact]
+    public void Yields_to_a_cron_that_replaced_the_lock_file()
+    {
+        machine.Start();
+        File.Delete(machine.At("run/crond.pid"));
+        using var cron = StartCron();
+        machine.Scan();
+        Assert.Equal("app", machine.Commands);
+    }
+
+    [Fact]
+    public void Touches_crons_files_only_for_crons_paths_however_they_are_spelled()
+    {
+        machine.Settings = new() { System = [machine.At("app")] };
+        machine.Start();
+        Assert.Empty(Directory.GetFiles(machine.At("run")));
+
+        machine.Settings = new() { System = [File.CreateSymbolicLink(machine.At("alias"), machine.At("etc/crontab")).FullName] };
+        using var cron = StartCron();
+        Assert.Empty(machine.Start().Lines);
+    }
+
+    [Fact]
+    public void Starts_reboot_lines_once_per_boot_and_those_of_a_container_once_per_start()
+    {
+        machine.Settings = machine.Settings with { File = machine.Write("crontab", "@reboot container\n") };
+        Assert.Equal(3, machine.Start().RebootLines.Length);
+        machine.Write("app/more", "@reboot root late\n");
+        Assert.Equal("app, container, late, system", machine.Settle());
+        Assert.Empty(machine.Last.RebootLines);
+        Assert.Empty(machine.Start().RebootLines);
+
+        machine.Facts = machine.Facts with { ContainerStart = -1 };
+        Assert.StartsWith("container-", Assert.Single(machine.Start().RebootLines).Value, StringComparison.Ordinal);
+
+        machine.Facts = machine.Facts with { Boot = _ => "second" };
+        File.Delete(machine.At("run/crond.reboot"));
+        Assert.Equal(4, machine.Start().RebootLines.Length);
+    }
+
+    // FileShare.None is an exclusive flock.
+    private FileStream StartCron()
+    {
+        var pidFile = new FileStream(machine.At("run/crond.pid"), FileMode.OpenOrCreate, FileAccess.Write, FileShare.None, bufferSize: 0);
+        pidFile.Write("123\n"u8);
+        machine.Write("run/crond.reboot", "");
+        return pidFile;
+    }
+}

@@ -1,0 +1,223 @@
+using System.Runtime.Versioning;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Platform;
+using Dcron.Runners.Shell;
+
+namespace Dcron.Runners.Tests.Crontabs;
+
+[UnsupportedOSPlatform("windows")]
+public sealed class CrontabWatcherSpec : IDisposable
+{
+    private const string Jobs = "etc/cron.d/jobs";
+    private const string Alice = "var/spool/cron/crontabs/alice";
+
+    private readonly WatchedMachine machine = new();
+
+    public void Dispose() => machine.Dispose();
+
+    [Fact]
+    public void Follows_a_file_that_is_created_replaced_edited_while_stopped_and_removed()
+    {
+        Assert.Empty(machine.Start().Problems);
+        var path = machine.Write(Jobs, "@daily root a 1\n");
+        Assert.Equal("a 1", machine.Settle());
+        var name = machine.Last.Lines[0].Job.Name;
+        Assert.Null(machine.Scan());
+
+        File.Move(machine.Write("next", "@daily root a 2\n"), path, overwrite: true);
+        Assert.Equal("a 2", machine.Settle());
+        machine.Write(Jobs, "broken\n@hourly root a 2\n");
+        Assert.Equal(name, Assert.Single(machine.Start().Lines).Job.Name);
+        machine.AssertProblem($"{path}:1: bad minute");
+
+        File.Delete(path);
+        Assert.Equal("", machine.Settle());
+        Assert.True(machine.Last is { Unreadable: [], Problems: [] });
+    }
+
+    [Fact]
+    public async Task Follows_the_swapped_link_of_a_ConfigMap_with_equal_size_and_time()
+    {
+        machine.Write("app/..1/jobs", "@daily root a\n");
+        machine.Write("app/..2/jobs", "@daily root b\n");
+        await ShellAsync("cd app && touch -r ..1/jobs ..2/jobs && ln -s ..1 ..data && ln -s ..data/jobs jobs");
+        Assert.Equal("a", machine.Settle());
+
+        await ShellAsync("cd app && ln -s ..2 ..new && mv -T ..new ..data");
+
+        Assert.Equal("b", machine.Settle());
+        Assert.Empty(machine.Last.Problems);
+    }
+
+    [Fact]
+    public void Never_reports_a_file_that_is_half_written()
+    {
+        const string whole = "@daily root a\n@daily root rm -r /tmp/cache\n";
+        var path = machine.Write(Jobs, whole);
+        machine.Start();
+        File.Delete(path);
+        Assert.Null(machine.Scan());
+
+        foreach (var length in new[] { 0, 0, 14, 36, 36, 36, whole.Length, whole.Length, whole.Length })
+        {
+            machine.Write(Jobs, whole[..length]);
+            Assert.Null(machine.Scan());
+        }
+    }
+
+    [Fact]
+    public void A_file_that_keeps_changing_delays_the_first_result_by_three_seconds()
+    {
+        machine.Write(Alice, "@daily a\n");
+        for (var i = 0; i < 4; i++)
+        {
+            File.SetLastWriteTimeUtc(machine.Write(Jobs, $"@daily root b{i}\n"), machine.Clock.GetUtcNow().AddSeconds(1).UtcDateTime);
+            Assert.Equal(i < 3, machine.Scan() is null);
+        }
+
+        Assert.Equal("a", machine.Commands);
+    }
+
+    [Fact]
+    public void Failed_lookups_remove_nothing()
+    {
+        machine.Write(Alice, "@daily a\n");
+        machine.Write(Jobs, "@daily alice b\n");
+        var names = machine.Start().Lines.Select(line => line.Job.Name).ToList();
+        machine.Accounts.Remove("alice", out var uid);
+        machine.Write(Alice, "@hourly a\n");
+        machine.Write(Jobs, "@hourly alice b\n");
+        Assert.Equal("a, b", machine.Settle());
+
+        Assert.Equal(names[1], Assert.Single(machine.Start().Unreadable));
+        machine.Accounts["alice"] = uid;
+
+        machine.Settle();
+        Assert.Equal(names, machine.Last.Lines.Select(line => line.Job.Name));
+        Assert.Empty(machine.Last.Problems);
+    }
+
+    [Fact]
+    public void A_new_file_stays_off_until_all_its_users_exist()
+    {
+        machine.Write(Jobs, "@daily root a\n@daily bob b\n");
+        Assert.Empty(machine.Start().Lines);
+        machine.AssertProblem("no line of this file runs");
+        machine.Accounts["bob"] = 7;
+        Assert.Equal("a, b", machine.Settle());
+    }
+
+    [Fact]
+    public async Task Read_errors_remove_nothing()
+    {
+        machine.Write("app/jobs", "@daily root a\n");
+        var name = machine.Start().Lines[0].Job.Name;
+
+        await ShellAsync("mv app away && ln -s app app");
+
+        Assert.Equal("a", machine.Settle());
+        Assert.NotEmpty(machine.Last.Problems);
+        Assert.Equal(name, Assert.Single(machine.Start().Unreadable));
+        await ShellAsync("rm app && mv away app");
+        Assert.Equal("a", machine.Settle());
+    }
+
+    [Theory]
+    [InlineData(Jobs, "chmod 664 $f", "insecure mode")]
+    [InlineData(Jobs, "ln $f other", "hard link")]
+    [InlineData(Jobs, "rm $f; mkfifo $f", "not a regular file")]
+    [InlineData(Jobs, "truncate -s 3G $f", "larger than")]
+    [InlineData(Jobs, "ln -sf no.file $f", "broken symbolic link")]
+    [InlineData(Jobs, "chown 1 $f", "wrong file owner")]
+    [InlineData(Jobs, "mv $f other; ln -s $PWD/other $f; chown -h 1 $f", "wrong symbolic link owner")]
+    [InlineData(Alice, "chmod 644 $f", "insecure mode")]
+    [InlineData(Alice, "chown 2 $f", "wrong file owner")]
+    [InlineData(Alice, "mv $f other; ln -s $PWD/other $f", "symbolic link")]
+    public async Task Stops_a_refused_file_and_keeps_its_jobs(string file, string change, string problem)
+    {
+        Assert.SkipWhen(change.Contains("chown", StringComparison.Ordinal) && !Account.NodeIsRoot, "needs root on Linux");
+        machine.Write(file, "@daily root a\n");
+        var name = machine.Start().Lines[0].Job.Name;
+
+        await ShellAsync($"f={file}; {change}");
+
+        Assert.Equal("", machine.Settle());
+        machine.AssertProblem(problem);
+        Assert.Equal(name, Assert.Single(machine.Last.Unreadable));
+    }
+
+    [Fact]
+    public void Ignores_the_names_that_cron_ignores()
+    {
+        string[] ignored = [Jobs + ".dpkg-old", Jobs + "~", "etc/cron.d/.hidden", "etc/cron.d/sub/jobs", "var/spool/cron/crontabs/tmp.x1"];
+        foreach (var file in ignored) machine.Write(file, "@daily root a\n");
+        Assert.True(machine.Start() is { Lines: [], Problems: [] });
+    }
+
+    [Fact]
+    public void A_user_gains_nothing_by_copying_roots_file()
+    {
+        const string head = "KEY=${secret:db}\n# dcron: once name=billing label=team=billing\n";
+        machine.Write("etc/cron.d/alice", $"{head}@daily alice a\n");
+        machine.Write(Alice, $"{head}@daily a\n");
+
+        var lines = machine.Start().Lines;
+
+        Assert.NotEqual(lines[0].Job.Name, lines[1].Job.Name);
+        Assert.True(lines[0] is { Job.Labels.Count: 1, Launch.MayUseSecrets: true });
+        Assert.True(lines[1] is { Job: { Labels.Count: 0, Work: ShellWork { User: "alice" } }, Launch.MayUseSecrets: false });
+    }
+
+    [Fact]
+    public async Task A_standalone_file_needs_no_mode_and_no_account()
+    {
+        machine.Settings = new() { File = machine.Write("etc/crontab", "@daily a") };
+        machine.Facts = machine.Facts with { NodeUid = 54321, FindOwnName = () => null };
+        await ShellAsync("chmod 666 etc/crontab; rmdir run");
+        Assert.True(machine.Start() is { Lines: [{ Job.Work: ShellWork { User: "54321" } }], Problems: [] });
+    }
+
+    [Fact]
+    public void Follows_the_machines_zone_and_reports_an_unknown_one()
+    {
+        machine.Write(Alice, "@daily a\n");
+        machine.Facts = machine.Facts with { ZoneVariable = "CET-1CEST" };
+        Assert.Null(machine.Start().Lines[0].Job.Schedule.TimeZone);
+        machine.AssertProblem("crontabs use UTC");
+
+        machine.Clock.SetLocalTimeZone(TimeZoneInfo.FindSystemTimeZoneById("Europe/London"));
+
+        Assert.True(machine.Scan() is { Lines: [{ Job.Schedule.TimeZone: "Europe/London" }], Problems: [] });
+    }
+
+    [Fact]
+    public void Runs_lines_while_its_state_cannot_be_written_and_writes_it_later()
+    {
+        var obstacle = machine.Write("state", "");
+        machine.Write("app/jobs", "@reboot root clean\n");
+        Assert.Single(machine.Start().RebootLines);
+        machine.AssertProblem("cannot write");
+
+        File.Delete(obstacle);
+
+        Assert.Empty(machine.Scan()!.Problems);
+        Assert.Empty(machine.Start().RebootLines);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("{}")]
+    [InlineData("""{"boot":"","containerStart":0,"files":{"a":null}}""")]
+    public void Replaces_a_damaged_state_file(string text)
+    {
+        machine.Write("state/files.json", text);
+        machine.Write(Alice, "@daily a\n");
+        Assert.Single(machine.Start().Lines);
+        machine.AssertProblem("is replaced");
+        Assert.Empty(machine.Start().Problems);
+    }
+
+    private async Task ShellAsync(string command) => Assert.Equal(
+        RunEnd.Succeeded(0), await Runs.EndOf(new ShellRunner(), Runs.Of(new ShellWork { Command = command, WorkingDirectory = machine.At("") })));
+}

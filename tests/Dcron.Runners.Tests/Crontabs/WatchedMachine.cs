@@ -1,0 +1,86 @@
+using System.Runtime.Versioning;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Work;
+using Dcron.Runners.Crontabs;
+using Dcron.Runners.Platform;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Runners.Tests.Crontabs;
+
+/// <summary>A watcher of real files under a temporary root, with a fake clock and fake accounts.</summary>
+[UnsupportedOSPlatform("windows")]
+internal sealed class WatchedMachine : IDisposable
+{
+    private readonly string root;
+    private CrontabWatcher? watcher;
+
+    public WatchedMachine()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "needs Linux");
+        root = Directory.CreateTempSubdirectory("dcron-crontabs-").FullName;
+        Directory.CreateDirectory(At("run"));
+        Settings = new() { System = [At("etc/crontab"), At("etc/cron.d"), At("app")], Spool = At("var/spool/cron/crontabs") };
+        Accounts = new() { ["root"] = 0, ["alice"] = LibC.geteuid() + 1 };
+        Facts = new() { Root = root, ZoneVariable = null, FindUid = Accounts.GetValueOrDefault, Boot = _ => "first" };
+    }
+
+    public FakeTimeProvider Clock { get; } = new();
+
+    public Dictionary<string, uint?> Accounts { get; }
+
+    public CrontabSettings Settings { get; set; }
+
+    public CrontabMachine Facts { get; set; }
+
+    public WatchedCrontabs Last { get; private set; } = WatchedCrontabs.None;
+
+    public string Commands => string.Join(", ", Last.Lines.Select(line => ((ShellWork)line.Job.Work).Command).Order(StringComparer.Ordinal));
+
+    public string At(string path) => Path.Join(root, path);
+
+    public string Write(string path, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(At(path))!);
+        File.WriteAllText(At(path), text);
+        File.SetUnixFileMode(At(path), UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        return At(path);
+    }
+
+    /// <summary>One scan, a second after the previous one.</summary>
+    public WatchedCrontabs? Scan()
+    {
+        Clock.Advance(TimeSpan.FromSeconds(1));
+        watcher ??= new CrontabWatcher(Settings, "web1", At("state"), Clock) { Machine = Facts };
+        var result = watcher.Scan();
+        Last = result ?? Last;
+        return result;
+    }
+
+    /// <summary>The commands four seconds later.</summary>
+    public string Settle()
+    {
+        for (var i = 0; i < 4; i++) Scan();
+        return Commands;
+    }
+
+    /// <summary>Starts a new watcher, whose first scan must have a result.</summary>
+    public WatchedCrontabs Start()
+    {
+        Stop();
+        return Assert.IsType<WatchedCrontabs>(Scan());
+    }
+
+    public void Stop()
+    {
+        watcher?.Dispose();
+        watcher = null;
+    }
+
+    public void AssertProblem(string part) => Assert.Contains(part, Assert.Single(Last.Problems), StringComparison.Ordinal);
+
+    public void Dispose()
+    {
+        Stop();
+        Directory.Delete(root, recursive: true);
+    }
+}
