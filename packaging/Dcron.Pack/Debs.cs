@@ -1,12 +1,16 @@
+using System.IO.Compression;
 using System.Text;
 
 namespace Dcron.Pack;
 
-/// <summary>The packages dcron and dcron-connectors, from packaging/debian. Written without dpkg, so that any machine can.</summary>
+/// <summary>The packages dcron, dcron-connectors and dcron-cron, from packaging/debian. Written without dpkg, so that any machine can.</summary>
 internal sealed class Debs(Plan plan, string platform, string architecture)
 {
     // Nothing runs from here: see postinst.
     private const string Unpacked = "usr/lib/dcron/unpacked";
+
+    // A drop-in cannot remove a dependency. So the unit's wait for the network is in this file, which dcron-cron diverts.
+    private const string DropIn = "usr/lib/systemd/system/dcrond.service.d/startup.conf";
 
     public void Write(Entry[] help)
     {
@@ -20,7 +24,7 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
         [
             Entry.Text("conffiles", string.Concat(settings.Select(entry => $"/{entry.Name}\n"))),
             Entry.Text("triggers", $"interest-noawait /{Unpacked}/connectors\n"),
-            .. ((string[])["postinst", "prerm", "postrm"]).Select(script => Entry.Script(script, $"debian/{script}")),
+            .. Scripts("", "postinst", "prerm", "postrm"),
         ];
         Write("dcron", control,
         [
@@ -28,16 +32,33 @@ internal sealed class Debs(Plan plan, string platform, string architecture)
             .. Entry.AllOf(Unpacked, plan.LayoutOf(platform)),
             .. help.Select(entry => entry.In("usr")),
             .. Entry.AllOf("usr/share/doc/dcron", "docs").Where(page => !page.Name.Contains("/images/", StringComparison.Ordinal)),
-            Entry.Text("usr/lib/systemd/system/dcrond.service", Unit()),
+            Entry.Text("usr/lib/systemd/system/dcrond.service", string.Concat(Unit().Where(line => !WaitsForNetwork(line)))),
+            Entry.Text(DropIn, "[Unit]\n" + string.Concat(Unit().Where(WaitsForNetwork))),
             Entry.Link("usr/bin/dcron", "../lib/dcron/current/dcron"),
             Entry.Link("usr/bin/dcrond", "../lib/dcron/current/dcrond"),
         ]);
         Write("dcron-connectors", [], [.. Entry.AllOf($"{Unpacked}/connectors", plan.PublishedOf("Dcron.Connectors", platform))]);
+        Write("dcron-cron", [Entry.Text("conffiles", "/etc/pam.d/dcron-cron\n"), .. Scripts("dcron-cron.", "preinst", "postinst", "postrm")],
+        [
+            Entry.Source("etc/pam.d/dcron-cron", "debian/dcron-cron.pam"),
+            Entry.Source(DropIn, "debian/dcron-cron.conf"),
+            // A removed cron leaves a dpkg-statoverride, which would make a regular file setgid.
+            Entry.Link("usr/bin/crontab", "dcrond"),
+            Entry.Source("usr/share/man/man1/crontab.1", "debian/crontab.1").Gzipped(CompressionLevel.SmallestSize),
+        ]);
     }
 
+    private static IEnumerable<Entry> Scripts(string prefix, params string[] names) =>
+        from name in names
+        let functions = File.ReadAllText("packaging/debian/functions").TrimEnd()
+        let script = File.ReadAllText($"packaging/debian/{prefix}{name}").Replace("#FUNCTIONS#", functions, StringComparison.Ordinal)
+        select Entry.Text(name, script) with { Mode = Entry.Executable };
+
+    private static bool WaitsForNetwork(string line) => line.EndsWith("=network-online.target\n", StringComparison.Ordinal);
+
     // Without its head, which tells how to install it by hand.
-    private static string Unit() => string.Concat(File.ReadLines("packaging/dcrond.service").SkipWhile(line => line.StartsWith('#'))
-        .Select(line => line.Replace("/opt/dcron/dcrond/dcrond", "/usr/bin/dcrond", StringComparison.Ordinal) + "\n"));
+    private static IEnumerable<string> Unit() => File.ReadLines("packaging/dcrond.service").SkipWhile(line => line.StartsWith('#'))
+        .Select(line => line.Replace("/opt/dcron/dcrond/dcrond", "/usr/bin/dcrond", StringComparison.Ordinal) + "\n");
 
     private static Entry LintianOverrides(string package) => Entry.Source($"usr/share/lintian/overrides/{package}", "debian/lintian-overrides");
 

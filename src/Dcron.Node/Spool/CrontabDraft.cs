@@ -27,7 +27,7 @@ internal sealed class CrontabDraft
     public string? Edit()
     {
         var editor = Variable("VISUAL") ?? Variable("EDITOR") ?? DefaultEditors.FirstOrDefault(File.Exists) ?? "vi";
-        var status = CommandCalls.RunInForeground($"{editor} '{Path.Replace("'", @"'\''", StringComparison.Ordinal)}'");
+        var status = CommandCalls.RunInForeground($"cd /tmp; {editor} '{Path.Replace("'", @"'\''", StringComparison.Ordinal)}'");
         var (signal, hasCore, exitCode) = (status & 0x7f, (status & 0x80) != 0, status >> 8);
         return status == 0 ? null
             : status < 0 ? $"crontab: cannot start \"{editor}\""

@@ -49,7 +49,6 @@ internal sealed class SpoolServer : IAsyncDisposable
             listener.Bind(new UnixDomainSocketEndPoint(path));
             File.SetUnixFileMode(path, SpoolFolder.OwnerOnly | UnixFileMode.GroupWrite | UnixFileMode.OtherWrite);
             listener.Listen();
-            // The init script waits for this text.
             log.Information("Listening for the crontab command on {Socket}", path);
             return new SpoolServer(listener, spool.Perform, log, clock);
         }

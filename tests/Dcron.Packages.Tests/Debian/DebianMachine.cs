@@ -1,6 +1,6 @@
 namespace Dcron.Packages.Tests.Debian;
 
-/// <summary>A new Debian from debootstrap, with the packages in /media: dcron.deb and connectors.deb.</summary>
+/// <summary>A new Debian from debootstrap, with the packages in /media: dcron.deb, dcron-cron.deb and connectors.deb.</summary>
 internal static class DebianMachine
 {
     private static readonly string[] OfRoot = ["PATH=/usr/sbin:/usr/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive", "container=test"];
@@ -32,6 +32,7 @@ internal static class DebianMachine
             tar -xf '{Repository.PathOf("artifacts/debian.tar")}'
             cp '{await Packed.PackageAsync($"dcron_*_{architecture}.deb")}' media/dcron.deb
             cp '{await Packed.PackageAsync($"dcron-connectors_*_{architecture}.deb")}' media/connectors.deb
+            cp '{await Packed.PackageAsync($"dcron-cron_*_{architecture}.deb")}' media/dcron-cron.deb
             {more}
             """, "0:0", OfRoot, program);
     }
