@@ -2,6 +2,7 @@
 # Runs as root in the guest at each boot, and adds a line to /share/results for each check. The kernel's command line names the phase.
 # When this script ends, systemd reboots. It calls the API with curl, which starts much faster than dcron under emulation.
 set -u
+source /share/swap.sh
 
 # check DESCRIPTION COMMAND...
 check() {
@@ -196,6 +197,19 @@ phase_after_power_cut() {
   check 'no due time ran twice across the power cut' no_tick_twice
   check 'every due time has an outcome or a skip' until_true every_tick_is_accounted_for
   check 'the databases are intact' databases_are_intact
+}
+
+phase_replace_cron() {
+  useradd --create-home app
+  check 'cron installs' installs_cron /share/{cron,cron-daemon-common_*,sensible-utils_*}.deb
+  check 'dcron installs beside cron' installs
+  swap_to_dcron
+  prepare_offline_boot
+}
+
+phase_restore_cron() {
+  check_offline_boot
+  swap_to_cron
 }
 
 phase=$(sed 's/.*dcron_phase=//' /proc/cmdline)

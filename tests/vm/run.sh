@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # ./build.sh test vm: tests the deb under a real kernel, systemd and cgroup v2. Needs root on an x86-64 Debian machine.
 # The guest is emulated and has no network device. It runs guest.sh at each boot, and reports through a shared folder.
-# DCRON_DEB names a package to test in place of a new one.
+# DCRON_DEB names a package to test in place of a new one; dcron-cron must be in the same directory.
+# DCRON_VM_ONLY=cron runs only the swap with cron, and DCRON_VM_ONLY=node only the rest.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 vm=$PWD/artifacts/vm
@@ -62,15 +63,22 @@ fi
 mkdir -p "$share"
 [[ -e $vm/base.img ]] || unshare --mount --pid --fork --mount-proc --kill-child bash tests/vm/image.sh "$vm"
 [[ -n ${DCRON_DEB:-} ]] || ./build.sh pack linux-x64
-cp "${DCRON_DEB:-$(echo artifacts/packages/dcron_*_amd64.deb)}" "$share/dcron.deb"
-cp tests/vm/guest.sh "$share"
-cp --sparse=always "$vm/base.img" "$vm/disk.img"
+deb=${DCRON_DEB:-$(echo artifacts/packages/dcron_*_amd64.deb)}
+cp "$deb" "$share/dcron.deb"
+cp tests/vm/guest.sh tests/cron/package/swap.sh "$share"
 
-if said=$(lintian --allow-root --fail-on error,warning "$share/dcron.deb" 2>&1); then echo "ok lintian finds nothing"
-else printf 'FAILED lintian finds nothing\n%s\n' "$said"; fi >"$share/results"
+# run_phases PACKAGE PHASE...: on a fresh disk.
+run_phases() {
+  if said=$(lintian --allow-root --fail-on error,warning "$share/$1.deb" 2>&1); then echo "ok lintian finds nothing in $1"
+  else printf 'FAILED lintian finds nothing in %s\n%s\n' "$1" "$said"; fi >>"$share/results"
+  cp --sparse=always "$vm/base.img" "$vm/disk.img"
+  for phase in "${@:2}"; do boot "$phase"; done
+}
 
-boot install
-boot survival
-boot after_reboot
-boot after_power_cut
+if [[ ${DCRON_VM_ONLY:-} != cron ]]; then run_phases dcron install survival after_reboot after_power_cut; fi
+if [[ ${DCRON_VM_ONLY:-} != node ]]; then
+  cp "$(dirname "$deb")"/dcron-cron_*_amd64.deb "$share/dcron-cron.deb"
+  (cd "$share" && apt-get -qq download cron cron-daemon-common sensible-utils && mv cron_*.deb cron.deb)
+  run_phases dcron-cron replace_cron restore_cron
+fi
 touch "$share/finished"

@@ -1,0 +1,80 @@
+# The swap from cron to dcron-cron and back, for test cron and test vm. The caller defines check and until_true, and the user app.
+# The debs are in /share.
+
+has_lines() { (($(wc -l <"$1") >= $2)); }
+
+next_minute() { until_true has_lines /home/app/minutes $(($(wc -l </home/app/minutes) + 1)); }
+
+no_minute_twice() { ! sort /home/app/minutes | uniq --repeated | grep .; }
+
+has_booted() { until_true has_lines /root/boots "$1" && ! has_lines /root/boots $(($1 + 1)); }
+
+crontab_is_unchanged() { runuser --user app -- crontab -l | diff /home/app/crontab -; }
+
+# lists TEXT [OPTION...]: exactly one job has this text.
+lists() { [[ $(dcron job list --output name --search "$@" | wc -l) == 1 ]]; }
+
+# installs_cron DEB...
+installs_cron() {
+  mkdir -p /etc/cron.d
+  echo '@reboot root echo >>/root/boots' >/etc/cron.d/boots
+  printf '%s\n' '# My own comment' '* * * * * date +\%R >>minutes' >/home/app/crontab
+  install --owner app /dev/null /home/app/minutes
+  apt-get install --yes "$@" && runuser --user app -- crontab /home/app/crontab && has_booted 1
+}
+
+replaces_cron() {
+  apt-get install --yes /share/dcron-cron.deb | tee /dev/fd/2 | grep 'Dcron now runs' && [[ ! -e /usr/sbin/cron ]] && until_true lists '>>minutes'
+}
+
+nothing_is_setgid() { dpkg-statoverride --list /usr/bin/crontab && ! find -L /usr/bin/crontab /usr/lib/dcron -perm /6000 | grep .; }
+
+swap_to_dcron() {
+  check 'cron runs a minute' next_minute
+  check 'dcron-cron then replaces cron' replaces_cron
+  check "cron's statoverride makes nothing setgid" nothing_is_setgid
+  check "Dcron's crontab reads what cron's wrote" crontab_is_unchanged
+  check 'a user installs a crontab' runuser --user app -- crontab /home/app/crontab
+  check '@reboot is not repeated by Dcron' has_booted 1
+}
+
+# The network never comes online, and the node cannot form its cluster because its port is taken.
+prepare_offline_boot() {
+  local units=/etc/systemd/system
+  printf '%s\n' '[Unit]' Before=network-online.target '[Service]' Type=oneshot 'ExecStart=sleep infinity' \
+    '[Install]' WantedBy=network-online.target >$units/offline.service
+  printf '%s\n' '[Unit]' Before=dcrond.service '[Socket]' ListenStream=127.0.0.1:4053 '[Install]' WantedBy=multi-user.target >$units/offline.socket
+  systemctl --quiet enable offline.service offline.socket
+}
+
+is_up_offline() { systemctl is-active multi-user.target && systemctl is-active dcrond && systemctl is-active offline.socket; }
+
+check_offline_boot() {
+  check 'an offline boot finishes' until_true is_up_offline
+  check '@reboot runs once at an offline boot' has_booted 2
+  check 'crontab works without a cluster' crontab_is_unchanged
+  systemctl --quiet disable --now offline.service offline.socket
+  check 'the history of the offline boot follows' until_true lists /root/boots --outcome Succeeded
+}
+
+starts_long_line() {
+  echo '* * * * * root cd /root; mkdir began || exit 0; until [ -e go ]; do echo waiting; sleep 1; done; touch ended' >/etc/cron.d/long
+  until_true lists 'mkdir began' && next_minute && until_true test -e /root/began
+}
+
+restores_cron() {
+  apt-get install --yes /share/cron.deb && until_true grep . /run/crond.pid && systemctl is-active cron && [[ -g /usr/bin/crontab ]] &&
+    systemctl show --property After dcrond | grep network-online.target && until_true systemctl is-active dcrond
+}
+
+long_line_ends() { touch /root/go && until_true test -e /root/ended; }
+
+swap_to_cron() {
+  check 'Dcron runs a minute' starts_long_line
+  check 'cron then replaces dcron-cron' restores_cron
+  check "cron's crontab reads what Dcron's wrote" crontab_is_unchanged
+  check 'cron runs the next minute' next_minute
+  check 'a running line survives the return to cron' long_line_ends
+  check 'no minute ran twice' no_minute_twice
+  check '@reboot is not repeated by cron' has_booted 2
+}
