@@ -5,7 +5,6 @@ using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
 using Dcron.Core.Access;
 using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
@@ -202,7 +201,7 @@ public sealed partial class GuardedClient(
         {
             // The read model saves a bulk apply one request for each dependency.
             var parent = jobs.Current is { Complete: true } known ? known.Find(name) : await FindJobAsync(name, cancel);
-            if (parent is not null && WatchedReasons.WhyNeedsOnce(parent.Definition, "dependent jobs") is { } why) return why;
+            if (parent is not null && WatchedJobs.WhyNoDependents(parent.Definition) is { } why) return why;
         }
 
         return null;

@@ -33,7 +33,8 @@ internal sealed class SchedulerSimulation(IDcronClient whole, IJobProjection job
         var graph = (wanted?.Schedule as AfterSchedule ?? present?.Definition.Schedule) is AfterSchedule && wanted is not null
             ? await OnceAsync(ref dependencies, () => ReadDependenciesAsync(cancel))
             : null;
-        var reply = JobDecisions.Decide(StateOf(present), command, context).Reply!;
+        var state = StateOf(present);
+        var reply = WatchedJobs.Refuse(command, state, hasDeclared: _ => true) ?? JobDecisions.Decide(state, command, context).Reply!;
         lock (gate)
         {
             if (wanted is null) return created.Contains(command.Job) ? new JobReply.Accepted(JobChange.Updated, 1, []) : reply;

@@ -1,9 +1,9 @@
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
 using Dcron.Contracts.Errors;
-using Dcron.Core.Documents;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Jobs;
@@ -15,7 +15,7 @@ public sealed class BackfillService(GuardedClient client)
     public async Task<(BackfillPlan Plan, JobCommand.Backfill Command)> PlanAsync(JobId job, DateTimeOffset from, DateTimeOffset to, CancellationToken cancel)
     {
         var definition = (await client.FindToChangeAsync(job, "job.backfill", cancel) ?? throw RefusalException.NotFound(job)).Definition;
-        if (WatchedReasons.WhyNeedsOnce(definition, "backfills") is { } why) throw RefusalException.Of(new JobReply.Refused(why));
+        if (WatchedJobs.WhyNoRerun(definition) is { } why) throw RefusalException.Of(new JobReply.Refused(why));
         var schedule = definition.Schedule;
         if (schedule is AfterSchedule or ManualSchedule or ClusterStartSchedule)
         {

@@ -1,9 +1,9 @@
 using Dcron.Actors.Client;
 using Dcron.Core.Definitions;
-using Dcron.Core.Documents;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Application.Night;
@@ -78,7 +78,7 @@ public sealed class NightRepair(IDcronClient client, TimeProvider clock)
         null => "the job was not due at that time",
         { IsDownstream: true } => "it is waiting for an upstream job; rerun from that job",
         { Fate: Fate.Ran } => "it already succeeded",
-        { IsLocal: true } => WatchedReasons.WhyNeedsOnce(job.Definition, "reruns of a due time"),
+        { IsLocal: true } => WatchedJobs.WhyNoRerun(job.Definition),
         { CanRunAgain: false } => $"it is {NightWords.State(due)}",
         _ when job.Pause is not null => "the job is paused; resume it first",
         _ => job.Backfill?.Left.Contains(due.Due) == true ? "it is already queued" : null,

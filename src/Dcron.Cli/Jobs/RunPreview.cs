@@ -6,6 +6,7 @@ using Dcron.Contracts.Client;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
+using Dcron.Core.Rules;
 
 namespace Dcron.Cli.Jobs;
 
@@ -53,8 +54,8 @@ internal static class RunPreview
         // A rerun inherits inputs from the execution that it replaces, which only the server can read.
         if (request.InPlaceOf is not { } replaced) yield return InputRules.WhyNot(definition.Inputs, request.Overrides.Environment);
         else if (replaced.Job != definition.Name) yield return $"{replaced} is not an execution of this job";
-        if (request.InPlaceOf is not null) yield return WatchedReasons.WhyNeedsOnce(definition, "reruns of a due time");
-        if (!request.Overrides.IsEmpty) yield return WatchedReasons.WhyReadOnly(definition);
+        if (request.InPlaceOf is not null) yield return WatchedJobs.WhyNoRerun(definition);
+        if (!request.Overrides.IsEmpty) yield return WatchedJobs.WhyNoOverrides(definition);
         yield return request.Overrides.WhyNot(definition.Work);
         if (!request.Force && definition.Overlap == OverlapPolicy.Skip && job.Open.FirstOrDefault(open => open.Due <= now) is { } unfinished)
             yield return $"{unfinished.Id} has not finished and the job's overlap policy is skip; wait for it, or use --force";

@@ -33,7 +33,8 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
         var (steps, left) = (new List<ChangeStep>(), new List<Remark>());
         foreach (var job in jobs.Select(view => view.Definition))
         {
-            if (!edit.TryApply(job, out var edited, out var whyNot)) left.Add(new Remark(job.Name.Value, whyNot));
+            if (WatchedJobs.WhyReadOnly(job) is { } watched) left.Add(new Remark(job.Name.Value, watched));
+            else if (!edit.TryApply(job, out var edited, out var whyNot)) left.Add(new Remark(job.Name.Value, whyNot));
             else if (!edited.Equals(job)) steps.Add(new ChangeStep.Job(job.Name, job, edited));
         }
 
@@ -61,7 +62,7 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
         var (steps, left) = (new List<ChangeStep>(), new List<Remark>());
         foreach (var job in jobs.Select(view => view.Definition))
         {
-            if (WatchedReasons.WhyReadOnly(job) is { } watched) left.Add(new Remark(job.Name.Value, watched));
+            if (WatchedJobs.WhyNoDelete(job) is { } watched) left.Add(new Remark(job.Name.Value, watched));
             else steps.Add(new ChangeStep.Job(job.Name, job, null));
         }
 

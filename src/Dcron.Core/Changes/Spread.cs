@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
 namespace Dcron.Core.Changes;
@@ -91,7 +92,7 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
 
     private static string? WhyItStays(JobDefinition job, HashSet<JobId> joined, DateTimeOffset now)
     {
-        if (WatchedReasons.WhyReadOnly(job) is { } watched) return watched;
+        if (WatchedJobs.WhyReadOnly(job) is { } watched) return watched;
         if (job.Jitter > TimeSpan.Zero) return "it is already spread by its jitter";
         if (job.Expect.DoneBy is not null) return "it has an SLA deadline";
         if (joined.Contains(job.Name)) return "it is one of several upstream jobs of a dependent job, which must all be due at the same time";

@@ -65,7 +65,6 @@ public sealed record JobEdit
         };
         if (edited.Labels.Count > MaxLabels) whyNot = $"it would have more than {MaxLabels} labels";
         if (edited.Target.Tags.Count > MaxTags) whyNot = $"it would have more than {MaxTags} tags";
-        whyNot = WatchedReasons.WhyReadOnly(job) ?? whyNot;
         return whyNot is null;
     }
 

@@ -110,7 +110,10 @@ public static class Accounting
         }
 
         AccountingEntry Told(DateTimeOffset due, string reason) =>
-            new(due, nameof(Outcome.Skipped), reason, null, null) { Suffix = skip.Suffix, DecidedAt = skip.At, Candidates = candidates };
+            new(due, StoredReason.IsUnrecorded(skip.Reason) ? "Unknown" : nameof(Outcome.Skipped), reason, null, null)
+            {
+                Suffix = skip.Suffix, DecidedAt = skip.At, Candidates = candidates,
+            };
     }
 
     // With the present schedule go the present limits, startsAt and expiresAt; those of an old one are not known.

@@ -45,7 +45,7 @@ public static class RootCauses
         {
             var (text, isShared) = Diagnose(root);
             // The shape ignores digits, which would blame web1 for the silence of web2.
-            if (Unreported.IsReason(text)) return (NightWords.State(root), false, text, null);
+            if (Unreported.IsReason(text) || StoredReason.IsUnrecorded(text)) return (NightWords.State(root), false, text, null);
             if (!shapes.TryGetValue((root.Job, text), out var shape))
                 shapes[(root.Job, text)] = shape = OutputLines.Shape(text.Replace($"'{root.Job}'", "", StringComparison.Ordinal));
             return (NightWords.State(root), root is { Fate: Fate.Open, IsRerun: true }, shape, isShared ? null : root.Job);

@@ -15,6 +15,7 @@ public static class StoredReason
     private const string DeclinedPrefix = "declined: ";
     private const string DuplicatePrefix = "duplicate: ";
     private const string NotStartedPrefix = "not started: ";
+    private const string UnrecordedSuffix = " has no record of this due time; it may have run";
 
     // Real reasons nest about four deep. The limit bounds the work on text that a job or a user supplied.
     private const int MaxDepth = 8;
@@ -38,6 +39,10 @@ public static class StoredReason
     public static string Declined(string node) => $"{DeclinedPrefix}the crontab line has changed on node {node}, or cannot be read there";
 
     public static string Duplicate(JobId imported) => $"{DuplicatePrefix}the job {imported} runs this line; delete that job to let the line run";
+
+    internal static string Unrecorded(string node) => $"node {node}{UnrecordedSuffix}";
+
+    internal static bool IsUnrecorded(string reason) => reason.EndsWith(UnrecordedSuffix, StringComparison.Ordinal);
 
     internal static bool IsDeclined(string reason) => Starts(reason, DeclinedPrefix);
 

@@ -60,7 +60,7 @@ public static class Mirrors
     {
         var through = JobState.WholeSecond(Instants.Earlier(nodeClock, decision.Now) - SettledWithin);
         if (decision.State is not { Pause: null } job || !(job.Definition.NextDue(job.Cursor) <= through)) return;
-        var reason = isPausedOnNode ? $"the job was paused on node {NodeOf(job)}" : $"node {NodeOf(job)} has no record of this due time; it may have run";
+        var reason = isPausedOnNode ? $"the job was paused on node {NodeOf(job)}" : StoredReason.Unrecorded(NodeOf(job));
         Skip(decision, job.Cursor, through, reason, decision.Now);
     }
 

@@ -32,21 +32,38 @@ public static class WatchedJobs
     /// <param name="hasDeclared">Whether a node is connected. A job whose nodes are all gone may be deleted.</param>
     public static JobReply? Refuse(JobCommand command, JobState? job, Func<string, bool> hasDeclared)
     {
-        var source = job is { Deleted: false } ? job.Definition.Crontab : null;
-        var why = (command, source) switch
+        var present = job is { Deleted: false, Definition.Crontab: not null } ? job.Definition : null;
+        var why = (command, present) switch
         {
             (JobCommand.Put { Saved: not null }, _) => null,
-            (JobCommand.Put { Definition.Crontab: not null }, null) =>
-                "has the field 'crontab', which only a node sets; add the line to a watched crontab instead",
-            (JobCommand.Put, null) when job?.Definition.Crontab is not null => "belongs to a removed crontab line that is still running; choose another name",
+            (JobCommand.Put { Definition.Crontab: { } copied }, null) =>
+                $"job '{command.Job}' has the field 'crontab' ({copied}), which only a node sets; add the line to a watched crontab instead",
+            (JobCommand.Put, null) when job?.Definition.Crontab is not null =>
+                $"job '{command.Job}' belongs to a removed crontab line that is still running; choose another name",
             (_, null) => null,
-            (JobCommand.Put, _) => $"is defined by {source}; edit that file instead",
-            (JobCommand.Delete, _) when source.Nodes.Any(hasDeclared) => $"is defined by {source}; remove that line instead",
-            (JobCommand.Run { Overrides.IsEmpty: false }, _) => $"runs exactly as {source} defines it; run it without variables or arguments",
-            (JobCommand.Backfill or JobCommand.Run { InPlaceOf: not null }, { IsLocal: true }) =>
-                $"is planned by its node and cannot rerun a past due time; start a manual run, or add '# dcron: once' above {source}",
+            (JobCommand.Put, _) => WhyReadOnly(present),
+            (JobCommand.Delete, _) when present.Crontab!.Nodes.Any(hasDeclared) => WhyNoDelete(present),
+            (JobCommand.Run { Overrides.IsEmpty: false }, _) => WhyNoOverrides(present),
+            (JobCommand.Backfill or JobCommand.Run { InPlaceOf: not null }, _) => WhyNoRerun(present),
             _ => null,
         };
-        return why is null ? null : new JobReply.Refused($"job '{command.Job}' {why}");
+        return why is null ? null : new JobReply.Refused(why);
     }
+
+    // Previews and bulk changes give these reasons without sending a command. Null: the restriction does not apply to the job.
+    public static string? WhyReadOnly(JobDefinition job) =>
+        job.Crontab is null ? null : $"job '{job.Name}' is defined by {job.Crontab}; edit that file instead";
+
+    public static string? WhyNoDelete(JobDefinition job) =>
+        job.Crontab is null ? null : $"job '{job.Name}' is defined by {job.Crontab}; remove that line instead";
+
+    public static string? WhyNoOverrides(JobDefinition job) =>
+        job.Crontab is null ? null : $"job '{job.Name}' runs exactly as {job.Crontab} defines it; run it without variables or arguments";
+
+    public static string? WhyNoRerun(JobDefinition job) => job.IsLocal
+        ? $"job '{job.Name}' is planned by its node and cannot rerun a past due time; start a manual run, or add '# dcron: once' above {job.Crontab}"
+        : null;
+
+    public static string? WhyNoDependents(JobDefinition job) =>
+        job.IsLocal ? $"job '{job.Name}' is a plain crontab line ({job.Crontab}); dependent jobs require '# dcron: once' above the line" : null;
 }

@@ -1,5 +1,6 @@
 using Dcron.Application.Access;
 using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Node.Tests.Api.Dkron;
@@ -52,6 +53,18 @@ public sealed class WatchedJobsApiSpec : DkronSpec
         await Host.SendAsync(HttpMethod.Post, "/api/jobs:apply?owner=web&prune=true", """[{"name":"new","schedule":"@daily","work":{"kind":"noop"}}]""");
 
         Assert.IsType<JobCommand.Put>(Assert.Single(Client.Commands));
+    }
+
+    [Fact]
+    public async Task A_dry_run_rejects_an_edit_and_a_copy()
+    {
+        var document = JobDocument.ToJson(KeepWatched().Definition);
+        var copy = document.Replace("\"php\"", "\"copy\"", StringComparison.Ordinal);
+
+        var answer = await Host.SendAsync(HttpMethod.Post, "/api/jobs:apply?dryRun=true", $"[{document},{copy}]");
+
+        Assert.Equal(2, answer.Json.GetProperty("summary").GetProperty("refused").GetInt32());
+        Assert.All(answer.Json.GetProperty("items").EnumerateArray(), item => Assert.Contains(Source, item.GetProperty("problems")[0].GetString()));
     }
 
     [Fact]

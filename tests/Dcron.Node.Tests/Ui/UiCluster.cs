@@ -11,6 +11,9 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
 
     public ThreeNodes Cluster => cluster ?? throw new InvalidOperationException("The nodes have not been started.");
 
+    /// <summary>All three nodes watch this directory, as if its files were deployed to each.</summary>
+    public string Crontabs { get; } = Directory.CreateTempSubdirectory("dcron-cron.d-").FullName;
+
     internal MailServer Mail { get; } = new();
 
     /// <summary>Where pictures of the pages go, for whoever wants to look at them: <c>artifacts/screenshots</c>.</summary>
@@ -18,7 +21,8 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
 
     public async ValueTask InitializeAsync()
     {
-        string[] settings = [Mail.Settings, AlertsPageSpec.Settings, """dcron.limits.labels { "pool=warehouse" = 1 }"""];
+        string[] settings =
+            [Mail.Settings, AlertsPageSpec.Settings, """dcron.limits.labels { "pool=warehouse" = 1 }""", $"dcron.crontabs.system = [\"{Crontabs}\"]"];
         cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), string.Join('\n', settings));
         await DemoJobs.PutAsync(cluster.Nodes[0]);
         browser = await UiBrowser.StartAsync();
@@ -40,6 +44,7 @@ public sealed class UiCluster(SharedPostgres postgres) : IAsyncLifetime
         if (browser is not null) await browser.DisposeAsync();
         if (cluster is not null) await cluster.DisposeAsync();
         await Mail.DisposeAsync();
+        Directory.Delete(Crontabs, recursive: true);
     }
 
     private static string Root()
