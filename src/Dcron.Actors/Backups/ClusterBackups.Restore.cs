@@ -3,6 +3,7 @@ using Dcron.Actors.Wire;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
+using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 
@@ -134,6 +135,16 @@ public sealed partial class ClusterBackups
             throw new BackupRefusedException($"{why} {Unfinished}");
     }
 
+    /// <summary>A watched job that its node has declared again takes only its pause from the backup.</summary>
+    /// <returns>Its name, if the pause was not set.</returns>
+    private async Task<string?> PauseAsync(JobState job, CancellationToken cancel)
+    {
+        if (job.Pause is not { Rule: null } own || own.Until <= clock.Now()) return null;
+        var author = own.ByAdministrator ? new Caller(CallerKind.Person, own.By, Role.Administrator, []) : null;
+        var pause = new JobCommand.Pause(job.Name, own.Reason) { By = own.By, Until = own.Until, Caller = author };
+        return await AskAsync<JobReply>(pause, cancel) is JobReply.Accepted ? null : job.Name.Value;
+    }
+
     /// <returns>Its name, if a job of that name was there.</returns>
     private async Task<string?> WriteAsync(JobState job, RestoreRequest wish, CancellationToken cancel)
     {
@@ -143,6 +154,7 @@ public sealed partial class ClusterBackups
             return await AskAsync<JobReply>(put, cancel) switch
             {
                 JobReply.Refused refused => throw new BackupRefusedException($"Job '{job.Name}': {refused.Reason}. {Unfinished}"),
+                JobReply.Accepted { Change: JobChange.None } when job is { Deleted: false, Definition.Crontab: not null } => await PauseAsync(job, cancel),
                 JobReply.Accepted { Change: JobChange.None } when !job.Deleted => job.Name.Value,
                 _ => null,
             };

@@ -42,7 +42,9 @@ public sealed partial class JobLine
     public bool IsMember { get; set; }
 
     // The node comes first, because a narrow column cuts off the end.
-    private string About => Job.Definition.Crontab is { } source ? $"{NameList.Some(source.Nodes)} · {source.File}:{source.Line}" : Job.Definition.Description;
+    private string About => Job.Definition.Crontab is { } source
+        ? (IsMember ? "" : $"{NameList.Some(source.Nodes)} · ") + $"{source.File}:{source.Line}"
+        : Job.Definition.Description;
 
     private string Words => JobWords.Schedule(Job.Definition).Capital();
 

@@ -29,6 +29,15 @@ public sealed class WatchedViewsSpec
     }
 
     [Fact]
+    public void A_due_time_that_its_node_has_no_record_of_is_not_a_skip()
+    {
+        var job = Line("a") with { Cursor = Later };
+        var gap = new SkipRecord(job.Definition.Name, Now, Later, "node a has no record of this due time; it may have run", "0 * * * *", null, Later);
+
+        Assert.Equal(["Unknown", "Unknown"], Accounting.Of(job, new RecordedRange([], [gap]), Now, Later, Later).Select(entry => entry.Outcome));
+    }
+
+    [Fact]
     public void The_run_report_names_each_silent_node()
     {
         JobView[] jobs = [Line("web1"), Line("web2")];

@@ -18,7 +18,7 @@ public sealed class WatchedCrontabPagesSpec(UiCluster ui) : IDisposable
         await File.AppendAllTextAsync(file, $"<b> * * * * {Environment.UserName} true\n", cancel);
 
         await group.GetByRole(AriaRole.Button).ClickAsync();
-        await page.Page.Locator("tr.member", new PageLocatorOptions { HasText = "n2 · " }).GetByRole(AriaRole.Link).First.ClickAsync();
+        await page.Page.Locator("tr.member").GetByRole(AriaRole.Link, new LocatorGetByRoleOptions { Name = "n2", Exact = true }).ClickAsync();
         await page.UntilSaysAsync($"Defined by {file}:3 on n2");
         await Assertions.Expect(page.Page.Locator("a[href$='/edit']")).ToHaveCountAsync(0);
         var job = page.Page.Url;
@@ -29,6 +29,7 @@ public sealed class WatchedCrontabPagesSpec(UiCluster ui) : IDisposable
         await page.MoveAsync(job, "Run now");
         await page.Named(AriaRole.Button, "Pause").ClickAsync();
         await ConfirmAsync(page, "Pause");
+        await ConfirmAsync(page, "Done");
         await page.UntilSaysAsync("Scheduled runs are paused");
 
         await page.MoveAsync("jobs?q=sweep-sessions", "1 paused");
