@@ -62,7 +62,6 @@ internal sealed record WatchedEntry(
         };
         return new WatchedLine(Directives.ApplyTo(job, Flags), new CronLaunch
         {
-            LineCommand = Entries[0].Command,
             Sendmail = file.IsStandalone ? null : file.Sendmail,
             MailsOnlyFailures = MailsOnlyFailures,
             MayUseSecrets = file.IsRoots,

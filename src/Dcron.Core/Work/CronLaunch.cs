@@ -3,9 +3,6 @@ namespace Dcron.Core.Work;
 /// <summary>How a node starts a line of its own watched crontab: with cron's environment and mail. It never travels between nodes.</summary>
 public sealed record CronLaunch
 {
-    /// <summary>The command with its <c>%</c> signs, as the line has it, for the subject of the mail.</summary>
-    public required string LineCommand { get; init; }
-
     /// <summary>The program that mails the output; null: nothing is mailed.</summary>
     public string? Sendmail { get; init; }
 

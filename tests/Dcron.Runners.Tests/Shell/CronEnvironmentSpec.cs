@@ -9,7 +9,7 @@ namespace Dcron.Runners.Tests.Shell;
 
 public sealed class CronEnvironmentSpec : IDisposable
 {
-    private static readonly CronLaunch Line = new() { LineCommand = "" };
+    private static readonly CronLaunch Line = new();
 
     private readonly RuledNode node = new();
 

@@ -18,7 +18,7 @@ public sealed class CronMailSpec : IDisposable
     private CronLaunch line;
     private string user = Environment.UserName;
 
-    public CronMailSpec() => line = new CronLaunch { LineCommand = "", Sendmail = Sendmail("{ echo \"$@\"; cat; } >mail"), MayUseSecrets = true };
+    public CronMailSpec() => line = new CronLaunch { Sendmail = Sendmail("{ echo \"$@\"; cat; } >mail"), MayUseSecrets = true };
 
     private string? Mail => Path.Combine(node.Data, "mail") is var file && File.Exists(file) ? File.ReadAllText(file) : null;
 

@@ -10,7 +10,7 @@ namespace Dcron.Runners.Tests.Shell;
 [UnsupportedOSPlatform("windows")]
 public sealed class PamSessionSpec : IDisposable
 {
-    private static readonly CronLaunch Line = new() { LineCommand = "" };
+    private static readonly CronLaunch Line = new();
 
     private readonly PamMachine machine = new();
 
@@ -45,6 +45,19 @@ public sealed class PamSessionSpec : IDisposable
 
         Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(machine.Runner, run));
         Assert.Equal("60\n65536\n", run.Output.ToText());
+    }
+
+    [Fact]
+    public async Task Puts_the_command_and_not_the_wrapper_into_the_cgroup()
+    {
+        machine.Service();
+        machine.Node.Write("cgroup.controllers", "pids");
+        machine.Node.Write("cgroup.procs", "");
+        var work = Job("[ $(cat attempt-*/cgroup.procs) = $$ ] && cat") with { User = null, WorkingDirectory = machine.Node.Data, Stdin = "in\n" };
+        var run = Runs.Of(work) with { Rules = machine.Node.Rules("limits { processes = 5, cgroup = \"DATA\" }") };
+
+        Assert.Equal(RunEnd.Succeeded(0), await Runs.EndOf(machine.Runner, run));
+        Assert.Equal("in\n", run.Output.ToText());
     }
 
     [Fact]

@@ -25,8 +25,7 @@ internal sealed partial record CronMail(bool OnlyFailures, long Limit)
     {
         if (run.Cron is not { Sendmail: { Length: > 0 } program } cron || OperatingSystem.IsWindows()) return null;
         var to = work.Environment.GetValueOrDefault("MAILTO");
-        // A container has no mailbox for the owner, and its output is in the log.
-        if (to is null ? cron.InheritsEnvironment : string.IsNullOrWhiteSpace(to)) return null;
+        if (to?.Trim() is "") return null;
 
         var mail = new CronMail(cron.MailsOnlyFailures, run.Rules.Allow.OutputFileLimit);
         try
@@ -72,6 +71,6 @@ internal sealed partial record CronMail(bool OnlyFailures, long Limit)
     }
 
     // Nothing that sendmail would read as an option, a file or a command.
-    [GeneratedRegex(@"\A[A-Za-z0-9_][A-Za-z0-9_@!%.+=-]*\z", RegexOptions.None, Timeout.Infinite)]
+    [GeneratedRegex(@"\A[A-Za-z0-9_][A-Za-z0-9_@!%.+=:/-]*\z", RegexOptions.None, Timeout.Infinite)]
     private static partial Regex Address();
 }

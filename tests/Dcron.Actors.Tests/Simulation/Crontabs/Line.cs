@@ -34,6 +34,6 @@ internal sealed record Line(string Name, string Schedule = "*/2 * * * * *", stri
             Retry = RetryPolicy.None with { Attempts = Attempts, Delay = TimeSpan.FromSeconds(3) },
             Overlap = Overlap,
         };
-        return new WatchedLine(job, new CronLaunch { LineCommand = Command });
+        return new WatchedLine(job, new CronLaunch());
     }
 }
