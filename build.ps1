@@ -28,7 +28,7 @@ function Spare-Processors {
 
 function Test {
     if ("$Rest" -ceq 'all') { $Rest = @(); Ci }
-    if ("$Rest" -cin 'vm', 'platforms') { Test-OnLinux }
+    if ("$Rest" -cin 'vm', 'platforms', 'cron') { Test-OnLinux }
     Spare-Processors
     if ($Rest) { Deps }
     dotnet build Dcron.sln --configuration Debug --verbosity quiet; Assert-Built

@@ -13,8 +13,9 @@ usage: ./build.sh VERB [arguments]
                        all       every test on the published build, with servers, browser, packages, chaos and a short benchmark
                        vm        install the deb in a Debian guest, and test limits, restarts, an upgrade, a reboot and a power cut
                        platforms run a node of the arm64 build under qemu-user, and one of the musl build
+                       cron      run the same crontabs under Debian's cron and under Dcron, and test the package dcron-cron
                        NAME...   every test of the projects whose name contains NAME
-                     These four install the Debian packages that they need.
+                     These five install the Debian packages that they need.
   explore [seconds]  try new seeds for that long (300) in each of: the scheduler and membership simulations, the lists of jobs, and three parser fuzzers
   chaos [options]    run a real cluster under faults for two minutes and check what came of it; --help tells the options
   takeover [options] strike a real cluster again and again and measure its takeovers; --help tells the options
@@ -48,7 +49,7 @@ spare_processors() {
 do_test() {
   case "$*" in
     all) do_ci ;;
-    vm | platforms) exec bash "tests/$1/run.sh" ;;
+    vm | platforms | cron) exec bash "tests/$1/run.sh" ;;
   esac
   spare_processors
   if (($# > 0)); then do_deps "$@" & fi

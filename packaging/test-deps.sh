@@ -1,5 +1,5 @@
 # Sourced by build.sh: installs what the system tests need and is missing. Quiet when nothing is.
-# Arguments: parts of test project names, or chaos, vm or platforms. Without any: all test projects and chaos.
+# Arguments: parts of test project names, or chaos, vm, platforms or cron-suite. Without any: all test projects and chaos.
 # Debian and what descends from it; elsewhere it says what to install.
 
 chosen=("$@")
@@ -8,7 +8,7 @@ chosen=("$@")
 wanted() {
   local project part
   for project; do
-    if ((${#chosen[@]} == 0)) && [[ $project != vm && $project != platforms ]]; then return 0; fi
+    if ((${#chosen[@]} == 0)) && [[ $project != vm && $project != platforms && $project != cron-suite ]]; then return 0; fi
     for part in ${chosen[@]+"${chosen[@]}"}; do
       if [[ $project == "$part" || ($project == *.Tests && $project == *"$part"*) ]]; then return 0; fi
     done
@@ -23,6 +23,8 @@ missing_packages() {
   fi
   if wanted Dcron.Node.Tests Dcron.Packages.Tests chaos; then
     compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || echo postgresql
+  fi
+  if wanted Dcron.Node.Tests Dcron.Packages.Tests chaos cron-suite; then
     # The chaos program goes without these, with fewer faults.
     [[ -x /usr/sbin/ip || -x /sbin/ip || -x /bin/ip ]] || echo iproute2
     [[ -x /usr/sbin/nft || -x /sbin/nft ]] || echo nftables
@@ -38,7 +40,7 @@ missing_packages() {
     [[ -x /usr/sbin/nats-server ]] || echo nats-server
     [[ -x /usr/lib/rabbitmq/bin/rabbitmq-server ]] || echo rabbitmq-server
   fi
-  if wanted Dcron.Packages.Tests vm; then
+  if wanted Dcron.Packages.Tests vm cron-suite; then
     [[ -x /usr/sbin/debootstrap ]] || echo debootstrap
   fi
   if wanted Dcron.Packages.Tests; then

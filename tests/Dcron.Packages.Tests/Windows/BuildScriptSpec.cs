@@ -25,7 +25,8 @@ public sealed class BuildScriptSpec : IDisposable
         var verbs = usage.Split('\n').Where(line => line is [' ', ' ', not ' ', ..]).Select(line => line.Split(' ')[2]);
         string[] lines =
         [
-            .. verbs, "run -c 'my node.conf' -v", "test Core Node", "test all", "test vm", "test platforms", "explore 7", "bench peers", "pack win-x64",
+            .. verbs, "run -c 'my node.conf' -v", "test Core Node", "test all", "test vm", "test platforms", "test cron",
+            "explore 7", "bench peers", "pack win-x64",
             "help", "nonsense", "",
         ];
         var calls = (from code in new[] { 0, 3 } from line in lines select (Code: code, Line: line)).ToList();
@@ -46,7 +47,7 @@ public sealed class BuildScriptSpec : IDisposable
         Write("packaging/test-deps.sh", "");
         string[] programs =
         [
-            "bin/dotnet", "tests/vm/run.sh", "tests/platforms/run.sh", "artifacts/dcrond/dcrond", "artifacts/dcron/dcron",
+            "bin/dotnet", "tests/vm/run.sh", "tests/platforms/run.sh", "tests/cron/run.sh", "artifacts/dcrond/dcrond", "artifacts/dcron/dcron",
             "tests/Dcron.Chaos/bin/Debug/net10.0/Dcron.Chaos", "tests/Dcron.Core.Tests/bin/Release/net10.0/Dcron.Core.Tests",
             "tests/Dcron.Actors.Tests/bin/Release/net10.0/Dcron.Actors.Tests", "tests/Dcron.Node.Tests/bin/Release/net10.0/Dcron.Node.Tests",
         ];
