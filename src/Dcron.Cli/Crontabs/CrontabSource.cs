@@ -26,14 +26,12 @@ internal sealed record CrontabSource(string Location, string Qualifiers, bool Is
         return isStream ? null : new CrontabSource($"{terminal.HostName()}:{full}", qualifiers, isDirectory);
     }
 
-    /// <summary>Debian's rule for the files in <c>/etc/cron.d</c>.</summary>
-    public static bool IsCronFileName(string name) => name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');
-
     /// <summary>The source of a file in this directory. It is the same as when that file is imported alone.</summary>
     public CrontabSource OfFile(string name) => new($"{Location}/{name}", Qualifiers, IsDirectory: false);
 
     /// <summary>Whether a job with this label came from here. A directory also covers files that it no longer has.</summary>
     public bool Covers(string label) => IsDirectory
-        ? label.Length > Label.Length && label[(Location.Length + 1)..^Qualifiers.Length] is var name && IsCronFileName(name) && OfFile(name).Label == label
+        ? label.Length > Label.Length && label[(Location.Length + 1)..^Qualifiers.Length] is var name
+            && CrontabReader.IsCronFileName(name) && OfFile(name).Label == label
         : label == Label;
 }

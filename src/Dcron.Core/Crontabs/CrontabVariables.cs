@@ -45,9 +45,11 @@ internal sealed partial class CrontabVariables
 
     /// <summary>False when the line is no assignment at all.</summary>
     /// <param name="wrong">What is wrong with it, when it is one.</param>
-    public static bool TryRead(string line, out string name, out string value, out string? wrong)
+    /// <param name="acceptsAnyName">As in cron, the name may be empty, or contain quotes and <c>#</c>.</param>
+    public static bool TryRead(string line, out string name, out string value, out string? wrong, bool acceptsAnyName = false)
     {
         var shape = Assignment().Match(line);
+        if (!shape.Success && acceptsAnyName) shape = OddAssignment().Match(line);
         name = shape.Groups["quoted"].Success ? shape.Groups["quoted"].Value : shape.Groups["name"].Value;
         value = "";
         wrong = null;
@@ -116,4 +118,7 @@ internal sealed partial class CrontabVariables
 
     [GeneratedRegex("""^[ \t]*("(?<quoted>[^"]+)"|'(?<quoted>[^']+)'|(?<name>[^ \t="'#]+))[ \t]*=(?<value>.*)$""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
     private static partial Regex Assignment();
+
+    [GeneratedRegex("""^(""|''|(?!["'])(?<name>[^\s=]*))\s*=(?<value>.*)$""", RegexOptions.ExplicitCapture | RegexOptions.CultureInvariant, 1000)]
+    private static partial Regex OddAssignment();
 }

@@ -50,6 +50,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
             }
 
             var line = Encoding.UTF8.GetString(bytes[..Math.Min(bytes.Length, MaxLineBytes)]);
+            if (line[0] == '#' && line.TrimEnd().Contains('\r')) Warn("a carriage return does not end this comment; convert the file with mac2unix");
             if (line[0] == '#') comments.Read(number, line, Warn);
             else if (!ReadLine(line, bytes, isTerminated: range.End.Value < content.Length)) brokenLines.Add(line);
         }
@@ -64,7 +65,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         if (line[0] == '\uFEFF') return Reject("bad minute: the line starts with a byte order mark; save the file as UTF-8 without one");
         if (line == "\r") return Reject("bad minute: the file has Windows line endings; convert it with dos2unix");
         if (bytes.Contains((byte)0)) return Reject("bad minute: the line contains NUL characters; save the file as UTF-8");
-        if (CrontabVariables.TryRead(line.TrimEnd(' ', '\t', '\r'), out var variable, out var value, out var wrong))
+        if (CrontabVariables.TryRead(line.TrimEnd(' ', '\t', '\r'), out var variable, out var value, out var wrong, acceptsAnyName: true))
         {
             if (!Utf8.IsValid(bytes)) Warn("the value is not valid UTF-8, so commands get replacement characters; convert the file with iconv");
             if (bytes.Length > MaxLineBytes) Warn($"the value is cut off, because the line is longer than {MaxLineBytes} bytes");
@@ -102,7 +103,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
         value = value.TrimEnd(' ', '\t');
         if (value is ['"', .., '"'] or ['\'', .., '\'']) value = value[1..^1];
         // A broken value stays as it is written: without the variable, "rm -r $DIR/*" would do more harm.
-        variables = variables.SetItem(name, wrong is null ? value : written);
+        if (name.Length > 0) variables = variables.SetItem(name, wrong is null ? value : written);
         if (!file.IsRoots && value.Contains(SecretReferences.Opening, StringComparison.Ordinal))
             Warn("the secret reference is passed as plain text: only root's crontabs can use secrets");
         if (name != CrontabSurroundings.Zone) return;
@@ -114,6 +115,7 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
 
     private bool CheckSchedule(CrontabEntry entry)
     {
+        if (entry.Schedule.Length > ScheduleParser.MaxLength) return Skip($"the schedule is longer than {ScheduleParser.MaxLength} characters");
         if (entry.Fields is { } fields) return CrontabTimes.TranslateWatched(fields, AnyName, IsStrict, Report) is not null;
         var word = entry.Schedule.Split(' ')[0];
         var isCronSpelling = !word.Any(char.IsAsciiLetterUpper) && !word.Contains(UnionSchedule.Separator);

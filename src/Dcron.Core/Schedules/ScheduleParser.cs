@@ -14,7 +14,7 @@ public static class ScheduleParser
     internal const string ZoneField = "timezone";
 
     /// <summary>More than any sensible schedule needs; a bound on the work one text can cause.</summary>
-    private const int MaxLength = 1000;
+    internal const int MaxLength = 1000;
 
     private static readonly string[] Words =
         [.. CronMacros.Words, EverySchedule.Word, OnceSchedule.Word, ManualSchedule.Word, ClusterStartSchedule.Word];

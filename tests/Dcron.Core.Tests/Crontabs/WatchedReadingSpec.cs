@@ -32,6 +32,7 @@ public sealed class WatchedReadingSpec
     [InlineData("A=\"'x'\"", "x")]
     [InlineData("A=x # y\r", "x # y")]
     [InlineData("'A'=$B", "$B")]
+    [InlineData("=======\nB'=1\nA=2", "2")]
     public void Reads_values_as_cron_does(string line, string value) => Assert.Equal(value, crontab.Work($"{line}\n@daily a").Environment["A"]);
 
     [Theory]
@@ -126,6 +127,7 @@ public sealed class WatchedReadingSpec
     [InlineData("# dcron: once=true\n@daily a", false, "read as 'once'")]
     [InlineData("# dcron: once=false\n@daily a", true, "unknown directive")]
     [InlineData("# dcron: once\n@reboot a", true, "@reboot")]
+    [InlineData("# text\r# dcron: once\n@daily a", true, "carriage return")]
     [InlineData("@daily a # dcron: once", true, "own line")]
     [InlineData("@daily a\n# dcron: once", true, "above its line")]
     public void A_bad_directive_is_reported_and_its_line_still_runs(string text, bool isLocal, string warning)
