@@ -29,10 +29,11 @@ internal sealed class ClusterStart
     }
 
     /// <summary>True, once: the cluster has just started.</summary>
-    public bool TakeDue(DateTimeOffset now)
+    /// <param name="awaitsJobs">The first-start crontab is still loading, and its <c>@reboot</c> jobs must not miss the start.</param>
+    public bool TakeDue(DateTimeOffset now, bool awaitsJobs = false)
     {
         if (Next is not { } at || now < at) return false;
-        Next = null;
-        return !isTakeover;
+        Next = awaitsJobs ? now + SettleTime : null;
+        return !awaitsJobs && !isTakeover;
     }
 }

@@ -334,7 +334,7 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             TellPartitions(Known(read));
         }
 
-        if (start.TakeDue(now)) TellPartitions(new ClusterStarted());
+        if (start.TakeDue(now, awaitsJobs: !settings.FirstStartLoaded.IsCompleted)) TellPartitions(new ClusterStarted());
         if (loads.TakeDue(now)) Directory.Tell(new AskNodes());
         SetTimer();
     }

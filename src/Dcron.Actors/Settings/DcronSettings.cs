@@ -42,6 +42,9 @@ public sealed record DcronSettings
     /// <summary>No job can start anywhere while this node is away, because the journal is on its disk. Its commands then need no fence.</summary>
     public bool IsOnlyScheduler { get; init; }
 
+    /// <summary>Completes when this node has loaded <c>dcron.first-start.crontab</c>, or has decided not to.</summary>
+    public Task FirstStartLoaded { get; init; } = Task.CompletedTask;
+
     /// <summary>False: <see cref="MaxRunning"/> is the default.</summary>
     public bool MaxRunningIsConfigured { get; init; }
 

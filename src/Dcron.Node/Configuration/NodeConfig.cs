@@ -61,6 +61,7 @@ internal sealed record NodeConfig
         Notifies = Webhooks.Any && Has(NodeRoles.Scheduler),
         KeepsList = KeepsList,
         ShimProgram = ShimProgram,
+        FirstStartLoaded = FirstStartCrontab is null ? Task.CompletedTask : FirstStartLoaded.Task,
         IsOnlyScheduler = Has(NodeRoles.Scheduler) && Journal is { IsSqlite: true },
     };
 
@@ -120,6 +121,9 @@ internal sealed record NodeConfig
 
     /// <summary>An absolute path; null: none.</summary>
     public required string? FirstStartCrontab { get; init; }
+
+    /// <inheritdoc cref="DcronSettings.FirstStartLoaded"/>
+    public TaskCompletionSource FirstStartLoaded { get; } = new();
 
     public required CrontabSettings Crontabs { get; init; }
 

@@ -42,6 +42,8 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
         {
             log.LogError("{File} was not loaded: {Reason} Fix this and restart the node, or load it with 'dcron crontab import'", file, fault.Message);
         }
+
+        config.FirstStartLoaded.TrySetResult();
     }
 
     private async Task LoadAsync(string file, CancellationToken cancel)

@@ -23,6 +23,16 @@ public sealed class ClusterStartSpec
     }
 
     [Fact]
+    public void Waits_until_the_first_start_crontab_is_loaded()
+    {
+        start.NoteNode();
+        start.Settle(allPartitions: true, Noon);
+
+        Assert.False(start.TakeDue(Noon.AddSeconds(2), awaitsJobs: true));
+        Assert.True(start.TakeDue(Noon.AddSeconds(4)));
+    }
+
+    [Fact]
     public void Waits_for_a_node_and_for_the_last_partition()
     {
         start.Settle(allPartitions: true, Noon);

@@ -16,6 +16,7 @@ public sealed class FirstStartSpec : IDisposable
 
     private readonly Loading loading = new();
     private readonly FakeClient client = new();
+    private Task schedulerWaitsFor = Task.CompletedTask;
 
     public void Dispose() => loading.Dispose();
 
@@ -42,10 +43,12 @@ public sealed class FirstStartSpec : IDisposable
         await Until.TrueAsync("one job is there", TimeSpan.FromSeconds(30), async () => await CountAsync() == 1, () => "");
         await stopped.CancelAsync();
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => first);
+        Assert.False(schedulerWaitsFor.IsCompleted);
 
         await start.LoadAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(2, await CountAsync());
+        Assert.True(schedulerWaitsFor.IsCompleted);
         Assert.All(client.Commands, command => Assert.Equal(JobVersion.Absent, ((JobCommand.Put)command).Expected));
     }
 
@@ -58,6 +61,7 @@ public sealed class FirstStartSpec : IDisposable
         await start.LoadAsync(TestContext.Current.CancellationToken);
 
         Assert.Equal(0, await CountAsync());
+        Assert.True(schedulerWaitsFor.IsCompleted);
     }
 
     [Fact]
@@ -91,6 +95,7 @@ public sealed class FirstStartSpec : IDisposable
     {
         var file = Path.Combine(loading.Write("crontab", crontab).Folder, "crontab");
         var config = loading.Set($"dcron.data-dir={loading.Folder}", $"dcron.first-start.crontab={file}").Load();
+        schedulerWaitsFor = config.ActorSettings.FirstStartLoaded;
         return new FirstStart(config with { TrustFiles = trust }, client, new FakeTimeProvider(), NullLogger<FirstStart>.Instance);
     }
 
