@@ -100,8 +100,9 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
     {
         var level = ended.Outcome == Outcome.Succeeded ? LogLevel.InfoLevel : LogLevel.WarningLevel;
         if (!log.IsEnabled(level)) throw new InvalidOperationException("it is filtered out by dcron.log.level");
+        var why = ended.Reason.Length > 0 ? $" ({StoredReason.Display(ended.Reason)})" : ended.ExitCode is { } code ? $" (exit code {code})" : "";
         if (level == LogLevel.InfoLevel) log.Info("Output of {0}:\n{1}", ended.Attempt.Id, text);
-        else log.Warning("Output of {0}, which ended as {1}:\n{2}", ended.Attempt.Id, ended.Outcome, text);
+        else log.Warning("Output of {0}, which ended as {1}:\n{2}", ended.Attempt.Id, $"{ended.Outcome}{why}", text);
     }
 
     private static string Name(OutputCopy copy) => copy.To switch
