@@ -57,7 +57,9 @@ internal static class LinkedHost
                 .WithLink(settings, new LinkedExecutor(ContactOf(config), config.Traces, config.Tags, port, SayReady, Follow, crontabs), TimeProvider.System))
             .AddDcronTrust(config);
         var host = builder.Build();
-        host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() => systemd.Notify(ServiceState.Stopping));
+        // With watched crontabs the process outlives this host, and systemd would kill a service that says it is stopping.
+        if (crontabs is null)
+            host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() => systemd.Notify(ServiceState.Stopping));
         return host;
 
         void SayReady()

@@ -43,7 +43,7 @@ internal sealed class ReadyNotice(
     // A node that joins again is the same service to systemd, which would end one that says that it stops.
     private void NotifyStopping()
     {
-        if (CoordinatedShutdown.Get(system).ShutdownReason is not Rejoining) systemd.Notify(ServiceState.Stopping);
+        if (!config.Crontabs.WatchesAny && CoordinatedShutdown.Get(system).ShutdownReason is not Rejoining) systemd.Notify(ServiceState.Stopping);
     }
 
     private async Task<string> JobsAsync(CancellationToken cancel)
