@@ -15,6 +15,9 @@ namespace Dcron.Actors;
 /// <summary>Starts the actors that run a node's plain crontab lines: in a system of their own, which needs no cluster, store or certificate.</summary>
 public static class CrontabHosting
 {
+    private const string ScanIsStuck = "Reading the crontabs hangs, so changes have no effect. Check their file system and the user database";
+
+    private static readonly TimeSpan StuckAfter = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan ScanEvery = TimeSpan.FromSeconds(1);
 
     /// <param name="folder">For the planner's and the executor's files.</param>
@@ -72,6 +75,7 @@ public static class CrontabHosting
         {
             try
             {
+                using var stuck = clock.CreateTimer(_ => crontabs.ScanProblem = ScanIsStuck, null, StuckAfter, Timeout.InfiniteTimeSpan);
                 if ((watcher ??= watch()).Scan() is { } scan) crontabs.Publish(scan);
                 crontabs.ScanProblem = null;
             }

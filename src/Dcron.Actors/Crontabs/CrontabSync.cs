@@ -9,13 +9,14 @@ using Dcron.Core.Jobs;
 namespace Dcron.Actors.Crontabs;
 
 /// <summary>The node's side of the exchange with the scheduler: when to report, and what. Free of clocks and I/O, and not thread-safe.</summary>
-/// <param name="number">Higher than any report of an earlier planner in this process.</param>
-internal sealed class CrontabSync(string host, long number)
+/// <param name="firstNumber">Higher than any report of an earlier planner in this process.</param>
+internal sealed class CrontabSync(string host, long firstNumber)
 {
     private static readonly TimeSpan RepeatAfter = (2 * CrontabExchange.Timeout) + TimeSpan.FromSeconds(1);
     private static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(30);
 
+    private long number = firstNumber;
     private SchedulerSession? session;
     private Flight? inFlight;
     private DateTimeOffset sentAt;

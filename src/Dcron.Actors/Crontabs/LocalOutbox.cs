@@ -2,8 +2,6 @@ using System.Globalization;
 using Dcron.Actors.Wire;
 using Dcron.Core.Jobs;
 using Dcron.Runners.Platform;
-using Google.Protobuf;
-using Proto = Dcron.Actors.Wire.Proto;
 
 namespace Dcron.Actors.Crontabs;
 
@@ -39,7 +37,7 @@ internal sealed class LocalOutbox
     public void Add(LocalResults results)
     {
         var entry = new Entry(++last);
-        Write(entry, results.ToProto().CalculateSize() > MaxEntryBytes ? WithoutOutput(results, "it was too large to send") : results);
+        Write(entry, LocalFiles.SizeOf(results) > MaxEntryBytes ? WithoutOutput(results, "it was too large to send") : results);
         Enqueue(entry);
         while (used > bound && mayHaveOutput.TryDequeue(out var oldest))
         {
@@ -85,14 +83,14 @@ internal sealed class LocalOutbox
 
     private void Write(Entry entry, LocalResults results)
     {
-        var bytes = results.ToProto().ToByteArray();
+        var bytes = LocalFiles.Encode(results);
         (entry.Bytes, entry.Unwritten) = (bytes.Length, LocalStore.Try(() => PrivateFile.Write(PathOf(entry), bytes)) is null ? null : bytes);
     }
 
     private LocalResults Read(Entry entry)
     {
         var results = LocalResults.None;
-        if (LocalStore.Try(() => results = Proto.LocalResults.Parser.ParseFrom(entry.Unwritten ?? File.ReadAllBytes(PathOf(entry))).ToCore()) is { } cause)
+        if (LocalStore.Try(() => results = LocalFiles.DecodeResults(entry.Unwritten ?? File.ReadAllBytes(PathOf(entry)))) is { } cause)
             warn($"Cannot read {PathOf(entry)}, so its results will be missing from the history: {cause}");
         return results;
     }

@@ -71,7 +71,7 @@ internal sealed class LocalPlanner
     public ImmutableArray<DeclaredLine> Declare(DateTimeOffset reportedSince) =>
     [
         .. partition.Jobs.All.Where(job => !job.Deleted).Select(job =>
-            new DeclaredLine(AsLocal(job.Definition, true), Instants.Later(job.CreatedAt, Instants.Earlier(job.Cursor, reportedSince)))),
+            new DeclaredLine(AsLocal(job.Definition, true), Instants.Later(job.CreatedAt, Instants.Earlier(job.Cursor, reportedSince)), job.Pause)),
         .. onceLines.Select(job => new DeclaredLine(job, Now)),
     ];
 

@@ -3,8 +3,6 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Wire;
 using Dcron.Core.Jobs;
 using Dcron.Runners.Platform;
-using Google.Protobuf;
-using Proto = Dcron.Actors.Wire.Proto;
 
 namespace Dcron.Actors.Crontabs;
 
@@ -24,7 +22,7 @@ internal sealed class LocalStore : IDisposable
         PrivateFile.CreateFolder(folder);
         ownership = new FileStream(Path.Combine(folder, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
         outbox = new LocalOutbox(Path.Combine(folder, "outbox"), warn);
-        if (File.Exists(StateFile) && Try(() => state = Proto.LocalState.Parser.ParseFrom(File.ReadAllBytes(StateFile)).ToCore()) is { } cause)
+        if (File.Exists(StateFile) && Try(() => state = LocalFiles.DecodeState(File.ReadAllBytes(StateFile))) is { } cause)
             warn($"Cannot read {StateFile}, so crontab lines begin anew, and are not paused until this node reaches the scheduler: {cause}");
     }
 
@@ -69,7 +67,7 @@ internal sealed class LocalStore : IDisposable
     private void Save(LocalState next)
     {
         problem = null;
-        if (Try(() => PrivateFile.Write(StateFile, next.ToProto().ToByteArray())) is not { } cause) return;
+        if (Try(() => PrivateFile.Write(StateFile, LocalFiles.Encode(next))) is not { } cause) return;
         Try(() => File.Delete(StateFile));
         problem = $"Cannot write {StateFile}. Lines still run, but a restart would lose pauses and unreported results. Free or repair the disk: {cause}";
     }

@@ -28,7 +28,8 @@ public sealed record CrontabReport(long Term, Incarnation From, long Session, lo
 public sealed record CrontabDeclaration(string Host, ImmutableArray<DeclaredLine> Lines);
 
 /// <param name="Since">The node reports no earlier due time.</param>
-public sealed record DeclaredLine(JobDefinition Job, DateTimeOffset Since);
+/// <param name="Pause">Its pause on the node. A new mirror inherits it, so that an empty store resumes nothing.</param>
+public sealed record DeclaredLine(JobDefinition Job, DateTimeOffset Since, Pause? Pause = null);
 
 /// <summary>Scheduler to executor: the answer to the <see cref="CrontabReport"/> with this number.</summary>
 public sealed record CrontabOrders(long Term, Incarnation To, long Number) : ExecutorMessage

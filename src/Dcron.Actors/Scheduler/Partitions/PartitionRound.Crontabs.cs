@@ -60,7 +60,7 @@ internal sealed partial class PartitionRound
     {
         var name = node.Node.Name;
         foreach (var line in node.Own.Values.Where(line => line.Job.IsLocal && partition.Jobs.Find(line.Job.Name) is null or { Deleted: true }))
-            Define(line.Job, Instants.Earlier(line.Since, now));
+            Define(line.Job, Instants.Earlier(line.Since, now), line.Pause);
         foreach (var skip in report.Results.Skips.Where(skip => IsMirrorOn(name, skip.Job))) Apply(skip.Job, decision => Mirrors.Record(decision, skip));
         foreach (var run in report.Results.Runs.Where(run => IsMirrorOn(name, run.Job))) Record(run, report.Clock);
 
@@ -121,12 +121,12 @@ internal sealed partial class PartitionRound
     }
 
     /// <summary>Creates or updates the job of a line. A line that returns gets its pause back.</summary>
-    public void Define(JobDefinition line, DateTimeOffset at)
+    public void Define(JobDefinition line, DateTimeOffset at, Pause? onNode = null)
     {
         var job = partition.Jobs.Find(line.Name);
         if (job is { Definition.Crontab: null } || (job is { Deleted: false } && job.Definition.Equals(line))) return;
         var trashed = job is { Deleted: false } ? null : partition.Deleted.Find(line.Name, now);
-        var put = new JobCommand.Put(line) { Restores = trashed, Paused = trashed?.Pause };
+        var put = new JobCommand.Put(line) { Restores = trashed, Paused = trashed is null ? onNode : trashed.Pause };
         Decide(line.Name, before => JobDecisions.Decide(before, put, context with { Now = at }));
     }
 

@@ -188,13 +188,16 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
-    public void Nodes_declare_again_after_a_restore()
+    public void Nodes_declare_again_after_a_restore_and_keep_their_pauses()
     {
-        world.Add("a", Tick);
-        world.Run(15);
+        var paused = Tick with { Name = "paused" };
+        world.Add("a", Tick, paused);
+        world.Run(12);
+        world.Ask(new JobCommand.Pause(paused.IdOn("a"), "audit"));
         world.FailOver(restored: true);
         world.Run(10);
 
+        Assert.Equal("audit", world.Job(paused.IdOn("a"))!.Pause?.Reason);
         Assert.Equal([10, 20], world.Seconds(Id));
         Assert.Equal(1, world.Job(Id)!.Counters.Succeeded);
     }
