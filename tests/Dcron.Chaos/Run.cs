@@ -1,3 +1,5 @@
+using System.Net;
+using System.Text.Json.Nodes;
 using Dcron.Chaos.Checker;
 using Dcron.Chaos.Nemesis;
 using Dcron.Chaos.Operation;
@@ -37,7 +39,8 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
         (Faulted, Asked) = (new EventLog(Path.Combine(Folder, "nemesis.log")), new EventLog(Path.Combine(Folder, "client.log")));
 
         var layout = options.Storm ? Layout.Mixed : Layout.Apart(executors: 5) with { SchedulersExecute = options.Together };
-        var fakeTime = await site.BuildAsync(layout with { Tls = !options.Open, Orphans = options.Orphans }, logs, Wants("clock"), Faulted);
+        layout = layout with { Tls = !options.Open, Orphans = options.Orphans, Crontabs = Lines };
+        var fakeTime = await site.BuildAsync(layout, logs, Wants("clock"), Faulted);
         api = new ApiClient(site.Cluster);
         await site.StartAsync(api.Http, stop);
         var nodes = (await api.GetAsync("api/nodes"))!.Value.GetProperty("items").EnumerateArray();
@@ -56,6 +59,8 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
     }
 
     private bool Adopts => options.Orphans == "adopt";
+
+    private Crontabs? Lines => options.Crontabs ? new(Path.Combine(Folder, "crontabs")) : null;
 
     private bool Wants(string fault) => options.Only?.Contains(fault) ?? true;
 
@@ -88,6 +93,7 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
         await Task.WhenAll(
             new FaultLoop(arena, faults, options.Seed).RageAsync(over.Token), client.WorkAsync(over.Token),
             new Foreman(requests, options.Seed, arena.JobFaultLock).WorkAsync(over.Token),
+            Lines?.RedeployAsync(options.Seed, over.Token) ?? Task.CompletedTask,
             ReportProgressAsync(arena, ledger, over.Token), handouts.WatchAsync(over.Token));
         stop.ThrowIfCancellationRequested();
         await SettleAsync(client, ledger, stop);
@@ -130,6 +136,22 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
         end = TimeProvider.System.GetUtcNow();
         await client.PauseAllAsync(stop);
         say($"all jobs are paused after {ledger.CountStarts()} launches; waiting for what runs");
+        if (Lines is { } lines) await SettleAsync(lines, stop);
+    }
+
+    private async Task SettleAsync(Crontabs lines, CancellationToken stop)
+    {
+        var before = lines.ReadRuns().Count;
+        var jobs = () => lines.ReadRuns().Skip(before).Select(run => run.Job).Distinct().ToList();
+        if (!await Wait.TryUntilAsync(SettleWithin, () => Task.FromResult(jobs().Count == Crontabs.Nodes.Length + 1), stop))
+            throw new ClusterBrokenException($"After the last fault, only these crontab lines run: {string.Join(' ', jobs())}");
+        foreach (var job in jobs())
+            await Wait.UntilAsync($"{job} is paused", SettleWithin, async () => await IsPausedAsync(job), stop);
+        say($"all crontab lines are paused after {lines.ReadRuns().Count} launches");
+
+        async Task<bool> IsPausedAsync(string job) =>
+            await api!.TryAsync(HttpMethod.Post, $"api/jobs/{job}/pause", null, stop) is (HttpStatusCode.OK, var body)
+            && JsonNode.Parse(body)!["unreached"] is null or JsonArray { Count: 0 };
     }
 
     // A job that queues its overlapping runs may have minutes of backlog, so only a wait without progress counts against the cluster.
@@ -156,8 +178,11 @@ internal sealed class Run(Options options, Action<string> say) : IAsyncDisposabl
         say(open.Count == 0 ? "all attempts have ended; reading the history" : $"{open.Count} executions are open still; reading the history");
         var (present, _) = await collector.JobsAsync();
         List<string> names = [.. mix.Select(j => j.Name)];
+        var lineRuns = Lines?.ReadRuns() ?? [];
         return new Evidence
         {
+            LineRuns = lineRuns,
+            LineHistory = await collector.HistoryAsync(lineRuns.Select(run => run.Job).Distinct()),
             Jobs = mix.ToDictionary(j => j.Name), Present = present, Ledger = [], StillOpen = open, End = end,
             History = await collector.HistoryAsync(names),
             Accounting = await collector.AccountingAsync(names.Where(present.Contains), began.AddMinutes(-1), end),

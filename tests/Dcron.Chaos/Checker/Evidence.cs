@@ -29,6 +29,11 @@ internal sealed record Evidence
     /// <summary>By job and due time: when it is to start, as Dcron tells after the run of its present schedule. Only of jobs with a jitter.</summary>
     public IReadOnlyDictionary<(string Job, DateTimeOffset Due), DateTimeOffset> StartTimes { get; init; } = new Dictionary<(string Job, DateTimeOffset Due), DateTimeOffset>();
 
+    /// <summary>The starts of watched crontab lines.</summary>
+    public IReadOnlyList<LineRun> LineRuns { get; init; } = [];
+
+    public IReadOnlyList<RecordedExecution> LineHistory { get; init; } = [];
+
     public IReadOnlyList<ClientCall> Calls { get; init; } = [];
 
     public IReadOnlyList<NodeDeath> Deaths { get; init; } = [];

@@ -30,6 +30,7 @@ internal static class Verdict
         HistoryRules.NotFinal,
         HistoryRules.StartedWithoutRecord,
         HistoryRules.RecordedWithoutStart,
+        CrontabRules.Broken,
         IsolationRules.HealthyJobStarved,
         IsolationRules.StallNotReported,
     ];

@@ -59,6 +59,12 @@ internal sealed class Cluster : IAsyncDisposable
             string[] command = layout.Tls
                 ? [dcrond, "--config", Path.Combine(data, "node.conf")]
                 : [dcrond, "--config", schedules ? "seed.conf" : "executor.conf", .. options, .. Set(open)];
+            if (layout.Crontabs is { } crontabs && Crontabs.Nodes.Contains(machine.Name))
+            {
+                crontabs.Deploy(machine.Name, version: 0);
+                command = [.. command, "--set", $"dcron.crontabs.system={crontabs.FileOf(machine.Name)}"];
+            }
+
             var shifted = fakeTime is not null && machine.Name is "s3" or "e5" ? Path.Combine(folder, $"{machine.Name}.clock") : null;
             // setsid gives the node a process group of its own, as a service manager does.
             string[] launch = ["setsid", .. network.On(machine, [.. command, "--set", $"dcron.executor.orphans={layout.Orphans}"])];

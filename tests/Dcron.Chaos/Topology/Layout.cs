@@ -1,3 +1,5 @@
+using Dcron.Chaos.Workload;
+
 namespace Dcron.Chaos.Topology;
 
 /// <summary>Which nodes a cluster has.</summary>
@@ -11,6 +13,9 @@ internal sealed record Layout(int Schedulers, int Executors, bool SchedulersExec
 
     /// <summary>The value of dcron.executor.orphans: adopt or kill.</summary>
     public string Orphans { get; init; } = "adopt";
+
+    /// <summary>Null: no node watches a crontab.</summary>
+    public Crontabs? Crontabs { get; init; }
 
     /// <summary>Nodes of all roles.</summary>
     public static readonly Layout Together = new(3, 0, SchedulersExecute: true);

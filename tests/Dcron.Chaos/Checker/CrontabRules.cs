@@ -1,0 +1,22 @@
+using Dcron.Chaos.Workload;
+
+namespace Dcron.Chaos.Checker;
+
+/// <summary>A watched line starts a due time at most once and from its node's own file, and the history has every start.</summary>
+internal static class CrontabRules
+{
+    public static IEnumerable<Violation> Broken(CaseFile file) => Broken(file.Evidence.LineRuns, file.Evidence.LineHistory, file.Evidence.End);
+
+    public static IEnumerable<Violation> Broken(IReadOnlyList<LineRun> runs, IReadOnlyList<RecordedExecution> history, DateTimeOffset at)
+    {
+        var ended = history.Where(execution => execution.Outcome is not (null or "Skipped")).Select(execution => execution.Id).ToHashSet();
+        return from starts in runs.GroupBy(run => run.Execution)
+               let first = starts.First()
+               let fault = starts.Count() > 1 ? $"started on {string.Join(" and ", starts.Select(run => run.Node))}"
+                   : first.File != first.Node ? $"ran on {first.Node} from the file of {first.File}"
+                   : !ended.Contains(first.Execution) ? $"ran on {first.Node}, but the history does not say so"
+                   : null
+               where fault is not null
+               select new Violation("crontab", first.Job, at, $"{first.Execution} {fault}");
+    }
+}

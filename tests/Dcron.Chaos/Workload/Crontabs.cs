@@ -1,0 +1,44 @@
+namespace Dcron.Chaos.Workload;
+
+/// <summary>The crontabs that a linked executor and a member watch: a plain line each, and a once line that keeps being redeployed.</summary>
+internal sealed class Crontabs(string folder)
+{
+    public static readonly string[] Nodes = ["e1", "e2"];
+
+    private string Log => Path.Combine(folder, "runs");
+
+    public string FileOf(string node) => Path.Combine(folder, node, "app");
+
+    public void Deploy(string node, int version)
+    {
+        var command = $"{Environment.UserName} echo $DCRON_EXECUTION_ID $DCRON_NODE $FILE v{version} >>'{Log}'";
+        var next = Path.Combine(Directory.CreateDirectory(Path.Combine(folder, node)).FullName, "next");
+        File.WriteAllText(next, $"""
+            FILE={node}
+            # dcron: name=plain
+            @every {4 + version}s {command}
+            # dcron: name=shared
+            # dcron: once
+            @every 3s {command}
+
+            """);
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(next, UnixFileMode.UserRead | UnixFileMode.UserWrite);
+        File.Move(next, FileOf(node), overwrite: true);
+    }
+
+    public async Task RedeployAsync(int seed, CancellationToken stop)
+    {
+        for (var random = new Random(seed); !stop.IsCancellationRequested; await Wait.ForAsync(TimeSpan.FromSeconds(random.Next(3, 12)), stop))
+            Deploy(Nodes[random.Next(Nodes.Length)], random.Next(2));
+    }
+
+    public IReadOnlyList<LineRun> ReadRuns() => !File.Exists(Log) ? [] :
+        [.. File.ReadLines(Log).Select(line => line.Split(' ')).Where(words => words.Length == 4).Select(words => new LineRun(words[0], words[1], words[2]))];
+}
+
+/// <summary>One start of a crontab line.</summary>
+/// <param name="File">The node whose file set its variables.</param>
+internal sealed record LineRun(string Execution, string Node, string File)
+{
+    public string Job => Execution.Split('.')[0];
+}
