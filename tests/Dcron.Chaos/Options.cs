@@ -55,7 +55,8 @@ internal sealed record Options
 
     public string Repeat => $"./build.sh chaos --minutes {Minutes} --seed {Seed} --store {Store} --jobs {Jobs} --orphans {Orphans}"
         + (Only is null ? "" : $" --only {string.Join(',', Only.DefaultIfEmpty("none"))}")
-        + $"{(Together ? " --together" : "")}{(Storm ? " --storm" : "")}{(Loopback ? " --loopback" : "")}{(Open ? " --open" : "")}{(Crontabs ? " --crontabs" : "")}";
+        + $"{(Together ? " --together" : "")}{(Storm ? " --storm" : "")}{(Loopback ? " --loopback" : "")}{(Open ? " --open" : "")}"
+        + (Crontabs ? " --crontabs" : "");
 
     /// <exception cref="FormatException">An option is unknown, or has no acceptable value; the message names it.</exception>
     public static Options Parse(IReadOnlyList<string> arguments, IReadOnlyList<string> faults)
