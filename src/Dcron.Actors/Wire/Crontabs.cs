@@ -17,7 +17,8 @@ internal static partial class WireMapper
         new(report.Term, Process(report.From), report.Session, report.Number, Instant(report.Clock), Require(report.Results).ToCore())
         {
             Declaration = report.Declaration is { } declared
-                ? new CrontabDeclaration(declared.Host, declared.Lines.Read(line => new DeclaredLine(line.Job.ToCore(), Instant(line.Since), line.Pause?.ToCore())))
+                ? new CrontabDeclaration(
+                    declared.Host, declared.Lines.Read(line => new DeclaredLine(line.Job.ToCore(), Instant(line.Since), line.Pause?.ToCore())))
                 : null,
             IsComplete = report.IsComplete,
             Paused = report.Paused.Read(Job),
