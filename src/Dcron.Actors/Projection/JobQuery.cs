@@ -13,6 +13,9 @@ public sealed record JobQuery(string? Text, JobLabel? Label, string? State, stri
 {
     /// <summary>All jobs by name.</summary>
     public static readonly JobQuery All = new(null, null, null, null, null, JobSort.Name, Descending: false);
+
+    /// <summary>A further condition, for what depends on the nodes or the time.</summary>
+    public Func<JobView, bool>? Where { get; init; }
 }
 
 /// <summary>Jobs that are equal in it come by name; those that have no such time come last in either direction.</summary>
@@ -55,6 +58,7 @@ internal sealed class JobFilter(JobQuery query)
         if (query.State is not null && row.State != state) return false;
         if (query.Outcome is not null && (outcome is null || row.Outcome != outcome)) return false;
         if (query.Node is { } node && !IsOn(row.Job, node)) return false;
+        if (query.Where?.Invoke(row.Job) == false) return false;
         foreach (var word in words)
             if (!row.Text.Contains(word, StringComparison.Ordinal)) return false;
         // The text knows no capitals, but tells most of those apart that do not have the label.

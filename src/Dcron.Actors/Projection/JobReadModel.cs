@@ -106,7 +106,7 @@ public sealed class JobReadModel
         var key = (query, after, offset, limit);
         if (selections.TryGetValue(key, out var known)) return known;
         var selection = Find(query, after, offset, limit);
-        if (selections.Count < MaxKept) selections.TryAdd(key, selection);
+        if (query.Where is null && selections.Count < MaxKept) selections.TryAdd(key, selection);
         return selection;
     }
 

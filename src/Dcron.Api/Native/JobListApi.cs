@@ -24,6 +24,7 @@ internal static class JobListApi
         Parameter.Word("state", "Filter by state.", JobView.States),
         Parameter.Word("outcome", "Filter by the outcome of the latest execution.", Enum.GetNames<Outcome>()),
         Parameter.OfText("node", "Only jobs with an attempt armed or running on this node.", "a"),
+        Parameter.Flag("blocked", "Only enabled jobs that have no working node, lack an upstream job, or are unreported crontab lines."),
         Parameter.Word(
             "sort",
             "`next` sorts by next due time, `last` by when the latest execution finished, and `state` puts jobs that need attention first. " +
@@ -35,15 +36,18 @@ internal static class JobListApi
 
     public static async Task<IResult> ListAsync(HttpContext http, IJobProjection projection, JobWarner warner, TimeProvider clock)
     {
-        var query = new QueryReader(http.Request, "limit", "cursor", "q", "label", "state", "outcome", "node", "sort");
+        var query = new QueryReader(http.Request, "limit", "cursor", "q", "label", "state", "outcome", "node", "blocked", "sort");
         var limit = query.Number("limit", Parameter.DefaultLimit, 1, Parameter.MaxLimit);
-        var wanted = Read(query);
+        var (wanted, onlyBlocked) = (Read(query), query.Flag("blocked"));
         // A place in one order says nothing in another.
         var list = wanted is { Sort: JobSort.Name, Descending: false } ? List : $"{List} {wanted.Sort} {wanted.Descending}";
         var after = query.Place(list) is { } place ? ReadPlace(place) : null;
         if (query.Refusal is { } refusal) return refusal;
 
-        var found = (await JobReads.AllAsync(http, projection, clock)).Select(wanted, after, limit);
+        var jobs = await JobReads.AllAsync(http, projection, clock);
+        if (onlyBlocked && await warner.ReadBlockersAsync(http.RequestAborted) is var blockers)
+            wanted = wanted with { Where = job => blockers.Why(job) is not null };
+        var found = jobs.Select(wanted, after, limit);
         var next = found.Next is { } rest ? Cursor.Write(list, string.Create(CultureInfo.InvariantCulture, $"{rest.Key} {rest.Job}")) : null;
         var warnings = await warner.ReadStoredAsync(http.RequestAborted);
         var items = found.Items.Select(job => job.ToResponse(warnings(job)));

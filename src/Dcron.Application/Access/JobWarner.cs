@@ -57,6 +57,13 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
         };
     }
 
+    /// <summary>To be asked once for a whole list.</summary>
+    public async Task<JobBlockers> ReadBlockersAsync(CancellationToken cancel)
+    {
+        var (known, picture) = (await NodesAsync(cancel), all.Current);
+        return new JobBlockers(known, parent => picture.Find(parent) is not null, clock.GetUtcNow());
+    }
+
     /// <summary>Of a one-off job whose time had passed when it was saved.</summary>
     public ImmutableArray<string> WarnIfPassed(JobId job, Schedule schedule) =>
         schedule is OnceSchedule ? OneOffs.Warnings(schedule, jobs.Current.Find(job), clock.GetUtcNow()) : [];

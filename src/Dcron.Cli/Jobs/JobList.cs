@@ -15,6 +15,7 @@ internal static class JobList
         var state = Text("--state", "STATE", "Filter by state, such as paused or running.");
         var outcome = Text("--outcome", "OUTCOME", "Filter by the outcome of the last execution, such as Failed.");
         var node = Text("--node", "NAME", "Only jobs with an attempt armed or running on this node.");
+        var blocked = new Option<bool>("--blocked") { Description = "Only enabled jobs that cannot run, or whose node does not report their runs." };
         var sort = Text("--sort", "ORDER", "Sort by name, next, last or state. Prefix with - to reverse: --sort=-next.");
         var deleted = new Option<bool>("--deleted") { Description = "List all deleted jobs that can be restored. Filters do not apply." };
         var watching = new Watching();
@@ -27,7 +28,8 @@ internal static class JobList
             {
                 var filter = new JobFilter(
                     parsed.GetValue(search), parsed.GetValue(label), parsed.GetValue(state), parsed.GetValue(outcome), parsed.GetValue(node),
-                    parsed.GetValue(sort));
+                    parsed.GetValue(sort))
+                { Blocked = parsed.GetValue(blocked) };
                 if (parsed.GetValue(deleted))
                 {
                     if (filter != new JobFilter()) session.Terminal.Note("--deleted lists all deleted jobs. Filters and --sort are ignored.");
@@ -38,7 +40,7 @@ internal static class JobList
                 var notesNoMatch = !parsed.GetValue(watching.Option) && filter with { Sort = null } != new JobFilter();
                 return watching.RunAsync(parsed, session, on => PrintAsync(on, filter, notesNoMatch, cancel), cancel);
             })
-        { search, label, state, outcome, node, sort, deleted, watching.Option };
+        { search, label, state, outcome, node, blocked, sort, deleted, watching.Option };
     }
 
     private static Option<string?> Text(string name, string help, string description) => new(name) { Description = description, HelpName = help };

@@ -43,27 +43,29 @@ internal static class StatusVerb
         if (findings is [{ Check: "endpoint", Status: Finding.Fail } unreachable]) throw Failure.Unreachable(unreachable.What);
         if (findings.Exists(finding => finding is { Check: "scheduler", Status: Finding.Fail })) return new(api.Connection.Endpoint, findings, null, null);
 
-        var cluster = await TryAsync("cluster", () => api.GetClusterAsync(cancel), findings);
+        var cluster = (await TryAsync("cluster", () => api.GetClusterAsync(cancel), findings))?.Value;
         if (cluster?.Pauses.FirstOrDefault(pause => string.IsNullOrEmpty(pause.Label)) is { } all)
             findings.Add(Finding.Doubtful("pause", $"All jobs are paused {PauseOptions.Line(all)}", "Run 'dcron cluster resume' to resume them."));
-        var firing = (await TryAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings))?.OpenCount;
+        if (await TryAsync("jobs", () => api.CountJobsAsync(new JobFilter { Blocked = true }, cancel), findings) is > 0 and var blocked)
+            findings.Add(Finding.Doubtful("jobs", $"{blocked} blocked or unreported", "Run 'dcron job list --blocked' for the causes."));
+        var firing = (await TryAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings))?.Value.OpenCount;
         if (firing > 0) findings.Add(Finding.Doubtful("alerts", $"{firing} firing", "Run 'dcron alert status' to list them."));
         var queue = await TryAsync("queue", () => api.GetQueueAsync(MaxWaiting, cancel), findings);
-        return new(api.Connection.Endpoint, findings, cluster, firing) { Waiting = queue?.Items.Count ?? 0 };
+        return new(api.Connection.Endpoint, findings, cluster, firing) { Waiting = queue?.Value.Items.Count ?? 0 };
     }
 
     // What has been found so far is worth showing even if one more request fails.
-    private static async Task<T?> TryAsync<T>(string check, Func<Task<Response<T>>> read, List<Finding> findings) where T : class
+    private static async Task<T?> TryAsync<T>(string check, Func<Task<T>> read, List<Finding> findings)
     {
         try
         {
-            return (await read()).Value;
+            return await read();
         }
         catch (Failure failure)
         {
-            // A release without alerts or a queue answers 404.
-            if (failure.Status != 404) findings.Add(Finding.Doubtful(check, failure.Message, ""));
-            return null;
+            // A release without alerts or a queue answers 404, and one without a filter 400.
+            if (failure.Status is not (400 or 404)) findings.Add(Finding.Doubtful(check, failure.Message, ""));
+            return default;
         }
     }
 

@@ -132,7 +132,9 @@ public sealed partial class DcronApiClient
     private static string PathOf(JobFilter? filter, string? limit)
     {
         var (search, label, state, outcome, node, sort) = filter ?? new();
-        return "api/jobs" + Query.Of(("q", search), ("label", label), ("state", state), ("outcome", outcome), ("node", node), ("sort", sort), ("limit", limit));
+        return "api/jobs" + Query.Of(
+            ("q", search), ("label", label), ("state", state), ("outcome", outcome), ("node", node),
+            ("blocked", filter is { Blocked: true } ? "true" : null), ("sort", sort), ("limit", limit));
     }
 
     private static StringContent? BodyOf(PauseRequest? pause, string? label = null) =>

@@ -32,7 +32,11 @@ public sealed record RunRequest
 
 /// <summary>Selects jobs. <paramref name="Label"/> is <c>name=value</c>; <paramref name="Outcome"/> is that of the last execution.</summary>
 public sealed record JobFilter(
-    string? Search = null, string? Label = null, string? State = null, string? Outcome = null, string? Node = null, string? Sort = null);
+    string? Search = null, string? Label = null, string? State = null, string? Outcome = null, string? Node = null, string? Sort = null)
+{
+    /// <summary>Only enabled jobs that cannot run or are unreported. Releases before 0.3.0 reject this filter.</summary>
+    public bool Blocked { get; init; }
+}
 
 /// <summary>Selects executions. <paramref name="State"/> is <c>open</c> or <c>ended</c>; the times bound the due time.</summary>
 public sealed record ExecutionFilter(

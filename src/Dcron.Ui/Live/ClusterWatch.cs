@@ -1,8 +1,10 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Events;
 using Dcron.Core.Health;
+using Dcron.Core.Rules;
 using Dcron.Core.Updates;
 
 namespace Dcron.Ui.Live;
@@ -25,6 +27,9 @@ internal sealed class ClusterWatch(IDcronClient client, UpdateRing ring, TimePro
 
     /// <summary>Why nobody could be asked; null: somebody could.</summary>
     public string? Problem { get; private set; }
+
+    public JobBlockers BlockersOf(JobReadModel picture, DateTimeOffset now) =>
+        picture.Complete ? new JobBlockers(Current?.Members ?? [], job => !SeesAllJobs || picture.Find(job) is not null, now) : JobBlockers.None;
 
     /// <summary>For whoever has just changed something of which no update tells.</summary>
     public Task LookAsync() => AskAsync(CancellationToken.None);

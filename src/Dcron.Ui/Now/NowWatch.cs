@@ -72,7 +72,7 @@ internal sealed class NowWatch(IJobProjection jobs, ClusterWatch cluster, IDcron
     }
 
     private void Look(JobReadModel picture) =>
-        (Jobs, Stuck) = (NowView.Of(picture, Clock.GetUtcNow()), StuckJobs.Of(picture.Jobs, JobBlockers.Of(picture, cluster, Clock.GetUtcNow())));
+        (Jobs, Stuck) = (NowView.Of(picture, Clock.GetUtcNow()), StuckJobs.Of(picture.Jobs, cluster.BlockersOf(picture, Clock.GetUtcNow())));
 
     private async Task FollowHistoryAsync(CancellationToken ended)
     {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
 using Dcron.Ui.Jobs;
 
 namespace Dcron.Ui.Now;

@@ -120,7 +120,7 @@ public sealed partial class JobPage
 
     private void NoteChange()
     {
-        hindrance = job is null ? null : JobBlockers.Of(Jobs.Current, Cluster, Clock.GetUtcNow()).Why(job);
+        hindrance = job is null ? null : Cluster.BlockersOf(Jobs.Current, Clock.GetUtcNow()).Why(job);
         if (Known != known) (known, changedAt, recorded) = (Known, Clock.GetUtcNow(), false);
         else recorded |= Clock.GetUtcNow() - changedAt > RecordWithin;
     }

@@ -3,6 +3,7 @@ using Dcron.Actors.Projection;
 using Dcron.Application.Access;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
@@ -80,7 +81,7 @@ public sealed partial class JobsPage
     protected override void OnInitialized()
     {
         shown = new ShownJobs(Jobs, Clock);
-        hindrances = JobBlockers.Of(Jobs.Current, Cluster, Clock.GetUtcNow());
+        hindrances = Cluster.BlockersOf(Jobs.Current, Clock.GetUtcNow());
         now = ThisSecond();
     }
 
@@ -102,7 +103,7 @@ public sealed partial class JobsPage
     protected override async Task RefreshAsync()
     {
         now = ThisSecond();
-        hindrances = JobBlockers.Of(Jobs.Current, Cluster, Clock.GetUtcNow());
+        hindrances = Cluster.BlockersOf(Jobs.Current, Clock.GetUtcNow());
         shown.Held = reaching || picked.Count > 0;
         if (shown.Follow() && rest is not null) await rest.RefreshDataAsync();
     }

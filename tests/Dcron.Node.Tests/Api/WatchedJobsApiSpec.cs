@@ -3,6 +3,8 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Schedules;
 using Dcron.Node.Tests.Api.Dkron;
 using Dcron.Node.Tests.Cli;
 
@@ -105,16 +107,31 @@ public sealed class WatchedJobsApiSpec : DkronSpec
     }
 
     [Fact]
-    public async Task Doctor_and_the_badge_show_a_node_that_is_up_but_does_not_report()
+    public async Task Doctor_status_and_the_badge_show_a_node_that_is_up_but_does_not_report()
     {
         var job = KeepWatched();
         Assert.DoesNotContain("no reports", (await DcronAsync("doctor")).Out);
+        Assert.DoesNotContain("unreported", (await DcronAsync("status")).Out);
 
         Client.Keep(job with { Cursor = job.Cursor.AddDays(-1), UpdatedAt = job.Cursor.AddDays(-1) });
 
         Assert.Matches("reports +warning +no reports from a, .*: php", (await DcronAsync("doctor")).Out);
+        Assert.Contains("jobs: 1 blocked or unreported", (await DcronAsync("status")).Out);
         Assert.Contains("crontab: not reported yet by node a", (await DcronAsync("job show php")).Out);
         Assert.Contains("1 of 1 unreported", (await GetAsync("/api/badge")).Text);
+    }
+
+    [Fact]
+    public async Task The_blocked_jobs_are_the_enabled_ones_that_cannot_run_or_are_unreported()
+    {
+        var line = KeepWatched();
+        Client.Keep(line with { Definition = line.Definition with { Crontab = line.Definition.Crontab! with { Nodes = ["gone"] } } });
+        KeepNative("fine");
+        KeepNative("orphan", job => job with { Schedule = new AfterSchedule([JobId.Of("missing")], AfterOn.Success, AfterJoin.All) });
+        var homeless = KeepNative("homeless", job => job with { Target = job.Target with { Tags = job.Target.Tags.Add("gpu", "none") } });
+        Client.Keep(homeless with { Definition = homeless.Definition with { Name = JobId.Of("paused") }, Pause = new Pause(line.Cursor, "") });
+
+        Assert.Equal("homeless\norphan\nphp\n", (await DcronAsync("job list --blocked -o name")).Out);
     }
 
     [Fact]

@@ -26,6 +26,7 @@ public sealed class StatusSpec
             "GET /api/cluster" => (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}],"stalls":[{{stalls}}],"pauses":[{{pauses}}]}"""),
             "GET /api/alerts/status" => (200, $$"""{"openCount":{{alerts}}}"""),
             "GET /api/queue?limit=100" => (200, """{"items":[{"position":1}]}"""),
+            "GET /api/jobs?blocked=true&limit=1" => (400, """{"detail":"An earlier release does not know this filter."}"""),
             _ => (500, "{}"),
         });
 
@@ -54,7 +55,7 @@ public sealed class StatusSpec
             "GET /health/ready" => (200, """{"checks":{"scheduler":{"status":"ok"}}}"""),
             "GET /api/nodes" => (200, $$"""{"items":[{{Node}}]}"""),
             "GET /api/cluster" => (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}],"stalls":[],"membership":{{membership}} }"""),
-            _ => (200, """{"items":[]}"""),
+            _ => (200, """{"total":0,"items":[]}"""),
         });
 
         var run = await server.RunAsync("", ["status"], terminal => terminal with { Clock = TimeProvider.System });
@@ -73,7 +74,7 @@ public sealed class StatusSpec
             "GET /health/ready" => (200, """{"checks":{"scheduler":{"status":"ok"}}}"""),
             "GET /api/nodes" => (200, $$"""{"items":[{{Node}}]}"""),
             "GET /api/cluster" => (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}],"stalls":[],"awaited":{{Awaited}} }"""),
-            _ => (200, """{"items":[]}"""),
+            _ => (200, """{"total":0,"items":[]}"""),
         });
 
         Assert.Matches("1 of 1 up, 2 more away\nattempts +2 running, 6 awaited, 0 queued\n", (await server.RunAsync("status")).Out);
