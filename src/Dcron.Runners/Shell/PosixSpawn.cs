@@ -12,6 +12,10 @@ internal static unsafe class PosixSpawn
 
     private static readonly nint Attributes = MakeAttributes();
 
+    // Null on musl and before glibc 2.34. On macOS, a spawn flag does the same.
+    private static readonly delegate* unmanaged<byte*, int, int> AddCloseFrom = (delegate* unmanaged<byte*, int, int>)
+        (NativeLibrary.TryGetExport(NativeLibrary.GetMainProgramHandle(), "posix_spawn_file_actions_addclosefrom_np", out var address) ? address : 0);
+
     /// <returns>The process id, which is also that of the group.</returns>
     /// <exception cref="CannotStartException"/>
     public static int Start(Launch launch, SafePipeHandle output, SafePipeHandle? errors, SafePipeHandle? input)
@@ -32,6 +36,8 @@ internal static unsafe class PosixSpawn
             }
 
             if (launch.PamChannel is { } channel) AddPamDescriptors(actions, channel);
+            // The garbage collector briefly opens files without close-on-exec, and the node may have inherited others.
+            if (AddCloseFrom is not null) Check(AddCloseFrom(actions, launch.PamChannel is null ? 3 : PamProgram.LastReserved + 1));
             Check(LibC.posix_spawn_file_actions_addchdir_np(actions, launch.WorkingDirectory));
             var error = Start(launch, actions, out var pid);
             GC.KeepAlive(output);

@@ -101,14 +101,14 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
     [Fact]
     public async Task A_command_inherits_neither_the_shims_socket_nor_its_pipes_nor_ignored_signals()
     {
+        // As if the runtime had a file open without close-on-exec just then.
+        machine.Program = ["sh", "-c", "exec \"$@\" 7</dev/null", "sh", .. machine.Program];
         var node = await machine.StartAsync();
 
-        const string list = "ls /proc/$$/fd; true";
-        var descriptors = node.Start("descriptors", list);
+        var descriptors = node.Start("descriptors", "ls /proc/$$/fd; true");
         var signals = node.Start(RunOf("signals", new ShellWork { Arguments = ["grep", "SigIgn", "/proc/self/status"] }));
 
-        // Whatever started the tests may have left descriptors open for all their descendants.
-        Assert.Equal((Outcome.Succeeded, 0, await new Command("sh", "-c", list).OutputAsync()), await descriptors.ResultAsync());
+        Assert.Equal((Outcome.Succeeded, 0, "0\n1\n2\n"), await descriptors.ResultAsync());
         // The two signals above 31 that glibc keeps for itself are of no concern.
         Assert.Equal(0, long.Parse((await signals.ResultAsync()).Output.Split('\t')[1], NumberStyles.HexNumber, CultureInfo.InvariantCulture) & int.MaxValue);
     }
