@@ -27,6 +27,7 @@ public sealed class AttemptStop
     public void Kill() => killed.Cancel();
 
     /// <summary>A failure after a stop is due to that stop. What succeeded all the same had ended before.</summary>
+    /// <remarks>An end with a time comes from a shim, which has judged it at that time. A stop may have followed while the shim sent its mail.</remarks>
     public RunEnd Explain(RunEnd end) =>
-        Reason is { } stopped && end.Outcome == Outcome.Failed ? end with { Outcome = stopped.Outcome, Reason = stopped.Text } : end;
+        Reason is { } stopped && end is { Outcome: Outcome.Failed, At: null } ? end with { Outcome = stopped.Outcome, Reason = stopped.Text } : end;
 }

@@ -56,6 +56,20 @@ public sealed class ShimCronSpec : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_timeout_during_the_mail_does_not_change_the_outcome()
+    {
+        await File.WriteAllTextAsync(Gates.PathOf("sendmail"), $"#!/bin/sh\n{Gates.Command("sendmail")}\n");
+        var command = (await machine.StartAsync()).Start(LineOf("echo full; exit 3"));
+        await Gates.UntilBegunAsync("sendmail");
+
+        command.Stop.TimeOut();
+        Gates.Open("sendmail");
+
+        var end = command.Stop.Explain(await command.EndAsync());
+        Assert.Equal((Outcome.Failed, 3), (end.Outcome, end.ExitCode));
+    }
+
+    [Fact]
     public async Task Ends_the_orphan_of_a_killed_shim_and_closes_its_session()
     {
         var node = await machine.StartAsync();
