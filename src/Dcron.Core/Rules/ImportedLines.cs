@@ -2,6 +2,7 @@ using Dcron.Core.Crontabs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Schedules;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Rules;
@@ -13,24 +14,41 @@ namespace Dcron.Core.Rules;
 public static class ImportedLines
 {
     /// <summary>What a line and its import have in common; null: the job is not a shell command.</summary>
+    /// <remarks>Without backslashes, because cron makes one of two, and an import keeps both.</remarks>
     public static (string Schedule, string Command)? KeyOf(JobDefinition job) =>
-        job.Work is ShellWork { Command: { } command } ? (job.Schedule.Text, command) : null;
+        job.Work is ShellWork { Command: { } command } ? (job.Schedule.Text, command.Replace("\\", "", StringComparison.Ordinal)) : null;
 
     /// <param name="imported">An ordinary job with the same <see cref="KeyOf"/>.</param>
-    /// <param name="host">The name of the line's machine.</param>
-    public static Duplication Compare(JobDefinition line, JobState imported, NodeInfo node, string host)
+    public static Duplication Compare(JobDefinition line, JobState imported, LineSite site)
     {
         var job = imported.Definition;
         // Pausing the imported jobs is the documented way back to a crontab.
         if (imported is { Deleted: true } or { Pause: { Rule: null, Until: null } }) return Duplication.None;
-        if (((ShellWork)job.Work).User is { } user && user != ((ShellWork)line.Work).User) return Duplication.None;
+        var user = ((ShellWork)job.Work).User;
+        if (user is not null && user != ((ShellWork)line.Work).User) return Duplication.None;
         var source = job.Labels.GetValueOrDefault(ImportRecord.SourceLabel, "");
-        if (source.StartsWith($"{host}:/", StringComparison.OrdinalIgnoreCase)) return Duplication.Certain;
-        if (!Targeting.Matches(job.Demand, node)) return Duplication.None;
+        var kind = CompareMachines(line, job, source, site);
+        if (kind == Duplication.None) return kind;
+        if (line.Schedule is ClusterStartSchedule && !site.IsOnlyNode) return Duplication.OtherBoot;
+
+        var isOfThisFile = $"{source} ".StartsWith($"{site.Host}:{line.Crontab!.File} ", StringComparison.OrdinalIgnoreCase);
+        return user is null && site.HasOtherAccounts && !isOfThisFile ? Duplication.UnknownAccount : kind;
+    }
+
+    private static Duplication CompareMachines(JobDefinition line, JobDefinition job, string source, LineSite site)
+    {
+        if (source.StartsWith($"{site.Host}:/", StringComparison.OrdinalIgnoreCase)) return Duplication.Certain;
+        if (!Targeting.Matches(job.Demand, site.Node)) return Duplication.None;
         if (!line.IsLocal || job.Target.Nodes is null) return Duplication.Certain;
         return source.Contains(":/", StringComparison.Ordinal) ? Duplication.None : Duplication.UnknownMachine;
     }
 }
+
+/// <summary>Where a watched line is.</summary>
+/// <param name="Host">The name of its machine, as an import records it.</param>
+/// <param name="IsOnlyNode">Its node is the scheduler and the only executor, so the cluster starts when the machine boots.</param>
+/// <param name="HasOtherAccounts">Another account on that machine has the same line.</param>
+public sealed record LineSite(NodeInfo Node, string Host, bool IsOnlyNode, bool HasOtherAccounts);
 
 public enum Duplication
 {
@@ -39,4 +57,10 @@ public enum Duplication
 
     /// <summary>The job does not say which machine it was imported from.</summary>
     UnknownMachine,
+
+    /// <summary>The job does not say which account's line it is.</summary>
+    UnknownAccount,
+
+    /// <summary>An imported <c>@reboot</c> job runs when the cluster starts, so it cannot replace the line at a boot of its machine.</summary>
+    OtherBoot,
 }

@@ -4,6 +4,7 @@ using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
+using Dcron.Core.Work;
 
 namespace Dcron.Actors.Scheduler.Partitions;
 
@@ -51,9 +52,17 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
 
     private static string PlaceOf(JobDefinition line) => $"{line.Crontab!.File}:{line.Crontab.Line}";
 
-    private static string Describe(Duplicate duplicate) => $"{PlaceOf(duplicate.Line)}: duplicate of the job {duplicate.Of}, "
-        + (duplicate.Yields ? "which runs instead of this line" : "and both run, because several machines have this line")
-        + ". Delete that job, or remove the line";
+    private static string Describe(Duplicate duplicate)
+    {
+        var effect = duplicate switch
+        {
+            { Yields: true } => "which runs instead of this line",
+            { Kind: Duplication.UnknownAccount } => "and both run, because several users have this line and the job names none",
+            { Kind: Duplication.OtherBoot } => "and both run when the whole cluster starts",
+            _ => "and both run, because several machines have this line",
+        };
+        return $"{PlaceOf(duplicate.Line)}: duplicate of the job {duplicate.Of}, {effect}. Delete that job, or remove the line";
+    }
 
     // A machine under maintenance still needs what it starts at boot.
     private LinePause? PauseOf(JobState job) => job.Pause is { } pause ? new(job.Name, pause)
@@ -70,16 +79,20 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
 
     private IEnumerable<Duplicate> Duplicates()
     {
-        foreach (var line in node.Declaration.Lines.Select(declared => declared.Job))
+        var isOnlyNode = node.Node.Name == partition.Settings.NodeName && partition.Nodes.Eligible.All(other => other.Name == node.Node.Name);
+        foreach (var equal in node.Declaration.Lines.Select(declared => declared.Job).GroupBy(ImportedLines.KeyOf))
         {
-            if (ImportedLines.KeyOf(line) is not { } key) continue;
-            foreach (var id in partition.Crontabs.OrdinaryJobsLike(key))
+            if (equal.Key is not { } key || partition.Crontabs.OrdinaryJobsLike(key) is not { Count: > 0 } imports) continue;
+            var site = new LineSite(node.Node, node.Declaration.Host, isOnlyNode, equal.DistinctBy(line => ((ShellWork)line.Work).User).Count() > 1);
+            // One imported job must not stop a line such as log rotation on every machine.
+            var isOnOneMachine = partition.Crontabs.NodesWith(key).Count == 1;
+            foreach (var line in equal)
             {
-                var kind = ImportedLines.Compare(line, partition.Jobs.Find(id)!, node.Node, node.Declaration.Host);
-                if (kind == Duplication.None) continue;
-                // One imported job must not stop a line such as log rotation on every machine.
-                yield return new Duplicate(line, id, kind, Yields: kind == Duplication.Certain || partition.Crontabs.NodesWith(key).Count == 1);
-                break;
+                var found = from id in imports
+                            let kind = ImportedLines.Compare(line, partition.Jobs.Find(id)!, site)
+                            where kind != Duplication.None
+                            select new Duplicate(line, id, kind, Yields: kind == Duplication.Certain || (kind == Duplication.UnknownMachine && isOnOneMachine));
+                if (found.MaxBy(duplicate => duplicate.Yields) is { } best) yield return best;
             }
         }
     }

@@ -1,0 +1,56 @@
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Tests.Simulation.Crontabs;
+
+public sealed class DuplicateLinesSpec : IDisposable
+{
+    private static readonly Line Tick = new("tick", "*/20 * * * * *");
+    private static readonly JobId Id = Tick.IdOn("a");
+
+    private readonly CrontabWorld world = new();
+
+    public void Dispose() => world.Dispose();
+
+    [Theory]
+    [InlineData("s", 1, "which runs instead of this line")]
+    [InlineData("a", 2, "and both run when the whole cluster starts")]
+    public void A_reboot_line_yields_to_its_import_only_on_the_schedulers_node_without_others(string node, int starts, string effect)
+    {
+        var vpn = new Line("vpn", "@reboot");
+        var machine = world.Add(node, vpn);
+        world.Run(12);
+        world.Ask(new JobCommand.Put(vpn.On(node).Job with { Name = JobId.Of("imported"), Crontab = null }));
+        world.Run(2);
+        Assert.Contains(effect, Assert.Single(machine.Problems));
+
+        machine.LosePower();
+        machine.Start();
+        world.Run(3);
+
+        Assert.Equal(starts, world.Seconds(vpn.IdOn(node)).Length);
+    }
+
+    [Theory]
+    [InlineData("a:/etc/cron.d/app", 2, true)]
+    [InlineData(null, 1, true)]
+    [InlineData(null, 2, false)]
+    public void A_line_yields_to_its_import_only_on_the_machine_that_it_came_from(string? source, int machines, bool yields)
+    {
+        var imported = Tick.On("a").Job with { Name = JobId.Of("imported"), Crontab = null };
+        var a = world.Add("a", Tick);
+        if (machines > 1) world.Add("b", Tick);
+        world.Run(2);
+        world.Ask(new JobCommand.Put(source is null ? imported : imported with { Labels = imported.Labels.Add("crontab-source", source) }));
+        world.Run(20);
+        Assert.StartsWith("/etc/cron.d/app:1: duplicate of the job imported", Assert.Single(a.Problems));
+
+        world.Ask(new JobCommand.Delete(imported.Name));
+        world.Run(20);
+
+        Assert.Equal([20], world.Seconds(imported.Name));
+        Assert.Equal(yields ? [40] : [20, 40], world.Seconds(Id));
+        Assert.Equal(2 * (machines - 1), world.Seconds(Tick.IdOn("b")).Length);
+        Assert.Empty(a.Problems);
+    }
+}

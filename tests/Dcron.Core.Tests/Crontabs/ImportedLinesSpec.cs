@@ -1,0 +1,55 @@
+using System.Collections.Immutable;
+using Dcron.Core.Crontabs;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Rules;
+
+namespace Dcron.Core.Tests.Crontabs;
+
+/// <summary>The same text, once imported and once watched as alice's crontab on web1.</summary>
+public sealed class ImportedLinesSpec
+{
+    private const string AlicesFile = "web1:/var/spool/cron/crontabs/alice";
+
+    private static readonly NodeInfo Node = new("web1", new Incarnation(1), ImmutableSortedDictionary<string, string>.Empty);
+
+    [Theory]
+    [InlineData("30 4 * * * backup.sh")]
+    [InlineData("00  04\t* * mon-fri   backup.sh  ")]
+    [InlineData("*/5 1-5,22 1 * 7 backup.sh")]
+    [InlineData("0 0 */2 * 1 backup.sh")]
+    [InlineData("@daily -n backup.sh")]
+    [InlineData("@reboot backup.sh")]
+    [InlineData(@"@daily tar cf $(date +\%F).tar .%input")]
+    [InlineData(@"@daily find . -name '*\\.log' -exec rm {} \\;")]
+    public void A_line_has_the_key_of_its_import(string text) =>
+        Assert.Equal(ImportedLines.KeyOf(Import(text, user: null)), ImportedLines.KeyOf(new EditedCrontab().Job(text)));
+
+    [Theory]
+    [InlineData("@daily", null, "web1:/tmp/saved", true, false, Duplication.Certain)]
+    [InlineData("@daily", null, "web2:/tmp/saved", false, false, Duplication.None)]
+    [InlineData("@daily", null, "", false, false, Duplication.UnknownMachine)]
+    [InlineData("@daily", "bob", "web1:/tmp/saved", true, true, Duplication.None)]
+    [InlineData("@daily", "alice", "web1:/tmp/saved", true, true, Duplication.Certain)]
+    [InlineData("@daily", null, "web1:/tmp/saved", true, true, Duplication.UnknownAccount)]
+    [InlineData("@daily", null, AlicesFile + "2", true, true, Duplication.UnknownAccount)]
+    [InlineData("@daily", null, AlicesFile, true, true, Duplication.Certain)]
+    [InlineData("@daily", null, AlicesFile + " prefix=x", true, true, Duplication.Certain)]
+    [InlineData("@reboot", "alice", AlicesFile, true, false, Duplication.Certain)]
+    [InlineData("@reboot", "alice", AlicesFile, false, false, Duplication.OtherBoot)]
+    public void An_import_replaces_only_the_line_that_it_stands_for(
+        string schedule, string? user, string source, bool isOnlyNode, bool hasOtherAccounts, Duplication expected)
+    {
+        var text = $"{schedule} ./backup.sh";
+        var job = Import(text, user);
+        job = job with { Labels = job.Labels.Add(ImportRecord.SourceLabel, source) };
+        var imported = new JobState { Definition = job, Revision = 1, CreatedAt = default, UpdatedAt = default, Cursor = default };
+        var site = new LineSite(Node, "web1", isOnlyNode, hasOtherAccounts);
+
+        Assert.Equal(expected, ImportedLines.Compare(new EditedCrontab().Job(text), imported, site));
+    }
+
+    private static JobDefinition Import(string text, string? user) =>
+        Assert.Single(CrontabReader.Read(text, new CrontabOptions { User = user, System = false }).Jobs).Definition;
+}
