@@ -9,6 +9,7 @@ using Dcron.Actors.Settings;
 using Dcron.Core.Crontabs;
 using Dcron.Core.Nodes;
 using Dcron.Runners.Platform;
+using Dcron.Runners.Shell.Shim;
 
 namespace Dcron.Actors;
 
@@ -35,10 +36,26 @@ public static class CrontabHosting
                 var boot = BootId.Current(clock, new BootClock());
                 crontabs.Planner = system.ActorOf(Props.Create(() => new LocalPlannerActor(settings, node, crontabs, store, boot, clock)), "planner");
                 // Its work never moves to another node, so it needs neither a fence nor a short lease.
-                var own = settings with { StartsFile = Path.Combine(folder, "local.starts"), IsOnlyScheduler = true, Warrant = TimeSpan.FromDays(1) };
+                var own = InFolder(settings, folder) with { IsOnlyScheduler = true, Warrant = TimeSpan.FromDays(1) };
                 StartExecutor(system, own, self, crontabs, clock);
                 _ = Task.Run(() => ScanAsync(watch, crontabs, system, clock));
             });
+
+    /// <summary>For a node that has stopped watching crontabs. The shim of a line that was running would otherwise wait for it forever.</summary>
+    /// <returns>Whether there was such a shim.</returns>
+    public static bool ReleaseLocalShims(DcronSettings settings, string folder)
+    {
+        if (!Directory.Exists(folder)) return false;
+        var released = 0;
+        LocalStore.Try(() =>
+        {
+            using var ownership = LocalStore.Own(folder);
+            released = Shims.ReleaseAll(InFolder(settings, folder).ShimFolder!);
+        });
+        return released > 0;
+    }
+
+    private static DcronSettings InFolder(DcronSettings settings, string folder) => settings with { StartsFile = Path.Combine(folder, "local.starts") };
 
     private static LocalStore OpenStore(string folder, ILoggingAdapter log)
     {
@@ -66,7 +83,7 @@ public static class CrontabHosting
         }
     }
 
-    private static async Task ScanAsync(Func<ICrontabWatcher> watch, NodeCrontabs crontabs, ActorSystem system, TimeProvider clock)
+    internal static async Task ScanAsync(Func<ICrontabWatcher> watch, NodeCrontabs crontabs, ActorSystem system, TimeProvider clock)
     {
         ICrontabWatcher? watcher = null;
         using var timer = new PeriodicTimer(ScanEvery, clock);

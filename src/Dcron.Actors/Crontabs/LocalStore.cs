@@ -20,7 +20,7 @@ internal sealed class LocalStore : IDisposable
     {
         StateFile = Path.Combine(folder, "state");
         PrivateFile.CreateFolder(folder);
-        ownership = new FileStream(Path.Combine(folder, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+        ownership = Own(folder);
         outbox = new LocalOutbox(Path.Combine(folder, "outbox"), warn);
         if (File.Exists(StateFile) && Try(() => state = LocalFiles.DecodeState(File.ReadAllBytes(StateFile))) is { } cause)
             warn($"Cannot read {StateFile}, so crontab lines begin anew, and are not paused until this node reaches the scheduler: {cause}");
@@ -33,6 +33,9 @@ internal sealed class LocalStore : IDisposable
     {
         get { lock (gate) return state; }
     }
+
+    /// <exception cref="IOException">Another process of this node is running.</exception>
+    public static FileStream Own(string folder) => new(Path.Combine(folder, "lock"), FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
 
     /// <summary>Runs a file operation. Returns why it failed; null: it succeeded.</summary>
     public static string? Try(Action operation)

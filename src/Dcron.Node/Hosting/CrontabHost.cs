@@ -25,9 +25,15 @@ internal sealed class CrontabHost : IAsyncDisposable
     /// <summary>Null: the node watches no crontab.</summary>
     public static async Task<CrontabHost?> StartAsync(NodeConfig config, Reloader reloader, ILogger log)
     {
-        if (!config.Crontabs.WatchesAny) return null;
-        var (builder, crontabs, clock) = (Host.CreateEmptyApplicationBuilder(null), new NodeCrontabs(), TimeProvider.System);
         var folder = Path.GetFullPath(Path.Combine(config.DataDir, $"{config.Name}.crontabs"));
+        if (!config.Crontabs.WatchesAny)
+        {
+            if (CrontabHosting.ReleaseLocalShims(config.ActorSettings, folder))
+                log.Warning("This node has stopped watching crontabs. Lines that were running continue, but their results will not be recorded");
+            return null;
+        }
+
+        var (builder, crontabs, clock) = (Host.CreateEmptyApplicationBuilder(null), new NodeCrontabs(), TimeProvider.System);
         builder.Services
             .Configure<HostOptions>(options => options.ShutdownTimeout = config.DrainTimeout + NodeHost.ShutdownMargin)
             .AddSingleton(reloader.OfProcess)

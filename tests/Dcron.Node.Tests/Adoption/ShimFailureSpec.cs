@@ -114,6 +114,18 @@ public sealed class ShimFailureSpec : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_released_shim_lets_its_commands_finish_and_then_ends()
+    {
+        await CrashUnderCommandAsync();
+
+        Assert.Equal(1, Shims.ReleaseAll(machine.Options.SocketFolder!));
+        Gates.Open("job");
+
+        await Gates.UntilEndedAsync("job");
+        await machine.Shims.UntilNoneAsync();
+    }
+
+    [Fact]
     public async Task A_stray_sigterm_ends_nothing_while_the_node_is_attached()
     {
         var node = await machine.StartAsync();

@@ -69,12 +69,15 @@ restores_cron() {
 
 long_line_ends() { touch /root/go && until_true test -e /root/ended; }
 
+has_one_shim() { [[ $(cat /proc/[0-9]*/comm 2>/dev/null | grep --count --line-regexp dcron-shim) == 1 ]]; }
+
 swap_to_cron() {
   check 'Dcron runs a minute' starts_long_line
   check 'cron then replaces dcron-cron' restores_cron
   check "cron's crontab reads what Dcron's wrote" crontab_is_unchanged
   check 'cron runs the next minute' next_minute
   check 'a running line survives the return to cron' long_line_ends
+  check "only the new node's shim remains" until_true has_one_shim
   check 'no minute ran twice' no_minute_twice
   check '@reboot is not repeated by cron' has_booted 2
 }

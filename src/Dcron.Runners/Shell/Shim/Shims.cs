@@ -73,6 +73,15 @@ public sealed class Shims
         }
     }
 
+    /// <summary>Lets shims that nobody will attach to exit when their commands have ended. Their results are dropped.</summary>
+    /// <returns>How many there were.</returns>
+    public static int ReleaseAll(string socketFolder)
+    {
+        var sockets = ShimSocket.In(socketFolder);
+        foreach (var socket in sockets) File.Delete(socket.Path);
+        return sockets.Count(socket => socket.Shim.IsAlive);
+    }
+
     /// <summary>Attaches to the shims of earlier processes, and starts this one's. The caller holds the lock of the node's start ledger.</summary>
     public async Task OpenAsync()
     {
