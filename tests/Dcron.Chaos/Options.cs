@@ -15,7 +15,7 @@ internal sealed record Options
           --storm          five nodes of which three schedule; what ends is started again after a second, and the next fault strikes after 4 to
                            10 s whether the last is over or not, at times two at once. Without --only: kill crash stop cut
           --loopback       plain processes on 127.0.0.0/8, without faults of the network
-          --crontabs       two executors also watch a crontab with a plain line and a once line
+          --no-crontabs    no executor watches a crontab, as a dcrond before 0.3.0 needs
           --open           nodes without certificates and authentication; by default dcrond init and dcrond join set them up
           --keep           keep the logs of a run without violations too
           --orphans MODE   adopt, or kill for a dcrond that cannot adopt commands (adopt)
@@ -44,7 +44,7 @@ internal sealed record Options
 
     public bool Open { get; init; }
 
-    public bool Crontabs { get; init; }
+    public bool Crontabs { get; init; } = true;
 
     public bool Keep { get; init; }
 
@@ -56,7 +56,7 @@ internal sealed record Options
     public string Repeat => $"./build.sh chaos --minutes {Minutes} --seed {Seed} --store {Store} --jobs {Jobs} --orphans {Orphans}"
         + (Only is null ? "" : $" --only {string.Join(',', Only.DefaultIfEmpty("none"))}")
         + $"{(Together ? " --together" : "")}{(Storm ? " --storm" : "")}{(Loopback ? " --loopback" : "")}{(Open ? " --open" : "")}"
-        + (Crontabs ? " --crontabs" : "");
+        + (Crontabs ? "" : " --no-crontabs");
 
     /// <exception cref="FormatException">An option is unknown, or has no acceptable value; the message names it.</exception>
     public static Options Parse(IReadOnlyList<string> arguments, IReadOnlyList<string> faults)
@@ -70,7 +70,7 @@ internal sealed record Options
                 "--together" => options with { Together = true },
                 "--storm" => options with { Storm = true, Only = options.Only ?? ["kill", "crash", "stop", "cut"] },
                 "--loopback" => options with { Loopback = true },
-                "--crontabs" => options with { Crontabs = true },
+                "--no-crontabs" => options with { Crontabs = false },
                 "--open" => options with { Open = true },
                 "--keep" => options with { Keep = true },
                 "--minutes" => options with { Minutes = Number(name, Value(), 0.1, 24 * 60) },
