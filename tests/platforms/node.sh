@@ -29,14 +29,18 @@ until_true() {
 }
 
 start_node() {
-  "${inside[@]}" dcrond --set dcron.data-dir=/tmp/data --set dcron.executor.orphans=adopt --set dcron.executor.return-grace=10m &
+  "${inside[@]}" dcrond --set dcron.data-dir=/tmp/data --set dcron.executor.orphans=adopt --set dcron.executor.return-grace=10m \
+    --set dcron.crontabs.system=/tmp/crontab &
   node=$!
   until_true api health/ready
 }
 
 has_result() { api "api/executions/$execution" | jq -e '.outcome and .attempts[0].output'; }
 
+# A watched line depends on the platform's stat layout, and starts through the PAM wrapper.
+echo '@reboot root uname -m >/tmp/line' >"$root/tmp/crontab"
 start_node
+until_true grep --line-regexp "$machine" "$root/tmp/line"
 grep --max-count 1 "$libc" "/proc/$node/maps"
 command='uname -m; touch /tmp/began; until [ -e /tmp/go ]; do sleep 1; done; echo after; exit 3'
 until_true api api/jobs/one --request PUT --json "{\"schedule\": \"@manually\", \"work\": {\"kind\": \"shell\", \"command\": \"$command\"}}"

@@ -42,10 +42,10 @@ passed=0 failed=0
 check() {
   if timeout 900 unshare --user --map-root-user --mount --pid --net --fork --mount-proc --kill-child \
     bash tests/platforms/node.sh "$work/$1" "$layouts/$1" "$2" "$3" >"$work/$1.log" 2>&1; then
-    echo "ok the $1 build runs a command across a crash of its node"
+    echo "ok the $1 build runs a crontab line, and a command across a crash of its node"
     passed=$((passed + 1))
   else
-    echo "FAILED the $1 build runs a command across a crash of its node; see $work/$1.log"
+    echo "FAILED the $1 build runs a crontab line, and a command across a crash of its node; see $work/$1.log"
     failed=$((failed + 1))
   fi
 }
