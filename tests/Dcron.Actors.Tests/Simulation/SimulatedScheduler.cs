@@ -4,6 +4,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
 using Dcron.Actors.Scheduler.Partitions;
 using Dcron.Actors.Settings;
+using Dcron.Actors.Upgrades;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
@@ -27,8 +28,9 @@ internal sealed class SimulatedScheduler
 
     /// <param name="calendars">What of the journal is about calendars; no event depends on them once it is there.</param>
     public SimulatedScheduler(long term, List<PartitionEvents> journal, List<CalendarEntry> calendars, List<PauseRules> pauses, DependencyGraph follows,
-        DateTimeOffset now)
+        DateTimeOffset now, FormatGate? formats = null)
     {
+        Partition = new(Settings, Log, options: new PartitionOptions(formats));
         (Term, this.journal, this.calendars, this.pauses) = (term, journal, calendars, pauses);
         self = new Mailbox("partition", _ => { });
         foreach (var entry in journal) Partition.Recover(entry);
@@ -48,7 +50,7 @@ internal sealed class SimulatedScheduler
 
     public long Term { get; }
 
-    public Partition Partition { get; } = new(Settings, Log);
+    public Partition Partition { get; }
 
     public void Tell(object message) => inbox.Add(message);
 

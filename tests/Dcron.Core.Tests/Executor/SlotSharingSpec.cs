@@ -35,6 +35,24 @@ public sealed class SlotSharingSpec
     }
 
     [Fact]
+    public void Starts_a_crontab_line_while_the_many_lines_of_another_account_hang()
+    {
+        var story = new SlotsStory(Default);
+        for (var i = 0; i < 1000; i++) StartLine($"hung-{i}", "mallory");
+
+        StartLine("healthy", "alice");
+
+        Assert.Equal("healthy", JobOf(story.Running[^1]));
+        Assert.Contains("crontab lines of mallory hold 160", story.Ledger.WaitReason(JobId.Of("hung-999"), "n1"));
+
+        void StartLine(string job, string user)
+        {
+            story.Arm(story.Attempt(job, Trigger.Schedule) with { Work = new ShellWork { Command = "true", User = user }, LineDigest = "digest" });
+            story.Start();
+        }
+    }
+
+    [Fact]
     public void Lets_a_healthy_job_overlap_itself_while_another_hangs()
     {
         var story = new SlotsStory(Default);

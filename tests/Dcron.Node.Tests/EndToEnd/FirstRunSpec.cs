@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 
 namespace Dcron.Node.Tests.EndToEnd;
 
@@ -23,6 +24,7 @@ public sealed class FirstRunSpec
         await node.UntilAsync("the log says what was loaded, and that the node is ready", () =>
             node.Process.Log.Contains("Loaded 9 jobs", StringComparison.Ordinal)
             && node.Process.Log.Contains("dcron is ready: http://127.0.0.1:", StringComparison.Ordinal));
+        Assert.Matches($"Loaded 9 jobs from .?{Regex.Escape(Example())}.* Time zone: .?UTC", node.Process.Log);
         Assert.Equal(9, await CountAsync(node));
 
         await node.DcronAsync("job", "delete", "hello");

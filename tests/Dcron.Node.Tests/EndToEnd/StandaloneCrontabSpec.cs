@@ -35,7 +35,7 @@ public sealed class StandaloneCrontabSpec : IAsyncDisposable
         await File.WriteAllTextAsync(file, "@every 1s exit 3\n");
         await node.SaysAsync("which ended as Failed (");
 
-        Assert.Matches(@"Failed \([^)]*code 3\)", node.Said);
+        Assert.Matches(@"(?s)hello from 54321.*Failed \([^)]*code 3\)", node.Out);
         await node.SaysAsync("dcron is ready");
         using var http = new HttpClient { BaseAddress = new Uri($"http://127.0.0.1:{ports[0]}") };
         await Until.SeenAsync("the job has the zone", () => http.GetStringAsync("/api/jobs"), jobs => jobs.Contains("Asia/Tokyo", StringComparison.Ordinal));

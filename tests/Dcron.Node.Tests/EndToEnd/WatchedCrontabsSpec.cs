@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
 using System.Text.Json.Nodes;
 using Dcron.Node.Tests.Cli;
 using Dcron.Node.Tests.Hosting.Trust;
@@ -12,6 +13,7 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
 {
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-watch-").FullName;
     private readonly List<TestNode> nodes = [];
+    private readonly Socket systemd = new(AddressFamily.Unix, SocketType.Dgram, ProtocolType.Unspecified);
 
     private TestNode Scheduler => nodes[0];
 
@@ -22,10 +24,12 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         var ports = FreePorts.Next(4);
         using var occupant = new TcpListener(IPAddress.Loopback, ports[0]);
         occupant.Start();
+        systemd.Bind(new UnixDomainSocketEndPoint(Path.Combine(folder, "a.notify")));
         Start("a", ports[0], ports[1], "single.conf");
         var x = Start("x", ports[2], ports[3], "executor.conf", $"akka.cluster.seed-nodes=akka.tcp://dcron@127.0.0.1:{ports[0]}");
         await UntilAsync("plain lines run offline", () => Runs("plain", "a").Count > 0 && Runs("plain", "x").Count > 0 && Runs("boot", "x").Count > 0);
         Assert.Empty(Runs("shared"));
+        await UntilAsync("the boot can go on without the cluster", () => systemd.Available > 0);
 
         occupant.Stop();
         await Scheduler.UntilReadyAsync();
@@ -50,8 +54,18 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
         Deploy("a", "v2");
         await UntilAsync("the new once line runs", () => Runs("shared", "v2").Count > 0);
         await UntilAsync("x is linked again", async () => (await RunCliAsync($"run {plain} --wait")).ExitCode == 0);
-        TestMachine.Done(await RunCliAsync($"job pause {plain}"));
-        Assert.Equal(0, await x.TerminateAsync(Until.Patience));
+
+        File.Delete(FileOf("a"));
+        await UntilAsync("the linked executor runs the once line", () => Runs("shared", "x v2").Count > 0);
+
+        // The watched jobs exist in the cluster that a backup is restored into, and take their pauses from it.
+        foreach (var command in new[] { $"job pause {plain}", $"backup create {folder}/backup", $"job resume {plain}", $"backup restore {folder}/backup" })
+            TestMachine.Done(await RunCliAsync(command));
+        Assert.NotNull(JsonNode.Parse(await Scheduler.Http.GetStringAsync($"/api/jobs/{plain}"))!["paused"]);
+
+        foreach (var node in new[] { x, Scheduler }) Assert.Equal(0, await node.TerminateAsync(Until.Patience));
+        // The cluster's host also stops when the node only retries, and systemd would then end the service.
+        Assert.Equal(["READY=1"], Notifications().Distinct());
         Assert.Single(Runs("boot", "x"));
         Assert.Distinct(Runs(""));
     }
@@ -59,14 +73,22 @@ public sealed class WatchedCrontabsSpec : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         foreach (var node in nodes) await node.DisposeAsync();
+        systemd.Dispose();
         await Folders.DeleteAsync(folder);
+    }
+
+    private IEnumerable<string> Notifications()
+    {
+        var buffer = new byte[256];
+        while (systemd.Available > 0) yield return Encoding.UTF8.GetString(buffer, 0, systemd.Receive(buffer));
     }
 
     private TestNode Start(string name, int port, int httpPort, string conf, params string[] settings)
     {
         Deploy(name, "v1");
         string[] all = [$"dcron.crontabs.system={FileOf(name)}", "dcron.executor.orphans=adopt", .. settings];
-        nodes.Add(TestNode.Start(name, port, httpPort, Path.Combine(folder, name), all, TestNode.Conf(conf)));
+        Dictionary<string, string> variables = nodes.Count > 0 ? [] : new() { ["NOTIFY_SOCKET"] = Path.Combine(folder, "a.notify") };
+        nodes.Add(TestNode.Start(name, port, httpPort, Path.Combine(folder, name), all, variables, TestNode.Conf(conf)));
         return nodes[^1];
     }
 

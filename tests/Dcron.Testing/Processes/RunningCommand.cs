@@ -27,6 +27,9 @@ public sealed class RunningCommand : IAsyncDisposable
     /// <summary>Standard output and error so far, in the order of their arrival.</summary>
     public string Said => string.Concat(lines.Select(line => line.Text));
 
+    /// <summary>Standard output so far.</summary>
+    public string Out => TextOf(isError: false);
+
     /// <summary>Waits until it has written this, and fails as soon as it never will.</summary>
     public async Task SaysAsync(string text)
     {

@@ -1,5 +1,6 @@
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Scheduler;
+using Dcron.Actors.Upgrades;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -27,6 +28,9 @@ internal sealed class CrontabWorld : IDisposable
     public DateTimeOffset Now { get; set; } = Origin.AddMilliseconds(100);
 
     public SimulatedScheduler Scheduler { get; private set; }
+
+    /// <summary>For the next scheduler. Null: every storage format is allowed.</summary>
+    public FormatGate? Formats { get; set; }
 
     public List<Machine> Machines { get; } = [];
 
@@ -116,5 +120,5 @@ internal sealed class CrontabWorld : IDisposable
     public void CheckRecovery() =>
         Assert.Equal(SimulatedScheduler.Describe(Scheduler.Partition), SimulatedScheduler.Describe(NewScheduler(Scheduler.Term).Partition));
 
-    private SimulatedScheduler NewScheduler(long term) => new(term, journal, [], pauses, new DependencyGraph(), Now);
+    private SimulatedScheduler NewScheduler(long term) => new(term, journal, [], pauses, new DependencyGraph(), Now, Formats);
 }

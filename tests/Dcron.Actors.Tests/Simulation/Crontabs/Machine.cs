@@ -45,6 +45,8 @@ internal sealed class Machine(string name, CrontabWorld world)
 
     public bool IsOnline { get; private set; } = true;
 
+    public bool IsDiskFull { get; set; }
+
     public bool LosesNextAnswer { get; set; }
 
     /// <summary>The next round that changes anything is saved, but the process dies before it acts.</summary>
@@ -113,7 +115,7 @@ internal sealed class Machine(string name, CrontabWorld world)
         if (!round.Results.IsEmpty) outbox.Add(round.Results.ToProto().ToCore());
         if (round.HasChanged)
         {
-            Saved = planner.State;
+            Saved = IsDiskFull ? null : planner.State;
             sync.NoteNews();
             if (CrashesAfterSaving)
             {
@@ -134,7 +136,7 @@ internal sealed class Machine(string name, CrontabWorld world)
         recorded = Math.Max(recorded, (int)sync.RecordedThrough);
         var entries = outbox.Skip(recorded).Take(EntriesPerReport).ToList();
         var head = new OutboxHead(LocalResults.Concat(entries), recorded + entries.Count, 0, recorded + entries.Count == outbox.Count);
-        var report = CrontabExchange.Admit(sync.Report(current, planner, head, isSaved: true, Clock).ToProto().ToCore(), name);
+        var report = CrontabExchange.Admit(sync.Report(current, planner, head, isSaved: Saved is not null, Clock).ToProto().ToCore(), name);
         world.Scheduler.Tell(new CrontabsReported(member!.Node, report, 1, new Mailbox("link", answer =>
         {
             var orders = ((CrontabsAnswered)answer).Orders;

@@ -37,6 +37,19 @@ public sealed class OnceLinesSpec : IDisposable
     }
 
     [Fact]
+    public void A_rolling_deploy_of_a_new_schedule_keeps_the_job_and_switches_with_the_majority()
+    {
+        foreach (var machine in world.Machines.Take(3))
+        {
+            machine.Write(Old with { Schedule = "8/10 * * * * *" });
+            world.Run(20);
+        }
+
+        Assert.Equal([10, 20, 28, 38, 48, 58], world.Seconds(Id));
+        Assert.Equal(6, world.Job(Id)!.Counters.Succeeded);
+    }
+
+    [Fact]
     public void An_attempt_whose_line_changed_while_it_was_armed_moves_even_if_the_scheduler_dies()
     {
         var armed = world.Machines.Single(machine => machine.Name == world.Job(Id)!.Open[0].Attempts[0].Id.Node);

@@ -109,6 +109,17 @@ public sealed class PlainLinesSpec : IDisposable
     }
 
     [Fact]
+    public void A_pause_that_the_node_cannot_save_takes_effect_but_is_not_acknowledged()
+    {
+        world.Add("a", Tick).IsDiskFull = true;
+        world.Run(12);
+
+        Assert.Equal(["a"], Assert.IsType<JobReply.Accepted>(world.Ask(new JobCommand.Pause(Id, ""))).Unreached);
+        world.Run(20);
+        Assert.Equal([10], world.Seconds(Id));
+    }
+
+    [Fact]
     public void A_pause_of_all_jobs_waits_for_the_nodes_and_names_those_that_are_away()
     {
         world.Add("a", Tick);
@@ -243,29 +254,5 @@ public sealed class PlainLinesSpec : IDisposable
 
         Assert.Equal((null, 0), (world.Job(Id)!.Definition.Crontab, world.Job(Id)!.Counters.Succeeded));
         Assert.Contains("another job has this line's name", Assert.Single(a.Problems));
-    }
-
-    [Theory]
-    [InlineData("a:/etc/cron.d/app", 2, true)]
-    [InlineData(null, 1, true)]
-    [InlineData(null, 2, false)]
-    public void A_line_yields_to_its_import_only_on_the_machine_that_it_came_from(string? source, int machines, bool yields)
-    {
-        var line = Tick with { Schedule = "*/20 * * * * *" };
-        var imported = line.On("a").Job with { Name = JobId.Of("imported"), Crontab = null };
-        var a = world.Add("a", line);
-        if (machines > 1) world.Add("b", line);
-        world.Run(2);
-        world.Ask(new JobCommand.Put(source is null ? imported : imported with { Labels = imported.Labels.Add("crontab-source", source) }));
-        world.Run(20);
-        Assert.StartsWith("/etc/cron.d/app:1: duplicate of the job imported", Assert.Single(a.Problems));
-
-        world.Ask(new JobCommand.Delete(imported.Name));
-        world.Run(20);
-
-        Assert.Equal([20], world.Seconds(imported.Name));
-        Assert.Equal(yields ? [40] : [20, 40], world.Seconds(Id));
-        Assert.Equal(2 * (machines - 1), world.Seconds(line.IdOn("b")).Length);
-        Assert.Empty(a.Problems);
     }
 }

@@ -1,0 +1,39 @@
+using Dcron.Actors.Upgrades;
+using Dcron.Core.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
+
+namespace Dcron.Actors.Tests.Simulation.Crontabs;
+
+/// <summary>An earlier release would take a watched line for an ordinary job, so the store must refuse that release before it gets one.</summary>
+public sealed class HeldBackFormatSpec : IFormatMark
+{
+    private StoreFormat format = StoreFormat.V2;
+
+    Task<StoreFormat> IFormatMark.ReadFormatAsync(CancellationToken cancel) => Task.FromResult(format);
+
+    Task IFormatMark.RaiseFormatAsync(StoreFormat format, CancellationToken cancel) => Task.FromResult(this.format = format);
+
+    [Fact]
+    public async Task Plain_lines_run_without_being_stored_until_the_format_is_raised_and_their_history_follows()
+    {
+        var (plain, once) = (new Line("plain", "*/10 * * * * *"), new Line("once", "*/10 * * * * *") { IsOnce = true });
+        HashSet<string> roles = ["scheduler", "name:old"];
+        var gate = new FormatGate(this, () => [roles], NullLogger.Instance, TimeProvider.System);
+        using var world = new CrontabWorld { Formats = gate };
+        world.FailOver();
+        var a = world.Add("a", plain, once);
+        world.Run(35);
+
+        Assert.Equal((StoreFormat.V2, 3), (format, world.Starts.Count));
+        Assert.Empty(world.Events);
+        Assert.Contains("storage format 3 is held back by old", Assert.Single(a.Problems));
+
+        roles.Add("setting:formats-3=on");
+        Assert.True(await gate.PassAsync(StoreFormat.V3));
+        world.Run(10);
+
+        Assert.Equal((StoreFormat.V3, 4), (format, world.Job(plain.IdOn("a"))!.Counters.Succeeded));
+        Assert.Equal([40], world.Seconds(once.IdOn("a")));
+        Assert.Empty(a.Problems);
+    }
+}
