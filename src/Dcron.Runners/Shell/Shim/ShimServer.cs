@@ -33,7 +33,7 @@ internal sealed class ShimServer(TimeProvider clock, IBootClock bootClock)
     private ITimer? tick;
     private bool isTicking;
     private bool isConfirmed;
-    private long heardAt;
+    private long heardAt = long.MinValue;
     private long terminatedAt;
     private volatile bool isTerminated;
 
