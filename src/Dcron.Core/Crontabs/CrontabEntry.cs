@@ -171,13 +171,28 @@ internal sealed partial record CrontabEntry(string Schedule, string[]? Fields, s
     {
         var sixth = Take(ref rest);
         if (!IsTimeField(sixth) || rest.Length == 0) return null;
-        var meant = $"If you meant six fields, write '{string.Join(' ', schedule.Skip(1).Append(sixth).Append(rest))}'";
+        var meant = AdviseOnSixFields([.. schedule, sixth], rest);
         return system
             ? (CrontabSeverity.Error,
                 $"'{sixth}' is in the user column but looks like a sixth time field; a crontab has five, with no seconds field. {meant}")
             : (CrontabSeverity.Warning,
                 $"a crontab line has five time fields, with no seconds field: "
                 + $"this line has the schedule '{string.Join(' ', schedule)}' and runs '{sixth} {rest}'. {meant}");
+    }
+
+    // Dropping the first field is wrong for AWS, whose last is the year, and for Quartz's numbers of weekdays.
+    private static string AdviseOnSixFields(string[] fields, string rest)
+    {
+        var afterYear = rest;
+        var (dialect, translation, command) =
+            QuartzCron.FromAws(fields) is { } aws ? ("an AWS", aws, rest)
+            : QuartzCron.From([.. fields, Take(ref afterYear)]) is { } withYear ? ("a Quartz", withYear, afterYear)
+            : ("a Quartz", QuartzCron.From(fields), rest);
+        // A weekday 0 has no translation: it is from a dialect with cron's numbers, such as Spring's.
+        if (translation?.Text is not { } text) return $"If you meant six fields, write '{string.Join(' ', fields[1..])} {rest}'";
+        return translation.Years == "*" && CronFields.Split(text).Length == 5
+            ? $"If this is {dialect} cron expression, write '{text} {command}'"
+            : $"If this is {dialect} cron expression, a crontab cannot hold its seconds or years; create the job with 'dcron job create'";
     }
 
     // BSD: user, user:group, user/class.

@@ -54,13 +54,16 @@ internal sealed record Translation(string? Text)
         return true;
     }
 
-    // Cronos needs a start before a step, and rejects a step that leaves the field, as in 0/60.
+    // Cronos needs a start before a step, and rejects a step that leaves the field, as in 0/60. A crontab also needs an end.
     private static string Spell(string item, int position)
     {
         if (item.Split('/') is not [var range, var by] || !int.TryParse(by, NumberStyles.None, CultureInfo.InvariantCulture, out var step)) return item;
         var (_, first, last) = CronFields.Known[position];
         if (range.Length == 0) range = "*";
-        return step <= last ? $"{range}/{by}" : range == "*" ? $"{first}" : range.Split('-')[0];
+        if (step > last) return range == "*" ? $"{first}" : range.Split('-')[0];
+        if (position < 5 && int.TryParse(range, NumberStyles.None, CultureInfo.InvariantCulture, out var start))
+            range = start == first ? "*" : $"{start}-{last}";
+        return $"{range}/{by}";
     }
 
     private (int First, int Last)? YearRange()

@@ -49,6 +49,16 @@ public sealed class CrontabFormatSpec
         Assert.DoesNotContain(import.Jobs, job => job.Line == import.Notes[0].Line);
     }
 
+    [Theory]
+    [InlineData("0 12 * * ? * /opt/x", "an AWS cron expression, write '0 12 * * * /opt/x'")]
+    [InlineData("5/15 0/2 * * ? * /opt/x", "write '5-59/15 */2 * * * /opt/x'")]
+    [InlineData("0 0 9 ? * 2-6 /opt/x", "a Quartz cron expression, write '0 9 * * MON-FRI /opt/x'")]
+    [InlineData("0 0 9 ? * 2-6 * /opt/x", "a Quartz cron expression, write '0 9 * * MON-FRI /opt/x'")]
+    [InlineData("30 0 9 ? * 2-6 /opt/x", "cannot hold its seconds or years")]
+    [InlineData("0 0 9 ? * 0 /opt/x", "If you meant six fields, write '0 9 ? * 0 /opt/x'")]
+    public void Advises_on_six_fields_in_their_own_dialect(string line, string advice) => Assert.Contains(
+        CrontabReader.Read(line, new CrontabOptions(System: false)).Notes, note => note.Message.Contains(advice, StringComparison.Ordinal));
+
     [Fact]
     public void Does_what_it_is_told_with_a_line_that_fits_both()
     {

@@ -151,7 +151,7 @@ public sealed class CrontabReaderSpec
     [Theory]
     [InlineData("0 5 4 * * 1-5 /usr/bin/backup", "'5 4 * * 1-5 /usr/bin/backup'")]
     [InlineData("0 5 4 * * MON-FRI /usr/bin/backup", "'5 4 * * MON-FRI /usr/bin/backup'")]
-    [InlineData("0 5 4 * * ? /usr/bin/backup", "'5 4 * * ? /usr/bin/backup'")]
+    [InlineData("0 5 4 * * ? /usr/bin/backup", "'5 4 * * * /usr/bin/backup'")]
     [InlineData("0 5 * * * mysqldump db > /b/db-$(date +%F).sql", "Write \\% for a literal %")]
     [InlineData("25 6 * * * sleep $(( ( RANDOM % 600 ) + 1 ))m && /usr/bin/backup", "runs 'sleep $(( ( RANDOM '")]
     [InlineData("25 6 * * * curl https://example.org/a%20b", "Write \\% for a literal %")]

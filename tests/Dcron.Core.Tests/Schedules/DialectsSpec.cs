@@ -18,7 +18,7 @@ public sealed partial class DialectsSpec
 
     [Theory]
     [InlineData("0 12 * * ? *", "AWS", "every hour at :12", "0 12 * * *")]
-    [InlineData("0/15 * * * ? *", "AWS", "every 15 seconds", "0/15 * * * *")]
+    [InlineData("0/15 * * * ? *", "AWS", "every 15 seconds", "*/15 * * * *")]
     [InlineData("0 8 1 * ? *", "AWS", "every day at 01:08", "0 8 1 * *")]
     [InlineData("0 9 ? * 2 *", "AWS", "every hour at :09 every day in February", "0 9 * * MON")]
     [InlineData("0 0 9 ? * 2-6", "Quartz", "on Tuesdays, Wednesdays, Thursdays, Fridays and Saturdays at 09:00", "0 9 * * MON-FRI")]
