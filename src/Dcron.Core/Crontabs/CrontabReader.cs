@@ -36,7 +36,8 @@ public static class CrontabReader
 
     /// <summary>What a node would report about this user crontab. An error that cron knows starts with cron's words, up to the first colon.</summary>
     public static ImmutableArray<CrontabNote> Check(ReadOnlySpan<byte> content, bool isRoots) =>
-        ReadWatched(content, new WatchedFile("/crontab", "node") { Account = "user", IsRoots = isRoots }, WatchedMemory.None, _ => true).Notes;
+        new WatchedPass(new WatchedFile("/crontab", "node") { Account = "user", IsRoots = isRoots }, WatchedMemory.None, _ => true) { WarnsOfMistakes = true }
+            .Read(content).Notes;
 
     /// <summary>Whether Debian's cron reads a file of this name in <c>/etc/cron.d</c>.</summary>
     public static bool IsCronFileName(string name) => name.Length > 0 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '_' or '-');

@@ -32,6 +32,9 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
     private bool cronRejects;
     private int number;
 
+    /// <summary>For a file that somebody is writing. Lines that cron has run for years must not keep a node in a warning state.</summary>
+    public bool WarnsOfMistakes { get; init; } = file.IsStandalone;
+
     private bool IsStrict => !file.IsStandalone;
 
     private int MaxJobs => file.IsRoots ? WatchedCrontabs.MaxLines : WatchedFile.MaxJobsPerUser;
@@ -151,7 +154,18 @@ internal sealed class WatchedPass(WatchedFile file, WatchedMemory memory, Func<s
 
         if (line[^1] == '\r') Warn("the command ends with a carriage return, which the shell receives, as under cron; convert the file with dos2unix");
         if (WatchedComments.HasDirective(entry.Command)) Warn("a directive after the command has no effect: put it on its own line above");
+        if (WarnsOfMistakes) WarnOfMistakes(entry);
         return true;
+    }
+
+    private void WarnOfMistakes(CrontabEntry entry)
+    {
+        var rest = entry.Command;
+        if (CrontabCommand.Decode(rest) is (var command, not null) && CrontabCommand.IsCut(command, rest))
+            Warn("the first % ends the command, and the rest becomes its standard input; write \\% for a literal %");
+        if (CrontabFormats.BeginsWithAccount(rest)) Warn("the command starts with a user name, but only system crontabs have a user column; remove it");
+        if (entry.Fields is not null && CrontabEntry.IsTimeField(CrontabEntry.Take(ref rest)) && rest.Length > 0)
+            Warn("the command starts with what looks like a sixth time field; a schedule has five, with no seconds or year");
     }
 
     private ShellWork WorkOf(CrontabEntry entry)

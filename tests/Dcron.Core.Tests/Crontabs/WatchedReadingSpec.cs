@@ -42,6 +42,21 @@ public sealed class WatchedReadingSpec
     public void Reads_commands_as_cron_does(string written, string command) => Assert.Equal(command, crontab.Work($"@daily {written}").Command);
 
     [Theory]
+    [InlineData("* * * * * hunter2 $(date +%F)\n", "the first % ends the command")]
+    [InlineData("0 0 9 * * 2-6 /opt/hunter2\n", "a sixth time field")]
+    [InlineData("0 3 * * * root /opt/hunter2\n", "starts with a user name")]
+    public void A_likely_mistake_is_a_warning_only_where_cron_has_not_run_the_line(string text, string warning)
+    {
+        var standalone = new EditedCrontab(EditedCrontab.Standalone).Read(text);
+        var note = Assert.Single(CrontabReader.Check(Encoding.UTF8.GetBytes(text), isRoots: false));
+
+        Assert.Equal((CrontabSeverity.Warning, note, 1), (note.Severity, Assert.Single(standalone.Notes), standalone.Lines.Length));
+        Assert.Contains(warning, note.Message);
+        Assert.DoesNotContain("hunter2", note.Message);
+        Assert.Empty(crontab.Read(text).Notes);
+    }
+
+    [Theory]
     [InlineData("hunter2\n", "bad minute")]
     [InlineData("0/5 * * * * hunter2\n", "bad minute")]
     [InlineData("0 24 * * * hunter2\n", "bad hour")]
