@@ -52,7 +52,7 @@ internal sealed class JobFindings(IEnumerable<NodeResponse> nodes)
         const string setTags = "If a node with these tags is down, start it. Otherwise correct target.tags of the jobs, or dcron.node.tags of a node.";
         if (homeless.Count > 0) return Finding.Doubtful("targets", $"no node has the tags required by {NameList.Some(homeless)}", setTags);
         return idle.Count > 0
-            ? Finding.Doubtful("targets", NameList.Some(idle), "Undrain or restart these nodes, or start others with the same tags.")
+            ? Finding.Doubtful("targets", NameList.Some(idle), "Undrain or restart these nodes, or start others with the same tags or crontab line.")
             : Finding.Fine("targets", "every job has a matching node");
     }
 

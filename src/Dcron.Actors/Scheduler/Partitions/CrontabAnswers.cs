@@ -31,7 +31,7 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
         var duplicates = Duplicates().ToList();
         var problems = taken.Select(line => $"{PlaceOf(line)}: another job has this line's name. Delete the job {line.Name}, or rename the line")
             .Concat(duplicates.Select(Describe))
-            .Concat(node.Own.Values.Select(line => ZoneProblem(line.Job)).OfType<string>());
+            .Concat(node.Own.Values.Select(line => VersionProblem(line.Job)).OfType<string>());
         var orders = Empty(report) with
         {
             Pauses = [.. mirrors.Select(PauseOf).OfType<LinePause>()],
@@ -70,12 +70,14 @@ internal sealed class CrontabAnswers(Partition partition, WatchingNode node, Dat
             ? new(job.Name, new(now, "its node is drained"))
         : null;
 
-    private string? ZoneProblem(JobDefinition line) =>
-        partition.Crontabs.Contested.Contains(line.Name) && partition.Jobs.Find(line.Name)?.Definition.Schedule is { } active
-        && active.TimeZone != line.Schedule.TimeZone
-            ? $"{PlaceOf(line)}: this node does not run the once line, because other nodes have it in the time zone {active.TimeZone ?? "UTC"}. "
-                + "Set CRON_TZ in the file"
-            : null;
+    private string? VersionProblem(JobDefinition line)
+    {
+        if (line.IsLocal || partition.Jobs.Find(line.Name)?.Definition is not { Crontab: { } source } active || source.Digest == line.Crontab!.Digest)
+            return null;
+        return $"{PlaceOf(line)}: this node does not run the once line, because " + (active.Schedule.TimeZone == line.Schedule.TimeZone
+            ? $"another version is active on {NameList.Some(source.Nodes)}. Deploy the same line to all nodes"
+            : $"other nodes have it in the time zone {active.Schedule.TimeZone ?? "UTC"}. Set CRON_TZ in the file");
+    }
 
     private IEnumerable<Duplicate> Duplicates()
     {

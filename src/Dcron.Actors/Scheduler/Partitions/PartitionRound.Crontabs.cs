@@ -117,6 +117,9 @@ internal sealed partial class PartitionRound
         }
 
         Define(elected, now);
+        // Each of them reports whether its version is the active one.
+        if (current is not null && current.Crontab!.Digest != elected.Crontab!.Digest)
+            foreach (var node in holders.Keys) AskToSync(Crontabs.Find(node));
         if (holders.Values.Any(variant => variant.Crontab!.Digest != elected.Crontab!.Digest)) Crontabs.Contested.Add(id);
     }
 

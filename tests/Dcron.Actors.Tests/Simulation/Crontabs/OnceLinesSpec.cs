@@ -95,6 +95,18 @@ public sealed class OnceLinesSpec : IDisposable
     }
 
     [Fact]
+    public void The_nodes_with_an_inactive_version_say_so_until_the_deploy_is_complete()
+    {
+        foreach (var (machine, outvoted) in world.Machines.Zip(["a", "c", ""]))
+        {
+            machine.Write(New);
+            world.Run(2);
+            var reporting = world.Machines.Where(one => one.Problems.Any(text => text.Contains("another version is active", StringComparison.Ordinal)));
+            Assert.Equal(outvoted, string.Concat(reporting.Select(one => one.Name)));
+        }
+    }
+
+    [Fact]
     public void A_node_in_another_zone_is_advised_to_set_one()
     {
         world.Machines[0].Write(Old with { Zone = "Europe/Berlin" });
