@@ -1,6 +1,7 @@
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Client;
 using Dcron.Contracts.Responses;
+using Dcron.Core.Nodes;
 
 namespace Dcron.Cli.Doctor;
 
@@ -168,12 +169,10 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
         return Finding.Doubtful(check, summary(Names(affected)), example is null ? "Check their logs." : $"On {example.Name}: {example.Problems![check]}");
     }
 
-    // Each machine has its own files, so one example is not enough. A file that was deployed to many nodes is one finding.
+    // Each machine has its own files, so one example is not enough.
     private static IEnumerable<Finding> Crontabs(List<NodeResponse> nodes) =>
-        from node in nodes
-        group node by node.Problems?.GetValueOrDefault("crontabs") into same
-        where same.Key is not null
-        select Finding.Doubtful("crontabs", $"on {Names([.. same])}: {(same.Key is "" ? "see the log for the problems" : same.Key)}", "");
+        from same in NodeProblems.ByProblem(nodes.Select(node => (node.Name, node.Problems?.GetValueOrDefault("crontabs"))))
+        select Finding.Doubtful("crontabs", $"on {NameList.Some([.. same])}: {same.Key}", "");
 
     private static Finding? Adoption(List<NodeResponse> nodes) =>
         nodes.FindAll(node => node.CouldAdopt) is { Count: > 0 } exposed

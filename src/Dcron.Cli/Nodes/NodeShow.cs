@@ -1,6 +1,7 @@
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Contracts.Responses;
+using Dcron.Core.Nodes;
 
 namespace Dcron.Cli.Nodes;
 
@@ -42,7 +43,7 @@ internal static class NodeShow
             node.Running is null ? "" : $"{node.Running} running (limit {node.MaxRunning}), {node.Queued} queued, {node.Armed} armed");
         facts.Add("clock", node.ClockOffset is { Length: > 0 } offset ? $"{offset} offset from the active scheduler" : "");
         facts.Add("warning", node.Warning);
-        facts.Add("crontabs", node.Problems?.GetValueOrDefault("crontabs"));
+        facts.Add("crontabs", string.Join('\n', NodeProblems.Split(node.Problems?.GetValueOrDefault("crontabs"))));
         facts.Print(terminal);
 
         var grid = new Grid("Execution", "Attempt", "State", "Starts", "Started");

@@ -9,6 +9,9 @@ public static class NodeProblems
 
     public const int MaxCauses = 20;
 
+    // Not a line break, which Shorten removes, and not a semicolon, which problems contain.
+    private const string Separator = " | ";
+
     public static ImmutableSortedDictionary<string, string> None => ImmutableSortedDictionary<string, string>.Empty;
 
     /// <param name="shim">Why the node's commands cannot start, cannot be adopted or were recently lost, with the remedy.</param>
@@ -23,10 +26,21 @@ public static class NodeProblems
     /// <summary>As many whole problems as fit, and the number of the others.</summary>
     public static string Join(IReadOnlyList<string> problems)
     {
-        var length = " and 99999 more in the node's log".Length;
-        var shown = Math.Max(1, problems.TakeWhile(problem => (length += problem.Length + 2) <= MaxLength).Count());
-        return Shorten(string.Join("; ", problems.Take(shown)) + (shown < problems.Count ? $"; and {problems.Count - shown} more in the node's log" : ""));
+        var length = More(99999).Length;
+        var shown = Math.Max(1, problems.TakeWhile(problem => (length += problem.Length + Separator.Length) <= MaxLength).Count());
+        return Shorten(string.Join(Separator, shown < problems.Count ? problems.Take(shown).Append(More(problems.Count - shown)) : problems));
+
+        static string More(int count) => $"{count} more in the node's log";
     }
+
+    /// <summary>The problems of <see cref="Join"/>, with the nodes that have each. A file that was deployed to many nodes is then listed once.</summary>
+    /// <param name="nodes">Null: the node has no problem. Empty: <see cref="LimitCauses"/> has removed them.</param>
+    public static ILookup<string, string> ByProblem(IEnumerable<(string Name, string? Problems)> nodes) =>
+        (from node in nodes
+         from problem in node.Problems is "" ? ["see the log for the problems"] : Split(node.Problems)
+         select (problem, node.Name)).ToLookup(each => each.problem, each => each.Name);
+
+    public static string[] Split(string? joined) => joined?.Split(Separator) ?? [];
 
     /// <summary>One short line without control characters, because it comes from another node and ends up in a terminal.</summary>
     public static string Shorten(string text)

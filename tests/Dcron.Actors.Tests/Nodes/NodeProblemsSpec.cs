@@ -5,6 +5,18 @@ namespace Dcron.Actors.Tests.Nodes;
 public sealed class NodeProblemsSpec
 {
     [Fact]
+    public void Crontab_problems_are_listed_one_by_one_with_their_nodes()
+    {
+        var many = NodeProblems.Join(["a:1: bad minute; fix it", "a:2: bad hour", new string('x', NodeProblems.MaxLength)]);
+
+        var listed = NodeProblems.ByProblem([("n1", many), ("n2", NodeProblems.Join(["a:2: bad hour"])), ("n3", null)]);
+
+        Assert.Equal(
+            ["n1 a:1: bad minute; fix it", "n1,n2 a:2: bad hour", "n1 1 more in the node's log"],
+            listed.Select(same => $"{string.Join(',', same)} {same.Key}"));
+    }
+
+    [Fact]
     public void A_cause_is_one_short_line_without_control_characters()
     {
         var cause = NodeProblems.Of(shim: null, reload: "a\n\e[2J" + new string('x', 5000))["reload"];
