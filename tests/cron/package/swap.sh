@@ -63,9 +63,13 @@ starts_long_line() {
 }
 
 restores_cron() {
-  apt-get install --yes /share/cron.deb && until_true grep . /run/crond.pid && systemctl is-active cron && [[ -g /usr/bin/crontab ]] &&
+  echo '@every 1h root true' >/etc/cron.d/extended
+  apt-get install --yes /share/cron.deb 2>&1 | tee /root/restore.log
+  until_true grep . /run/crond.pid && systemctl is-active cron && [[ -g /usr/bin/crontab ]] &&
     systemctl show --property After dcrond | grep network-online.target && until_true systemctl is-active dcrond
 }
+
+warns_of_extensions() { [[ $(grep -o 'WARNING: [^ ]* uses syntax' /root/restore.log) == 'WARNING: /etc/cron.d/extended uses syntax' ]]; }
 
 long_line_ends() { touch /root/go && until_true test -e /root/ended; }
 
@@ -74,6 +78,7 @@ has_one_shim() { [[ $(cat /proc/[0-9]*/comm 2>/dev/null | grep --count --line-re
 swap_to_cron() {
   check 'Dcron runs a minute' starts_long_line
   check 'cron then replaces dcron-cron' restores_cron
+  check 'the removal names the file that cron cannot read' warns_of_extensions
   check "cron's crontab reads what Dcron's wrote" crontab_is_unchanged
   check 'cron runs the next minute' next_minute
   check 'a running line survives the return to cron' long_line_ends
