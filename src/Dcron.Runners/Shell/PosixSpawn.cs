@@ -36,7 +36,7 @@ internal static unsafe class PosixSpawn
             }
 
             if (launch.PamChannel is { } channel) AddPamDescriptors(actions, channel);
-            // The garbage collector briefly opens files without close-on-exec, and the node may have inherited others.
+            // The runtime briefly opens files without close-on-exec, as when it loads an assembly or names a thread.
             if (AddCloseFrom is not null) Check(AddCloseFrom(actions, launch.PamChannel is null ? 3 : PamProgram.LastReserved + 1));
             Check(LibC.posix_spawn_file_actions_addchdir_np(actions, launch.WorkingDirectory));
             var error = Start(launch, actions, out var pid);
