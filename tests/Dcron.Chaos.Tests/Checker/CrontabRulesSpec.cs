@@ -18,4 +18,8 @@ public sealed class CrontabRulesSpec
 
         Assert.Equal(expected, violations.SingleOrDefault()?.Text);
     }
+
+    [Fact]
+    public void Expects_only_the_latest_runs_of_a_line_in_the_history() =>
+        Assert.Equal(500, CrontabRules.Broken([.. Enumerable.Range(0, 1200).Select(i => new LineRun($"a.{i}", "e1", "e1"))], [], default).Count());
 }

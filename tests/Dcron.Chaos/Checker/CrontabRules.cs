@@ -5,11 +5,15 @@ namespace Dcron.Chaos.Checker;
 /// <summary>A watched line starts a due time at most once and from its node's own file, and the history has every start.</summary>
 internal static class CrontabRules
 {
+    // A line cannot set its retention, so a long run outlasts the default of 1,000 executions, which includes those that never started.
+    private const int RunsInHistory = 500;
+
     public static IEnumerable<Violation> Broken(CaseFile file) => Broken(file.Evidence.LineRuns, file.Evidence.LineHistory, file.Evidence.End);
 
     public static IEnumerable<Violation> Broken(IReadOnlyList<LineRun> runs, IReadOnlyList<RecordedExecution> history, DateTimeOffset at)
     {
         var ended = history.Where(execution => execution.Outcome is not (null or "Skipped")).Select(execution => execution.Id).ToHashSet();
+        ended.UnionWith(runs.GroupBy(run => run.Job).SelectMany(ofJob => ofJob.SkipLast(RunsInHistory)).Select(run => run.Execution));
         return from starts in runs.GroupBy(run => run.Execution)
                let first = starts.First()
                let fault = starts.Count() > 1 ? $"started on {string.Join(" and ", starts.Select(run => run.Node))}"
