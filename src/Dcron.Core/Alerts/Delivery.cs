@@ -46,7 +46,14 @@ public sealed record Delivery(string Id, string Channel, string To, DateTimeOffs
 
 /// <summary>How one try has ended.</summary>
 /// <param name="State"><see cref="DeliveryState.Sending"/>: it is worth another.</param>
-public sealed record Receipt(DeliveryState State, string Detail);
+public sealed record Receipt(DeliveryState State, string Detail)
+{
+    /// <summary>How long the receiver asked to wait before the next request.</summary>
+    public TimeSpan? RetryAfter { get; init; }
+
+    /// <summary>Email recipients that were refused temporarily while others were accepted. Each is retried alone.</summary>
+    public ImmutableArray<string> Deferred { get; init; } = [];
+}
 
 /// <summary>A delivery with what it tells.</summary>
 public sealed record AlertMessage(Delivery Delivery, ImmutableArray<Alert> Alerts);
