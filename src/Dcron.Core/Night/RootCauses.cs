@@ -11,7 +11,7 @@ public sealed record Diagnosis(string Text, bool IsShared)
     /// <param name="isHttp">Its output is an answer, whose last line says nothing.</param>
     public static Diagnosis Of(AttemptView attempt, bool isHttp) =>
         !isHttp && OutputLines.Cause(OutputLines.Of(attempt.Output)) is { } line
-            ? new Diagnosis(line, IsShared: true)
+            ? new Diagnosis(line, IsShared: !CauseExtractor.IsTrailer(line))
             : new Diagnosis(attempt.Reason, IsShared: attempt.Result?.ExitCode is null);
 }
 

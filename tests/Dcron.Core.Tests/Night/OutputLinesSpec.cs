@@ -12,8 +12,79 @@ public sealed class OutputLinesSpec
     [InlineData("cp: cannot stat 'a'\ncleaning up\n", "cp: cannot stat 'a'")]
     [InlineData("10%\r20%\rkein Platz\a\n\n", "kein Platz")]
     [InlineData("stderr: fatal: no disk\nstderr: \n", "no disk")]
+    [InlineData("cp: cannot stat 'a'\nERROR: backup failed\n", "cp: cannot stat 'a'")]
+    [InlineData("copying\nERROR: backup failed\nbye\n", "backup failed")]
+    [InlineData("cp: cannot stat 'a'\n03:00:01 INFO could not find more work\nPassed: 3, Failed: 0\n3 passed, 0 failed\n", "cp: cannot stat 'a'")]
+    [InlineData("fail: Export[0]\n      System.TimeoutException: no answer\n         at Export.Run()\n", "System.TimeoutException: no answer")]
     [InlineData(" \n", null)]
     public void Finds_the_line_that_tells_why(string output, string? cause) => Assert.Equal(cause, OutputLines.Cause(OutputLines.Of(output)));
+
+    // Written in dbt's format, not captured from dbt.
+    [Fact]
+    public void Finds_the_database_message_above_the_summary_of_dbt() => Assert.Equal("column \"vat_rate\" does not exist", OutputLines.Cause(OutputLines.Of("""
+        03:00:04  12 of 12 ERROR creating sql view model shop.invoices ........ [ERROR in 0.05s]
+        03:00:04  Completed with 1 error and 0 warnings:
+        03:00:04
+        03:00:04    Database Error in model invoices (models/invoices.sql)
+          column "vat_rate" does not exist
+          LINE 7: select vat_rate from orders
+        03:00:04
+        03:00:04  Done. PASS=11 WARN=0 ERROR=1 SKIP=0 TOTAL=12
+        """)));
+
+    [Fact]
+    public void Ignores_an_error_that_the_job_survived() =>
+        Assert.Equal("Killed", OutputLines.Cause(["ERROR: no cache", .. Enumerable.Repeat("loading", 60), "Killed"]));
+
+    [Fact]
+    public void Accepts_lines_that_are_empty() => Assert.Equal("no rates", OutputLines.Cause(["no rates", "", " "]));
+
+    [Theory]
+    [InlineData("␛[1;31mred␛[0m \e[32mgreen\e[m", "red green")]
+    [InlineData("␛]0;title␇a ␛]8;;http://localhost/␛\\link␛]8;;␛\\␛(B", "a link")]
+    public void Removes_real_and_stored_escape_sequences(string text, string plain) => Assert.Equal(plain, OutputLines.Plain(text));
+
+    [Theory]
+    [InlineData("cannot read orders.csv.", "cannot read users.csv.")]
+    [InlineData("psql:a.sql:2: ERROR: no table", "psql:b.sql:17: ERROR: no table")]
+    [InlineData("cannot open /tmp/tmpk3x/out", "cannot open /tmp/tmpz9q/out")]
+    [InlineData("cannot open /srv/in/acme/a", "cannot open /srv/in/globex/b")]
+    [InlineData(@"Access to 'D:\in\a' is denied", @"Access to 'D:\in\b' is denied")]
+    [InlineData("<Connection at 0x7f434f832710> lost after 12 ms", "<Connection at 0x7fab4f8c3350> lost after 340 ms")]
+    public void One_cause_has_one_shape(string one, string other) => Assert.Equal(OutputLines.Shape(one), OutputLines.Shape(other));
+
+    [Theory]
+    [InlineData("db1.example.org refused", "db2.example.org refused")]
+    [InlineData("db1001 refused", "db1002 refused")]
+    [InlineData("ECONNREFUSED 10.0.0.11:5432", "ECONNREFUSED 10.0.0.12:5432")]
+    [InlineData("GET https://a.example.org/x.csv: 500", "GET https://b.example.org/x.csv: 500")]
+    [InlineData("no table public.orders", "no table public.users")]
+    [InlineData("/srv/in/a: Permission denied", "/srv/in/a: No such file or directory")]
+    public void Different_causes_have_different_shapes(string one, string other) => Assert.NotEqual(OutputLines.Shape(one), OutputLines.Shape(other));
+
+    // At this size, a pattern that is quadratic in the input ends in a regex timeout.
+    [Theory]
+    [InlineData("a")]
+    [InlineData("a.")]
+    [InlineData("a-")]
+    [InlineData("/a")]
+    [InlineData("1")]
+    [InlineData(":1")]
+    [InlineData("'/")]
+    [InlineData(" x")]
+    [InlineData("␛[1")]
+    [InlineData("␛]x")]
+    public void Handles_megabytes_of_repetitive_output(string piece)
+    {
+        var line = string.Concat(Enumerable.Repeat(piece, 1_000_000));
+        var frames = string.Concat(Enumerable.Repeat($"\n {line[..400]}", 6000));
+        const string trailer = "\ntar: Exiting with failure status due to previous errors";
+
+        Assert.Equal("no rates", OutputLines.Cause(OutputLines.Of($"{line}\nERROR: no rates{frames[..(402 * 4000)]}{trailer}")));
+        Assert.NotEqual("no rates", OutputLines.Cause(OutputLines.Of($"ERROR: no rates{frames.Replace("\n ", "\nx", StringComparison.Ordinal)}{trailer}")));
+        Assert.InRange(OutputLines.Cause([line])!.Length, 1, 301);
+        Assert.InRange(OutputLines.Shape(line).Length, 1, 3000);
+    }
 
     [Fact]
     public void Other_numbers_make_no_line_new() => Assert.Equal(["no rates"], OutputLines.New(["read 1,204 rows", "no rates"], ["read 98 rows", "done"]));
