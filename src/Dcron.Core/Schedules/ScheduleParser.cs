@@ -110,10 +110,14 @@ public static class ScheduleParser
     // No-break spaces come with text that was copied from a page.
     private static int? UnseenIn(string text)
     {
-        var at = text.AsSpan().IndexOfAnyExceptInRange('\0', '\u007F');
-        while (at >= 0 && at < text.Length && !char.IsWhiteSpace(text[at]) && char.GetUnicodeCategory(text[at]) != UnicodeCategory.Format) at++;
-        return at >= 0 && at < text.Length ? at : null;
+        for (var at = 0; at < text.Length; at++)
+            if (!char.IsAscii(text[at]) && IsInvisible(text[at])) return at;
+        return null;
     }
+
+    // The grapheme joiner and the variation selectors have no glyph either, but Unicode classifies them as marks.
+    private static bool IsInvisible(char c) =>
+        char.IsWhiteSpace(c) || char.GetUnicodeCategory(c) == UnicodeCategory.Format || c is '\u034F' or (>= '\uFE00' and <= '\uFE0F');
 
     private static string Meant(string word) =>
         NearestWord.Of(word, Words) is { } nearest ? $"did you mean {nearest}?" : $"valid macros: {string.Join(", ", Words)}";
