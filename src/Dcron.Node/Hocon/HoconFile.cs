@@ -42,10 +42,10 @@ internal static class HoconFile
     private static HoconRoot Parse(string text, string origin, string folder, int depth)
     {
         if (depth > DeepestInclude) throw new ConfigException(origin, $"includes are nested {DeepestInclude} files deep: check whether a file includes itself");
-        HoconLint.Check(text, origin);
+        var accepted = HoconLint.Check(text, origin);
         try
         {
-            return Parser.Parse(text, include => Include(include, origin, folder, depth + 1));
+            return Parser.Parse(accepted, include => Include(include, origin, folder, depth + 1));
         }
         catch (Exception e) when (e is not ConfigException)
         {

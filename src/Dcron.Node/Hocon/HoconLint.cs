@@ -3,21 +3,24 @@ namespace Dcron.Node.Hocon;
 /// <summary>
 /// Finds what Akka's HOCON parser would take silently and not as meant: brackets that do not match (it drops what follows), texts
 /// without an end, <c>+=</c> and <c>${?NAME}</c> (it ignores the one and erases the value for the other), and includes without quotes.
+/// It also removes the comma in <c>a { }, b = 1</c>, which is valid HOCON that the parser rejects.
 /// </summary>
 internal sealed class HoconLint
 {
     private readonly string text;
     private readonly string origin;
     private readonly Stack<(char Bracket, int Line)> open = new();
+    private readonly char[] accepted;
     private int at;
     private int line = 1;
 
-    private HoconLint(string text, string origin) => (this.text, this.origin) = (text, origin);
+    private HoconLint(string text, string origin) => (this.text, this.origin, accepted) = (text, origin, text.ToCharArray());
 
+    /// <returns>The text for the parser, with every character at its original position.</returns>
     /// <exception cref="ConfigException">With the first fault found and its line.</exception>
-    public static void Check(string text, string origin) => new HoconLint(text, origin).Run();
+    public static string Check(string text, string origin) => new HoconLint(text, origin).Run();
 
-    private void Run()
+    private string Run()
     {
         for (; at < this.text.Length; at++)
         {
@@ -29,6 +32,7 @@ internal sealed class HoconLint
                 case '"': SkipQuoted(); break;
                 case '{' or '[': open.Push((this.text[at], this.line)); break;
                 case '}' or ']': Close(this.text[at]); break;
+                case ',' when FollowsSection(): accepted[at] = '\n'; break;
                 case '+' when Sees("+="): throw Fault("'+=' is not supported: Akka ignores it. Write the whole list");
                 case '$' when Sees("${?"): throw Fault("'${?...}' is not supported: Akka does not read the environment. Set the variable DCRON__SECTION__KEY or AKKA__SECTION__KEY instead");
                 case '$' when Sees("${"): SkipSubstitution(); break;
@@ -37,7 +41,10 @@ internal sealed class HoconLint
         }
 
         if (open.TryPeek(out var left)) throw Fault(left.Line, $"'{left.Bracket}' is never closed");
+        return new string(accepted);
     }
+
+    private bool FollowsSection() => this.text.AsSpan(0, at).TrimEnd(" \t") is [.., '}'] && !(open.TryPeek(out var inside) && inside.Bracket == '[');
 
     private bool Sees(string what) => string.CompareOrdinal(this.text, at, what, 0, what.Length) == 0;
 

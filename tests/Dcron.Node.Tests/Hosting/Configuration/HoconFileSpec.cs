@@ -81,6 +81,14 @@ public sealed class HoconFileSpec : IDisposable
     public void Refuses_what_has_no_meaning(string text, string problem) =>
         Assert.Contains(problem, Assert.Throws<ConfigException>(() => HoconFile.Read(text, "x.conf")).Message, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("a { b { c = 1 }, d = 2 }", "a.b.c=1 a.d=2")]
+    [InlineData("a { b = 1 } , c { d = 2 },", "a.b=1 c.d=2")]
+    [InlineData("a = { b = 1 }, c = 2", "a.b=1 c=2")]
+    [InlineData("a = 1, b = ${a}, c = \"{ }, x\"", "a=1 b=1 c={ }, x")]
+    public void Accepts_a_comma_after_a_section(string text, string settings) =>
+        Assert.Equal(settings, string.Join(' ', HoconFile.Read(text, "x.conf").Select(s => $"{s.Path}={s.Text}")));
+
     [Fact]
     public void Reads_lists_empty_lists_nulls_and_quoted_keys()
     {
