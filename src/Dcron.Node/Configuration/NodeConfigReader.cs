@@ -192,7 +192,8 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
             Wrong(NodeAddress.SeedsKey, $"addresses of the form akka.tcp://dcron@HOST:PORT instead of '{seed}'", example);
         if (seeds.IsEmpty && !IsAlone && !optional)
             Wrong(NodeAddress.SeedsKey,
-                "the addresses of the nodes to join (the same list on every node), or dcron.cluster.alone = on for a single-node cluster", example);
+                "the addresses of the nodes to join (the same list on every node), or dcron.cluster.alone = on for a single-node cluster "
+                + "(to extend the default single-node configuration, pass --config single.conf before your own file)", example);
         return [.. seeds.Select(s => s[(s.IndexOf('@', StringComparison.Ordinal) + 1)..])];
     }
 

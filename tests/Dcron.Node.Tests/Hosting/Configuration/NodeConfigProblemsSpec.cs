@@ -95,6 +95,11 @@ public sealed class NodeConfigProblemsSpec : IDisposable
     public void Takes_any_name_of_loopback(string option) => loading.Set(option).Load();
 
     [Fact]
+    public void Suggests_single_conf_for_a_file_that_only_adds_a_setting() => Assert.Contains(
+        loading.WithFile("alerts.conf", "dcron.alerts.webhook.url = \"http://127.0.0.1:1/\"").Problems(),
+        problem => problem.Contains("pass --config single.conf before your own file", StringComparison.Ordinal));
+
+    [Fact]
     public void Wants_seeds_or_a_word_that_the_node_is_alone()
     {
         var problem = Assert.Single(loading.Config("executor.conf").Problems());
