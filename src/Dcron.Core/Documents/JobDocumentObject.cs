@@ -104,7 +104,8 @@ internal sealed class JobDocumentObject
     }
 
     /// <summary>An object of texts. <paramref name="wrongName"/> says what is wrong with a name of the user's own, or null.</summary>
-    public ImmutableSortedDictionary<string, string>? Map(string name, int most, TextRule rule, string example, Func<string, string?> wrongName)
+    public ImmutableSortedDictionary<string, string>? Map(
+        string name, int most, TextRule rule, string example, Func<string, string?> wrongName, bool acceptsScalars = false)
     {
         if (Child(name, example) is not { } map) return null;
         if (map.members.Count > most) Wrong(name, $"must not have more than {most} key-value pairs");
@@ -113,6 +114,11 @@ internal sealed class JobDocumentObject
         {
             if (wrongName(key) is { } wrong) map.Wrong(key, wrong, example);
             else if (element.ValueKind == JsonValueKind.Null) continue;
+            else if (acceptsScalars && element.ValueKind is JsonValueKind.True or JsonValueKind.False or JsonValueKind.Number)
+            {
+                if (rule.Wrong(element.GetRawText()) is { } invalid) map.Wrong(key, invalid, rule.Example);
+                else read[key] = element.GetRawText();
+            }
             else if (map.TextOf(element, key, rule) is { } text) read[key] = text;
         }
 

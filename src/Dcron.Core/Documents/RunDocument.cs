@@ -49,7 +49,7 @@ public sealed record RunDocument(bool Force, RunOverrides Overrides)
 
     // Whether the job takes them is for its partition to say, which alone knows what the job is by then.
     private static ImmutableSortedDictionary<string, string> WithInputs(JobDocumentObject document, ImmutableSortedDictionary<string, string> variables) =>
-        document.Map("inputs", JobDocumentInputs.Max, JobInput.Value, """{"region": "eu"}""", JobInput.WrongName) is { } inputs
+        document.Map("inputs", JobDocumentInputs.Max, JobInput.Value, """{"region": "eu"}""", JobInput.WrongName, acceptsScalars: true) is { } inputs
             ? variables.SetItems(inputs.Select(input => KeyValuePair.Create(JobInput.VariableOf(input.Key), input.Value)))
             : variables;
 

@@ -81,6 +81,17 @@ public sealed class InputsSpec
     [InlineData("""{"inputs": {"a": "x"}, "arguments": ["x"]}""", Right.Edit)]
     public void Lets_an_operator_give_inputs_and_nothing_else(string body, Right right) => Assert.Equal(right, RequiredRights.For(Run(body)));
 
+    [Fact]
+    public void Accepts_JSON_booleans_and_numbers_as_inputs_but_not_as_variables()
+    {
+        Assert.Equal(
+            Run("""{"inputs": {"a": "true", "b": "false", "most": "2.5"}}""").Overrides.Environment,
+            Run("""{"inputs": {"a": true, "b": false, "most": 2.5}}""").Overrides.Environment);
+
+        RunDocument.Read(JsonElement.Parse("""{"environment": {"A": true}, "inputs": {"a": [true]}}"""), out var problems);
+        Assert.Equal(["environment.A", "inputs.a"], problems.Select(problem => problem.Field));
+    }
+
     private static JobCommand.Run Run(string body)
     {
         var read = RunDocument.Read(JsonElement.Parse(body), out var problems);
