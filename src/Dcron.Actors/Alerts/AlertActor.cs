@@ -127,7 +127,9 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
         });
     }
 
-    private void Send()
+    private void Send() => Write(NotificationQueue.Revise(book, Policy, underWay, Clock.Now()), SendDue);
+
+    private void SendDue()
     {
         var due = Dispatch.Due(book, Policy, underWay, Clock.Now());
         Write(due, () =>
@@ -145,10 +147,11 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
     private void Settle(Tried tried)
     {
         if (!underWay.Remove(tried.Delivery.Id)) return;
-        var settled = Dispatch.Settle(tried.Delivery, tried.Receipt, Policy, Clock.Now());
+        var entry = Dispatch.Settle(book, tried.Delivery, tried.Receipt, Policy, Clock.Now());
+        var settled = entry.Deliveries[0];
         AlertMeters.Tried(settled);
         if (settled.State == DeliveryState.Failed) Log.Error("Could not notify channel {0} of \"{1}\": {2}", settled.Channel, settled.Title, settled.Detail);
-        Write(new AlertEntry { Deliveries = [settled] }, Send);
+        Write(entry, Send);
     }
 
     private void Answer(AlertEntry entry, IActorRef asker) => Write(entry, () =>

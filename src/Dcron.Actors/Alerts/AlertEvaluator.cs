@@ -3,6 +3,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Alerts;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Work;
 
 namespace Dcron.Actors.Alerts;
 
@@ -33,6 +34,9 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
 
     // The end of an upload may bring no news, so these get turns until then.
     private readonly HashSet<JobId> catchingUp = [];
+
+    // Among the jobs of the current evaluation.
+    private HashSet<JobId> shellJobs = [];
     private DateTimeOffset startsKnownAt;
     private DateTimeOffset nodesAt;
 
@@ -90,6 +94,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         List<JobId> names, ImmutableDictionary<string, Watch> watches, DateTimeOffset floor, DateTimeOffset now, CancellationToken cancel)
     {
         var sights = await partitions.ReadAsync(names, cancel);
+        shellJobs = [.. sights.Values.Where(job => job.Definition.Work is not (HttpWork or ConnectorWork)).Select(job => job.Name)];
         await ReadAsync(expected.Reads(sights.Values, now), cancel);
         var gone = names.FindAll(name => !sights.ContainsKey(name));
         gone.ForEach(expected.Forget);
@@ -120,7 +125,9 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
             output = string.Concat(written.Select(part => part.Text));
         }
 
-        return alert with { Node = attempt.Id.Node, Output = AlertWords.LastLines(output, alerting.Policy.OutputLines) };
+        // Only a command that exited has written its own cause. What a timeout interrupted, or a server answered, is no diagnosis.
+        var hasExited = attempt.Result?.Outcome == Outcome.Failed && shellJobs.Contains(run.Id.Job);
+        return AlertWords.WithOutput(alert with { Node = attempt.Id.Node }, output, alerting.Policy.OutputLines, hasExited);
     }
 
     private async Task ReadAsync(IEnumerable<Func<CancellationToken, Task>> reads, CancellationToken cancel)

@@ -51,8 +51,11 @@ internal static partial class WireMapper
 
     public static partial Proto.AlertDelivery ToProto(this Delivery model);
 
-    private static Delivery ToCore(Proto.AlertDelivery delivery) =>
-        Plain(delivery) with { FirstTriedAt = Instant(delivery.HasFirstTriedAt, delivery.FirstTriedAt) };
+    private static Delivery ToCore(Proto.AlertDelivery delivery) => Plain(delivery) with
+    {
+        FirstTriedAt = Instant(delivery.HasFirstTriedAt, delivery.FirstTriedAt),
+        RetryAt = Instant(delivery.HasRetryAt, delivery.RetryAt),
+    };
 
     [UserMapping(Default = false)]
     private static partial Delivery Plain(Proto.AlertDelivery proto);

@@ -70,18 +70,20 @@ public sealed partial class OutageWatch(
 
     private async Task SendAsync(CancellationToken cancel)
     {
+        own.Write(NotificationQueue.Revise(own.Book, alerting.Policy, ImmutableHashSet<string>.Empty, clock.GetUtcNow()));
         var due = Dispatch.Due(own.Book, alerting.Policy, ImmutableHashSet<string>.Empty, clock.GetUtcNow());
         own.Write(due);
         await foreach (var tried in Task.WhenEach([.. due.Deliveries.Select(TryAsync)]))
         {
-            var settled = await tried;
-            own.Write(new AlertEntry { Deliveries = [settled] });
+            var (delivery, receipt) = await tried;
+            var entry = Dispatch.Settle(own.Book, delivery, receipt, alerting.Policy, clock.GetUtcNow());
+            own.Write(entry);
+            var settled = entry.Deliveries[0];
             AlertMeters.Tried(settled);
             if (settled.State != DeliveryState.Delivered) NotTold(log, settled.Channel, settled.Title, settled.Detail);
         }
 
-        async Task<Delivery> TryAsync(Delivery delivery) =>
-            Dispatch.Settle(delivery, await alerting.Sender().SendAsync(own.Book.MessageOf(delivery), cancel), alerting.Policy, clock.GetUtcNow());
+        async Task<(Delivery, Receipt)> TryAsync(Delivery delivery) => (delivery, await alerting.Sender().SendAsync(own.Book.MessageOf(delivery), cancel));
     }
 
     [LoggerMessage(LogLevel.Error, "Failed to check the scheduler and store for outage alerts; retrying")]

@@ -36,6 +36,7 @@ public sealed class AlertState(string origin)
         Watches = Watches.RemoveRange(entry.Forgotten).SetItems(entry.Watches.Select(watch => KeyValuePair.Create(watch.Key, watch)));
         foreach (var alert in entry.Alerts) alerts[Counted(alert.Id)] = alert;
         foreach (var delivery in entry.Deliveries) deliveries[Counted(delivery.Id)] = delivery;
+        foreach (var withdrawn in entry.Deliveries.Where(delivery => delivery.IsWithdrawn)) deliveries.Remove(withdrawn.Id);
         if (entry.Floor is { } floor)
         {
             Floor = floor;
@@ -46,6 +47,9 @@ public sealed class AlertState(string origin)
         var owed = deliveries.Values.Where(d => !d.IsOver).SelectMany(d => d.Alerts);
         foreach (var id in alerts.Keys.SkipLast(AlertsKept).Except(owed).ToList()) alerts.Remove(id);
     }
+
+    /// <summary>Whether a pending delivery reports a problem, and not only recoveries.</summary>
+    internal bool HasTrigger(Delivery delivery) => delivery.Alerts.Any(id => alerts[id].Kind != AlertKind.Recovered);
 
     /// <summary>Ids for one entry. They sort after all that it has, also when the clock was put back.</summary>
     internal Func<string> NewIds(DateTimeOffset now)

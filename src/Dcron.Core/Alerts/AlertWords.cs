@@ -1,11 +1,11 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using System.Text.RegularExpressions;
+using Dcron.Core.Night;
 
 namespace Dcron.Core.Alerts;
 
 /// <summary>What alerts are called, for programs and for people.</summary>
-public static partial class AlertWords
+public static class AlertWords
 {
     private const int MaxOutput = 1500;
 
@@ -67,10 +67,18 @@ public static partial class AlertWords
            select same.ToList(),
     ];
 
+    /// <summary>The alert with the end of its run's output, and with the error that the run report would name.</summary>
+    /// <param name="lines">0: nothing of the output may leave the cluster.</param>
+    public static Alert WithOutput(Alert alert, string output, int lines, bool findsCause)
+    {
+        var error = alert.Kind == AlertKind.Failed && lines > 0 && findsCause ? OutputLines.Cause(OutputLines.Of(output)) : null;
+        return alert with { Output = LastLines(output, lines), Cause = error is null ? alert.Cause : $"{StoredReason.Display(alert.Cause)}: {error}" };
+    }
+
     /// <summary>The end of an output, without what is meant for a terminal.</summary>
     public static string LastLines(string output, int lines)
     {
-        var plain = ForTerminals().Replace(Tail(output.TrimEnd(), 4 * MaxOutput).ReplaceLineEndings("\n"), "");
+        var plain = OutputLines.Plain(Tail(output.TrimEnd(), 4 * MaxOutput).ReplaceLineEndings("\n"));
         return Tail(string.Join('\n', plain.TrimEnd().Split('\n').TakeLast(lines)), MaxOutput);
 
         static string Tail(string text, int most) => text.Length <= most ? text : "…" + text[^(char.IsLowSurrogate(text[^most]) ? most - 1 : most)..];
@@ -83,13 +91,7 @@ public static partial class AlertWords
     internal static string After(TimeSpan firing) => $"after {Rounded(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
 
     // Times and counts differ from job to job where the reason is the same; an exit code does not.
-    private static string ReasonOf(Alert alert)
-    {
-        if (alert.Kind == AlertKind.Recovered || alert.Subject.Length == 0) return "";
-        var lastLine = alert.Output[(alert.Output.LastIndexOf('\n') + 1)..].Replace(alert.Subject, "", StringComparison.Ordinal);
-        return $"{alert.Cause.Replace($"'{alert.Subject}'", "", StringComparison.Ordinal)}\n{string.Concat(lastLine.Where(c => !char.IsAsciiDigit(c)))}";
-    }
-
-    [GeneratedRegex(@"\x1b\[[0-?]*[ -/]*[@-~]|[\p{Cc}-[\n\t]]", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
-    private static partial Regex ForTerminals();
+    private static string ReasonOf(Alert alert) => alert.Kind == AlertKind.Recovered || alert.Subject.Length == 0
+        ? ""
+        : OutputLines.Shape(alert.Cause.Replace($"'{alert.Subject}'", "", StringComparison.Ordinal));
 }

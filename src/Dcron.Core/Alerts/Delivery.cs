@@ -41,7 +41,15 @@ public sealed record Delivery(string Id, string Channel, string To, DateTimeOffs
     /// <summary>It waits for nothing, and is tried once.</summary>
     public bool IsTest { get; init; }
 
+    /// <summary>The receiver asked for no request before this. Null: it did not.</summary>
+    public DateTimeOffset? RetryAt { get; init; }
+
     public bool IsOver => State is DeliveryState.Delivered or DeliveryState.Failed;
+
+    internal bool IsWithdrawn => this is { State: DeliveryState.Failed, Tries: 0 };
+
+    /// <summary>Removes it from the state. It is stored as failed, so that release 0.2.0 does not send it after a rollback.</summary>
+    internal Delivery Withdraw() => this with { State = DeliveryState.Failed, Alerts = [], Detail = "superseded before it was sent" };
 }
 
 /// <summary>How one try has ended.</summary>

@@ -1,8 +1,11 @@
 namespace Dcron.Core.Alerts;
 
-/// <summary>When a message leaves, and whether it is tried again. Those for one receiver leave in order: no recovery overtakes its failure.</summary>
+/// <summary>When a message leaves, and whether it is tried again. New problems go first, so no recovery overtakes its failure.</summary>
 public static class Dispatch
 {
+    /// <summary>How long a new problem may wait behind other notifications. It leaves time to detect the problem and to send it within a minute.</summary>
+    internal static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(40);
+
     // So many messages may follow each other at once before the rate of a channel holds.
     private const int Burst = 10;
 
@@ -13,6 +16,9 @@ public static class Dispatch
     private const int AtOnce = 4;
 
     private static readonly TimeSpan LongestDelay = TimeSpan.FromMinutes(5);
+
+    // One mistaken header must not silence a pager for a day.
+    private static readonly TimeSpan LongestRetryAfter = TimeSpan.FromHours(1);
 
     /// <summary>Those that are to be tried now, as they are while that is done.</summary>
     /// <param name="underWay">Ids of those that are being tried.</param>
@@ -28,36 +34,70 @@ public static class Dispatch
         ],
     };
 
-    public static Delivery Settle(Delivery tried, Receipt receipt, AlertPolicy policy, DateTimeOffset now)
+    /// <summary>The attempted delivery with its result, followed by a new one for each deferred recipient.</summary>
+    public static AlertEntry Settle(AlertState book, Delivery tried, Receipt receipt, AlertPolicy policy, DateTimeOffset now)
     {
         var givenUp = receipt.State == DeliveryState.Sending && (tried.IsTest || now - tried.FirstTriedAt >= policy.RetryFor);
-        return tried with { State = givenUp ? DeliveryState.Failed : receipt.State, Detail = Excerpt.Head(receipt.Detail, 300), ChangedAt = now };
+        var settled = tried with
+        {
+            State = givenUp ? DeliveryState.Failed : receipt.State,
+            Detail = Excerpt.Head(receipt.Detail, 300),
+            ChangedAt = now,
+            RetryAt = now + (receipt.RetryAfter > LongestRetryAfter ? LongestRetryAfter : receipt.RetryAfter),
+        };
+        var newId = book.NewIds(now);
+        var retries = receipt.Deferred.Select(to => new Delivery(newId(), tried.Channel, to, tried.CreatedAt)
+        {
+            Alerts = tried.Alerts,
+            Omitted = tried.Omitted,
+            Title = tried.Title,
+            IsTest = tried.IsTest,
+            ChangedAt = now,
+        });
+        return new AlertEntry { Deliveries = [settled, .. retries] };
     }
 
-    /// <summary>The first message of each receiver: when it may leave, and why not before.</summary>
+    /// <summary>The next message of each receiver: when it may leave, and why not before.</summary>
     internal static IEnumerable<(Delivery Delivery, DateTimeOffset At, string Why)> Turns(AlertState book, AlertPolicy policy, DateTimeOffset now) =>
         from line in book.Deliveries.Values.GroupBy(d => (d.Channel, d.IsTest ? d.Id : d.To))
-        from first in line.Where(d => !d.IsOver).Take(1)
-        let hold = Holds(first, line, policy, now).MaxBy(hold => hold.Until)
+        let pending = line.Where(d => !d.IsOver).OrderBy(d => d.State == DeliveryState.Sending ? 0 : book.HasTrigger(d) ? 1 : 2).ToList()
+        from first in pending.Take(1)
+        let hold = Holds(first, line, pending.Skip(1).Any(book.HasTrigger), policy, now).MaxBy(hold => hold.Until)
         select (first, hold.Until, hold.Why);
 
-    private static IEnumerable<(DateTimeOffset Until, string Why)> Holds(Delivery next, IEnumerable<Delivery> line, AlertPolicy policy, DateTimeOffset now)
+    /// <summary>How many notifications the rate limit lets through within <see cref="LongestWait"/>; at least one.</summary>
+    internal static int Capacity(IEnumerable<Delivery> line, AlertChannel channel, DateTimeOffset now)
+    {
+        var first = Instants.Later(AllowedAt(line, channel, now), now - BurstOf(channel));
+        return 1 + (int)Math.Max(0, (now + LongestWait - first) / IntervalOf(channel));
+    }
+
+    private static IEnumerable<(DateTimeOffset Until, string Why)> Holds(
+        Delivery next, IEnumerable<Delivery> line, bool blocksProblem, AlertPolicy policy, DateTimeOffset now)
     {
         yield return (now, "");
         if (next.IsTest || policy.Find(next.Channel) is not { } channel) yield break;
         if (channel.Quiet?.Until(now) is { } morning) yield return (morning, "held by quiet hours");
         // The clock was put back.
         if (next.ChangedAt > now) yield break;
+        if (line.Where(d => d.ChangedAt <= now).Max(d => d.RetryAt) is { } asked) yield return (asked, "held by the receiver's Retry-After");
         if (next.State == DeliveryState.Sending)
         {
-            yield return (next.ChangedAt.AddSeconds(Math.Min(Math.Pow(2, next.Tries), LongestDelay.TotalSeconds)), "waiting to retry");
+            var longest = blocksProblem ? LongestWait : LongestDelay;
+            yield return (next.ChangedAt.AddSeconds(Math.Min(Math.Pow(2, next.Tries), longest.TotalSeconds)), "waiting to retry");
             yield break;
         }
 
         if (channel is { Groups: true, Letter: null })
             yield return (Instants.Earlier(next.ChangedAt + policy.GroupWait, next.CreatedAt + (LongestGathering * policy.GroupWait)), "grouping alerts");
-        var apart = TimeSpan.FromHours(1) / channel.PerHour;
-        var drained = line.Where(d => d.FirstTriedAt <= now).Aggregate(DateTimeOffset.UnixEpoch, (at, d) => Instants.Later(at, d.FirstTriedAt!.Value) + apart);
-        yield return (drained - ((Math.Min(Burst, channel.PerHour) - 1) * apart), $"held by the rate limit of {channel.PerHour} per hour");
+        yield return (AllowedAt(line, channel, now), $"held by the rate limit of {channel.PerHour} per hour");
     }
+
+    private static DateTimeOffset AllowedAt(IEnumerable<Delivery> line, AlertChannel channel, DateTimeOffset now) =>
+        line.Select(d => d.FirstTriedAt).OfType<DateTimeOffset>().Where(tried => tried <= now).Order()
+            .Aggregate(DateTimeOffset.UnixEpoch, (drained, tried) => Instants.Later(drained, tried) + IntervalOf(channel)) - BurstOf(channel);
+
+    private static TimeSpan IntervalOf(AlertChannel channel) => TimeSpan.FromHours(1) / channel.PerHour;
+
+    private static TimeSpan BurstOf(AlertChannel channel) => (Math.Min(Burst, channel.PerHour) - 1) * IntervalOf(channel);
 }

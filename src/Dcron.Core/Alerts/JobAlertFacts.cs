@@ -43,6 +43,7 @@ public sealed record Setback(AlertKind Kind, LastOutcome End, bool IsExecution =
     {
         Outcome.Failed or Outcome.TimedOut => new Setback(AlertKind.Failed, end),
         Outcome.Lost => new Setback(AlertKind.Lost, end),
+        Outcome.Skipped when StoredReason.IsOutsideRun(end.Reason) => null,
         Outcome.Skipped when StoredReason.IsNoNode(end.Reason) => new Setback(AlertKind.NoNode, end),
         Outcome.Skipped when StoredReason.IsDependency(end.Reason) || StoredReason.IsMisfire(end.Reason) => new Setback(AlertKind.Skipped, end),
         _ => null,

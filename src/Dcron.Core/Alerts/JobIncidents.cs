@@ -49,10 +49,15 @@ public sealed class JobIncidents
 
     private bool IsMendedBy(Alert open, LastOutcome success) => open.Kind switch
     {
-        AlertKind.Failed or AlertKind.Lost or AlertKind.NoNode or AlertKind.Skipped => true,
+        AlertKind.Failed or AlertKind.Lost or AlertKind.NoNode or AlertKind.Skipped => !IsForEarlierDueTime(success, open),
         AlertKind.Overdue => success.At >= open.At && !(success.Execution.Due < job.Owed),
         _ => false,
     };
+
+    // A backfill of last week says nothing about today's run.
+    private bool IsForEarlierDueTime(LastOutcome success, Alert open) =>
+        (open.Execution.Length > 0 && ExecutionId.Parse(open.Execution).Due > success.Execution.Due)
+        || job.Last.Any(end => end.At >= open.At && end.At <= success.At && end.Execution.Due > success.Execution.Due && Setback.Of(end) is not null);
 
     /// <param name="since">What was over by then was expected of nobody.</param>
     private void JudgeExpectations(DateTimeOffset since, DateTimeOffset now)

@@ -22,9 +22,11 @@ public static class Routing
         var raised = found.Alerts.Select(alert => alert with { Id = newId() }).ToList();
         var known = book.Alerts.Values.Concat(raised).ToDictionary(alert => alert.Id);
         var pending = book.Deliveries.Values.Where(d => !d.IsOver && !d.IsTest).ToLookup(d => (d.Channel, d.To));
+        var watches = book.Watches.SetItems(found.Watches.Select(watch => KeyValuePair.Create(watch.Key, watch)));
         var routes =
             from channel in policy.Channels
             from alert in raised.Where(channel.Wants)
+            where !IsPartialRecovery(alert, channel)
             from to in channel.Recipients(alert.Owner)
             group alert by (Channel: channel, To: to);
 
@@ -44,6 +46,11 @@ public static class Routing
         }
 
         return found with { Alerts = [.. raised.Select(alert => alert.Shortened())], Deliveries = [.. changed] };
+
+        // A pager would close the job's incident while the job still has another problem.
+        bool IsPartialRecovery(Alert alert, AlertChannel channel) =>
+            alert is { Kind: AlertKind.Recovered, IsAboutJob: true }
+            && watches.GetValueOrDefault(alert.Subject)?.Open.Any(open => channel.Wants(open) && !alert.Was.Contains(open.Kind)) == true;
     }
 
     /// <summary>A test for one channel or letter, or for all channels; with a job, for those that would hear of it.</summary>

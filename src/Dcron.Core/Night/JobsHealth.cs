@@ -31,8 +31,9 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
         return new JobsHealth(total, paused, [.. failing.OrderBy(job => job.Fate).ThenByDescending(job => job.At)]);
     }
 
-    // A kill and an overlap say nothing of whether the job works.
-    private static bool Counts(LastOutcome last) => last.Outcome != Outcome.Cancelled && !StoredReason.IsOverlap(last.Reason);
+    // A kill, an overlap and a manual run of another branch say nothing of whether the job works.
+    private static bool Counts(LastOutcome last) =>
+        last.Outcome != Outcome.Cancelled && !StoredReason.IsOverlap(last.Reason) && !StoredReason.IsOutsideRun(last.Reason);
 
     private static FailingJob Of(JobView job, LastOutcome last) => new(
         job,

@@ -54,6 +54,9 @@ public static class StoredReason
     /// <summary>The upstream job that a dependency skip names as its root cause, if any.</summary>
     internal static JobId? UpstreamJob(string reason) => reason.Split('\'') is [DependencyPrefix, var name, ..] && JobId.TryOf(name, out var job) ? job : null;
 
+    /// <summary>Somebody ran one branch of a workflow, so a job that joins several branches had nothing to wait for.</summary>
+    internal static bool IsOutsideRun(string reason) => IsDependency(reason) && reason.Contains("' has no part in this run", StringComparison.Ordinal);
+
     internal static bool IsOverlap(string reason) => Starts(reason, "overlap:");
 
     internal static bool IsCooldown(string reason) => Starts(reason, CooldownPrefix);

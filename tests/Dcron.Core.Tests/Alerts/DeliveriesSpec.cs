@@ -17,6 +17,9 @@ public sealed class DeliveriesSpec
     private AlertState book = new("test");
     private AlertChannel channel = Plain;
     private DeliveryState answer = DeliveryState.Delivered;
+    private TimeSpan? retryAfter;
+    private ImmutableArray<string> deferred = [];
+    private string? refused;
     private int second;
 
     private DateTimeOffset Now => Story.Noon.AddSeconds(second);
@@ -58,11 +61,11 @@ public sealed class DeliveriesSpec
     {
         foreach (var some in Enumerable.Range(0, 300).Chunk(100))
         {
-            Raise([.. some.Select(i => Failed($"job{i}") with { Output = $"12:00:{i % 60} job{i}: no database" })]);
+            Raise([.. some.Select(i => Failed($"job{i}", $"12:00:{i % 60:00} cannot write /data/out/{i}.csv: Permission denied"))]);
             Until(second + 4);
         }
 
-        Raise(Failed("other") with { Output = "disk full" });
+        Raise(Failed("other", "disk full"));
         Until(30);
         Assert.Equal(["17 301 jobs failed"], Sent);
         Assert.Equal([300, 1], AlertWords.ByReason(sent[0].Message.Alerts).Select(same => same.Count));
@@ -133,6 +136,90 @@ public sealed class DeliveriesSpec
     }
 
     [Fact]
+    public void Pages_a_new_problem_within_a_minute_behind_300_failures_and_a_flapping_job()
+    {
+        channel = Plain with { Type = "http", Groups = false };
+        Raise([.. Enumerable.Range(0, 300).Select(i => Failed($"job{i}"))]);
+        for (var i = 0; i < 15; i++)
+        {
+            Raise(Failed("flaps"), Over(Failed("flaps")));
+            Until(second + 2);
+        }
+
+        Raise(Failed("payroll"));
+        Until(second + 60);
+
+        Assert.Equal(301, sent.SelectMany(one => one.Message.Alerts).Count(alert => alert.Subject != "flaps"));
+        Assert.Contains(sent, one => one.Message.Alerts is [{ Subject: "payroll" }]);
+    }
+
+    [Fact]
+    public void Does_not_retry_a_recovery_that_is_no_longer_true()
+    {
+        answer = DeliveryState.Sending;
+        Raise(Over(Failed("a")), Failed("b"));
+        Until(5);
+        answer = DeliveryState.Delivered;
+        Raise(Failed("a"));
+        Until(30);
+
+        Assert.Equal(["5 b failed; a recovered", "10 2 jobs failed"], Sent);
+    }
+
+    [Theory]
+    [InlineData(true, "5 a is late; 15 a failed; 35 a recovered")]
+    [InlineData(false, "5 a is late; 25 a is starting on time again")]
+    public void Resolves_a_job_only_when_none_of_the_channels_alerts_is_firing(bool getsFailures, string expected)
+    {
+        channel = Plain with { Kinds = getsFailures ? [] : [AlertKind.Late] };
+        var (failed, late) = (Failed("a"), Failed("a") with { Kind = AlertKind.Late });
+        (Alert News, ImmutableArray<Alert> Open)[] steps = [(late, [late]), (failed, [late, failed]), (Over(late), [failed]), (Over(failed), [])];
+        foreach (var (news, open) in steps)
+        {
+            book.Apply(Routing.Route(book, new AlertEntry { Alerts = [news], Watches = [new Watch("a", Now, open)] }, Policy, Now));
+            Until(second + 10);
+        }
+
+        Assert.Equal(expected, string.Join("; ", Sent));
+    }
+
+    [Fact]
+    public void Waits_as_long_as_the_receiver_asks()
+    {
+        (answer, retryAfter) = (DeliveryState.Sending, TimeSpan.FromSeconds(30));
+        Raise(Failed("a"));
+        Until(60);
+
+        Assert.Equal(["5 a failed", "35 a failed"], Sent);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public void Retries_a_deferred_recipient_alone_unless_it_accepted_later_news(bool recovers)
+    {
+        channel = Plain with { To = ["ok@example.org", "slow@example.org"] };
+        (deferred, refused) = (["slow@example.org"], "slow@example.org");
+        Raise(Failed("a"));
+        Until(20);
+        deferred = [];
+        Raise(recovers ? Over(Failed("a")) : Failed("b"));
+        Until(30);
+        refused = null;
+        Until(60);
+
+        var delivered = book.Deliveries.Values.Where(one => one.State == DeliveryState.Delivered).Select(one => $"{one.To} {one.Title}".Trim());
+        Assert.Equal(recovers ? ["a failed", "a recovered"] : ["a failed", "slow@example.org a failed", "b failed"], delivered);
+        Assert.Contains(sent, one => one is { Second: 25, Message.Delivery.To: "" });
+    }
+
+    [Theory]
+    [InlineData(1, "exit code 1: KeyError: 'CHF'")]
+    [InlineData(0, "exit code 1")]
+    public void Names_the_error_as_the_cause_unless_output_is_off(int lines, string cause) =>
+        Assert.Equal(cause, AlertWords.WithOutput(Failed("a"), "KeyError: 'CHF'\nclosing the connection", lines, findsCause: true).Cause);
+
+    [Fact]
     public void Sends_a_letter_once_at_its_time_and_one_for_all_that_were_missed()
     {
         channel = Plain with { Letter = ScheduleParser.Parse("1 12 * * *", null, JobId.Of("letter")) };
@@ -163,12 +250,15 @@ public sealed class DeliveriesSpec
 
     [Theory]
     [InlineData("a\r\n\u001b[31mb\u001b[0m\r\nc\u0007\n\n", 2, "b\nc")]
+    [InlineData("\u241b[31mred\u241b[0m", 2, "red")]
     [InlineData("a\nb", 0, "")]
     public void Keeps_the_last_lines_as_plain_text(string output, int lines, string kept) => Assert.Equal(kept, AlertWords.LastLines(output, lines));
 
     private static Alert Over(Alert alert) => alert with { Kind = AlertKind.Recovered, Was = [alert.Kind] };
 
     private Alert Failed(string job) => new(AlertKind.Failed, job, Now, "exit code 1");
+
+    private Alert Failed(string job, string output) => AlertWords.WithOutput(Failed(job), output, 10, findsCause: true);
 
     private AlertsShown Show() => AlertsShown.Of(book, Policy, new ShowAlerts([], "", "", 10), Now);
 
@@ -183,10 +273,12 @@ public sealed class DeliveriesSpec
             (var whole, book) = (book.Whole, new AlertState("test"));
             book.Apply(whole);
             book.Apply(Routing.Letters(book, Policy, Now));
+            book.Apply(NotificationQueue.Revise(book, Policy, new HashSet<string>(), Now));
             foreach (var tried in Dispatch.Due(book, Policy, new HashSet<string>(), Now).Deliveries)
             {
                 sent.Add((second, book.MessageOf(tried)));
-                book.Apply(new AlertEntry { Deliveries = [Dispatch.Settle(tried, new Receipt(answer, "so it said"), Policy, Now)] });
+                var receipt = new Receipt(answer, "so it said") { RetryAfter = retryAfter, Deferred = tried.To.Length == 0 ? deferred : [] };
+                book.Apply(Dispatch.Settle(book, tried, tried.To == refused ? new Receipt(DeliveryState.Sending, "450") : receipt, Policy, Now));
             }
         }
     }

@@ -57,6 +57,33 @@ public sealed class JobIncidentsSpec
         Assert.Equal("failed", Kinds);
     }
 
+    [Theory]
+    [InlineData(-24, "failed")]
+    [InlineData(0, "failed recovered")]
+    [InlineData(1, "failed recovered")]
+    public void A_success_for_an_earlier_due_time_resolves_nothing(int hours, string kinds)
+    {
+        var job = Expecting("@hourly", Expectations.None);
+        LastOutcome failure = new(ExecutionId.Scheduled(job.Name, Noon.AddHours(1)), Outcome.Failed, "exit code 1", Noon.AddHours(1));
+        LastOutcome success = new(new ExecutionId(job.Name, Noon.AddHours(1 + hours), "b1"), Outcome.Succeeded, "", Noon.AddHours(3));
+
+        Look(job with { Last = [success, failure] }, success.At);
+
+        Assert.Equal(kinds, Kinds);
+    }
+
+    [Fact]
+    public void A_manual_run_of_one_branch_raises_nothing_for_the_job_that_joins_two()
+    {
+        var job = Expecting("@manually", Expectations.None);
+        const string Reason = "after: 'top' has no part in this run, so 'j' did not run";
+        LastOutcome skip = new(new ExecutionId(job.Name, Noon, "m1"), Outcome.Skipped, Reason, Noon.AddHours(1));
+
+        Look(job with { Last = [skip] }, skip.At);
+
+        Assert.Empty(told);
+    }
+
     [Fact]
     public void Tells_what_a_broken_chain_skips_but_no_handler_that_had_nothing_to_do()
     {

@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Alerts;
+
+/// <summary>
+/// Keeps the pending notifications of one receiver true and few. It drops the alerts that later ones have superseded, and merges what the
+/// rate limit would delay into a summary. It runs before every dispatch.
+/// </summary>
+public sealed class NotificationQueue
+{
+    private const string Superseded = "not retried: a later notification supersedes it";
+
+    private readonly AlertState state;
+    private readonly AlertChannel channel;
+    private readonly string to;
+
+    private NotificationQueue(AlertState state, AlertChannel channel, string to) => (this.state, this.channel, this.to) = (state, channel, to);
+
+    // A template describes one subject, by which a pager finds its incident. A summary could therefore resolve only one of them.
+    private bool ResolvesSingly => channel is { Type: "http", Groups: false };
+
+    /// <param name="underWay">Ids of the deliveries that are being attempted. Their queues stay as they are.</param>
+    public static AlertEntry Revise(AlertState state, AlertPolicy policy, IReadOnlySet<string> underWay, DateTimeOffset now)
+    {
+        var newId = state.NewIds(now);
+        return new AlertEntry
+        {
+            Deliveries =
+            [
+                .. from line in state.Deliveries.Values.Where(delivery => !delivery.IsTest).GroupBy(delivery => (delivery.Channel, delivery.To))
+                   let channel = policy.Find(line.Key.Channel)
+                   where channel is { Letter: null } && line.Any(delivery => !delivery.IsOver) && !line.Any(delivery => underWay.Contains(delivery.Id))
+                   from changed in new NotificationQueue(state, channel, line.Key.To).Revise([.. line], newId, now)
+                   select changed,
+            ],
+        };
+    }
+
+    private IEnumerable<Delivery> Revise(List<Delivery> line, Func<string> newId, DateTimeOffset now)
+    {
+        var pending = line.FindAll(delivery => !delivery.IsOver);
+        var overtaken = Overtaken(pending);
+        var current = AlertsOf(pending).Where(alert => !overtaken.Contains(alert.Id)).GroupBy(SubjectOf).SelectMany(Current).Select(a => a.Id).ToHashSet();
+
+        // A receiver recognizes a repeat by its id, so a notification that has been attempted is replaced rather than edited.
+        var untrue = pending.FindAll(delivery => delivery.State == DeliveryState.Sending
+            && AlertsOf([delivery]).Any(alert => !current.Contains(alert.Id) && (IsRecovery(alert) || overtaken.Contains(alert.Id))));
+        var waiting = pending.FindAll(delivery => delivery.State == DeliveryState.Waiting);
+        var queue = waiting.ToList();
+        if (untrue.Count > 0)
+        {
+            if (queue.Count == 0) queue.Add(new Delivery(newId(), channel.Name, to, now));
+            queue[0] = queue[0] with { Alerts = [.. untrue.SelectMany(delivery => delivery.Alerts), .. queue[0].Alerts] };
+        }
+
+        current.ExceptWith(Repeats(line, waiting, current));
+        queue = Summarize(Keeping(queue, current), Dispatch.Capacity(line, channel, now), now);
+        var before = waiting.ToDictionary(delivery => delivery.Id);
+        return
+        [
+            .. untrue.Select(delivery => delivery with { State = DeliveryState.Failed, Detail = Superseded, ChangedAt = now }),
+            .. waiting.ExceptBy(queue.Select(delivery => delivery.Id), delivery => delivery.Id).Select(delivery => delivery.Withdraw()),
+            .. queue.Where(delivery => before.GetValueOrDefault(delivery.Id)?.Alerts.SequenceEqual(delivery.Alerts) != true)
+                .Select(delivery => delivery with { Title = AlertWords.Title([.. AlertsOf([delivery])], delivery.Omitted) }),
+        ];
+    }
+
+    /// <summary>Of one subject's alerts, the latest incident with its recovery, if it has one.</summary>
+    private static IEnumerable<Alert> Current(IEnumerable<Alert> ofSubject)
+    {
+        var alerts = ofSubject.ToList();
+        var lastTrigger = alerts.FindLastIndex(alert => !IsRecovery(alert));
+        var incident = alerts.Skip(lastTrigger < 0 ? 0 : alerts.FindLastIndex(lastTrigger, IsRecovery) + 1);
+        return incident.Reverse().DistinctBy(alert => alert.Kind);
+    }
+
+    /// <summary>Alerts that fired again before their recovery was sent: to the receiver, they never stopped.</summary>
+    private IEnumerable<string> Repeats(List<Delivery> line, List<Delivery> waiting, HashSet<string> current)
+    {
+        var flapping = AlertsOf(waiting).Where(alert => IsRecovery(alert) && !current.Contains(alert.Id)).Select(SubjectOf).ToHashSet();
+        if (flapping.Count == 0) return [];
+        var known = line.Where(delivery => delivery.Tries > 0).OrderBy(delivery => delivery.FirstTriedAt)
+            .SelectMany(delivery => AlertsOf([delivery]), (delivery, alert) => (delivery.State, Alert: alert))
+            .GroupBy(sent => SubjectOf(sent.Alert), (_, sent) => sent.Last())
+            .Where(last => last.State == DeliveryState.Delivered && !IsRecovery(last.Alert) && flapping.Contains(SubjectOf(last.Alert)))
+            .Select(last => (SubjectOf(last.Alert), last.Alert.Kind)).ToHashSet();
+        return [.. AlertsOf(waiting).Where(alert => known.Contains((SubjectOf(alert), alert.Kind))).Select(alert => alert.Id)];
+    }
+
+    /// <summary>A deferred email recipient may meanwhile have accepted a later mail to the whole channel.</summary>
+    private HashSet<string> Overtaken(List<Delivery> pending)
+    {
+        if (!channel.To.Contains(to)) return [];
+        var shared = state.Deliveries.Values.Where(delivery => delivery is { To: "", State: DeliveryState.Delivered } && delivery.Channel == channel.Name);
+        var later = AlertsOf(shared).ToLookup(SubjectOf);
+        return
+        [
+            .. from alert in AlertsOf(pending)
+               where later[SubjectOf(alert)].Any(other => IsRecovery(other) != IsRecovery(alert) && string.CompareOrdinal(other.Id, alert.Id) > 0)
+               select alert.Id,
+        ];
+    }
+
+    private List<Delivery> Summarize(List<Delivery> queue, int capacity, DateTimeOffset now)
+    {
+        // The receiver is slow or was down, whatever the rate limit allows.
+        if (queue.Exists(delivery => Merges(delivery) && now - delivery.CreatedAt > Dispatch.LongestWait)) capacity = 1;
+        if (queue.Count <= capacity) return queue;
+        if (ResolvesSingly)
+        {
+            var resolved = AlertsOf(queue).Where(IsRecovery).Select(SubjectOf).ToHashSet();
+            queue = Keeping(queue, [.. AlertsOf(queue).Where(alert => IsRecovery(alert) || !resolved.Contains(SubjectOf(alert))).Select(alert => alert.Id)]);
+        }
+
+        if (queue.Where(Merges).Skip(capacity - 1).ToList() is not [var first, _, ..] overflow) return queue;
+        ImmutableArray<string> alerts = [.. overflow.SelectMany(delivery => delivery.Alerts)];
+        var summary = first with
+        {
+            Alerts = [.. alerts.TakeLast(Routing.MaxInMessage)],
+            Omitted = overflow.Sum(delivery => delivery.Omitted) + Math.Max(0, alerts.Length - Routing.MaxInMessage),
+        };
+        return [.. queue.Except(overflow), summary];
+
+        bool Merges(Delivery delivery) => !ResolvesSingly || state.HasTrigger(delivery);
+    }
+
+    private static List<Delivery> Keeping(List<Delivery> queue, HashSet<string> alerts) =>
+        [.. queue.Select(delivery => delivery with { Alerts = delivery.Alerts.RemoveAll(id => !alerts.Contains(id)) }).Where(kept => !kept.Alerts.IsEmpty)];
+
+    private static bool IsRecovery(Alert alert) => alert.Kind == AlertKind.Recovered;
+
+    // The cluster's name is the subject of two independent alerts, and a job may have the name of a node.
+    private static (string, AlertKind?) SubjectOf(Alert alert) => (alert.Subject, alert.IsAboutJob ? null : alert.Troubles[0]);
+
+    // The history may have dropped the alerts of a finished delivery.
+    private IEnumerable<Alert> AlertsOf(IEnumerable<Delivery> deliveries) =>
+        deliveries.SelectMany(delivery => delivery.Alerts).Select(state.Alerts.GetValueOrDefault).OfType<Alert>();
+}
