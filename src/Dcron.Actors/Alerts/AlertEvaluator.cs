@@ -94,7 +94,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         List<JobId> names, ImmutableDictionary<string, Watch> watches, DateTimeOffset floor, DateTimeOffset now, CancellationToken cancel)
     {
         var sights = await partitions.ReadAsync(names, cancel);
-        shellJobs = [.. sights.Values.Where(job => job.Definition.Work is not (HttpWork or ConnectorWork)).Select(job => job.Name)];
+        shellJobs = [.. sights.Values.Where(job => job.Definition.Work is ShellWork).Select(job => job.Name)];
         await ReadAsync(expected.Reads(sights.Values, now), cancel);
         var gone = names.FindAll(name => !sights.ContainsKey(name));
         gone.ForEach(expected.Forget);

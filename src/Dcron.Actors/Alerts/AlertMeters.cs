@@ -29,6 +29,12 @@ public sealed class AlertMeters : IDisposable
 
     public static void Tried(Delivery settled) => Tries.Add(1, Tag("channel", settled.Channel), Tag("result", settled.IsOver ? settled.State.Word() : "retry"));
 
+    /// <summary>Prometheus sees no increase in a series that begins at 1.</summary>
+    public static void StartAtZero(AlertPolicy policy)
+    {
+        foreach (var channel in policy.Channels) Tries.Add(0, Tag("channel", channel.Name), Tag("result", DeliveryState.Failed.Word()));
+    }
+
     public static void Beat(bool arrived) => Beats.Add(1, Tag("result", arrived ? "delivered" : "failed"));
 
     public void Dispose() => gauges.Dispose();

@@ -12,6 +12,9 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
 {
     private const int ReadsInLook = 50;
 
+    // No event tells a job that an upstream job was edited.
+    private static readonly TimeSpan ZoneEvery = TimeSpan.FromMinutes(1);
+
     private readonly Dictionary<JobId, Known> jobs = [];
 
     public IEnumerable<JobId> Names => jobs.Keys;
@@ -36,10 +39,18 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
         }
 
         var known = KnownOf(job.Name);
+        if (ExpectationRules.InheritsZone(job.Definition)) job = await WithUpstreamZoneAsync(job, known, now, cancel);
         if (ExpectationRules.Deadline(job.Definition, now) is { } deadline && deadline != known.Deadline)
             (known.Owed, known.Deadline) = (ExpectationRules.Owed(job, deadline, await UpstreamAsync(job, cancel)), deadline);
         var ended = known.Through == job.Last.FirstOrDefault() ? known.Ended : [];
         return job with { Owed = known.Owed, Runs = [.. ended.UnionBy(job.Runs, run => run.Id)] };
+    }
+
+    private async Task<JobAlertFacts> WithUpstreamZoneAsync(JobAlertFacts job, Known known, DateTimeOffset now, CancellationToken cancel)
+    {
+        if (known.ZoneReadAt <= job.UpdatedAt || (now - known.ZoneReadAt).Duration() >= ZoneEvery)
+            (known.Zone, known.ZoneReadAt) = (ExpectationRules.CommonZone((await UpstreamAsync(job, cancel)).Values), now);
+        return job with { Definition = job.Definition with { Expect = job.Definition.Expect with { TimeZone = known.Zone } } };
     }
 
     private Known KnownOf(JobId job) => jobs.TryGetValue(job, out var known) ? known : jobs[job] = new Known();
@@ -73,6 +84,10 @@ internal sealed class ExpectedJobs(PartitionAlertFacts partitions, Func<IDcronCl
         /// <summary>The job's latest end when <see cref="Ended"/> was read.</summary>
         public LastOutcome? Through { get; set; }
         public DateTimeOffset ReadAt { get; set; }
+        public string? Zone { get; set; }
+
+        public DateTimeOffset ZoneReadAt { get; set; }
+
         public DateTimeOffset? Deadline { get; set; }
         public DateTimeOffset? Owed { get; set; }
     }

@@ -38,6 +38,7 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             found.AddRange(
                 from job in jobs
                 where job.Definition.Expect != Expectations.None || job.Last.Any(end => end.At > since && Setback.Of(end) is not null)
+                    || OverlapStreak.Describe(job.Last) is not null
                 select job.Name);
             if (jobs.Count <= ScanAtOnce) return found;
             after = jobs[^1].Name;
@@ -47,6 +48,7 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     private static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
     {
         IsPaused = job.Pause is not null,
+        OpenDueTimes = [.. job.Open.Where(open => open.IsScheduled).Select(open => open.Due)],
         FirstUnreported = job.Pause is null && partition.Quarantine.FaultOf(job.Name) is null
             ? Unreported.FirstDue(job.Definition, job.Cursor, job.UpdatedAt)
             : null,

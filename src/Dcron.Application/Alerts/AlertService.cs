@@ -4,6 +4,7 @@ using Dcron.Application.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Alerts;
 
@@ -45,11 +46,11 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
         return (tests, tests.IsEmpty ? WhyNone(test, [.. made.Channels.Select(one => one.Name)]) : null);
     }
 
-    // A skip that is no misfire comes of a chain, and its cause names jobs before this one.
+    // Any other skip comes from a dependency, and its cause names upstream jobs.
     private static Alert WithoutOthers(Alert alert) => alert with
     {
         Downstream = [],
-        Cause = alert.Kind == AlertKind.Skipped && !StoredReason.IsMisfire(alert.Cause)
+        Cause = alert.Kind == AlertKind.Skipped && !StoredReason.IsMisfire(alert.Cause) && !OverlapStreak.IsDescription(alert.Cause)
             ? "an upstream job did not meet the dependency condition"
             : alert.Cause,
     };

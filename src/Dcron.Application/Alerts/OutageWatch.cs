@@ -28,6 +28,7 @@ public sealed partial class OutageWatch(
         while (await timer.WaitForNextTickAsync(stoppingToken))
         {
             if (!alerting.HasChannels) continue;
+            AlertMeters.StartAtZero(alerting.Policy);
             try
             {
                 var isIdle = wasWell && !probe.IsSpokesman && own.Book.Alerts.Count == 0;

@@ -93,5 +93,5 @@ public static class AlertWords
     // Times and counts differ from job to job where the reason is the same; an exit code does not.
     private static string ReasonOf(Alert alert) => alert.Kind == AlertKind.Recovered || alert.Subject.Length == 0
         ? ""
-        : OutputLines.Shape(alert.Cause.Replace($"'{alert.Subject}'", "", StringComparison.Ordinal));
+        : OutputLines.Shape(string.Join(' ', alert.Cause.Split(' ').Where(word => word.Trim('\'', '"', '[', ']', ':', ',') != alert.Subject)));
 }

@@ -17,8 +17,25 @@ public static class ExpectationRules
     private static readonly TimeSpan Noise = TimeSpan.FromSeconds(30);
 
     /// <summary>The last one that has passed; null: the job has none.</summary>
-    public static DateTimeOffset? Deadline(JobDefinition job, DateTimeOffset now) =>
-        job.Expect.DoneBy is { } time ? DayTime.Last(time, ZoneOf(job), now) : null;
+    public static DateTimeOffset? Deadline(JobDefinition job, DateTimeOffset now)
+    {
+        if (job.Expect.DoneBy is not { } time) return null;
+        var (at, zone) = (DayTime.Last(time, ZoneOf(job), now), TimeZones.Find(ZoneOf(job)) ?? TimeZoneInfo.Utc);
+        var offsetBefore = zone.GetUtcOffset(at.AddSeconds(-1));
+        if (zone.GetUtcOffset(at) <= offsetBefore) return at;
+
+        // The clock jumped over the deadline or onto it. Read by the earlier offset, it leaves the run as much time as on any other day.
+        var postponed = at + (time - TimeOnly.FromDateTime(at.UtcDateTime + offsetBefore));
+        return postponed <= now ? postponed : Deadline(job, at.AddSeconds(-1));
+    }
+
+    /// <summary>Whether the job's deadline has no time zone but that of its upstream jobs.</summary>
+    public static bool InheritsZone(JobDefinition job) => job is { Expect: { DoneBy: not null, TimeZone: null }, Schedule: AfterSchedule { TimeZone: null } };
+
+    /// <summary>The time zone in which all scheduled upstream jobs are due. Null: they differ.</summary>
+    public static string? CommonZone(IEnumerable<JobAlertFacts> upstream) =>
+        upstream.Select(job => job.Definition.Schedule).Where(schedule => schedule is not AfterSchedule && schedule.Next(DateTimeOffset.UnixEpoch) is not null)
+            .Select(schedule => schedule.TimeZone ?? "UTC").Distinct().ToList() is [var zone] ? zone : null;
 
     /// <summary>The last due time in the day before a deadline; a job that runs after others has theirs. Null: nothing was due.</summary>
     /// <param name="upstream">All that it runs after, however far up.</param>
@@ -35,12 +52,18 @@ public static class ExpectationRules
             if (!found.TryAdd(step.Name, null)) return found[step.Name];
             var definition = step.Definition;
             if (definition.Schedule is not AfterSchedule join)
-                return found[step.Name] = DueTimes.Latest(definition, after, through, 1) is [var last] ? AfterCooldown(step, last) : null;
+                return found[step.Name] = DueTimes.Latest(definition, after, through, 1) is [var last] ? Actual(step, last) : null;
             var parents = join.Jobs.Select(parent => DueOf(upstream.GetValueOrDefault(parent))).ToList();
             var due = join.Join == AfterJoin.Any ? parents.Max() : parents.Contains(null) ? null : parents.Min();
             var counts = due is { } at && definition.WhyExcluded(at) is null && !(at < definition.StartsAt) && !(at >= definition.ExpiresAt);
             return found[step.Name] = counts ? due : null;
         }
+
+        // Before an edit the job may have had another schedule, so only its executions show when it was due.
+        DateTimeOffset? Actual(JobAlertFacts step, DateTimeOffset due) => due > step.UpdatedAt
+            ? AfterCooldown(step, due)
+            : step.Last.Select(end => end.Execution).Where(id => string.IsNullOrEmpty(id.Suffix)).Select(id => id.Due).Concat(step.OpenDueTimes)
+                .Where(at => at > after && at <= through).Max(at => (DateTimeOffset?)at);
 
         // A due time that a cooldown skipped is not owed. The run that started the cooldown is, if it belongs to this day.
         DateTimeOffset? AfterCooldown(JobAlertFacts step, DateTimeOffset due)

@@ -13,6 +13,9 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
 
     public bool IsPaused { get; init; }
 
+    /// <summary>Of the unfinished executions that its schedule started.</summary>
+    public ImmutableArray<DateTimeOffset> OpenDueTimes { get; init; } = [];
+
     public ImmutableArray<string> Downstream { get; init; } = [];
 
     /// <summary>What went wrong since the last look, which <see cref="Last"/> may not have, or no longer.</summary>

@@ -41,6 +41,10 @@ public sealed class JobIncidents
             else if (end.Outcome == Outcome.Succeeded) Close(open => IsMendedBy(open, end), end.At, end.Execution);
             if (raised.Count > before) watch = watch with { Seen = end.At };
         }
+
+        if (OverlapStreak.Describe(job.Last) is not { } streak || job.Last[0].At <= seen || watch.Find(AlertKind.Skipped) is not null) return;
+        Raise(AlertKind.Skipped, Instants.Later(job.Last[0].At, job.CreatedAt), streak, job.Last[0].Execution);
+        watch = watch with { Seen = job.Last[0].At };
     }
 
     // After an outage the misfire policy skips the older due times, and a later one runs for them.
@@ -54,10 +58,11 @@ public sealed class JobIncidents
         _ => false,
     };
 
-    // A backfill of last week says nothing about today's run.
+    // A backfill of last week says nothing about today's run. A manual attempt in between does not devalue the repair of a scheduled one.
     private bool IsForEarlierDueTime(LastOutcome success, Alert open) =>
-        (open.Execution.Length > 0 && ExecutionId.Parse(open.Execution).Due > success.Execution.Due)
-        || job.Last.Any(end => end.At >= open.At && end.At <= success.At && end.Execution.Due > success.Execution.Due && Setback.Of(end) is not null);
+        job.Last.Where(end => end.At >= open.At && end.At <= success.At && Setback.Of(end) is not null).Select(end => end.Execution)
+            .Concat(open.Execution.Length > 0 ? [ExecutionId.Parse(open.Execution)] : [])
+            .Any(failed => string.IsNullOrEmpty(failed.Suffix) && failed.Due > success.Execution.Due);
 
     /// <param name="since">What was over by then was expected of nobody.</param>
     private void JudgeExpectations(DateTimeOffset since, DateTimeOffset now)

@@ -25,13 +25,14 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
             if (job is { Fault: null, Pause.By: not Runaway.By }) paused++;
             else if ((job.Fault ?? job.Pause?.Reason ?? availability.ProblemOf(job)) is { } why)
                 failing.Add(Unreported.IsReason(why) ? new(job, Fate.Unknown, "unreported", why, null) : new(job, Fate.NeverRan, "cannot run", why, null));
+            else if (OverlapStreak.Describe(job.Last) is { } streak) failing.Add(new(job, Fate.NeverRan, "overlapping", streak, job.Last[0].At));
             else if (job.Last.FirstOrDefault(Counts) is { Outcome: not Outcome.Succeeded } last) failing.Add(Of(job, last));
         }
 
         return new JobsHealth(total, paused, [.. failing.OrderBy(job => job.Fate).ThenByDescending(job => job.At)]);
     }
 
-    // A kill, an overlap and a manual run of another branch say nothing of whether the job works.
+    // A kill, a single overlap and a manual run of another branch say nothing of whether the job works.
     private static bool Counts(LastOutcome last) =>
         last.Outcome != Outcome.Cancelled && !StoredReason.IsOverlap(last.Reason) && !StoredReason.IsOutsideRun(last.Reason);
 

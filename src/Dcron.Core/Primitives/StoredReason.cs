@@ -59,6 +59,8 @@ public static class StoredReason
 
     internal static bool IsOverlap(string reason) => Starts(reason, "overlap:");
 
+    internal static bool IsReplaced(string reason) => Starts(reason, "replaced by ");
+
     internal static bool IsCooldown(string reason) => Starts(reason, CooldownPrefix);
 
     internal static bool IsNoNode(string reason) => Starts(reason, "no eligible node:");

@@ -61,7 +61,7 @@ public sealed class DeliveriesSpec
     {
         foreach (var some in Enumerable.Range(0, 300).Chunk(100))
         {
-            Raise([.. some.Select(i => Failed($"job{i}", $"12:00:{i % 60:00} cannot write /data/out/{i}.csv: Permission denied"))]);
+            Raise([.. some.Select(i => Failed($"job{i}", $"12:00:{i % 60:00} job{i}: cannot write /data/out/{i}.csv: Permission denied"))]);
             Until(second + 4);
         }
 

@@ -66,8 +66,9 @@ public sealed class JobIncidentsSpec
         var job = Expecting("@hourly", Expectations.None);
         LastOutcome failure = new(ExecutionId.Scheduled(job.Name, Noon.AddHours(1)), Outcome.Failed, "exit code 1", Noon.AddHours(1));
         LastOutcome success = new(new ExecutionId(job.Name, Noon.AddHours(1 + hours), "b1"), Outcome.Succeeded, "", Noon.AddHours(3));
+        var manual = failure with { Execution = new ExecutionId(job.Name, Noon.AddHours(2.5), "m1"), At = Noon.AddHours(2.5) };
 
-        Look(job with { Last = [success, failure] }, success.At);
+        Look(job with { Last = [success, manual, failure] }, success.At);
 
         Assert.Equal(kinds, Kinds);
     }
@@ -175,6 +176,71 @@ public sealed class JobIncidentsSpec
         Assert.All(told.Take(1), alert => Assert.Equal(Noon.AddHours(17), alert.At));
     }
 
+    [Theory]
+    [InlineData("skip skip", "")]
+    [InlineData("skip skip ok skip skip", "")]
+    [InlineData("skip skip skip skip skip skip", "skipped")]
+    [InlineData("replace replace replace ok", "skipped recovered")]
+    [InlineData("kill kill kill", "")]
+    public void Three_overlaps_in_a_row_raise_an_alert(string ends, string kinds)
+    {
+        var job = Expecting("@hourly", Expectations.None);
+        foreach (var (i, word) in ends.Split(' ').Index())
+        {
+            var (outcome, reason) = word switch
+            {
+                "skip" => (Outcome.Skipped, "overlap: j.20260302T120000Z was still open"),
+                "replace" => (Outcome.Cancelled, "replaced by j.20260302T120000Z"),
+                "kill" => (Outcome.Cancelled, "killed"),
+                _ => (Outcome.Succeeded, ""),
+            };
+            var due = Noon.AddHours(i + 1);
+            Look(job = job with { Last = [new(ExecutionId.Scheduled(job.Name, due), outcome, reason, due), .. job.Last.Take(4)] }, due);
+        }
+
+        Assert.Equal(kinds, Kinds);
+    }
+
+    [Theory]
+    [InlineData(Outcome.Succeeded, "")]
+    [InlineData(null, "overdue")]
+    public void After_an_edit_only_a_run_that_was_due_is_owed(Outcome? outcome, string kinds)
+    {
+        var (due, deadline) = (Noon.AddHours(14), Noon.AddHours(17));
+        var job = Expecting("0 3 * * *", BySix) with { UpdatedAt = Noon.AddHours(16), OpenDueTimes = outcome is null ? [due] : [] };
+        if (outcome is { } ended) job = job with { Last = [new(ExecutionId.Scheduled(job.Name, due), ended, "", due)] };
+
+        Look(job with { Owed = ExpectationRules.Owed(job, deadline, new Dictionary<JobId, JobAlertFacts>()) }, deadline);
+
+        Assert.Equal(kinds, Kinds);
+    }
+
+    [Theory]
+    [InlineData("0 2 * * *", "03:00", 3600)]
+    [InlineData("50 59 1 * * *", "02:45", 2710)]
+    [InlineData("0 22 * * *", "06:00", 7 * 3600)]
+    public void A_deadline_that_the_clock_skips_keeps_its_distance_from_the_due_time(string schedule, string doneBy, int seconds)
+    {
+        Assert.True(DayTime.TryParse(doneBy, out var time));
+        var job = InBerlin(schedule, new Expectations { DoneBy = time });
+
+        var deadline = ExpectationRules.Deadline(job.Definition, new DateTimeOffset(2026, 3, 29, 12, 0, 0, default))!.Value;
+
+        Assert.Equal(deadline.AddSeconds(-seconds), ExpectationRules.Owed(job, deadline, new Dictionary<JobId, JobAlertFacts>()));
+        Assert.Equal(28, ExpectationRules.Deadline(job.Definition, deadline.AddSeconds(-1))!.Value.Day);
+    }
+
+    [Fact]
+    public void A_dependent_job_has_the_time_zone_on_which_its_scheduled_upstream_jobs_agree()
+    {
+        var step = new JobAlertFacts(Story.After(AfterOn.Success, AfterJoin.All, "head") with { Expect = BySix with { TimeZone = null } }, Noon, Noon, []);
+        var head = InBerlin("0 2 * * *", Expectations.None);
+
+        Assert.True(ExpectationRules.InheritsZone(step.Definition));
+        Assert.Equal("Europe/Berlin", ExpectationRules.CommonZone([step, head, Expecting("@manually", Expectations.None)]));
+        Assert.Null(ExpectationRules.CommonZone([head, Expecting("0 2 * * *", Expectations.None)]));
+    }
+
     [Fact]
     public void Expects_nothing_of_a_paused_job_and_forgets_what_is_expected_no_more()
     {
@@ -189,6 +255,9 @@ public sealed class JobIncidentsSpec
     }
 
     private static JobAlertFacts Expecting(string schedule, Expectations expect) => new(Story.Definition(schedule) with { Expect = expect }, Noon, Noon, []);
+
+    private static JobAlertFacts InBerlin(string schedule, Expectations expect) =>
+        new(Story.Definition(schedule) with { Schedule = ScheduleParser.Parse(schedule, "Europe/Berlin", JobId.Of("j")), Expect = expect }, Noon, Noon, []);
 
     private static RunTimes Run(JobAlertFacts job, int hour, int? delay, int? length, DateTimeOffset now)
     {

@@ -15,10 +15,17 @@ internal sealed record JobsToEvaluate(List<(JobId Job, Setback? Setback)> Jobs) 
         for (var i = 0; i < events.Count; i++)
         {
             var setback = Setback.Of(events[i]);
-            if (setback is not null || (events[i] is JobEvent.Put put && put.Definition.Expect != Expectations.None))
-                (news ??= new JobsToEvaluate([])).Jobs.Add((events[i].Job, setback));
+            if (setback is not null || NeedsEvaluation(events[i])) (news ??= new JobsToEvaluate([])).Jobs.Add((events[i].Job, setback));
         }
 
         return news;
     }
+
+    private static bool NeedsEvaluation(JobEvent e) => e switch
+    {
+        JobEvent.Put put => put.Definition.Expect != Expectations.None,
+        JobEvent.ExecutionEnded ended => OverlapStreak.Counts(ended.Outcome, ended.Reason),
+        JobEvent.JoinSkipped skipped => OverlapStreak.Counts(Outcome.Skipped, skipped.Reason),
+        _ => false,
+    };
 }

@@ -28,8 +28,9 @@ internal sealed class FakeAlerts : IAlertClient
         ? AlertsShown.Of(Policy) with { Deliveries = [.. Routing.Test(book, test, Policy, FakeClient.Now).Deliveries.Select(Tried)] }
         : AlertsShown.Of(book, Policy, (ShowAlerts)question, FakeClient.Now));
 
-    private static Delivery Tried(Delivery test) => Dispatch.Settle(
-        test, test.Channel == "broken" ? new(DeliveryState.Sending, "HTTP 503") : new(DeliveryState.Delivered, "HTTP 200"), Policy, FakeClient.Now);
+    private Delivery Tried(Delivery test) => Dispatch.Settle(
+        book, test, test.Channel == "broken" ? new(DeliveryState.Sending, "HTTP 503") : new(DeliveryState.Delivered, "HTTP 200"), Policy, FakeClient.Now)
+        .Deliveries[0];
 
     private static Alert Failed(string team) =>
         new(AlertKind.Failed, $"{team}-job", FakeClient.Now, "exit code 1") { Labels = ImmutableSortedDictionary<string, string>.Empty.Add("team", team) };

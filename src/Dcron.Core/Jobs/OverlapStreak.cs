@@ -1,0 +1,27 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Jobs;
+
+/// <summary>One overlap is the job's policy at work. Several in a row mean that it hangs, or never gets to finish.</summary>
+public static class OverlapStreak
+{
+    private const int Length = 3;
+    private static readonly string Prefix = $"{Length} or more runs in a row were";
+
+    /// <summary>Whether the overlap policy skipped or replaced an execution.</summary>
+    public static bool Counts(Outcome outcome, string reason) =>
+        outcome == Outcome.Skipped ? StoredReason.IsOverlap(reason) : outcome == Outcome.Cancelled && StoredReason.IsReplaced(reason);
+
+    /// <summary>Whether the text came from <see cref="Describe"/>.</summary>
+    public static bool IsDescription(string text) => text.StartsWith(Prefix, StringComparison.Ordinal);
+
+    /// <param name="last">Newest first.</param>
+    /// <returns>Null: the latest outcomes are no streak.</returns>
+    public static string? Describe(ImmutableArray<LastOutcome> last)
+    {
+        if (last.TakeWhile(end => Counts(end.Outcome, end.Reason)).Count() < Length) return null;
+        return last[0].Outcome == Outcome.Skipped
+            ? $"{Prefix} skipped because an earlier run has not finished"
+            : $"{Prefix} replaced before they finished";
+    }
+}
