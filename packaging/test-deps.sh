@@ -33,6 +33,8 @@ missing_packages() {
   if wanted Dcron.Node.Tests; then
     command -v chromium >/dev/null || echo chromium
     command -v chromium-headless-shell >/dev/null || echo chromium-headless-shell
+    # For the unpacked Postfix. Its other libraries come with PostgreSQL.
+    compgen -G "/usr/lib/*/libnsl.so.2" >/dev/null || echo libnsl2
     # The letters of the UI in its screenshots.
     compgen -G "/usr/share/fonts/opentype/inter/*" >/dev/null || echo fonts-inter
   fi
@@ -123,6 +125,19 @@ fetch_crontabs() {
   done
 }
 
+# Postfix, for PostfixSpec. Unpacked, not installed: the package would replace /usr/sbin/sendmail and remove any other mail server.
+fetch_postfix() {
+  local folder=artifacts/postfix
+  if [[ -d $folder ]] || ! command -v apt-get >/dev/null || ! command -v dpkg >/dev/null; then return 0; fi
+  mkdir -p "$folder.part"
+  if (cd "$folder.part" && apt-get download -qq postfix >/dev/null 2>&1 && dpkg -x postfix_*.deb root); then
+    mv "$folder.part/root" "$folder"
+  else
+    echo "build.sh deps: the Debian package postfix could not be fetched" >&2
+  fi
+  rm -rf "$folder.part"
+}
+
 # For build.ps1, and for jobs under wine.
 fetch_powershell() {
   [[ -x artifacts/powershell/pwsh ]] || dotnet tool install --tool-path artifacts/powershell PowerShell --version 7.6.10 >/dev/null ||
@@ -131,4 +146,4 @@ fetch_powershell() {
 
 install_packages
 if wanted Dcron.Packages.Tests; then fetch_powershell; fi
-if wanted Dcron.Node.Tests; then fetch_crontabs; fi
+if wanted Dcron.Node.Tests; then fetch_crontabs; fetch_postfix; fi

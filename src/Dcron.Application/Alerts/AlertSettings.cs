@@ -20,6 +20,9 @@ public sealed class AlertSettings
     /// <inheritdoc cref="Targets"/>
     public required IReadOnlyDictionary<string, DigestSettings> Letters { get; init; }
 
+    /// <summary>The time zone of the times in notifications, by the name of their channel.</summary>
+    public required IReadOnlyDictionary<string, TimeZoneInfo> Zones { get; init; }
+
     /// <summary>Null: nothing is mailed.</summary>
     public required SmtpSettings? Smtp { get; init; }
 
@@ -40,6 +43,12 @@ public sealed class HttpTarget
 
     /// <summary>Null: the type of the channel says what is sent.</summary>
     public DkronTemplate? Body { get; init; }
+
+    /// <summary>The size limit of a request body in bytes; 0: none.</summary>
+    public int MaxSize { get; init; }
+
+    /// <summary>Whether the body of an error response is a short code, as with Slack.</summary>
+    public bool ReturnsErrorCodes { get; init; }
 }
 
 public sealed class SmtpSettings
@@ -53,6 +62,23 @@ public sealed class SmtpSettings
 
     /// <summary>PEM of the authorities that are believed besides the system's; empty: none.</summary>
     public required string Authorities { get; init; }
+
+    /// <summary>The host name or IP address for EHLO; empty: detected.</summary>
+    public required string HeloName { get; init; }
+
+    /// <summary>Null: <see cref="User"/> authenticates with <see cref="Password"/>.</summary>
+    public required OAuthSettings? OAuth { get; init; }
+}
+
+/// <summary>The OAuth 2.0 client that gets access tokens for the mail server.</summary>
+public sealed class OAuthSettings
+{
+    public required Uri TokenUrl { get; init; }
+    public required string ClientId { get; init; }
+    public required string ClientSecret { get; init; }
+
+    /// <summary>Empty: the provider's default.</summary>
+    public required string Scope { get; init; }
 }
 
 /// <param name="Window">In the words of the night's page.</param>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using System.Text;
 using Akka.Configuration;
 using Dcron.Application.Alerts;
 using Dcron.Node.Hocon;
@@ -55,6 +56,18 @@ internal sealed class AlertKeys(Settings settings, string section, List<Problem>
         var length = Expected.Duration.Accepts(Text(key)) ? ConfigurationFactory.ParseString($"v = {Text(key)}").GetTimeSpan("v") : least;
         if (length < least || length > TimeSpan.FromDays(7)) Wrong(key, $"a duration from {DurationText.Format(least)} to 7d", "1m");
         return length;
+    }
+
+    /// <summary>A number of bytes, with or without a unit; 0: no limit.</summary>
+    public int Size(string key, int least, int otherwise)
+    {
+        var text = Text(key, $"{otherwise}");
+        // The length rules out an overflow.
+        var isSize = text.Length <= 12 && Ascii.IsValid(text) && (text.All(char.IsAsciiDigit) || Expected.ByteSize.Accepts(text));
+        var size = isSize ? ConfigurationFactory.ParseString($"v = {text.Replace(" ", "")}").GetByteSize("v") : null;
+        if (size == 0 || size >= least) return (int)Math.Min(size.Value, int.MaxValue);
+        Wrong(key, $"a size of at least {least} bytes, or 0 for no limit", "20kB");
+        return otherwise;
     }
 
     public Uri? Url()

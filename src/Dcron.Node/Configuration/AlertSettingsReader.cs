@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
+using System.Text;
 using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Application.Webhooks;
@@ -16,6 +17,9 @@ namespace Dcron.Node.Configuration;
 /// <summary>Makes <see cref="AlertSettings"/> of the keys, and notes all that is wrong with them.</summary>
 internal sealed class AlertSettingsReader(Settings settings, List<Problem> problems)
 {
+    // Slack splits a text near 4,000 characters, even inside a code block. Teams documents 28 KB, but counts more than the request has.
+    private const int SlackSize = 4000, TeamsSize = 20_000, LeastSize = 1000;
+
     // Each of these types has a channel of its own name, for whoever needs no more than one.
     private static readonly string[] Plain = ["webhook", "slack", "teams", "email"];
 
@@ -30,10 +34,14 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
     private static readonly Expected Names =
         new("job names, with * as a wildcard", "[\"payroll-*\"]", text => JobId.TryOf(text.Replace('*', 'x'), out _));
 
+    private static readonly Expected HeloName = new("a host name or an IP address", "cron-1.example.org",
+        text => text.Length == 0 || (Ascii.IsValid(text) && Uri.CheckHostName(text) != UriHostNameType.Unknown));
+
     private readonly AlertKeys root = new(settings, AlertSettings.Section, problems);
     private readonly List<AlertChannel> channels = [];
     private readonly Dictionary<string, HttpTarget> targets = [];
     private readonly Dictionary<string, DigestSettings> letters = [];
+    private readonly Dictionary<string, TimeZoneInfo> zones = [];
 
     private int PerHour => root.Number("per-hour", 1, 1_000_000, 60);
 
@@ -51,6 +59,7 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
                 root.Number("output-lines", 0, 100, 0)),
             Targets = targets,
             Letters = letters,
+            Zones = zones,
             Smtp = channels.Exists(channel => !targets.ContainsKey(channel.Name)) ? ReadSmtp(root.Under("smtp")) : null,
             Heartbeat = heartbeat.Text("url").Length > 0 ? heartbeat.Url() : null,
             HeartbeatEvery = heartbeat.Duration("every", second),
@@ -75,7 +84,9 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
     private void ReadChannel(string name, string type, AlertKeys keys)
     {
         if (type.Length == 0) return;
-        var quiet = QuietHours.Parse(keys.Text("quiet-hours"), ZoneOf(keys));
+        var zone = ZoneOf(keys);
+        zones[name] = TimeZones.Find(zone) ?? TimeZoneInfo.Utc;
+        var quiet = QuietHours.Parse(keys.Text("quiet-hours"), zone);
         if (quiet is null && keys.Text("quiet-hours").Length > 0) keys.Wrong("quiet-hours", "two different times of day", "\"22:00-07:00\"");
         channels.Add(new AlertChannel(name, type, keys.Number("per-hour", 1, 1_000_000, PerHour))
         {
@@ -100,6 +111,8 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
         Secret = keys.Text("secret"),
         Method = type == "http" ? HttpMethod.Parse(keys.Checked("method", Expected.OneOf("POST", "PUT", "PATCH", "GET"), "POST")) : HttpMethod.Post,
         Body = type == "http" ? keys.Understood("body", () => DkronTemplate.Parse(keys.Text("body"), TemplateForm.Variables)) : null,
+        MaxSize = keys.Size("max-size", LeastSize, type switch { "slack" => SlackSize, "teams" => TeamsSize, _ => 0 }),
+        ReturnsErrorCodes = type == "slack",
     };
 
     private void ReadLetter(string name, AlertKeys keys)
@@ -156,7 +169,22 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
             User = keys.Text("user"),
             Password = keys.Text("password"),
             Authorities = keys.Text("ca-file") is { Length: > 0 } file ? ReadAuthorities(keys, file) : "",
+            HeloName = keys.Checked("helo-name", HeloName, ""),
+            OAuth = ReadOAuth(keys, keys.Under("oauth")),
         };
+    }
+
+    private static OAuthSettings? ReadOAuth(AlertKeys smtp, AlertKeys keys)
+    {
+        if (keys.Names().All(key => keys.List(key).IsEmpty)) return null;
+        // The request carries the client secret.
+        if (!Uri.TryCreate(keys.Text("token-url"), UriKind.Absolute, out var url) || !(url.Scheme == "https" || url is { Scheme: "http", IsLoopback: true }))
+            keys.Wrong("token-url", "an https URL", "\"https://login.microsoftonline.com/TENANT/oauth2/v2.0/token\"");
+        if (keys.Text("client-id").Length == 0) keys.Wrong("client-id", "the ID of the OAuth client");
+        if (keys.Text("client-secret").Length == 0) keys.Wrong("client-secret", "the secret of the OAuth client");
+        if (smtp.Text("password").Length > 0) smtp.Complain("password", "cannot be combined with oauth; remove one of them");
+        else if (smtp.Text("user").Length == 0) smtp.Wrong("user", "the mailbox that the OAuth client sends from", "\"dcron@example.org\"");
+        return new OAuthSettings { TokenUrl = url!, ClientId = keys.Text("client-id"), ClientSecret = keys.Text("client-secret"), Scope = keys.Text("scope") };
     }
 
     private static string ReadAuthorities(AlertKeys keys, string file)

@@ -28,6 +28,7 @@ internal static class AlertHosting
         return services
             .AddSingleton(settings)
             .AddSingleton<HttpSender>()
+            .AddSingleton<OAuthTokens>()
             .AddSingleton<OutageProbe>()
             .AddSingleton<IAlertClient>(s =>
                 new AlertClient(s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(), s.GetRequiredService<DcronSettings>().ClientTimeout))
@@ -42,7 +43,8 @@ internal static class AlertHosting
     private static AlertSender SenderOf(IServiceProvider services, NodeConfig config, AlertSettings settings)
     {
         var (site, clock) = (config.PublicUrl ?? OwnSite(config), TimeProvider.System);
-        return new AlertSender(settings, services.GetRequiredService<HttpSender>(), clock, services.GetRequiredService<ILogger<AlertSender>>())
+        var (http, tokens) = (services.GetRequiredService<HttpSender>(), services.GetRequiredService<OAuthTokens>());
+        return new AlertSender(settings, http, tokens, clock, services.GetRequiredService<ILogger<AlertSender>>())
         {
             Cluster = services.GetRequiredService<DcronSettings>().ClusterName,
             Site = site,

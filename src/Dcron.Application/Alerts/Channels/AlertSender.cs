@@ -7,8 +7,12 @@ using Dcron.Core.Night;
 namespace Dcron.Application.Alerts.Channels;
 
 /// <summary>Gives a message the form of its channel, and sends it.</summary>
-public sealed partial class AlertSender(AlertSettings settings, HttpSender http, TimeProvider clock, ILogger<AlertSender> log) : IAlertSender
+public sealed partial class AlertSender(AlertSettings settings, HttpSender http, OAuthTokens tokens, TimeProvider clock, ILogger<AlertSender> log)
+    : IAlertSender
 {
+    // Email has no tight size limit, but nobody reads a thousand sections.
+    private const int MailSections = 50;
+
     public required string Cluster { get; init; }
 
     /// <summary>Where browsers reach the cluster; null: that is not known.</summary>
@@ -23,8 +27,7 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
             return new Receipt(DeliveryState.Failed, "the channel is no longer configured on the sending node");
         try
         {
-            return await (channel.Letter is null ? TellAsync(channel, new Notification(message, Cluster, Site), cancel)
-                : LetterAsync(channel, delivery, cancel));
+            return await (channel.Letter is null ? TellAsync(channel, message, cancel) : LetterAsync(channel, delivery, cancel));
         }
         catch (SchedulerUnavailableException e)
         {
@@ -38,19 +41,24 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
         }
     }
 
-    private Task<Receipt> TellAsync(AlertChannel channel, Notification notification, CancellationToken cancel)
+    private Task<Receipt> TellAsync(AlertChannel channel, AlertMessage message, CancellationToken cancel)
     {
-        var delivery = notification.Message.Delivery;
+        var notification = new Notification(message, Cluster, Site) { Zone = settings.Zones[channel.Name] };
         if (!settings.Targets.TryGetValue(channel.Name, out var target))
-            return MailAsync(channel, delivery, (notification.Subject, notification.Text, MailForm.Html(notification)), cancel);
-        var body = channel.Type switch
         {
-            "slack" => JsonForms.Slack(notification),
-            "teams" => JsonForms.Teams(notification),
-            "http" => TemplateForm.Of(notification, target),
-            _ => JsonForms.Webhook(notification),
-        };
-        return http.SendAsync(target, body, delivery.Id, cancel);
+            var mail = notification with { MaxSections = MailSections };
+            return MailAsync(channel, message.Delivery, (mail.Subject, mail.Text, MailForm.Html(mail)), cancel);
+        }
+
+        return http.SendAsync(target, Body(notification), () => Body(notification with { MaxOutput = 0 }), message.Delivery.Id, cancel);
+
+        byte[] Body(Notification full) => SizeLimit.Fit(full, target.MaxSize, fitted => channel.Type switch
+        {
+            "slack" => JsonForms.Slack(fitted),
+            "teams" => JsonForms.Teams(fitted),
+            "http" => TemplateForm.Of(fitted, target),
+            _ => JsonForms.Webhook(fitted),
+        });
     }
 
     private async Task<Receipt> LetterAsync(AlertChannel channel, Delivery delivery, CancellationToken cancel)
@@ -62,7 +70,7 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
     }
 
     private Task<Receipt> MailAsync(AlertChannel channel, Delivery delivery, (string, string, string) said, CancellationToken cancel) =>
-        new MailSender(settings.Smtp!, clock)
+        new MailSender(settings.Smtp!, tokens, clock)
             .SendAsync(delivery.Id, delivery.To.Length > 0 ? [delivery.To] : channel.To.Remove(AlertChannel.OwnerWord), said, cancel);
 
     [LoggerMessage(LogLevel.Error, "Failed to build or send a notification for channel {Channel}")]

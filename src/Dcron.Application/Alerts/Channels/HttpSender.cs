@@ -8,10 +8,11 @@ using Dcron.Core.Alerts;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>Sends one request. Its receipt has neither the address nor the body of the answer, which may repeat a secret.</summary>
+/// <summary>Sends one request. Its receipt has neither the URL nor the response body, which may repeat a secret, except for an error code.</summary>
 public sealed class HttpSender(TimeProvider clock) : IDisposable
 {
     private const string TypeHeader = "Content-Type";
+    private const int MaxErrorCode = 40;
 
     private static readonly TimeSpan AnswerWithin = TimeSpan.FromSeconds(15);
 
@@ -24,7 +25,33 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
     public static string ContentType(HttpTarget target) => target.Headers.FirstOrDefault(IsType).Value ?? "application/json";
 
     /// <param name="delivery">The same in each try, so that the receiver can tell what it has already; null: it is none.</param>
-    public async Task<Receipt> SendAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel)
+    public async Task<Receipt> SendAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel) =>
+        (await RequestAsync(target, body, delivery, cancel)).Receipt;
+
+    /// <summary>After HTTP 400 or 413, sends the notification once more without job output, which is what receivers most often reject.</summary>
+    public async Task<Receipt> SendAsync(HttpTarget target, byte[] body, Func<byte[]> withoutOutput, string delivery, CancellationToken cancel)
+    {
+        var (receipt, status) = await RequestAsync(target, body, delivery, cancel);
+        if (status is not (400 or 413) || (withoutOutput() is var shorter && shorter.AsSpan().SequenceEqual(body))) return receipt;
+        var second = await SendAsync(target, shorter, delivery, cancel);
+        return second with { Detail = $"{second.Detail} (sent without output after HTTP {status})" };
+    }
+
+    public void Dispose() => http.Dispose();
+
+    internal static string Describe(HttpRequestException e) => "connection failed: " + (
+        e.InnerException is SocketException socket ? socket.Message
+        : e.HttpRequestError == HttpRequestError.SecureConnectionError ? "the server does not support TLS, or its certificate is not trusted"
+        : $"transport error ({e.HttpRequestError})");
+
+    /// <summary>Whether the text is a code such as <c>channel_is_archived</c>, and not an echo of a secret.</summary>
+    internal static bool IsErrorCode(string text, IEnumerable<string> secrets) =>
+        text.Length <= MaxErrorCode && text.Contains('_') && text.All(c => char.IsAsciiLetterLower(c) || c == '_')
+        && !secrets.Any(secret => secret.Length > 0 && (secret.Contains(text, StringComparison.Ordinal) || text.Contains(secret, StringComparison.Ordinal)));
+
+    private static bool IsType((string Name, string Value) header) => header.Name.Equals(TypeHeader, StringComparison.OrdinalIgnoreCase);
+
+    private async Task<(Receipt Receipt, int? Status)> RequestAsync(HttpTarget target, byte[] body, string? delivery, CancellationToken cancel)
     {
         using var patience = new CancellationTokenSource(AnswerWithin, clock);
         using var both = CancellationTokenSource.CreateLinkedTokenSource(cancel, patience.Token);
@@ -32,31 +59,50 @@ public sealed class HttpSender(TimeProvider clock) : IDisposable
         {
             using var request = RequestOf(target, body, delivery);
             using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, both.Token);
-            return (int)answer.StatusCode switch
+            var status = (int)answer.StatusCode;
+            var code = status >= 400 && target.ReturnsErrorCodes ? await ErrorCodeAsync(answer, target, both.Token) : "";
+            var receipt = status switch
             {
-                < 300 and var status => new Receipt(DeliveryState.Delivered, $"HTTP {status}"),
-                < 400 and var status => new Receipt(DeliveryState.Failed, $"HTTP {status}; redirects are not followed, so configure the target URL"),
-                (>= 500 or 408 or 429) and var status => new Receipt(DeliveryState.Sending, $"HTTP {status}"),
-                var status => new Receipt(DeliveryState.Failed, $"rejected with HTTP {status}; check the channel's url and headers settings"),
+                < 300 => new Receipt(DeliveryState.Delivered, $"HTTP {status}"),
+                < 400 => new Receipt(DeliveryState.Failed, $"HTTP {status}; redirects are not followed, so configure the target URL"),
+                >= 500 or 408 or 429 => new Receipt(DeliveryState.Sending, $"HTTP {status} {code}".TrimEnd()) { RetryAfter = RetryAfter(answer) },
+                _ when code.Length > 0 => new Receipt(DeliveryState.Failed, $"rejected with HTTP {status} {code}"),
+                413 => new Receipt(DeliveryState.Failed, "rejected with HTTP 413; lower the channel's max-size setting"),
+                _ => new Receipt(DeliveryState.Failed, $"rejected with HTTP {status}; check the channel's url and headers settings"),
             };
+            return (receipt, status);
         }
         catch (HttpRequestException e)
         {
-            return new Receipt(DeliveryState.Sending, "connection failed: " + (e.InnerException is SocketException socket ? socket.Message : Words(e)));
+            return (new Receipt(DeliveryState.Sending, Describe(e)), null);
         }
         catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
         {
-            return new Receipt(DeliveryState.Sending, $"timed out after {AnswerWithin.TotalSeconds:0} s");
+            return (new Receipt(DeliveryState.Sending, $"timed out after {AnswerWithin.TotalSeconds:0} s"), null);
         }
     }
 
-    public void Dispose() => http.Dispose();
+    private TimeSpan? RetryAfter(HttpResponseMessage answer)
+    {
+        // A date is relative to the receiver's clock, which may differ from this node's.
+        var wait = answer.Headers.RetryAfter?.Delta ?? (answer.Headers.RetryAfter?.Date - (answer.Headers.Date ?? clock.GetUtcNow()));
+        return wait < TimeSpan.Zero ? TimeSpan.Zero : wait;
+    }
 
-    private static bool IsType((string Name, string Value) header) => header.Name.Equals(TypeHeader, StringComparison.OrdinalIgnoreCase);
-
-    private static string Words(HttpRequestException e) => e.HttpRequestError == HttpRequestError.SecureConnectionError
-        ? "the server does not support TLS, or its certificate is not trusted"
-        : $"transport error ({e.HttpRequestError})";
+    private static async Task<string> ErrorCodeAsync(HttpResponseMessage answer, HttpTarget target, CancellationToken cancel)
+    {
+        try
+        {
+            await answer.Content.LoadIntoBufferAsync(2 * MaxErrorCode, cancel);
+            var text = Encoding.ASCII.GetString(await answer.Content.ReadAsByteArrayAsync(cancel)).Trim();
+            return IsErrorCode(text, [target.Url.OriginalString, target.Secret, .. target.Headers.Select(header => header.Value)]) ? text : "";
+        }
+        catch (Exception e) when (e is HttpRequestException or IOException or OperationCanceledException)
+        {
+            // The body is too long or incomplete. The status alone decides the result.
+            return "";
+        }
+    }
 
     private HttpRequestMessage RequestOf(HttpTarget target, byte[] body, string? delivery)
     {

@@ -13,9 +13,10 @@ internal static class JsonForms
 
     public static byte[] Webhook(Notification notification)
     {
-        var (delivery, alerts) = notification.Message;
+        var (delivery, alerts) = (notification.Message.Delivery, notification.ListedAlerts());
         var (cluster, kind, title) = (notification.Cluster, notification.First.Kind.Word(), notification.Title);
-        var body = new { id = delivery.Id, cluster, kind, title, alerts = alerts.Select(WithLink), omitted = delivery.Omitted };
+        var omitted = delivery.Omitted + notification.Message.Alerts.Length - alerts.Count;
+        var body = new { id = delivery.Id, cluster, kind, title, alerts = alerts.Select(WithLink), omitted };
         return JsonSerializer.SerializeToUtf8Bytes(body, Legible);
 
         JsonNode WithLink(Alert alert)

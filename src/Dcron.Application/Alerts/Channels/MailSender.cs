@@ -1,3 +1,4 @@
+using System.Net;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Cryptography.X509Certificates;
@@ -9,12 +10,15 @@ using MimeKit;
 
 namespace Dcron.Application.Alerts.Channels;
 
-/// <summary>Hands one mail to the SMTP server.</summary>
-public sealed class MailSender(SmtpSettings smtp, TimeProvider clock)
+/// <summary>Submits one email to the SMTP server.</summary>
+public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvider clock)
 {
     private const string Keys = AlertSettings.Section + ".smtp";
 
-    private static readonly TimeSpan SentWithin = TimeSpan.FromSeconds(30);
+    private static readonly TimeSpan SubmitTimeout = TimeSpan.FromSeconds(30), QuitTimeout = TimeSpan.FromSeconds(5);
+
+    // RFC 5321, 4.5.3.2.6: the server may already have queued the message, so an earlier retry would deliver it twice.
+    private static readonly TimeSpan ConfirmTimeout = TimeSpan.FromMinutes(10);
 
     /// <summary>Null: the text is not one address.</summary>
     public static MailboxAddress? Mailbox(string text) =>
@@ -23,56 +27,106 @@ public sealed class MailSender(SmtpSettings smtp, TimeProvider clock)
     public async Task<Receipt> SendAsync(string delivery, IReadOnlyList<string> to, (string Subject, string Text, string Html) said, CancellationToken cancel)
     {
         if (to.Count == 0) return new Receipt(DeliveryState.Failed, "the channel no longer has any recipients");
-        if (to.Any(one => Mailbox(one) is null)) return new Receipt(DeliveryState.Failed, "invalid email address; correct the job's owner.email");
+        var recipients = new MailRecipients(to);
+        if (recipients.Valid.Count == 0) return new Receipt(DeliveryState.Failed, "invalid email address; correct the job's owner.email");
         var body = new BodyBuilder { TextBody = said.Text, HtmlBody = said.Html }.ToMessageBody();
-        using var mail = new MimeMessage([smtp.From], to.Select(one => Mailbox(one)!), said.Subject.ReplaceLineEndings(" "), body)
+        using var mail = new MimeMessage([smtp.From], recipients.Valid, said.Subject.ReplaceLineEndings(" "), body)
         {
             Date = clock.GetUtcNow(),
             MessageId = $"{delivery}@{smtp.From.Domain}",
         };
         mail.Headers.Add("Auto-Submitted", "auto-generated");
-        using var patience = new CancellationTokenSource(SentWithin, clock);
-        using var both = CancellationTokenSource.CreateLinkedTokenSource(cancel, patience.Token);
+        using var deadline = new Deadline(clock, cancel);
+        var replies = new SmtpReplies(smtp.User, smtp.Password);
         try
         {
-            return await HandOverAsync(mail, both.Token);
+            await SubmitAsync(mail, recipients, replies, deadline);
+            return recipients.Accepted();
+        }
+        catch (NoRecipientException)
+        {
+            return recipients.NoneAccepted();
         }
         catch (SmtpCommandException e)
         {
-            return new Receipt(IsFinal(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending,
-                $"the mail server returned {(int)e.StatusCode} {e.Message}");
+            return new Receipt(SmtpReplies.IsPermanent(e.StatusCode) ? DeliveryState.Failed : DeliveryState.Sending,
+                $"the mail server returned {(int)e.StatusCode} {replies.Clean(e.Message)}");
         }
-        catch (Exception e) when (!cancel.IsCancellationRequested && Words(e) is { } words)
+        catch (Exception e) when (!cancel.IsCancellationRequested && Describe(e, replies, deadline) is { } detail)
         {
-            return new Receipt(DeliveryState.Sending, words);
+            return new Receipt(DeliveryState.Sending, detail);
         }
     }
 
-    private static bool IsFinal(SmtpStatusCode status) => (int)status >= 500;
-
-    // Wrong settings are tried again as well: the message is still there when they have been mended.
-    private static string? Words(Exception e) => e switch
+    /// <summary>The argument of EHLO. RFC 5321, 2.3.5, allows only a fully qualified name or an address literal.</summary>
+    internal static string HeloName(string configured, string hostName, IPAddress local)
     {
-        AuthenticationException or ServiceNotAuthenticatedException => $"SMTP authentication failed; check {Keys}.user and password",
+        if (configured.Length > 0) return IPAddress.TryParse(configured, out var address) ? Literal(address) : configured;
+        var name = hostName.TrimEnd('.');
+        var isQualified = name.Contains('.') && Uri.CheckHostName(name) == UriHostNameType.Dns
+            && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '.') && !name.StartsWith("localhost.", StringComparison.OrdinalIgnoreCase);
+        return isQualified ? name : Literal(local);
+
+        // Rebuilt from its bytes, because a literal has no scope id.
+        static string Literal(IPAddress address) => address.AddressFamily == AddressFamily.InterNetwork || address.IsIPv4MappedToIPv6
+            ? $"[{address.MapToIPv4()}]"
+            : $"[IPv6:{new IPAddress(address.GetAddressBytes())}]";
+    }
+
+    // Configuration errors are retried too, so that the notification is still delivered after they are fixed.
+    private static string? Describe(Exception e, SmtpReplies replies, Deadline deadline) => e switch
+    {
+        OAuthException => $"cannot get an OAuth token: {e.Message}; check {Keys}.oauth",
+        AuthenticationException => $"SMTP authentication failed: {replies.Clean(e.Message)}",
+        ServiceNotAuthenticatedException => $"the mail server returned 530 {replies.Clean(e.Message)}; check {Keys}.user and security",
         SslHandshakeException => $"the mail server does not support TLS on this port, or its certificate is not trusted; check {Keys}.security and ca-file",
         NotSupportedException => $"{e.Message} Check {Keys}.security and user",
-        SocketException or IOException or ProtocolException => $"cannot reach the mail server: {e.Message}",
-        OperationCanceledException or TimeoutException => $"the mail server did not accept the message within {SentWithin.TotalSeconds:0} s",
+        SocketException or IOException or ProtocolException => $"cannot reach the mail server: {replies.Clean(e.Message)}",
+        OperationCanceledException or TimeoutException => deadline.IsSubmitted
+            ? $"the mail server did not confirm the message within {ConfirmTimeout.TotalMinutes:0} minutes; a retry may deliver it twice"
+            : $"the mail server did not accept the message within {SubmitTimeout.TotalSeconds:0} s",
         _ => null,
     };
 
-    private async Task<Receipt> HandOverAsync(MimeMessage mail, CancellationToken cancel)
+    private async Task SubmitAsync(MimeMessage mail, MailRecipients recipients, SmtpReplies replies, Deadline deadline)
     {
-        // As for HTTPS: a list of revocations that cannot be fetched must not stop the news that the network is broken.
-        using var client = new LenientClient { CheckCertificateRevocation = false, ServerCertificateValidationCallback = Believes };
-        await client.ConnectAsync(smtp.Host, smtp.Port, smtp.Security, cancel);
-        if (smtp.User.Length > 0) await client.AuthenticateAsync(smtp.User, smtp.Password, cancel);
-        await client.SendAsync(mail, cancel);
-        await client.DisconnectAsync(quit: true, cancel).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return new Receipt(DeliveryState.Delivered, "accepted by the mail server" + string.Concat(client.Refused.Select(one => $", rejected for {one}")));
+        var token = smtp.OAuth is { } oauth ? await tokens.GetAsync(oauth, deadline.Token) : null;
+        // Connected here, because the greeting may need the local address.
+        using var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+        await socket.ConnectAsync(smtp.Host, smtp.Port, deadline.Token);
+        using var client = new Client(recipients, replies)
+        {
+            LocalDomain = HeloName(smtp.HeloName, Dns.GetHostName(), ((IPEndPoint)socket.LocalEndPoint!).Address),
+            // MailKit's own limit of two minutes per read would end the wait for the confirmation.
+            Timeout = (int)(2 * ConfirmTimeout).TotalMilliseconds,
+            // As for HTTPS: an unreachable revocation list must not block the alert about a broken network.
+            CheckCertificateRevocation = false,
+            ServerCertificateValidationCallback = IsTrusted,
+        };
+        await client.ConnectAsync(socket, smtp.Host, smtp.Port, smtp.Security, deadline.Token);
+        if (smtp.User.Length > 0) await AuthenticateAsync(client, token, replies, deadline.Token);
+        await client.SendAsync(mail, deadline.Token, deadline);
+        deadline.Restart(QuitTimeout);
+        await client.DisconnectAsync(quit: true, deadline.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private bool Believes(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
+    private async Task AuthenticateAsync(SmtpClient client, string? token, SmtpReplies replies, CancellationToken cancel)
+    {
+        replies.BeginAuthentication(token);
+        try
+        {
+            if (token is null) await client.AuthenticateAsync(smtp.User, smtp.Password, cancel);
+            else await client.AuthenticateAsync(new SaslMechanismOAuth2(smtp.User, token), cancel);
+        }
+        catch (Exception e) when (e is AuthenticationException or ProtocolException or IOException && replies.LastRefusal is { } refusal)
+        {
+            // The token may have been revoked, or issued before a permission was granted.
+            if (token is not null) tokens.Forget();
+            throw new AuthenticationException(refusal, e);
+        }
+    }
+
+    private bool IsTrusted(object sender, X509Certificate? certificate, X509Chain? chain, SslPolicyErrors errors)
     {
         if (errors != SslPolicyErrors.RemoteCertificateChainErrors || smtp.Authorities.Length == 0) return errors == SslPolicyErrors.None;
         if (chain is null || certificate is not X509Certificate2 shown) return false;
@@ -81,15 +135,48 @@ public sealed class MailSender(SmtpSettings smtp, TimeProvider clock)
         return chain.Build(shown);
     }
 
-    /// <summary>One who has left the company does not keep the others from being told.</summary>
-    private sealed class LenientClient : SmtpClient
+    /// <summary>Continues after a refused recipient, where MailKit would abort the message for everyone.</summary>
+    private sealed class Client(MailRecipients recipients, SmtpReplies replies) : SmtpClient(replies)
     {
-        public List<string> Refused { get; } = [];
+        protected override void OnRecipientNotAccepted(MimeMessage message, MailboxAddress mailbox, SmtpResponse response) =>
+            recipients.Refuse(mailbox, response.StatusCode, replies.Clean(response.Response));
 
-        protected override void OnRecipientNotAccepted(MimeMessage message, MailboxAddress mailbox, SmtpResponse response)
+        protected override void OnNoRecipientsAccepted(MimeMessage message) => throw new NoRecipientException();
+    }
+
+    private sealed class NoRecipientException() : SmtpCommandException(SmtpErrorCode.MessageNotAccepted, SmtpStatusCode.TransactionFailed, "No recipients");
+
+    /// <summary>The timeout of a session. It is extended with the last byte of the message, which the final dot follows at once.</summary>
+    private sealed class Deadline : ITransferProgress, IDisposable
+    {
+        private readonly CancellationTokenSource timer, linked;
+
+        public Deadline(TimeProvider clock, CancellationToken cancel)
         {
-            Refused.Add(mailbox.Address);
-            if (!IsFinal(response.StatusCode) || Refused.Count == message.To.Count) base.OnRecipientNotAccepted(message, mailbox, response);
+            timer = new CancellationTokenSource(SubmitTimeout, clock);
+            linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, timer.Token);
+        }
+
+        public CancellationToken Token => linked.Token;
+
+        public bool IsSubmitted { get; private set; }
+
+        public void Restart(TimeSpan timeout) => timer.CancelAfter(timeout);
+
+        public void Report(long bytesTransferred, long totalSize)
+        {
+            if (bytesTransferred < totalSize) return;
+            IsSubmitted = true;
+            Restart(ConfirmTimeout);
+        }
+
+        // MailKit always knows the size of a message that it sends.
+        public void Report(long bytesTransferred) => Report(bytesTransferred, 0);
+
+        public void Dispose()
+        {
+            linked.Dispose();
+            timer.Dispose();
         }
     }
 }

@@ -6,10 +6,25 @@ namespace Dcron.Application.Alerts.Channels;
 /// <param name="Site">Where browsers reach the cluster; null: there are no links.</param>
 public sealed record Notification(AlertMessage Message, string Cluster, Uri? Site)
 {
-    // What Teams takes in one message.
-    private const int MaxSections = 6, MaxNames = 30;
-
     private readonly List<List<Alert>> reasons = AlertWords.ByReason(Message.Alerts);
+
+    /// <summary>The time zone in which times are shown.</summary>
+    public TimeZoneInfo Zone { get; init; } = TimeZoneInfo.Utc;
+
+    /// <summary>Further sections are summarized in one. The default suits a chat message.</summary>
+    public int MaxSections { get; init; } = 6;
+
+    /// <summary>The number of jobs or nodes that one fact names.</summary>
+    public int MaxNames { get; init; } = 30;
+
+    /// <summary>The length of one fact, in characters.</summary>
+    public int MaxFact { get; init; } = int.MaxValue;
+
+    /// <summary>The length of one alert's output, in characters.</summary>
+    public int MaxOutput { get; init; } = int.MaxValue;
+
+    /// <summary>The length of <see cref="ListedAlerts"/>.</summary>
+    public int MaxAlerts { get; init; } = int.MaxValue;
 
     public string Title => Message.Delivery.Title;
 
@@ -18,11 +33,40 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
     /// <summary>The worst news in it.</summary>
     public Alert First => reasons[0][0];
 
-    public IEnumerable<Section> Sections => reasons.Take(MaxSections).Select(SectionOf).Concat(Rest());
+    public IEnumerable<Section> Sections
+    {
+        get
+        {
+            var shown = ByImpact().Take(MaxSections).ToHashSet();
+            return reasons.Where(shown.Contains).Select(SectionOf).Concat(Rest(shown)).Select(section =>
+                section with { Facts = [.. section.Facts.Select(fact => (fact.Name, Excerpt.Head(fact.Value, MaxFact)))] });
+        }
+    }
 
     public string Text => string.Join("\n\n", Sections.Select(section => string.Join('\n', LinesOf(section))));
 
     public string? Link(string page) => Site is null ? null : $"{Site.AbsoluteUri.TrimEnd('/')}/{page}";
+
+    /// <summary>The alerts with the most impact, in chronological order.</summary>
+    public IReadOnlyList<Alert> ListedAlerts()
+    {
+        var listed = ByImpact().SelectMany(same => same).Take(MaxAlerts).ToHashSet(ReferenceEqualityComparer.Instance);
+        return [.. Message.Alerts.Where(listed.Contains).Select(alert => alert with { Output = OutputOf(alert) })];
+    }
+
+    /// <summary>The end of the output, where the error usually is.</summary>
+    public string OutputOf(Alert alert)
+    {
+        if (alert.Output.Length <= MaxOutput) return alert.Output;
+        return MaxOutput == 0 ? "" : "…" + alert.Output[^(char.IsLowSurrogate(alert.Output[^MaxOutput]) ? MaxOutput - 1 : MaxOutput)..];
+    }
+
+    private static bool IsBad(Alert alert) => alert.Kind is not (AlertKind.Recovered or AlertKind.Test);
+
+    private static IEnumerable<string> DownstreamOf(List<Alert> same) => same.SelectMany(alert => alert.Downstream).Except(same.Select(alert => alert.Subject));
+
+    // Decides only what is left out. The order of display stays, so that a job's latest state comes last.
+    private IEnumerable<List<Alert>> ByImpact() => reasons.OrderByDescending(same => (IsBad(same[0]), DownstreamOf(same).Count()));
 
     private static IEnumerable<string> LinesOf(Section section) =>
     [
@@ -32,7 +76,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
         .. section.Link is null ? [] : new[] { section.Link },
     ];
 
-    private static string Names(IEnumerable<string> all)
+    private string Names(IEnumerable<string> all)
     {
         var names = all.Distinct().ToList();
         return Excerpt.Head(string.Join(", ", names.Take(MaxNames)), 800) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
@@ -45,20 +89,21 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
         [
             ("Affected", many ? Names(same.Select(alert => alert.Subject)) : ""),
             (first.Kind == AlertKind.Recovered ? "Resolved" : "Cause", StoredReason.Display(first.Cause)),
-            ("Time", $"{first.At.UtcDateTime:ddd d MMM HH:mm:ss} UTC"),
+            ("Time", $"{TimeZoneInfo.ConvertTime(first.At, Zone):ddd d MMM HH:mm:ss} {Zone.Id}"),
             ("Node", first.IsAboutJob ? Names(same.Select(alert => alert.Node).Where(node => node.Length > 0)) : ""),
-            ("Downstream", Names(same.SelectMany(alert => alert.Downstream).Except(same.Select(alert => alert.Subject)))),
-            ("Output from", many && first.Output.Length > 0 ? first.Subject : ""),
+            ("Downstream", Names(DownstreamOf(same))),
+            ("Output from", many && OutputOf(first).Length > 0 ? first.Subject : ""),
         ];
-        var isBad = first.Kind is not (AlertKind.Recovered or AlertKind.Test);
-        return new Section(AlertWords.Headline(first, same.Count), isBad, [.. facts.Where(f => f.Value.Length > 0)], first.Output, Link(first.Page));
+        var headline = AlertWords.Headline(first, same.Count);
+        return new Section(headline, IsBad(first), [.. facts.Where(f => f.Value.Length > 0)], OutputOf(first), Link(first.Page));
     }
 
-    private IEnumerable<Section> Rest()
+    private IEnumerable<Section> Rest(HashSet<List<Alert>> shown)
     {
-        var rest = reasons.Skip(MaxSections).SelectMany(same => same).ToList();
+        var rest = reasons.Where(same => !shown.Contains(same)).SelectMany(same => same).ToList();
         if (rest.Count + Message.Delivery.Omitted == 0) yield break;
-        var latest = rest.GroupBy(alert => alert.Subject, (_, turns) => turns.Last());
+        // A job whose latest alert has a section must not be listed after it with an earlier state.
+        var latest = reasons.SelectMany(same => same).GroupBy(alert => alert.Subject, (_, turns) => turns.Last()).Intersect(rest);
         var facts = latest.GroupBy(alert => alert.Kind, (kind, same) => (kind.Word(), Names(same.Select(alert => alert.Subject))));
         yield return new Section($"And {rest.Count + Message.Delivery.Omitted} more", IsBad: true, [.. facts], "", Link("alerts"));
     }

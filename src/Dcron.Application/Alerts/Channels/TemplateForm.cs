@@ -19,7 +19,7 @@ public static class TemplateForm
         ["Subject"] = b => b.First.Subject,
         ["Cause"] = b => b.First.Cause,
         ["Node"] = b => b.First.Node,
-        ["Output"] = b => b.First.Output,
+        ["Output"] = b => b.OutputOf(b.First),
         ["At"] = b => Instants.Text(b.First.At),
         ["Link"] = b => b.Link(b.First.Page) ?? "",
     };

@@ -5,8 +5,6 @@ using Dcron.Application.Alerts.Channels;
 using Dcron.Core.Alerts;
 using Dcron.Node.Tests.Api;
 using Dcron.Node.Tests.EndToEnd;
-using Dcron.Node.Tests.Hosting.Configuration;
-using Microsoft.Extensions.Logging.Abstractions;
 
 namespace Dcron.Node.Tests.Application.Alerts;
 
@@ -132,19 +130,7 @@ public sealed class ChannelsSpec : IDisposable
 
     private static async Task<Receipt> SendAsync(Alert[] alerts, params string[] files)
     {
-        using var loading = new Loading().Config("single.conf");
-        using var http = new HttpSender(TimeProvider.System);
-        foreach (var (i, text) in files.Index()) loading.WithFile($"{i}.conf", text);
-        var settings = loading.Load().Alerts;
-        var post = new AlertSender(settings, http, TimeProvider.System, NullLogger<AlertSender>.Instance)
-        {
-            Cluster = "prod",
-            Site = new Uri("https://example.org/cron"),
-            WriteLetter = (_, _) => throw new NotSupportedException(),
-        };
-        var delivery = new Delivery("d1", settings.Policy.Channels[0].Name, "", FakeClient.Now) { Title = AlertWords.Title(alerts, 0) };
-        var receipt = await post.SendAsync(new AlertMessage(delivery, [.. alerts]), default);
-        Assert.DoesNotContain("hush", receipt.Detail);
-        return receipt;
+        using var channel = new TestChannel(files);
+        return await channel.SendAsync(alerts);
     }
 }

@@ -1,0 +1,44 @@
+using Dcron.Core.Alerts;
+using MailKit.Net.Smtp;
+using MimeKit;
+
+namespace Dcron.Application.Alerts.Channels;
+
+/// <summary>The recipients of one email, and the server's response to each that it refused.</summary>
+internal sealed class MailRecipients
+{
+    // The text as configured, by address: a deferred recipient is reported in that form.
+    private readonly Dictionary<string, string> configured = new(StringComparer.OrdinalIgnoreCase);
+    private readonly List<(string Address, bool IsPermanent, string Reply)> refusals = [];
+    private readonly int invalid;
+
+    public MailRecipients(IEnumerable<string> to)
+    {
+        foreach (var text in to)
+        {
+            if (MailSender.Mailbox(text) is not { } mailbox) invalid++;
+            else if (configured.TryAdd(mailbox.Address, text)) Valid.Add(mailbox);
+        }
+    }
+
+    public List<MailboxAddress> Valid { get; } = [];
+
+    public void Refuse(MailboxAddress mailbox, SmtpStatusCode status, string text) =>
+        refusals.Add((mailbox.Address, SmtpReplies.IsPermanent(status), $"{(int)status} {text}"));
+
+    public Receipt Accepted() => new(DeliveryState.Delivered, string.Join(", ", Problems().Prepend("accepted by the mail server")))
+    {
+        Deferred = [.. refusals.Where(refusal => !refusal.IsPermanent).Select(refusal => configured[refusal.Address])],
+    };
+
+    /// <summary>Nobody has the message, so it can be retried as a whole.</summary>
+    public Receipt NoneAccepted() =>
+        new(refusals.TrueForAll(refusal => refusal.IsPermanent) ? DeliveryState.Failed : DeliveryState.Sending, string.Join(", ", Problems()));
+
+    // Permanent refusals come first: the detail is truncated, and no retry will report them again.
+    private IEnumerable<string> Problems() =>
+    [
+        .. invalid == 0 ? [] : new[] { $"skipped {invalid} invalid {(invalid == 1 ? "address" : "addresses")}" },
+        .. refusals.OrderBy(refusal => !refusal.IsPermanent).Select(one => $"{(one.IsPermanent ? "rejected" : "deferred")} for {one.Address} ({one.Reply})"),
+    ];
+}

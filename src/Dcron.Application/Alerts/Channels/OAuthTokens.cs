@@ -1,0 +1,108 @@
+using System.Globalization;
+using System.Text.Json;
+using Dcron.Application.Notifications;
+
+namespace Dcron.Application.Alerts.Channels;
+
+/// <summary>Gets the access token for the mail server with the client credentials grant (RFC 6749, 4.4), and caches it until it is about to expire.</summary>
+public sealed class OAuthTokens(TimeProvider clock) : IDisposable
+{
+    private const int MaxResponse = 64 * 1024, DefaultLifetimeSeconds = 300;
+
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
+
+    private readonly Lazy<HttpClient> http = new(WebhookSender.Client);
+    private readonly SemaphoreSlim oneRequest = new(1);
+    private volatile Token? cached;
+
+    /// <exception cref="OAuthException">The message is safe to show.</exception>
+    public async Task<string> GetAsync(OAuthSettings settings, CancellationToken cancel)
+    {
+        await oneRequest.WaitAsync(cancel);
+        try
+        {
+            // A reload creates new settings, and so drops the token.
+            if (cached is { } token && token.Settings == settings && clock.GetElapsedTime(token.RequestedAt) < token.UsableFor) return token.Value;
+            return (cached = await RequestAsync(settings, cancel)).Value;
+        }
+        finally
+        {
+            oneRequest.Release();
+        }
+    }
+
+    public void Forget() => cached = null;
+
+    public void Dispose()
+    {
+        if (http.IsValueCreated) http.Value.Dispose();
+        oneRequest.Dispose();
+    }
+
+    private async Task<Token> RequestAsync(OAuthSettings settings, CancellationToken cancel)
+    {
+        Dictionary<string, string> form =
+            new() { ["grant_type"] = "client_credentials", ["client_id"] = settings.ClientId, ["client_secret"] = settings.ClientSecret };
+        if (settings.Scope.Length > 0) form["scope"] = settings.Scope;
+        using var timeout = new CancellationTokenSource(RequestTimeout, clock);
+        using var linked = CancellationTokenSource.CreateLinkedTokenSource(cancel, timeout.Token);
+        using var request = new HttpRequestMessage(HttpMethod.Post, settings.TokenUrl) { Content = new FormUrlEncodedContent(form) };
+        var requestedAt = clock.GetTimestamp();
+        try
+        {
+            using var response = await http.Value.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, linked.Token);
+            await response.Content.LoadIntoBufferAsync(MaxResponse, linked.Token);
+            var json = Parse(await response.Content.ReadAsByteArrayAsync(linked.Token));
+            if (!response.IsSuccessStatusCode) throw new OAuthException($"HTTP {(int)response.StatusCode}{ErrorOf(json, settings)}");
+            if (Member(json, "access_token") is not { ValueKind: JsonValueKind.String } value || value.ValueEquals(""))
+                throw new OAuthException("the response has no access_token");
+            // Some providers send the lifetime as a string.
+            var seconds = int.TryParse($"{Member(json, "expires_in")}", CultureInfo.InvariantCulture, out var given) ? given : DefaultLifetimeSeconds;
+            return new Token(settings, value.GetString()!, requestedAt, TimeSpan.FromSeconds(seconds * 0.9));
+        }
+        catch (HttpRequestException e)
+        {
+            throw new OAuthException(HttpSender.Describe(e));
+        }
+        catch (OperationCanceledException) when (!cancel.IsCancellationRequested)
+        {
+            throw new OAuthException($"timed out after {RequestTimeout.TotalSeconds:0} s");
+        }
+    }
+
+    // Only the standard error code and Microsoft Entra's number: the description may repeat the request.
+    private static string ErrorOf(JsonElement json, OAuthSettings settings)
+    {
+        var code = $"{Member(json, "error")}";
+        var number = Member(json, "error_codes") is { ValueKind: JsonValueKind.Array } list ? list.EnumerateArray().FirstOrDefault() : default;
+        return (HttpSender.IsErrorCode(code, [settings.ClientSecret]) ? " " + code : "")
+            + (number.ValueKind == JsonValueKind.Number && number.TryGetInt32(out var entra) ? $" (AADSTS{entra})" : "");
+    }
+
+    private static JsonElement Member(JsonElement json, string name) =>
+        json.ValueKind == JsonValueKind.Object && json.TryGetProperty(name, out var value) ? value : default;
+
+    private static JsonElement Parse(byte[] body)
+    {
+        try
+        {
+            return JsonElement.Parse(body);
+        }
+        catch (JsonException)
+        {
+            return default;
+        }
+    }
+
+    // Not a record, which would print the token.
+    private sealed class Token(OAuthSettings settings, string value, long requestedAt, TimeSpan usableFor)
+    {
+        public OAuthSettings Settings => settings;
+        public string Value => value;
+        public long RequestedAt => requestedAt;
+        public TimeSpan UsableFor => usableFor;
+    }
+}
+
+/// <summary>The token endpoint did not issue a token.</summary>
+public sealed class OAuthException(string message) : Exception(message);

@@ -1,0 +1,60 @@
+using System.Text;
+using System.Text.RegularExpressions;
+using MailKit;
+using MailKit.Net.Smtp;
+
+namespace Dcron.Application.Alerts.Channels;
+
+/// <summary>
+/// Makes the replies of one SMTP session safe to show. It also records the refusal of an AUTH command, because MailKit discards a 534 reply,
+/// and any reply after which the server disconnects.
+/// </summary>
+internal sealed partial class SmtpReplies(string user, string password) : IProtocolLogger
+{
+    private const int MaxReply = 4096;
+
+    private readonly List<string> secrets = password.Length == 0 ? [] : [Base64($"\0{user}\0{password}"), Base64(password), password];
+    private readonly List<byte> reply = [];
+
+    public IAuthenticationSecretDetector? AuthenticationSecretDetector { get; set; }
+
+    /// <summary>The code and text of the latest 4xx or 5xx reply since authentication began; null: there was none.</summary>
+    public string? LastRefusal { get; private set; }
+
+    public static bool IsPermanent(SmtpStatusCode status) => (int)status >= 500;
+
+    public void BeginAuthentication(string? token)
+    {
+        LastRefusal = null;
+        if (token is not null) secrets.AddRange(Base64($"user={user}\u0001auth=Bearer {token}\u0001\u0001"), token);
+    }
+
+    /// <summary>One line without credentials. A server may quote the command that it refuses, whole or truncated.</summary>
+    public string Clean(string text)
+    {
+        var masked = secrets.Aggregate(text, (rest, secret) => rest.Replace(secret, SecretNames.Mask, StringComparison.Ordinal));
+        return Blanks().Replace(Encoded().Replace(masked, SecretNames.Mask), " ").Trim();
+    }
+
+    public void LogClient(byte[] buffer, int offset, int count) => reply.Clear();
+
+    public void LogServer(byte[] buffer, int offset, int count)
+    {
+        reply.AddRange(buffer.AsSpan(offset, Math.Min(count, MaxReply - reply.Count)));
+        if (reply is not [(byte)'4' or (byte)'5', _, _, ..]) return;
+        var text = Encoding.UTF8.GetString([.. reply]);
+        LastRefusal = $"{text[..Math.Min(3, text.Length)]} {string.Join(' ', text.Split('\n').Where(line => line.Length > 4).Select(line => line[4..]))}";
+    }
+
+    public void LogConnect(Uri uri) => reply.Clear();
+
+    public void Dispose() => reply.Clear();
+
+    private static string Base64(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
+
+    [GeneratedRegex(@"[\s\p{Cc}]+", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Blanks();
+
+    [GeneratedRegex("[A-Za-z0-9+/=]{32,}", RegexOptions.None, matchTimeoutMilliseconds: 10_000)]
+    private static partial Regex Encoded();
+}
