@@ -96,6 +96,13 @@ groups:
           summary: "Dcron cannot deliver its alert notifications"
           description: "The Alerts page shows the receiver's response."
 
+      - alert: DcronNotificationsFailed
+        expr: sum by (job, channel) (increase(dcron_alerts_tries_total{result="failed"}[1h])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "Dcron gave up on a notification for channel {{ $labels.channel }}"
+          description: "The receiver rejected it, or its retries expired. Run 'dcron alert deliveries' for the receiver's response."
+
       - alert: DcronCertificateExpires
         expr: dcron_certificate_remaining_seconds < 14 * 86400
         for: 1h
