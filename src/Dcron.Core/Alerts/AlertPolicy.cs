@@ -37,6 +37,9 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
     /// <summary>False: each alert is a message of its own.</summary>
     public bool Groups { get; init; } = true;
 
+    /// <summary>The interval of reminders while an alert fires and is not acknowledged. Zero: no reminders.</summary>
+    public TimeSpan Repeat { get; init; }
+
     /// <summary>It gets the night's letter at these times, and no alerts.</summary>
     public Schedule? Letter { get; init; }
 
