@@ -79,7 +79,7 @@ public sealed class MailDeliverySpec : IDisposable
     {
         var refuse = false;
         issuer.Http(_ => ("200 OK", $$"""{"access_token": "hush{{issuer.Received.Count}}", "expires_in": 3600}"""));
-        smtp.Smtp(line => refuse && line.StartsWith("AUTH", StringComparison.Ordinal) ? "535 5.7.3 Refused hush2" : null);
+        smtp.Smtp(line => refuse && line.StartsWith("AUTH", StringComparison.Ordinal) ? $"535 5.7.3 Refused hush{issuer.Received.Count}" : null);
         using var channel = Channel(OAuth);
 
         Assert.Equal(DeliveryState.Delivered, (await channel.SendAsync(Failed)).State);
