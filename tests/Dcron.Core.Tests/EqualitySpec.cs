@@ -55,6 +55,7 @@ public sealed class EqualitySpec
         [typeof(Owner)] = () => new Owner("other", ""),
         [typeof(CrontabSource)] = () => new CrontabSource { File = "", Line = 1, Key = "", Digest = "", Nodes = ["n1"] },
         [typeof(Expectations)] = () => new Expectations { RunsAtMost = RunLength.Usual },
+        [typeof(AlertOptions)] = () => new AlertOptions { AfterFailures = 3 },
         [typeof(Schedule)] = () => ScheduleParser.Parse("@hourly", null, JobId.Of("j")),
         [typeof(WorkSpec)] = () => new NoopWork(),
         [typeof(HttpTls)] = () => HttpTls.Default with { SkipVerify = true },

@@ -67,6 +67,16 @@ internal static partial class WireMapper
         RunsAtLeast = expect.HasRunsAtLeast ? LengthOf(expect.RunsAtLeast) : null,
     };
 
+    public static partial Proto.AlertOptions ToProto(this AlertOptions model);
+
+    private static Proto.AlertOptions? UnlessNone(AlertOptions alerts) => alerts == AlertOptions.None ? null : alerts.ToProto();
+
+    private static AlertOptions ToCore(Proto.AlertOptions? alerts) => alerts is null ? AlertOptions.None : new()
+    {
+        AfterFailures = alerts.HasAfterFailures ? alerts.AfterFailures : null,
+        KeepFiringFor = alerts.HasKeepFiringFor ? Duration(alerts.KeepFiringFor) : null,
+    };
+
     private static long SinceMidnight(TimeOnly time) => Millis(time.ToTimeSpan());
 
     private static long FixedOrZero(RunLength length) => Millis(length.Fixed ?? TimeSpan.Zero);

@@ -110,6 +110,7 @@ internal static partial class WireMapper
             Telling = state.ParentOutbox.ToProto(),
             Backfill = state.Backfill?.ToProto(),
             Ended = state.Recent.Packed,
+            ConsecutiveFailures = WriteFailures(state.ConsecutiveFailures, state.Last, state.Recent),
             Earlier = { state.EarlierDefinitions.Write(ToProto) },
         };
         proto.EndedAheadAt.AddRange(state.EndedAhead.Select(Millis));
@@ -122,6 +123,7 @@ internal static partial class WireMapper
     {
         var definition = state.Definition.ToCore();
         var job = definition.Name;
+        var (last, recent) = (state.Last.Read(o => o.ToCore(job)), new RecentOutcomes(state.Ended));
         return new JobState
         {
             Definition = definition,
@@ -135,7 +137,7 @@ internal static partial class WireMapper
             EndedAhead = state.EndedAheadAt.Read(Instant),
             LastRunEnd = Instant(state.HasLastRunEndAt, state.LastRunEndAt),
             Open = state.Open.Read(e => ToCore(e, job)),
-            Last = state.Last.Read(o => o.ToCore(job)),
+            Last = last,
             Counters = state.Tally.ToCore(),
             RecentRuns = state.RecentRuns.Read(r => ToCore(r, job)),
             LastNode = state.LastNode,
@@ -143,7 +145,8 @@ internal static partial class WireMapper
             FollowerInbox = state.Following.ToCore(),
             ParentOutbox = state.Telling.ToCore(),
             Backfill = state.Backfill?.ToCore(),
-            Recent = new RecentOutcomes(state.Ended),
+            Recent = recent,
+            ConsecutiveFailures = ReadFailures(state.ConsecutiveFailures, last, recent),
             EarlierDefinitions = state.Earlier.Read(ToCore),
         };
     }
@@ -170,11 +173,26 @@ internal static partial class WireMapper
         KeptFor = job.HasKeptMillis ? TimeSpan.FromMilliseconds(job.KeptMillis) : null,
     };
 
-    public static Proto.TrackRecord ToProto(this TrackRecord record, JobId job) =>
-        new() { Tally = record.Counters.ToProto(), Last = { record.Last.Write(o => o.ToProto(job)) }, Ended = record.Recent.Packed };
+    public static Proto.TrackRecord ToProto(this TrackRecord record, JobId job) => new()
+    {
+        Tally = record.Counters.ToProto(),
+        Last = { record.Last.Write(o => o.ToProto(job)) },
+        Ended = record.Recent.Packed,
+        ConsecutiveFailures = WriteFailures(record.ConsecutiveFailures, record.Last, record.Recent),
+    };
 
-    public static TrackRecord ToCore(this Proto.TrackRecord record, JobId job) =>
-        new(record.Tally.ToCore(), record.Last.Read(o => o.ToCore(job)), new RecentOutcomes(record.Ended));
+    public static TrackRecord ToCore(this Proto.TrackRecord record, JobId job)
+    {
+        var (last, recent) = (record.Last.Read(o => o.ToCore(job)), new RecentOutcomes(record.Ended));
+        return new(record.Tally.ToCore(), last, recent) { ConsecutiveFailures = ReadFailures(record.ConsecutiveFailures, last, recent) };
+    }
+
+    // Written only where the kept outcomes do not show it, so data of earlier releases is read the same way.
+    private static int WriteFailures(int failures, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
+        failures > 0 && failures != FailureStreak.Of(last, recent) ? failures : 0;
+
+    private static int ReadFailures(int stored, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
+        stored > 0 ? stored : FailureStreak.Of(last, recent);
 
     // Nothing counted is left out: most of a hundred thousand jobs may never have run.
     public static Proto.Tally? ToProto(this Counters counters) => counters == Counters.None ? null : Plain(counters);

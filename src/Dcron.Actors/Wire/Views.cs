@@ -38,6 +38,7 @@ internal static partial class WireMapper
             Waiting = { view.Waiting.Write(ToProto) },
             Backfill = view.Backfill?.ToProto(),
             Recent = view.Recent.Packed,
+            ConsecutiveFailures = WriteFailures(view.ConsecutiveFailures, view.Last, view.Recent),
         };
         if (view.Fault is { } fault) proto.Fault = fault;
         if (view.CooldownUntil is { } until) proto.CooldownUntilAt = Millis(until);
@@ -48,6 +49,7 @@ internal static partial class WireMapper
     {
         var definition = view.Definition.ToCore();
         var job = definition.Name;
+        var (last, recent) = (view.Last.Read(o => o.ToCore(job)), new RecentOutcomes(view.Recent));
         return new JobView(
             definition,
             view.Revision,
@@ -57,14 +59,15 @@ internal static partial class WireMapper
             Instant(view.CursorAt),
             view.Next.Read(DueTime),
             view.Open.Read(e => e.ToCore(job)),
-            view.Last.Read(o => o.ToCore(job)))
+            last)
         {
             Counters = view.Tally.ToCore(),
             NextExcluded = view.NextExcluded.Read(e => new ExcludedDue(DueTime(e.Due), e.Reason)),
             Followers = view.Followers.Read(f => Job(f)),
             Waiting = view.Waiting.Read(ToCore),
             Backfill = view.Backfill?.ToCore(),
-            Recent = new RecentOutcomes(view.Recent),
+            Recent = recent,
+            ConsecutiveFailures = ReadFailures(view.ConsecutiveFailures, last, recent),
             Fault = view.HasFault ? view.Fault : null,
             CooldownUntil = Instant(view.HasCooldownUntilAt, view.CooldownUntilAt),
         };

@@ -22,6 +22,10 @@ public sealed partial record JobDefinition
 
     public Owner Owner { get; init; } = Owner.None;
 
+    /// <summary>The http or https URL of the instructions for whoever is alerted; empty: none.</summary>
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, AltersRuns = false, Format = 3)]
+    public string Runbook { get; init; } = "";
+
     /// <summary>When the job is due; holds its time zone.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public required Schedule Schedule { get; init; }
@@ -88,6 +92,8 @@ public sealed partial record JobDefinition
     public int Priority { get; init; }
 
     public Expectations Expect { get; init; } = Expectations.None;
+
+    public AlertOptions Alerts { get; init; } = AlertOptions.None;
 
     /// <summary>What clients of other schedulers wrote and Dcron has no field for, by the scheduler's name: kept for them to read back, and acted on by nobody.</summary>
     [JobField(Secrecy.Secret, OnEdit.Keep, FastPath = true)]

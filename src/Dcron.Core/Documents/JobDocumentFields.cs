@@ -13,9 +13,9 @@ internal static class JobDocumentFields
 {
     public static readonly ImmutableArray<string> Members =
     [
-        "name", "description", "labels", "owner", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter", "jitterPerNode",
-        "work", "inputs", "target", "overlap", "cooldown", "misfire", "retry", "timeout", "killGrace", "onLost", "startsAt", "expiresAt", "ephemeral",
-        "history", "copyOutput", "priority", "expect", "foreign", "crontab",
+        "name", "description", "labels", "owner", "runbook", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter",
+        "jitterPerNode", "work", "inputs", "target", "overlap", "cooldown", "misfire", "retry", "timeout", "killGrace", "onLost",
+        "startsAt", "expiresAt", "ephemeral", "history", "copyOutput", "priority", "expect", "alerts", "foreign", "crontab",
     ];
 
     private const int MaxCalendars = 20;
@@ -46,6 +46,7 @@ internal static class JobDocumentFields
             Description = document.Text("description", Description) ?? "",
             Labels = document.Map("labels", 200, JobLabel.ValueRule, """{"team": "billing"}""", WrongLabel) ?? ImmutableSortedDictionary<string, string>.Empty,
             Owner = ReadOwner(document),
+            Runbook = JobDocumentAlerts.ReadRunbook(document),
             Target = ReadTarget(document),
             Overlap = document.Word("overlap", JobDocumentWords.Overlap) ?? OverlapPolicy.Allow,
             Cooldown = document.Duration("cooldown", Second, 366 * Day, "10m") ?? TimeSpan.Zero,
@@ -61,6 +62,7 @@ internal static class JobDocumentFields
             CopyOutput = JobDocumentOutput.Read(document),
             Priority = document.Whole("priority", -100, 100, 10) ?? 0,
             Expect = JobDocumentExpect.Read(document),
+            Alerts = JobDocumentAlerts.Read(document),
             Foreign = document.Map("foreign", 20, ForeignValue, """{"dkron": "{}"}""", WrongLabel) ?? ImmutableSortedDictionary<string, string>.Empty,
             Calendars = ReadCalendars(document),
             OnExcluded = document.Word("onExcluded", JobDocumentWords.OnExcluded) ?? OnExcluded.Skip,
@@ -79,6 +81,7 @@ internal static class JobDocumentFields
         Text(writer, "description", job.Description, "");
         Map(writer, "labels", job.Labels);
         WriteOwner(writer, job.Owner);
+        Text(writer, "runbook", job.Runbook, "");
         if (job.Schedule is AfterSchedule after) JobDocumentAfter.Write(writer, after);
         else writer.WriteString("schedule", job.Schedule.Text);
         Text(writer, "timezone", job.Schedule.TimeZone);
@@ -104,6 +107,7 @@ internal static class JobDocumentFields
         JobDocumentOutput.Write(writer, job.CopyOutput);
         if (job.Priority != 0) writer.WriteNumber("priority", job.Priority);
         JobDocumentExpect.Write(writer, job.Expect);
+        JobDocumentAlerts.Write(writer, job.Alerts);
         Map(writer, "foreign", job.Foreign);
         JobDocumentCrontab.Write(writer, job.Crontab);
     }

@@ -41,9 +41,14 @@ public sealed record DeletedJob(JobId Name, DateTimeOffset At, Pause? Pause, Imm
     public static DeletedJob Of(JobState job, DateTimeOffset at) =>
         new(job.Name, at, job.Pause is { Rule: null } own ? own : null, [EarlierDefinition.Of(job.Revision, at, job.Definition), .. job.EarlierDefinitions])
         {
-            Record = job.Last.IsEmpty && job.Counters == Counters.None ? null : new TrackRecord(job.Counters, job.Last, job.Recent),
+            Record = job.Last.IsEmpty && job.Counters == Counters.None
+                ? null
+                : new TrackRecord(job.Counters, job.Last, job.Recent) { ConsecutiveFailures = job.ConsecutiveFailures },
         };
 }
 
 /// <summary>How the runs of a job have ended, as its <see cref="JobState"/> had it.</summary>
-public sealed record TrackRecord(Counters Counters, ImmutableArray<LastOutcome> Last, RecentOutcomes Recent);
+public sealed record TrackRecord(Counters Counters, ImmutableArray<LastOutcome> Last, RecentOutcomes Recent)
+{
+    public int ConsecutiveFailures { get; init; } = FailureStreak.Of(Last, Recent);
+}

@@ -62,6 +62,7 @@ public sealed partial record JobState
                 Counters = e.Record?.Counters ?? Counters.None,
                 Last = e.Record?.Last ?? [],
                 Recent = e.Record?.Recent ?? RecentOutcomes.None,
+                ConsecutiveFailures = e.Record?.ConsecutiveFailures ?? 0,
             };
             return created.AdvanceTo(created.Cursor, e.At);
         }
@@ -126,7 +127,12 @@ public sealed partial record JobState
     private JobState NoteOutcome(LastOutcome last)
     {
         var kept = Last.Length < LastKept ? Last : Last.RemoveAt(LastKept - 1);
-        return this with { Last = kept.Insert(0, last), Recent = Recent.With(last.Outcome) };
+        return this with
+        {
+            Last = kept.Insert(0, last),
+            Recent = Recent.With(last.Outcome),
+            ConsecutiveFailures = FailureStreak.After(ConsecutiveFailures, last.Outcome),
+        };
     }
 
     private static OpenAttempt Armed(ExecutionId execution, PlannedAttempt a, DateTimeOffset at) =>

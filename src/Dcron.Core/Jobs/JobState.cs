@@ -48,6 +48,9 @@ public sealed partial record JobState
     /// <summary>More of them, without anything else.</summary>
     public RecentOutcomes Recent { get; init; } = RecentOutcomes.None;
 
+    /// <summary>Executions that failed, timed out or were lost, after their last retry, since the last success.</summary>
+    public int ConsecutiveFailures { get; init; }
+
     public Counters Counters { get; init; } = Counters.None;
 
     /// <summary>Runs by hand that may be asked for again, newest first.</summary>

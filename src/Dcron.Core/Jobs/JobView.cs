@@ -28,6 +28,9 @@ public sealed record JobView(
     /// <summary>How the last executions ended, of which <see cref="Last"/> tells more.</summary>
     public RecentOutcomes Recent { get; init; } = RecentOutcomes.None;
 
+    /// <inheritdoc cref="JobState.ConsecutiveFailures"/>
+    public int ConsecutiveFailures { get; init; }
+
     /// <summary>The next due times that calendars exclude, before the last of <see cref="Next"/>, at most a few.</summary>
     public ImmutableArray<ExcludedDue> NextExcluded { get; init; } = [];
 

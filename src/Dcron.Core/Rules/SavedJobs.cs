@@ -53,6 +53,7 @@ public static class SavedJobs
             Counters = job.Record?.Counters ?? Counters.None,
             Last = job.Record?.Last ?? [],
             Recent = job.Record?.Recent ?? RecentOutcomes.None,
+            ConsecutiveFailures = job.Record?.ConsecutiveFailures ?? 0,
         };
     }
 

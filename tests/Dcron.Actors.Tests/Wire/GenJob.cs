@@ -129,5 +129,7 @@ internal static class GenJob
                 Foreign = history.Item3,
                 JitterPerNode = job.Priority % 2 == 0,
                 Cooldown = stop.Item1 ?? TimeSpan.Zero,
+                Runbook = job.Owner.Name,
+                Alerts = new AlertOptions { AfterFailures = job.Target.Nodes, KeepFiringFor = history.Item2 },
             });
 }

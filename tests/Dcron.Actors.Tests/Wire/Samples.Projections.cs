@@ -15,6 +15,8 @@ internal static partial class Samples
         ("pjt.left", new JobsUpdate(3, 2, 8, 16, [], [Backup]) { Left = View.Open }),
         ("pjt.unrecorded", new JobsUpdate(3, 2, 8, 17, [], [Backup]) { Unrecorded = [Scheduled, Manual] }),
         ("js.ended", Busy with { Recent = RecentOutcomes.Of([Outcome.Succeeded, Outcome.Lost]) }),
-        ("vj.recent", View with { Recent = RecentOutcomes.Of([Outcome.Skipped, .. Enumerable.Repeat(Outcome.Failed, 30)]) }),
+        ("vj.recent", View with { Recent = RecentOutcomes.Of([Outcome.Skipped, .. Enumerable.Repeat(Outcome.Failed, 30)]), ConsecutiveFailures = 19 }),
+        ("js.failures", Busy with { ConsecutiveFailures = 70 }),
+        ("vj.failures", View with { ConsecutiveFailures = 70 }),
     ];
 }

@@ -25,7 +25,7 @@ public sealed class JobDocumentProblemsSpec
     [InlineData("schedul", "did you mean 'schedule'?")]
     [InlineData("Timezone", "did you mean 'timezone'?")]
     [InlineData("kilGrace", "did you mean 'killGrace'?")]
-    [InlineData("zzzzzzzz", "valid fields: after, calendars, ")]
+    [InlineData("zzzzzzzz", "valid fields: after, alerts, calendars, ")]
     [InlineData("retries", "did you mean 'retry'?")]
     [InlineData("concurrencyPolicy", "did you mean 'overlap'?")]
     [InlineData("enabled", "use the pause and resume operations")]

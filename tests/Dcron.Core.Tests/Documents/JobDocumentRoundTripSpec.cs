@@ -110,6 +110,8 @@ public sealed class JobDocumentRoundTripSpec
             Expect = flags.Item1
                 ? new Expectations { DoneBy = new TimeOnly(6, 5), TimeZone = "Asia/Tokyo", RunsAtLeast = RunLength.Usual, RunsAtMost = new RunLength(timeout) }
                 : new Expectations { StartsWithin = timeout },
+            Runbook = flags.Item1 ? "https://wiki.example.org/a?b=c#d" : "",
+            Alerts = new AlertOptions { AfterFailures = nodes, KeepFiringFor = nodes is 2 ? null : grace },
             Retry = retry,
             Timeout = timeout,
             KillGrace = grace,

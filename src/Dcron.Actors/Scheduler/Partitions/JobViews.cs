@@ -27,6 +27,7 @@ internal static class JobViews
         {
             Counters = job.Counters,
             Recent = job.Recent,
+            ConsecutiveFailures = job.ConsecutiveFailures,
             NextExcluded = excluded,
             CooldownUntil = job.CooldownUntil,
             Fault = fault,

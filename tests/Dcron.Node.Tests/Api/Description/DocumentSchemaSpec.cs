@@ -20,7 +20,7 @@ public sealed class DocumentSchemaSpec : ApiSpec
         "name", "schedule", "timezone", "expiresAt", "jitter", "timeout", "killGrace", "calendars", "after.jobs", "target.wait", "misfire.window", "retry.delay", "retry.maxDelay",
         "history.maxAge", "copyOutput", "work.arguments", "work.url", "work.expectedBody", "work.memoryLimit", "work.outputEncoding", "work.tls", "work.tls.caFile", "dates", "windows", "appliesTo", "from",
         "inputs", "work.body", "work.user", "work.password", "work.token", "work.mechanism", "work.topic", "work.durable", "work.autoDelete", "work.exclusive",
-        "work.credentials", "work.nkeySeed", "work.tlsHandshakeFirst", "work.routingKey", "cooldown",
+        "work.credentials", "work.nkeySeed", "work.tlsHandshakeFirst", "work.routingKey", "cooldown", "runbook", "alerts.keepFiringFor",
         "expect.doneBy", "expect.timezone", "expect.startsWithin", "expect.runsAtMost", "expect.runsAtLeast",
     ];
 

@@ -1,0 +1,54 @@
+using System.Text.Json;
+using Dcron.Core.Definitions;
+
+namespace Dcron.Core.Documents;
+
+/// <summary>The members <c>runbook</c> and <c>alerts</c> of a document.</summary>
+internal static class JobDocumentAlerts
+{
+    public const int MaxFailures = 1000;
+
+    private static readonly TextRule RunbookText = new(2048, "https://wiki.example.org/runbooks/backup", Empty: true);
+
+    public static string ReadRunbook(JobDocumentObject document)
+    {
+        if (document.Text("runbook", RunbookText) is not { Length: > 0 } text) return "";
+        if (WrongRunbook(text) is not { } wrong) return text;
+
+        document.Wrong("runbook", wrong, RunbookText.Example);
+        return "";
+    }
+
+    public static AlertOptions Read(JobDocumentObject document)
+    {
+        if (document.Child("alerts", """{"afterFailures": 3, "keepFiringFor": "10m"}""") is not { } alerts) return AlertOptions.None;
+
+        var read = new AlertOptions
+        {
+            AfterFailures = alerts.Whole("afterFailures", 1, MaxFailures, 3),
+            KeepFiringFor = alerts.Duration("keepFiringFor", TimeSpan.Zero, JobDocumentFields.Day, "10m"),
+        };
+        alerts.Close();
+        return read;
+    }
+
+    public static void Write(Utf8JsonWriter writer, AlertOptions alerts)
+    {
+        if (alerts == AlertOptions.None) return;
+
+        writer.WriteStartObject("alerts");
+        if (alerts.AfterFailures is { } failures) writer.WriteNumber("afterFailures", failures);
+        if (alerts.KeepFiringFor is { } time) writer.WriteString("keepFiringFor", DurationText.Format(time));
+        writer.WriteEndObject();
+    }
+
+    // The text becomes a link in pages and notifications, so it must be one as written: Uri alone would trim and escape it.
+    private static string? WrongRunbook(string text)
+    {
+        if (!Uri.TryCreate(text, UriKind.Absolute, out var url) || url is not { Scheme: "http" or "https", Host.Length: > 0 }
+            || !text.StartsWith($"{url.Scheme}://", StringComparison.OrdinalIgnoreCase)) return "must be an absolute http or https URL";
+        if (text.Any(c => char.IsWhiteSpace(c) || c is '<' or '>' or '"' or '|' or '\\'))
+            return "must not contain spaces, '<', '>', '\"', '|' or '\\'; percent-encode them";
+        return url.UserInfo.Length > 0 ? "must not contain a user name or password, because everyone who can see the job can see it" : null;
+    }
+}

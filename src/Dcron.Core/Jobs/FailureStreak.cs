@@ -1,0 +1,26 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Jobs;
+
+/// <summary>Counts the executions that failed, timed out or were lost since the last success. Skips and kills change nothing.</summary>
+public static class FailureStreak
+{
+    public static int After(int failures, Outcome outcome) => outcome switch
+    {
+        Outcome.Succeeded => 0,
+        Outcome.Failed or Outcome.TimedOut or Outcome.Lost => failures == int.MaxValue ? failures : failures + 1,
+        _ => failures,
+    };
+
+    /// <summary>The count as far as the kept outcomes show it, for data of releases that did not store it.</summary>
+    public static int Of(ImmutableArray<LastOutcome> last, RecentOutcomes recent)
+    {
+        var failures = 0;
+        // The first release kept only the last outcomes.
+        if (recent.Count < last.Length)
+            for (var i = last.Length - 1; i >= 0; i--) failures = After(failures, last[i].Outcome);
+        else
+            for (var i = recent.Count - 1; i >= 0; i--) failures = After(failures, recent[i]);
+        return failures;
+    }
+}
