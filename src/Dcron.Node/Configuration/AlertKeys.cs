@@ -58,6 +58,19 @@ internal sealed class AlertKeys(Settings settings, string section, List<Problem>
         return length;
     }
 
+    /// <summary>A duration, or zero for <c>off</c>.</summary>
+    public TimeSpan Interval(string key, TimeSpan least, TimeSpan otherwise)
+    {
+        var text = Text(key);
+        if (text is "" or "off") return text == "off" ? TimeSpan.Zero : otherwise;
+        // The length rules out an overflow.
+        var isDuration = text.Length <= 12 && Ascii.IsValid(text) && Expected.Duration.Accepts(text) && text.TakeWhile(char.IsAsciiDigit).Count() <= 6;
+        var length = isDuration ? ConfigurationFactory.ParseString($"v = {HoconPath.QuoteText(text.Trim())}").GetTimeSpan("v") : TimeSpan.Zero;
+        if (length >= least && length <= TimeSpan.FromDays(7)) return length;
+        Wrong(key, $"a duration from {DurationText.Format(least)} to 7d, or off", "4h");
+        return otherwise;
+    }
+
     /// <summary>A number of bytes, with or without a unit; 0: no limit.</summary>
     public int Size(string key, int least, int otherwise)
     {

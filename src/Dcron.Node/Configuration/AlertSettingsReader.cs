@@ -20,6 +20,8 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
     // Slack splits a text near 4,000 characters, even inside a code block. Teams documents 28 KB, but counts more than the request has.
     private const int SlackSize = 4000, TeamsSize = 20_000, LeastSize = 1000;
 
+    private static readonly TimeSpan LeastRepeat = TimeSpan.FromMinutes(1);
+
     // Each of these types has a channel of its own name, for whoever needs no more than one.
     private static readonly string[] Plain = ["webhook", "slack", "teams", "email"];
 
@@ -42,11 +44,13 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
     private readonly Dictionary<string, HttpTarget> targets = [];
     private readonly Dictionary<string, DigestSettings> letters = [];
     private readonly Dictionary<string, TimeZoneInfo> zones = [];
+    private TimeSpan repeat;
 
     private int PerHour => root.Number("per-hour", 1, 1_000_000, 60);
 
     public AlertSettings Read()
     {
+        repeat = root.Interval("repeat", LeastRepeat, TimeSpan.Zero);
         foreach (var type in Plain)
             if (root.Under(type) is var keys && keys.Names().Any(key => !keys.List(key).IsEmpty)) ReadChannel(type, type, keys);
         ReadEach("channels", (name, keys) => ReadChannel(name, keys.Checked("type", Types, ""), keys));
@@ -98,6 +102,7 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
             Kinds = [.. AlertWords.Troubles.IntersectBy(keys.Each("kinds", Kinds), AlertWords.Word)],
             Quiet = quiet,
             Groups = keys.Checked("group", Expected.OnOff, "on") is "on" or "true",
+            Repeat = keys.Interval("repeat", LeastRepeat, repeat),
         });
         if (type != "email") targets[name] = ReadTarget(type, keys);
         if (name != type || root.Under("channels").Names().Contains(name)) keys.Close();

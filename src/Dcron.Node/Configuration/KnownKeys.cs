@@ -20,6 +20,7 @@ internal sealed class KnownKeys
         ["dcron.log.format"] = Expected.OneOf("auto", "text", "json"),
         ["dcron.executor.orphans"] = Expected.OneOf("kill", "wait", "adopt"),
         ["dcron.audit.mode"] = Expected.OneOf("auto", "on", "off"),
+        ["dcron.alerts.repeat"] = Expected.Text, // A duration or off; AlertSettingsReader checks it.
         ["dcron.history.store"] = Expected.OneOf("auto", "sql", "etcd"),
         ["dcron.store.etcd.client-port"] = Expected.Between(1, 65535),
         ["dcron.store.etcd.peer-port"] = Expected.Between(1, 65535),

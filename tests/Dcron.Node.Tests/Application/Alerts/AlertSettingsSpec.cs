@@ -51,6 +51,32 @@ public sealed class AlertSettingsSpec : IDisposable
         Assert.DoesNotContain(problems, line => line.Contains("hush"));
     }
 
+    [Theory]
+    [InlineData("", "", 0)]
+    [InlineData("repeat = 4h", "", 240)]
+    [InlineData("repeat = 4h", "repeat = 1m", 1)]
+    [InlineData("repeat = 4h", "repeat = off", 0)]
+    [InlineData("", "repeat = 90 minutes", 90)]
+    public void A_channel_repeats_at_its_own_interval_or_the_default(string all, string own, int minutes)
+    {
+        loading.WithFile("a.conf", $"dcron.alerts {{ {all}\n channels.a {{ type = slack, url = \"https://example.org\"\n {own} }} }}");
+
+        Assert.Equal(TimeSpan.FromMinutes(minutes), loading.Load().Alerts.Policy.Find("a")!.Repeat);
+    }
+
+    [Theory]
+    [InlineData("repeat", "59s")]
+    [InlineData("repeat", "on")]
+    [InlineData("channels.a.repeat", "8d")]
+    [InlineData("channels.a.repeat", "9999999d")]
+    [InlineData("channels.a.repeat", "99999999999d")]
+    public void Refuses_a_reminder_interval_outside_its_range(string key, string value)
+    {
+        loading.WithFile("a.conf", $"dcron.alerts {{ channels.a {{ type = slack, url = \"https://example.org\" }}\n {key} = {value} }}");
+
+        Assert.Matches($"^dcron.alerts.{key}: .*from 1m to 7d, or off", Assert.Single(loading.Problems()));
+    }
+
     [Fact]
     public async Task Takes_the_options_of_Dkron_for_its_webhooks()
     {
