@@ -3,6 +3,7 @@ using Akka.Cluster.Tools.Singleton;
 using Akka.Hosting;
 using Dcron.Actors.Access;
 using Dcron.Actors.Alerts;
+using Dcron.Actors.Channels;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Health;
 using Dcron.Actors.Links;
@@ -38,8 +39,8 @@ public static class SchedulerHosting
     public static AkkaConfigurationBuilder WithTrust(this AkkaConfigurationBuilder builder, NodeTrust? trust) =>
         trust is null ? builder : builder.WithFeature(TrustActor.Feature(trust));
 
-    public static AkkaConfigurationBuilder WithAlerts(this AkkaConfigurationBuilder builder, Alerting alerting) =>
-        builder.WithFeature(AlertSwitch.Feature(alerting));
+    public static AkkaConfigurationBuilder WithAlerts(this AkkaConfigurationBuilder builder, Alerting alerting, ChannelCopy channels) =>
+        builder.WithFeature(ChannelActor.Feature).WithFeature(ChannelGate.Around(AlertSwitch.Feature(alerting), channels));
 
     public static AkkaConfigurationBuilder WithHealthMonitoring(this AkkaConfigurationBuilder builder) =>
         builder.WithFeature(SchedulerHeartbeat.Feature).WithFeature(StallMonitor.Feature);

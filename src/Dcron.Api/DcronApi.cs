@@ -64,6 +64,7 @@ public static class DcronApi
         PausesApi.Map(api);
         QueueApi.Map(api);
         AlertsApi.Map(api);
+        ChannelsApi.Map(api);
         AuditApi.Map(api);
         BackupsApi.Map(api);
         EventsApi.Map(api);

@@ -2,6 +2,7 @@ using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Application.Access;
 using Dcron.Application.Alerts;
+using Dcron.Application.Alerts.Managed;
 using Dcron.Application.Audit;
 using Dcron.Application.Backups;
 using Dcron.Application.Changes;
@@ -32,6 +33,7 @@ public static class ApplicationServices
         .AddScoped<NodeAdmission>()
         .AddScoped<TokenService>()
         .AddScoped<AlertService>()
+        .AddScoped<ChannelService>()
         .AddScoped<BackupService>()
         .AddScoped<AuditReader>()
         .AddScoped<DkronJobs>()

@@ -6,6 +6,7 @@ using Dcron.Cli.Backups;
 using Dcron.Cli.Bulk;
 using Dcron.Cli.Calendars;
 using Dcron.Cli.Changes;
+using Dcron.Cli.Channels;
 using Dcron.Cli.Cluster;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Completion;
@@ -95,6 +96,7 @@ internal static class CommandLine
             SchedulePreview.Build(options),
             EventsCommands.Build(options),
             AlertCommands.Build(options),
+            ChannelCommands.Build(options),
             AuditVerb.Build(options),
             MigrateCommands.Build(options),
             BackupCommands.Build(options),

@@ -3,6 +3,7 @@ using Dcron.Actors.Wire;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
+using Dcron.Core.Channels;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
@@ -21,12 +22,13 @@ public sealed partial class ClusterBackups
     public async Task<Restored> RestoreAsync(BackupFile backup, RestoreRequest wish, CancellationToken cancel)
     {
         var (contents, underWay, pauseOfAll) = (new BackupContents(), new List<string>(), (PauseRule?)null);
-        var tokens = new List<AccessToken>();
+        var (tokens, channels) = (new List<AccessToken>(), new List<ManagedChannel>());
         foreach (var page in backup.ReadPages())
         {
             contents = contents.With(page);
             underWay.AddRange(page.UnderWay.Select(id => id.ToString()));
             tokens.AddRange(page.Tokens);
+            channels.AddRange(page.Channels);
             pauseOfAll ??= page.Pauses.FirstOrDefault(pause => pause.Label is null && Holds(pause));
         }
 
@@ -43,7 +45,8 @@ public sealed partial class ClusterBackups
         if (goesOn) notes.Add("This continues an incomplete restore.");
         if (underWay.Count > 0) notes.Add($"In progress at the time of the backup, and not restarted or retried: {NameList.Some(underWay)}.");
         if (tokens.Count > 0) notes.Add("Tokens revoked since the backup are valid again: check 'dcron token list'.");
-        if (contents.OpenAlerts > 0 && (await AskAsync<AlertsShown>(new ShowAlerts([], "", "", Limit: 1), cancel)).Channels.IsEmpty)
+        if (channels.Count > 0) notes.AddRange(await CheckChannelsAsync(channels, cancel));
+        if (contents.OpenAlerts > 0 && channels.Count == 0 && (await AskAsync<AlertsShown>(new ShowAlerts([], "", "", Limit: 1), cancel)).Channels.IsEmpty)
         {
             notes.Add($"The backup's firing alerts ({contents.OpenAlerts}) are not restored, because this cluster has no notification channels.");
             contents = contents with { OpenAlerts = 0 };
@@ -86,6 +89,26 @@ public sealed partial class ClusterBackups
             if (!found.IsEmpty || page.Next is null || page.Items.IsEmpty) return found;
             after = page.Items[^1].Definition.Name;
         }
+    }
+
+    /// <returns>Notes about the channels that will not work as they did.</returns>
+    private async Task<List<string>> CheckChannelsAsync(List<ManagedChannel> channels, CancellationToken cancel)
+    {
+        var present = (await AskAsync<BackupPage>(new ReadBackup(BackupPart.Channels), cancel)).Channels;
+        var (entry, refusal) = ChannelRules.Decide(present, new ChannelCommand.Restore([.. channels]), version: 0);
+        if (refusal.Length > 0) throw new BackupRefusedException(refusal);
+
+        var (notes, keys) = (new List<string>(), channelCopy.ReadKeys());
+        if (channels.Select(one => one.Name).Except(entry.Saved.Select(one => one.Name)).ToList() is [_, ..] kept)
+            notes.Add($"Channels that already exist are left unchanged: {string.Join(", ", kept)}.");
+        // All names, because each needs attention.
+        if (entry.ApplyTo(present).Where(one => ChannelKey.Open(one, keys) is null).Select(one => one.Name).ToList() is [_, ..] locked)
+        {
+            notes.Add($"These channels cannot send, because this cluster lacks the key of their credentials: {string.Join(", ", locked)}. "
+                + "Enter their credentials again with 'dcron channel set', or copy the source cluster's key files into dcron.alerts.key-dir.");
+        }
+
+        return notes;
     }
 
     private async Task CheckRoomAsync(List<AccessToken> tokens, CancellationToken cancel)
@@ -131,6 +154,8 @@ public sealed partial class ClusterBackups
                 throw new BackupRefusedException($"Calendar '{calendar.Name}': {refused.Reason}. {Unfinished}");
         }
 
+        if (!page.Channels.IsEmpty && await AskAsync<ChannelAnswer>(new ChannelCommand.Restore(page.Channels), cancel) is { Refusal: [_, ..] refusal })
+            throw new BackupRefusedException($"{refusal} {Unfinished}");
         if (!page.Tokens.IsEmpty && (await AskAsync<TokenAnswer>(new TokenCommand.Restore(page.Tokens), cancel)).Refusal is { } why)
             throw new BackupRefusedException($"{why} {Unfinished}");
     }

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using Akka.Actor;
+using Dcron.Actors.Channels;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
@@ -14,7 +15,7 @@ namespace Dcron.Actors.Backups;
 
 /// <summary>Reads a backup from the scheduler page by page, while jobs go on. Each job is as it was at one moment; not all at the same.</summary>
 /// <param name="scheduler">The singleton's proxy.</param>
-public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient client, TimeSpan timeout, TimeProvider clock) : IBackups
+public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient client, ChannelCopy channelCopy, TimeSpan timeout, TimeProvider clock) : IBackups
 {
     // Enough for a takeover. All that is asked here may be repeated.
     private const int Tries = 6;
@@ -29,6 +30,8 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
         var calendars = await CalendarsAsync(cancel);
         foreach (var part in (BackupPart[])[BackupPart.Trash, BackupPart.Jobs])
             for (var partition = 0; partition < partitions; partition++) await AddAsync(new ReadBackup(part, partition));
+        // Before the alerts, which are restored only if there is a channel.
+        await AddAsync(new ReadBackup(BackupPart.Channels));
         await AddAsync(new ReadBackup(BackupPart.Troubles));
 
         var first = await AskAsync<BackupPage>(new ReadBackup(BackupPart.Drains), cancel) with
@@ -45,7 +48,7 @@ public sealed partial class ClusterBackups(IActorRef scheduler, IDcronClient cli
             do
             {
                 var page = await AskAsync<BackupPage>(asked, cancel);
-                if (page.Jobs.Length + page.Troubles.Length > 0) pages.Add(BackupFile.Compress(page));
+                if (page.Jobs.Length + page.Troubles.Length + page.Channels.Length > 0) pages.Add(BackupFile.Compress(page));
                 (contents, asked) = (contents.With(page), asked with { After = page.Next });
             }
             while (asked.After is not null);

@@ -62,7 +62,8 @@ public static class RunnerSettings
     {
         var hasKeys = config.GetString(OwnCertificate, "").Length > 0 || (data.Length > 0 && Directory.Exists(Path.Combine(data, TrustFolder)));
         var named = KeySettings.Select(key => config.GetString(key, "")).Where(file => file.Length > 0);
-        return (hasKeys ? WithKeys : []).Concat(Databases).Select(name => Path.Combine(data, name)).Concat(named);
+        string[] channelKeys = config.GetString("dcron.alerts.key-dir", "") is { Length: > 0 } keyDir ? [keyDir] : [];
+        return (hasKeys ? WithKeys : []).Concat(Databases).Concat(channelKeys).Select(name => Path.Combine(data, name)).Concat(named);
     }
 
     private static List<string> CredentialVariables(Config config)

@@ -1,6 +1,7 @@
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
+using Dcron.Core.Channels;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Google.Protobuf;
@@ -42,6 +43,7 @@ internal static partial class WireMapper
         Pauses = Encode(new PauseRules(0, page.Pauses)),
         Tokens = Encode(new TokenEntry(page.Tokens, [])),
         Calendars = { page.Calendars.Write(calendar => calendar.ToProto().ToByteString()) },
+        Channels = Encode(new ChannelEntry(page.Channels, [])),
         Jobs = { page.Jobs.Write(job => Encode(job)) },
         Troubles = Encode(new AlertEntry { Watches = page.Troubles }),
         UnderWay = { page.UnderWay.Write(id => id.ToString()) },
@@ -54,6 +56,7 @@ internal static partial class WireMapper
         Pauses = Decode<PauseRules>(page.Pauses).Rules,
         Tokens = Decode<TokenEntry>(page.Tokens).Kept,
         Calendars = page.Calendars.Read(bytes => Proto.Calendar.Parser.ParseFrom(bytes).ToCore()),
+        Channels = Decode<ChannelEntry>(page.Channels).Saved,
         Jobs = page.Jobs.Read(Decode<JobState>),
         Troubles = Decode<AlertEntry>(page.Troubles).Watches,
         UnderWay = page.UnderWay.Read(id => ExecutionId.Parse(id)),

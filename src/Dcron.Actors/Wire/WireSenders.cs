@@ -3,6 +3,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
+using Dcron.Core.Channels;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
@@ -39,6 +40,7 @@ internal static class WireSenders
         typeof(AskHistoryHealth), typeof(AskOutput), typeof(AskLinked), typeof(WriteAudit), typeof(ReadAudit), typeof(AlertQuestion),
         typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
         typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand), typeof(TrustCommand), typeof(ReadBackup),
+        typeof(ChannelCommand), typeof(ChannelsConfirmed),
     ];
 
     private static readonly Type[] OfSchedulersAlone =
@@ -58,6 +60,9 @@ internal static class WireSenders
         // Who belongs to the cluster.
         typeof(ClusterTrust), typeof(TrustCommand.Admit), typeof(TrustCommand.Propose), typeof(TrustAnswer), typeof(TrustState),
         typeof(RegistryChange), typeof(RegistryUpdate), typeof(ConnectionsReport), typeof(GatewayView), typeof(LinkAdmitted), typeof(LinkRefused),
+
+        // Managed channels.
+        typeof(ChannelsUpdate), typeof(ChannelAnswer), typeof(ChannelEntry),
 
         // What is stored.
         typeof(PartitionEvents), typeof(PartitionSnapshot), typeof(ClusterStateSnapshot), typeof(TermEntered), typeof(TermBegan), typeof(ClusterCreated),

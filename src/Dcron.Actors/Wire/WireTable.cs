@@ -168,6 +168,15 @@ internal static class WireTable
         Row("alr", WireMapper.ToProto, Proto.RecordAlerts.Parser, WireMapper.ToCore),
         Row("als", WireMapper.ToProto, Proto.AlertsShown.Parser, WireMapper.ToCore),
 
+        // Managed channels.
+        Row("che", WireMapper.ToProto, Proto.ChannelEntry.Parser, WireMapper.ToCore),
+        Row("chp", WireMapper.ToProto, Proto.PutChannel.Parser, WireMapper.ToCore),
+        Row("chd", WireMapper.ToProto, Proto.DeleteChannel.Parser, WireMapper.ToCore),
+        Row("chr", WireMapper.ToProto, Proto.RestoreChannels.Parser, WireMapper.ToCore),
+        Row("cha", WireMapper.ToProto, Proto.ChannelAnswer.Parser, WireMapper.ToCore),
+        Row("chu", WireMapper.ToProto, Proto.ChannelsUpdate.Parser, WireMapper.ToCore),
+        Row("chc", WireMapper.ToProto, Proto.ChannelsConfirmed.Parser, WireMapper.ToCore),
+
         // Backups.
         Row("bkr", WireMapper.ToProto, Proto.ReadBackup.Parser, WireMapper.ToCore),
         Row("bkp", WireMapper.ToProto, Proto.BackupPage.Parser, WireMapper.ToCore),

@@ -1,6 +1,7 @@
 using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Calendars;
+using Dcron.Core.Channels;
 
 namespace Dcron.Api.Http;
 
@@ -23,6 +24,8 @@ public sealed record ApiProblem(ProblemKind Kind, string Detail, IReadOnlyList<P
     public static ApiProblem InvalidName(string name) => InvalidName(name, "job", JobId.WhyNot(name), "nightly-backup");
 
     public static ApiProblem InvalidCalendarName(string name) => InvalidName(name, "calendar", CalendarId.WhyNot(name), "holidays");
+
+    public static ApiProblem InvalidChannelName(string name) => InvalidName(name, "channel", ChannelRules.NameRule, "ops-slack");
 
     public static ApiProblem InvalidQuery(IReadOnlyList<Problem> fields) => new(ProblemKind.InvalidQuery, Problem.Summary(fields), fields);
 

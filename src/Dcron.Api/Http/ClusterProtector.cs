@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Security.Cryptography;
-using System.Text;
+using Dcron.Core.Trust;
 using Microsoft.AspNetCore.DataProtection;
 
 namespace Dcron.Api.Http;
@@ -12,31 +12,12 @@ namespace Dcron.Api.Http;
 /// <param name="sharedKey">The same on all api nodes; empty: not heard yet.</param>
 internal sealed class ClusterProtector(Func<ImmutableArray<byte>> sharedKey, string purposes = "") : IDataProtector
 {
-    private const int NonceSize = 12;
-    private const int TagSize = 16;
-    private const int HeadSize = NonceSize + TagSize;
+    private ReadOnlySpan<byte> Key =>
+        sharedKey() is { IsEmpty: false } key ? key.AsSpan() : throw new CryptographicException("This node has not received the cluster key yet.");
 
     public IDataProtector CreateProtector(string purpose) => new ClusterProtector(sharedKey, $"{purposes}\n{purpose}");
 
-    public byte[] Protect(byte[] plaintext)
-    {
-        var box = new byte[HeadSize + plaintext.Length];
-        RandomNumberGenerator.Fill(box.AsSpan(..NonceSize));
-        using var cipher = Cipher();
-        cipher.Encrypt(box.AsSpan(..NonceSize), plaintext, box.AsSpan(HeadSize), box.AsSpan(NonceSize..HeadSize));
-        return box;
-    }
+    public byte[] Protect(byte[] plaintext) => Envelope.Seal(Key, purposes, plaintext);
 
-    public byte[] Unprotect(byte[] protectedData)
-    {
-        if (protectedData.Length < HeadSize) throw new CryptographicException("The protected data is truncated.");
-        var plaintext = new byte[protectedData.Length - HeadSize];
-        using var cipher = Cipher();
-        cipher.Decrypt(protectedData.AsSpan(..NonceSize), protectedData.AsSpan(HeadSize), protectedData.AsSpan(NonceSize..HeadSize), plaintext);
-        return plaintext;
-    }
-
-    private AesGcm Cipher() => sharedKey() is { IsEmpty: false } key
-        ? new AesGcm(HMACSHA256.HashData(key.AsSpan(), Encoding.UTF8.GetBytes(purposes)), TagSize)
-        : throw new CryptographicException("This node has not received the cluster key yet.");
+    public byte[] Unprotect(byte[] protectedData) => Envelope.Open(Key, purposes, protectedData);
 }

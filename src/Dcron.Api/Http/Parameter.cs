@@ -20,6 +20,7 @@ public sealed record Parameter(string Name, string In, string Text, string Schem
     {
         ["jobs"] = new("name", "path", $"The job's name: {JobId.Rule}.", """{"type": "string"}""", "backup"),
         ["calendars"] = new("name", "path", $"The calendar's name: {CalendarId.Rule}.", """{"type": "string"}""", "holidays"),
+        ["channels"] = new("name", "path", "The notification channel's name.", """{"type": "string"}""", "ops"),
         ["changes"] = new("id", "path", "The change `id`, or `latest` for the caller's most recent change.", """{"type": "string"}""", "latest"),
         ["executions"] = new("id", "path", "The execution `id`, as shown in execution lists.", """{"type": "string"}""", "backup.20261124T070000Z"),
         ["nodes"] = new("name", "path", "The node's name.", """{"type": "string"}""", "a"),

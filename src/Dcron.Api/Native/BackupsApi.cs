@@ -18,8 +18,8 @@ internal static class BackupsApi
     {
         api.MapPost("/backup:create", CreateAsync).Needs(Right.Administer)
             .Describe("createBackup", """
-                Creates an online backup of jobs and their state, the trash, calendars, pauses, drained nodes, API tokens and firing alerts. It does
-                not include the history, the audit log, settings or certificates.
+                Creates an online backup of jobs and their state, the trash, calendars, pauses, drained nodes, API tokens and firing alerts. It
+                includes managed notification channels, but not their encryption keys, the history, the audit log, settings or certificates.
                 """)
             .Answers(200, "Backup")
             .Refuses(ProblemKind.ClusterRefused);
@@ -48,7 +48,10 @@ internal static class BackupsApi
         if (http.Features.Get<IHttpMaxRequestBodySizeFeature>() is { IsReadOnly: false } size) size.MaxRequestBodySize = MaxBytes;
         var (held, notes) = await backups.RestoreAsync(http.Request.Body, wish, cancel);
         var contents = new BackupContentsResponse(
-            held.Jobs, held.DeletedJobs, held.Calendars, held.Pauses, held.DrainedNodes, held.Tokens, held.OpenAlerts);
+            held.Jobs, held.DeletedJobs, held.Calendars, held.Pauses, held.DrainedNodes, held.Tokens, held.OpenAlerts)
+        {
+            Channels = held.Channels > 0 ? held.Channels : null,
+        };
         return JsonAnswer.Of(new BackupRestoredResponse(wish.DryRun, contents, notes));
     }
 }

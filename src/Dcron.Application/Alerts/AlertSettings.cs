@@ -23,13 +23,27 @@ public sealed class AlertSettings
     /// <summary>The time zone of the times in notifications, by the name of their channel.</summary>
     public required IReadOnlyDictionary<string, TimeZoneInfo> Zones { get; init; }
 
-    /// <summary>Null: nothing is mailed.</summary>
-    public required SmtpSettings? Smtp { get; init; }
+    /// <summary>By the name of their email channel or digest.</summary>
+    public required IReadOnlyDictionary<string, SmtpSettings> MailServers { get; init; }
+
+    /// <summary>Why a managed channel cannot send, by its name.</summary>
+    public IReadOnlyDictionary<string, string> Broken { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>The directory of the keys of managed channels, relative to the data directory.</summary>
+    public required string KeyDir { get; init; }
+
+    /// <summary>Reads a managed channel with the rules and defaults of these settings.</summary>
+    public required ChannelReader ReadChannel { get; init; }
 
     public required Uri? Heartbeat { get; init; }
     public required TimeSpan HeartbeatEvery { get; init; }
     public required TimeSpan OutageGrace { get; init; }
 }
+
+/// <param name="values">By <see cref="Core.Channels.ChannelField.Name"/>, with the credentials.</param>
+/// <param name="problems">Gets all that is wrong, without any credential.</param>
+/// <returns>Settings that have only this channel, or none if its type is invalid.</returns>
+public delegate AlertSettings ChannelReader(string name, ImmutableSortedDictionary<string, string> values, List<Problem> problems);
 
 /// <summary>Where a channel's requests go.</summary>
 public sealed class HttpTarget
@@ -53,6 +67,9 @@ public sealed class HttpTarget
 
 public sealed class SmtpSettings
 {
+    /// <summary>Where it is configured, for messages.</summary>
+    public required string Section { get; init; }
+
     public required string Host { get; init; }
     public required int Port { get; init; }
     public required SecureSocketOptions Security { get; init; }

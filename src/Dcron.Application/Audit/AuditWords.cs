@@ -1,6 +1,7 @@
 using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
 using Dcron.Core.Audit;
+using Dcron.Core.Channels;
 using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Core.Jobs;
@@ -39,6 +40,8 @@ internal static class AuditWords
         // The request named only the pause's id.
         PauseAnswer { Change: JobChange.Deleted, Rule: { } lifted } => entry.Ended(AuditOutcome.Done, Label(lifted.Label)),
         PauseAnswer pause => Changed(entry, pause.Change),
+        ChannelAnswer { Refusal: [_, ..] why } => entry.Ended(AuditOutcome.Failed, why),
+        ChannelAnswer { Changed: false } => Changed(entry, JobChange.None),
         DrainAnswer drain => Changed(entry, drain.Change),
         TrustAnswer { Refusal: { } why } => entry.Ended(AuditOutcome.Failed, why),
         TokenAnswer { Refusal: { } why, Fault: var fault } => entry.Ended(fault == TokenFault.Denied ? AuditOutcome.Denied : AuditOutcome.Failed, why),

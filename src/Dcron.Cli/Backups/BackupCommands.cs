@@ -19,7 +19,7 @@ internal static class BackupCommands
         var force = new Option<bool>("--force") { Description = "Overwrite an existing file once the new backup is complete." };
         return new Verb(
             "create",
-            "Backs up a running cluster: jobs and their state, the trash, calendars, pauses, drained nodes, tokens and firing alerts.",
+            "Backs up a running cluster: jobs and their state, the trash, calendars, pauses, drained nodes, tokens, channels and firing alerts.",
             "dcron backup create dcron-backup.json",
             options,
             async (parsed, session, cancel) =>
@@ -89,7 +89,7 @@ internal static class BackupCommands
         (int Count, string Word)[] kinds =
         [
             (contents.Jobs, "job"), (contents.DeletedJobs, "deleted job"), (contents.Calendars, "calendar"), (contents.Pauses, "pause"),
-            (contents.DrainedNodes, "drained node"), (contents.Tokens, "token"), (contents.OpenAlerts, "firing alert"),
+            (contents.DrainedNodes, "drained node"), (contents.Tokens, "token"), (contents.Channels ?? 0, "channel"), (contents.OpenAlerts, "firing alert"),
         ];
         return string.Join(", ", kinds.Where((kind, i) => i == 0 || kind.Count > 0).Select(kind => $"{kind.Count} {kind.Word}{(kind.Count == 1 ? "" : "s")}"));
     }

@@ -22,7 +22,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
 
     private static string Version => typeof(DoctorChecks).Assembly.GetName().Version!.ToString(fieldCount: 3);
 
-    /// <summary>Omits the checks that read every job, which are slow in a large cluster.</summary>
+    /// <summary>Omits the checks that read every job, which are slow in a large cluster, and those of notification channels.</summary>
     public bool SkipsJobs { get; init; }
 
     public async IAsyncEnumerable<Finding> RunAsync([System.Runtime.CompilerServices.EnumeratorCancellation] CancellationToken cancel)
@@ -48,6 +48,7 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
 
         foreach (var finding in work) yield return finding;
         if (SkipsJobs) yield break;
+        foreach (var finding in await TryAsync("channels", () => ChannelFindings.ReadAsync(api, cancel))) yield return finding;
         foreach (var finding in await TryAsync("jobs", () => JobsAsync(nodes, cancel))) yield return finding;
     }
 

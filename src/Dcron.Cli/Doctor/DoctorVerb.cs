@@ -12,7 +12,7 @@ internal static class DoctorVerb
 
     public static Verb Build(GlobalOptions options) => new(
         "doctor",
-        "Diagnoses the cluster: checks that due jobs are starting, and checks the scheduler, store, settings, nodes, clocks, versions and targets. "
+        "Diagnoses the cluster: checks that due jobs are starting, and checks the scheduler, store, settings, nodes, clocks, versions, channels and targets. "
             + "If a check fails, it prints the cause and the next step first, and exits with 1.",
         "dcron doctor --endpoint http://10.0.0.5:8080",
         options,

@@ -42,6 +42,8 @@ public sealed record ProblemKind(string Name, int Status, string Title, string M
         "The calendar does not exist.");
     public static readonly ProblemKind CalendarRefused = new("calendar-refused", 409, "Calendar conflict",
         "A job refers to the calendar, or there are too many calendars or dates. `detail` gives the jobs or the limit.");
+    public static readonly ProblemKind ChannelNotFound = new("channel-not-found", 404, "No such channel",
+        "The notification channel does not exist.");
     public static readonly ProblemKind PauseNotFound = new("pause-not-found", 404, "No such pause",
         "The pause does not exist. It may have expired.");
     public static readonly ProblemKind BackfillNotFound = new("backfill-not-found", 404, "No such backfill",
@@ -73,7 +75,7 @@ public sealed record ProblemKind(string Name, int Status, string Title, string M
     [
         InvalidName, InvalidQuery, InvalidJson, InvalidDocument, BadRequest, ForeignHost, CrossOrigin, JobNotFound, ExecutionNotFound, AttemptNotFound, NodeNotFound, ClusterRefused, CalendarNotFound, CalendarRefused,
         PauseNotFound, BackfillNotFound, PathNotFound, MethodNotAllowed, Refused, OpsRefused, PreconditionFailed, BodyTooLarge, UnsupportedMediaType, TooManyRequests, Internal, SchedulerUnavailable,
-        Unauthenticated, Forbidden, TooManyAttempts, TokenNotFound, TokenRefused, ChangeNotFound,
+        Unauthenticated, Forbidden, TooManyAttempts, TokenNotFound, TokenRefused, ChangeNotFound, ChannelNotFound,
     ];
 
     public string Type => "urn:dcron:problem:" + Name;

@@ -104,7 +104,11 @@ public sealed record BackupContentsResponse(
     [Description("Label and cluster-wide pauses. A job's own pause is part of the job.")] int Pauses,
     int DrainedNodes,
     int Tokens,
-    int OpenAlerts);
+    int OpenAlerts)
+{
+    [OmitEmpty, Description("Managed notification channels.")]
+    public int? Channels { get; init; }
+}
 
 public sealed record BackupRestoredResponse(
     bool DryRun, BackupContentsResponse Contents, [Description("Notes for the operator.")] IReadOnlyList<string> Notes);

@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
+using System.Text.Json.Serialization;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Calendars;
+using Dcron.Core.Channels;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 
@@ -15,6 +17,7 @@ public enum BackupPart
     Trash = 3,
     Jobs = 4,
     Troubles = 5,
+    Channels = 8,
 }
 
 /// <summary>Client to scheduler; answered by a <see cref="BackupPage"/>.</summary>
@@ -36,6 +39,9 @@ public sealed record BackupPage
 
     public ImmutableArray<CalendarDefinition> Calendars { get; init; } = [];
 
+    /// <summary>With their credentials encrypted, and without the keys.</summary>
+    public ImmutableArray<ManagedChannel> Channels { get; init; } = [];
+
     /// <summary>As <see cref="SavedJobs"/> makes them, also of the trash.</summary>
     public ImmutableArray<JobState> Jobs { get; init; } = [];
 
@@ -52,6 +58,9 @@ public sealed record BackupPage
 /// <summary>How much of each kind a backup holds.</summary>
 public readonly record struct BackupContents(int Jobs, int DeletedJobs, int Calendars, int Pauses, int DrainedNodes, int Tokens, int OpenAlerts)
 {
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public int Channels { get; init; }
+
     public BackupContents With(BackupPage page) => new(
         Jobs + page.Jobs.Count(job => !job.Deleted),
         DeletedJobs + page.Jobs.Count(job => job.Deleted),
@@ -59,5 +68,5 @@ public readonly record struct BackupContents(int Jobs, int DeletedJobs, int Cale
         Pauses + page.Pauses.Length,
         DrainedNodes + page.Drains.Length,
         Tokens + page.Tokens.Length,
-        OpenAlerts + page.Troubles.Sum(watch => watch.Open.Length));
+        OpenAlerts + page.Troubles.Sum(watch => watch.Open.Length)) { Channels = Channels + page.Channels.Length };
 }

@@ -11,6 +11,9 @@ namespace Dcron.Node.Configuration;
 internal sealed class AlertKeys(Settings settings, string section, List<Problem> problems)
 {
     private readonly SortedSet<string> asked = new(StringComparer.Ordinal);
+    private readonly List<string> sections = [];
+
+    public string Path => section;
 
     /// <summary>An address of Slack or of a heartbeat is all that it takes to write there, and the key of a pager stands in the body.</summary>
     public static bool IsSecret(string path) =>
@@ -21,6 +24,15 @@ internal sealed class AlertKeys(Settings settings, string section, List<Problem>
         string.Join(' ', new AlertSettingsReader(settings, []).Read().Policy.Channels.Select(channel => channel.Name).DefaultIfEmpty("none"));
 
     public AlertKeys Under(string name) => new(settings, PathOf(name), problems);
+
+    /// <summary>A section whose keys are checked by its own <see cref="Close"/>.</summary>
+    public AlertKeys Section(string name)
+    {
+        asked.Add(name);
+        sections.Add(PathOf(name));
+        if (settings.Find(PathOf(name)) is { IsEmptySection: false }) Complain(name, "must be a section, not a value");
+        return Under(name);
+    }
 
     public IEnumerable<string> Names() => settings.Under(section).Select(s => HoconPath.Split(s.Path)[HoconPath.Split(section).Count]).Distinct();
 
@@ -115,7 +127,8 @@ internal sealed class AlertKeys(Settings settings, string section, List<Problem>
     /// <summary>Refuses every key that was not asked for.</summary>
     public void Close()
     {
-        foreach (var setting in settings.Under(section).ExceptBy(asked.Select(PathOf), setting => setting.Path))
+        var own = settings.Under(section).Where(setting => !sections.Exists(inner => HoconPath.IsUnder(setting.Path, inner)));
+        foreach (var setting in own.ExceptBy(asked.Select(PathOf), setting => setting.Path))
             problems.Add(new Problem(setting.Path, $"unknown setting ({setting.Origin}); valid settings here: {string.Join(", ", asked)}"));
     }
 

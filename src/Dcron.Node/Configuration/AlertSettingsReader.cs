@@ -6,6 +6,7 @@ using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Channels;
 using Dcron.Application.Webhooks;
 using Dcron.Core.Alerts;
+using Dcron.Core.Channels;
 using Dcron.Core.Definitions;
 using Dcron.Core.Night;
 using Dcron.Core.Schedules;
@@ -23,7 +24,7 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
     private static readonly TimeSpan LeastRepeat = TimeSpan.FromMinutes(1);
 
     // Each of these types has a channel of its own name, for whoever needs no more than one.
-    private static readonly string[] Plain = ["webhook", "slack", "teams", "email"];
+    internal static readonly string[] Plain = ["webhook", "slack", "teams", "email"];
 
     private static readonly Expected Types = Expected.OneOf([.. Plain, "http"]);
     private static readonly Expected Kinds = Expected.OneOf([.. AlertWords.Troubles.Select(AlertWords.Word)]);
@@ -44,7 +45,11 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
     private readonly Dictionary<string, HttpTarget> targets = [];
     private readonly Dictionary<string, DigestSettings> letters = [];
     private readonly Dictionary<string, TimeZoneInfo> zones = [];
+    private readonly Dictionary<string, SmtpSettings> mailServers = [];
     private TimeSpan repeat;
+
+    /// <summary><c>dcron.alerts.smtp</c>, once a channel has needed it. Channels share the instance, by which OAuth tokens are cached.</summary>
+    public SmtpSettings? DefaultSmtp { get; set; }
 
     private int PerHour => root.Number("per-hour", 1, 1_000_000, 60);
 
@@ -64,7 +69,9 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
             Targets = targets,
             Letters = letters,
             Zones = zones,
-            Smtp = channels.Exists(channel => !targets.ContainsKey(channel.Name)) ? ReadSmtp(root.Under("smtp")) : null,
+            MailServers = mailServers,
+            KeyDir = root.Text("key-dir", "channel-keys"),
+            ReadChannel = new ManagedChannelReader(settings, DefaultSmtp).Read,
             Heartbeat = heartbeat.Text("url").Length > 0 ? heartbeat.Url() : null,
             HeartbeatEvery = heartbeat.Duration("every", second),
             OutageGrace = root.Duration("outage-grace", second),
@@ -77,7 +84,7 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
         if (root.List(section) is [_, ..]) root.Complain(section, "must be a section with one subsection per name, not a value");
         foreach (var name in all.Names())
         {
-            if (name.Length is 0 or > 64 || !name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_'))
+            if (!ChannelRules.IsName(name))
                 all.Complain(name, "a name may contain only letters, digits, '_' and '-', up to 64 characters");
             else if (channels.Exists(other => other.Name == name))
                 all.Complain(name, "another channel or digest already has this name; choose a different one");
@@ -104,7 +111,8 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
             Groups = keys.Checked("group", Expected.OnOff, "on") is "on" or "true",
             Repeat = keys.Interval("repeat", LeastRepeat, repeat),
         });
-        if (type != "email") targets[name] = ReadTarget(type, keys);
+        if (type == "email") mailServers[name] = MailServerOf(keys.Section("smtp"));
+        else targets[name] = ReadTarget(type, keys);
         if (name != type || root.Under("channels").Names().Contains(name)) keys.Close();
     }
 
@@ -131,6 +139,7 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
         if (!NightWindow.TryParse(window, now, clock, out _, out _)) keys.Wrong("window", $"a time such as {NightWindow.Examples}");
         var (labels, owner) = (keys.Text("label").Length > 0 ? ReadLabels(keys, "label") : [], keys.Text("owner"));
         letters[name] = new DigestSettings(window, clock, labels.IsEmpty ? null : labels[0], owner.Length > 0 ? owner : null);
+        mailServers[name] = MailServerOf(null);
         channels.Add(new AlertChannel(name, "letter", PerHour)
         {
             Letter = schedule,
@@ -152,7 +161,18 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
     private static ImmutableArray<JobLabel> ReadLabels(AlertKeys keys, string key) =>
         [.. keys.Each(key, Label).Select(text => JobLabel.TryParse(text, out var label) ? label : default)];
 
-    private static SmtpSettings ReadSmtp(AlertKeys keys)
+    // A channel's own server inherits no credential, because that would be sent to another host.
+    private SmtpSettings MailServerOf(AlertKeys? own)
+    {
+        var shared = root.Under("smtp");
+        if (own?.Names().Any() != true) return DefaultSmtp ??= ReadSmtp(shared, shared, shared.Path);
+        var server = ReadSmtp(own, shared, "smtp");
+        own.Close();
+        return server;
+    }
+
+    /// <param name="shared">Has the settings that belong to the node.</param>
+    private static SmtpSettings ReadSmtp(AlertKeys keys, AlertKeys shared, string section)
     {
         if (Uri.CheckHostName(keys.Text("host")) == UriHostNameType.Unknown)
             keys.Wrong("host", "the mail server's host name, without a port", "smtp.example.org");
@@ -167,15 +187,16 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
         };
         return new SmtpSettings
         {
+            Section = section,
             Host = keys.Text("host"),
             Port = keys.Number("port", 0, 65535, 0) is > 0 and var given ? given : port,
             Security = security,
             From = from!,
             User = keys.Text("user"),
             Password = keys.Text("password"),
-            Authorities = keys.Text("ca-file") is { Length: > 0 } file ? ReadAuthorities(keys, file) : "",
-            HeloName = keys.Checked("helo-name", HeloName, ""),
-            OAuth = ReadOAuth(keys, keys.Under("oauth")),
+            Authorities = shared.Text("ca-file") is { Length: > 0 } file ? ReadAuthorities(shared, file) : "",
+            HeloName = shared.Checked("helo-name", HeloName, ""),
+            OAuth = keys == shared ? ReadOAuth(keys, keys.Under("oauth")) : null,
         };
     }
 

@@ -1,7 +1,9 @@
 using System.Net;
+using Akka.Actor;
 using Akka.Hosting;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Audit;
+using Dcron.Actors.Channels;
 using Dcron.Actors.Client;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Protocol;
@@ -9,22 +11,21 @@ using Dcron.Actors.Settings;
 using Dcron.Application.Access;
 using Dcron.Application.Alerts;
 using Dcron.Application.Alerts.Channels;
+using Dcron.Application.Alerts.Managed;
 using Dcron.Application.Night;
-using Dcron.Core.Alerts;
 using Dcron.Core.Nodes;
 using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Puts alerts into a node. Without a channel or a heartbeat they stay idle, until a reload adds one.</summary>
+/// <summary>Puts alerts into a node. Without a channel or a heartbeat they stay idle, until one is added.</summary>
 internal static class AlertHosting
 {
     /// <summary>To be added after the actor system, which has to start first.</summary>
     public static IServiceCollection AddDcronAlerts(this IServiceCollection services, NodeConfig config)
     {
         if (!config.Has(NodeRoles.Scheduler) && !config.Has(NodeRoles.Api)) return services;
-        var (settings, policies) = (new Reloadable<AlertSettings>(config.Alerts), new Reloadable<AlertPolicy>(config.Alerts.Policy));
-        settings.Subscribe(current => policies.Set(current.Policy));
+        var settings = new Reloadable<AlertSettings>(config.Alerts);
         return services
             .AddSingleton(settings)
             .AddSingleton<HttpSender>()
@@ -32,11 +33,26 @@ internal static class AlertHosting
             .AddSingleton<OutageProbe>()
             .AddSingleton<IAlertClient>(s =>
                 new AlertClient(s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(), s.GetRequiredService<DcronSettings>().ClientTimeout))
-            .AddSingleton(s => new Alerting(policies, () => SenderOf(s, config, settings.Value), () => ClientOf(s)))
+            .AddSingleton(s => new ChannelFiles(
+                config.DataDir, () => Path.Combine(config.DataDir, settings.Value.KeyDir), s.GetRequiredService<ILogger<ChannelFiles>>()))
+            .AddSingleton<ChannelCopy>()
+            .AddSingleton<ChannelDirectory>()
+            .AddSingleton<IChannelClient>(s => ActivatorUtilities.CreateInstance<ChannelClient>(
+                s, s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(), s.GetRequiredService<DcronSettings>().ClientTimeout))
+            .AddSingleton(s => AlertingOf(s, config, s.GetRequiredService<ChannelDirectory>()))
             .AddHostedService<Heartbeat>()
             .AddSingleton<OutageState>()
             .AddHostedService<OutageWatch>();
     }
+
+    /// <summary>Comes before the scheduler, which sends to it as soon as it starts.</summary>
+    public static AkkaConfigurationBuilder WithChannelSubscriber(this AkkaConfigurationBuilder akka, IServiceProvider services) =>
+        services.GetService<ChannelCopy>() is { } copy
+            ? akka.WithActors((system, _) => system.ActorOf(Props.Create(() => new ChannelSubscriber(copy)), ChannelSubscriber.Name))
+            : akka;
+
+    private static Alerting AlertingOf(IServiceProvider services, NodeConfig config, ChannelDirectory channels) =>
+        new(channels.Policies, () => SenderOf(services, config, channels.Effective), () => ClientOf(services));
 
     private static IDcronClient ClientOf(IServiceProvider services) => services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key);
 

@@ -1,5 +1,6 @@
 using Akka.Hosting;
 using Dcron.Actors.Backups;
+using Dcron.Actors.Channels;
 using Dcron.Actors.Client;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
@@ -12,6 +13,7 @@ internal static class BackupHosting
     public static IServiceCollection AddDcronBackups(this IServiceCollection services) => services.AddSingleton<IBackups>(s => new ClusterBackups(
         s.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
         s.GetRequiredKeyedService<IDcronClient>(Unguarded.Key),
+        s.GetRequiredService<ChannelCopy>(),
         s.GetRequiredService<DcronSettings>().ClientTimeout,
         TimeProvider.System));
 }

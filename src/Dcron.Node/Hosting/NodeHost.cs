@@ -7,6 +7,7 @@ using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Sql;
 using Dcron.Actors;
 using Dcron.Actors.Alerts;
+using Dcron.Actors.Channels;
 using Dcron.Actors.Executor;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Nodes;
@@ -135,6 +136,7 @@ internal static partial class NodeHost
         .AddSetup(new EtcdPersistenceSetup().With(EtcdStore.Section, config.Etcd?.Settings.Client ?? new()))
         .WithNodeLog(log, services)
         .WithReloads(config, services)
+        .WithChannelSubscriber(services)
         .WithActorsOfRoles(config, services)
         .AddStartup((system, registry) =>
         {
@@ -170,7 +172,7 @@ internal static partial class NodeHost
                 .WithPauses()
                 .WithExecutorRegistry(settings)
                 .WithTrust(config.Trust)
-                .WithAlerts(services.GetRequiredService<Alerting>())
+                .WithAlerts(services.GetRequiredService<Alerting>(), services.GetRequiredService<ChannelCopy>())
                 .WithHealthMonitoring()
                 .WithTokens()
                 .WithScheduler(settings, formats, traces, clock);

@@ -180,6 +180,7 @@ internal static partial class Samples
         .. Followed,
         .. OfAudit(),
         .. OfAlerts(),
+        .. OfChannels(),
         .. OfBackups(),
         .. OfTrust(),
         .. Accesses,

@@ -3,6 +3,7 @@ using Dcron.Actors.Access;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Audit;
 using Dcron.Actors.Backups;
+using Dcron.Actors.Channels;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Trust;
@@ -14,6 +15,7 @@ using Dcron.Core.Health;
 using Dcron.Node.Tests.Application.Alerts;
 using Dcron.Node.Tests.Application.Audit;
 using Dcron.Node.Tests.Application.Backups;
+using Dcron.Node.Tests.Application.Channels;
 using Dcron.Node.Tests.Hosting.Trust;
 using Dcron.Storage.Etcd;
 using Microsoft.AspNetCore.Builder;
@@ -111,6 +113,10 @@ internal sealed class ApiServer : IAsyncDisposable
         .AddTransient(_ => client.Formats!)
         .AddSingleton<IAudit, FakeAudit>()
         .AddSingleton<IAlertClient, FakeAlerts>()
+        .AddSingleton<FakeChannels>()
+        .AddSingleton<IChannelClient>(s => s.GetRequiredService<FakeChannels>())
+        .AddSingleton(s => s.GetRequiredService<FakeChannels>().Copy)
+        .AddSingleton(s => s.GetRequiredService<FakeChannels>().Directory)
         .AddSingleton<IBackups, FakeBackups>()
         .AddSingleton<ITrustClient, FakeTrust>()
         .AddDcronApi(this.settings)

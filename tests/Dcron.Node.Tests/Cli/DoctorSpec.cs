@@ -20,6 +20,30 @@ public sealed class DoctorSpec
         Assert.Matches("targets +ok +every job has a matching node", run.Out);
     }
 
+    [Theory]
+    [InlineData("", "warning +there is no notification channel, so nobody is notified.*dcron channel set")]
+    [InlineData("""{"name":"morning","type":"letter","status":"ok"}""", "warning +there is no notification channel")]
+    [InlineData("""{"name":"a","status":"ok","latestDelivery":{"state":"delivered"}}""", "ok +1 notification channel")]
+    [InlineData("""{"name":"a","status":"ok","latestDelivery":{"state":"failed","detail":"HTTP 404"}}""", "warning +the latest delivery to a failed: HTTP 404")]
+    [InlineData("""{"name":"a","status":"ok","latestDelivery":{"state":"sending","detail":"HTTP 503"}}""", "warning .* and is being retried: HTTP 503")]
+    [InlineData("""{"name":"a","status":"broken","problem":"its key is missing"}""", "warning +a cannot send: its key is missing")]
+    public async Task Reports_on_notification_channels_without_failing(string channels, string expected)
+    {
+        var run = await RunAsync(200, Healthy, Node("a", Own), "", channels: channels);
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.Matches("channels +" + expected, run.Out);
+    }
+
+    [Fact]
+    public async Task Omits_the_channels_of_an_earlier_release()
+    {
+        var run = await RunAsync(200, Healthy, Node("a", Own), "", channels: null);
+
+        Assert.Equal(0, run.ExitCode);
+        Assert.DoesNotContain("channel", run.Out);
+    }
+
     [Fact]
     public async Task Says_what_is_odd_and_what_to_do_without_failing()
     {
@@ -227,13 +251,15 @@ public sealed class DoctorSpec
     private static string Node(string name, string version, string status = "up", string roles = "\"executor\",\"scheduler\"", string warning = "", string offset = "\"900ms\"") =>
         $$"""{"name":"{{name}}","roles":[{{roles}}],"tags":{"dc":"eu"},"status":"{{status}}","version":"{{version}}","clockOffset":{{offset}},"warning":"{{warning}}"}""";
 
-    private static async Task<CliRun> RunAsync(int status, string health, string nodes, string? jobs, string cluster = """{"stalls":[]}""")
+    private static async Task<CliRun> RunAsync(int status, string health, string nodes, string? jobs, string cluster = """{"stalls":[]}""",
+        string? channels = """{"name":"ops","type":"slack","status":"ok"}""")
     {
         await using var server = await FakeServer.StartAsync(request => request.Split('?')[0] switch
         {
             "GET /health/ready" => (status, health),
             "GET /api/nodes" => (200, $$"""{"items":[{{nodes}}],"next":null}"""),
             "GET /api/cluster" => (200, cluster),
+            "GET /api/channels" => channels is null ? (404, """{"title":"Path not found"}""") : (200, $$"""{"items":[{{channels}}],"next":null}"""),
             _ when jobs is null => (500, """{"title":"Internal error"}"""),
             _ => (200, $$"""{"items":[{{jobs}}],"next":null}"""),
         });

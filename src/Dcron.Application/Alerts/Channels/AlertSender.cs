@@ -25,6 +25,8 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
         var delivery = message.Delivery;
         if (settings.Policy.Find(delivery.Channel) is not { } channel || (channel.Letter is null) == message.Alerts.IsEmpty)
             return new Receipt(DeliveryState.Failed, "the channel is no longer configured on the sending node");
+        // Retried, so that it is delivered once the channel is repaired.
+        if (settings.Broken.TryGetValue(channel.Name, out var problem)) return new Receipt(DeliveryState.Sending, $"the channel is broken: {problem}");
         try
         {
             return await (channel.Letter is null ? TellAsync(channel, message, cancel) : LetterAsync(channel, delivery, cancel));
@@ -70,7 +72,7 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
     }
 
     private Task<Receipt> MailAsync(AlertChannel channel, Delivery delivery, (string, string, string) said, CancellationToken cancel) =>
-        new MailSender(settings.Smtp!, tokens, clock)
+        new MailSender(settings.MailServers[channel.Name], tokens, clock)
             .SendAsync(delivery.Id, delivery.To.Length > 0 ? [delivery.To] : channel.To.Remove(AlertChannel.OwnerWord), said, cancel);
 
     [LoggerMessage(LogLevel.Error, "Failed to build or send a notification for channel {Channel}")]

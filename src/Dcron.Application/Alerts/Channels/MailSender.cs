@@ -13,8 +13,6 @@ namespace Dcron.Application.Alerts.Channels;
 /// <summary>Submits one email to the SMTP server.</summary>
 public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvider clock)
 {
-    private const string Keys = AlertSettings.Section + ".smtp";
-
     private static readonly TimeSpan SubmitTimeout = TimeSpan.FromSeconds(30), QuitTimeout = TimeSpan.FromSeconds(5);
 
     // RFC 5321, 4.5.3.2.6: the server may already have queued the message, so an earlier retry would deliver it twice.
@@ -74,13 +72,14 @@ public sealed class MailSender(SmtpSettings smtp, OAuthTokens tokens, TimeProvid
     }
 
     // Configuration errors are retried too, so that the notification is still delivered after they are fixed.
-    private static string? Describe(Exception e, SmtpReplies replies, Deadline deadline) => e switch
+    private string? Describe(Exception e, SmtpReplies replies, Deadline deadline) => e switch
     {
-        OAuthException => $"cannot get an OAuth token: {e.Message}; check {Keys}.oauth",
+        OAuthException => $"cannot get an OAuth token: {e.Message}; check {smtp.Section}.oauth",
         AuthenticationException => $"SMTP authentication failed: {replies.Clean(e.Message)}",
-        ServiceNotAuthenticatedException => $"the mail server returned 530 {replies.Clean(e.Message)}; check {Keys}.user and security",
-        SslHandshakeException => $"the mail server does not support TLS on this port, or its certificate is not trusted; check {Keys}.security and ca-file",
-        NotSupportedException => $"{e.Message} Check {Keys}.security and user",
+        ServiceNotAuthenticatedException => $"the mail server returned 530 {replies.Clean(e.Message)}; check {smtp.Section}.user and security",
+        SslHandshakeException =>
+            $"the mail server does not support TLS on this port, or its certificate is not trusted; check {smtp.Section}.security and ca-file",
+        NotSupportedException => $"{e.Message} Check {smtp.Section}.security and user",
         SocketException or IOException or ProtocolException => $"cannot reach the mail server: {replies.Clean(e.Message)}",
         OperationCanceledException or TimeoutException => deadline.IsSubmitted
             ? $"the mail server did not confirm the message within {ConfirmTimeout.TotalMinutes:0} minutes; a retry may deliver it twice"

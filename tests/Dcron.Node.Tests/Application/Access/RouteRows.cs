@@ -26,7 +26,7 @@ internal static class RouteRows
         (Viewers, "/nodes"), (Viewers, "/cluster"), (Viewers, "/me"), (Viewers, "/tokens"), (Viewers, "/not-found"),
         (Editors, "/new"), (Editors, "/jobs/{Name}/edit"), (Editors, "/import"),
         (Operators, "/changes"), (Editors, "/spread"),
-        (Viewers, "/alerts"), (Administrators, "/audit"),
+        (Viewers, "/alerts"), (ViewersOfAll, "/alerts/channels"), (Administrators, "/audit"),
     ];
 
     public static readonly RouteRow[] All =
@@ -98,6 +98,10 @@ internal static class RouteRows
         new(Viewers, "GET /api/alerts/status"),
         new(ViewersOfAll, "GET /api/alerts/deliveries"),
         new(Administrators, "POST /api/alerts/test"),
+        new(ViewersOfAll, "GET /api/channels"),
+        new(ViewersOfAll, "GET /api/channels/{name}"),
+        new(Administrators, "PUT /api/channels/{name}", "{}"),
+        new(Administrators, "DELETE /api/channels/{name}"),
         new(ViewersOfAll, "GET /metrics"),
         new(Viewers, "GET /debug/vars"),
         new(Viewers, "GET /v1/"),

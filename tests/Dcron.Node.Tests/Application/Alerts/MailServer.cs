@@ -38,6 +38,11 @@ internal sealed class MailServer : IMessageStore, IUserAuthenticator, IMailboxFi
 
     public ConcurrentQueue<MimeMessage> Taken { get; } = [];
 
+    public int Port => port;
+
+    /// <summary>The file of its CA certificate.</summary>
+    public string Authority => authority;
+
     /// <summary>As HOCON.</summary>
     public string Settings => $$"""
         dcron.alerts.smtp {

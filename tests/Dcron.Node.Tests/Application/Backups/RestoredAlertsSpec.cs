@@ -5,6 +5,7 @@ using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
 using Dcron.Node.Tests.Api;
+using Dcron.Node.Tests.Application.Channels;
 
 namespace Dcron.Node.Tests.Application.Backups;
 
@@ -20,7 +21,8 @@ public sealed class RestoredAlertsSpec
         var cancel = TestContext.Current.CancellationToken;
         using var system = ActorSystem.Create("restore");
         var scheduler = system.ActorOf(Props.Create(() => new SchedulerWithOneAlert(hasChannel)));
-        var backups = new ClusterBackups(scheduler, new FakeClient { Nodes = [] }, TimeSpan.FromMinutes(1), TimeProvider.System);
+        using var channels = new FakeChannels();
+        var backups = new ClusterBackups(scheduler, new FakeClient { Nodes = [] }, channels.Copy, TimeSpan.FromMinutes(1), TimeProvider.System);
 
         var restored = await backups.RestoreAsync(await backups.CreateAsync(cancel), new RestoreRequest(CatchUp: false, Paused: false, dryRun), cancel);
 

@@ -13,6 +13,7 @@ public sealed class PageRightsSpec
     {
         ["/"] = Right.See,
         ["/alerts"] = Right.See,
+        ["/alerts/channels"] = Right.SeeAll,
         ["/audit"] = Right.Administer,
         ["/changes"] = Right.Operate,
         ["/calendars"] = Right.See,

@@ -1,0 +1,138 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.ClusterState;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Upgrades;
+using Dcron.Core.Backups;
+using Dcron.Core.Channels;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Channels;
+
+/// <summary>
+/// Keeps the managed channels, and sends them with their keys to every scheduler and API node, including its own. A change is answered once these
+/// have confirmed it. Keys are only in its memory: when it dies, its successor collects them from the confirmations.
+/// </summary>
+internal sealed class ChannelActor(long term, Func<IReadOnlyList<ChannelNode>> nodes, FormatGate? formats, TimeProvider clock)
+    : ClusterStateActor("channels", term, clock)
+{
+    public static readonly TimeSpan ConfirmWithin = TimeSpan.FromSeconds(3);
+
+    private const int SnapshotEvery = 50;
+
+    // Also without a change, so that a key file that was copied to one node reaches the others.
+    private static readonly TimeSpan ResendAfter = TimeSpan.FromSeconds(10), CheckEvery = TimeSpan.FromSeconds(1);
+
+    private readonly HashSet<ChannelKey> keys = [];
+    private readonly Dictionary<long, (ChannelsConfirmed State, long At)> confirmed = [];
+    private readonly List<(IActorRef Asker, ChannelAnswer Answer, long Since)> waiting = [];
+    private ImmutableArray<ManagedChannel> channels = [];
+    private bool hasStored;
+    private long version;
+
+    public static SchedulerFeature Feature { get; } = new(
+        "channels",
+        term =>
+        {
+            Func<IReadOnlyList<ChannelNode>> nodes = () => ChannelNode.AllOf(term.System);
+            return Props.Create(() => new ChannelActor(term.Number, nodes, term.Formats, term.Clock)).Supervised();
+        },
+        message => message is ChannelCommand or ReadBackup { Part: BackupPart.Channels });
+
+    // Nodes of release 0.2.0 cannot read an update. A scheduler node of that release does not start on a store that has channels.
+    private List<ChannelNode> Recipients => [.. nodes().Where(node => node.ReadsUpdates || (hasStored && node.IsScheduler))];
+
+    protected override bool Recover(object entry)
+    {
+        if (entry is not ChannelEntry stored) return false;
+        (channels, hasStored) = (stored.ApplyTo(channels), true);
+        return true;
+    }
+
+    protected override void Enter()
+    {
+        version = LastSequenceNr;
+        if (hasStored) SaveState(new ChannelEntry(channels, []));
+        Distribute();
+    }
+
+    protected override bool Take(object message)
+    {
+        switch (message)
+        {
+            case ChannelCommand m: CheckFormat(m, Sender); break;
+            case FormatChecked { Refusal: { } why } m: m.Asker.Tell(new ChannelAnswer(false, why)); break;
+            case FormatChecked m: Decide(m.Command, m.Asker); break;
+            case ChannelsConfirmed m: OnConfirmed(m); break;
+            case ReadBackup: Sender.Tell(new BackupPage { Channels = channels }); break;
+            case Wake: Distribute(); break;
+            default: return false;
+        }
+
+        return true;
+    }
+
+    // An invalid request must not upgrade the store, because that rules out a rollback.
+    private void CheckFormat(ChannelCommand command, IActorRef asker)
+    {
+        if (formats is null || hasStored || ChannelRules.Decide(channels, command, version).Entry.Saved is not [var first, ..]) Decide(command, asker);
+        else _ = formats.PassAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
+            new FormatChecked(command, asker, passed ? null : ChannelClient.ExplainFormat(first.Name, formats.HoldersOf(StoreFormat.V3))));
+    }
+
+    private void Decide(ChannelCommand command, IActorRef asker)
+    {
+        var (entry, refusal) = ChannelRules.Decide(channels, command, LastSequenceNr + 1);
+        if (refusal.Length > 0) asker.Tell(new ChannelAnswer(false, refusal));
+        else if (entry.IsEmpty) Accept();
+        else Persist(entry, _ =>
+        {
+            Recover(entry);
+            version = LastSequenceNr;
+            if (version % SnapshotEvery == 0) SaveState(new ChannelEntry(channels, []));
+            Accept();
+        });
+
+        void Accept()
+        {
+            if (command is ChannelCommand.Put put) keys.UnionWith(put.Keys);
+            waiting.Add((asker, new ChannelAnswer(!entry.IsEmpty, ""), Clock.GetTimestamp()));
+            Distribute();
+        }
+    }
+
+    private void OnConfirmed(ChannelsConfirmed state)
+    {
+        confirmed[state.Recipient] = (state, Clock.GetTimestamp());
+        var known = keys.Count;
+        keys.UnionWith(state.Keys);
+        if (keys.Count > known) Distribute();
+        else AnswerConfirmed(Recipients);
+    }
+
+    private void Distribute()
+    {
+        var recipients = Recipients;
+        foreach (var gone in confirmed.Keys.Except(recipients.Select(node => node.Id)).ToList()) confirmed.Remove(gone);
+        foreach (var node in recipients.Where(node => !IsCurrent(node) || (hasStored && Clock.GetElapsedTime(confirmed[node.Id].At) >= ResendAfter)))
+            node.Subscriber.Tell(new ChannelsUpdate(node.Id, Term, version, channels, [.. keys]), Self);
+        AnswerConfirmed(recipients);
+        Timer.At(Clock.Now() + CheckEvery);
+    }
+
+    private bool IsCurrent(ChannelNode node) =>
+        confirmed.TryGetValue(node.Id, out var last) && last.State.Version == version && keys.IsSubsetOf(last.State.Keys);
+
+    private void AnswerConfirmed(List<ChannelNode> recipients)
+    {
+        ImmutableArray<string> behind = [.. recipients.Where(node => !IsCurrent(node)).Select(node => node.Name).Order(StringComparer.Ordinal)];
+        foreach (var one in waiting.FindAll(one => behind.IsEmpty || Clock.GetElapsedTime(one.Since) >= ConfirmWithin))
+        {
+            waiting.Remove(one);
+            one.Asker.Tell(one.Answer with { Unreached = behind });
+        }
+    }
+
+    private sealed record FormatChecked(ChannelCommand Command, IActorRef Asker, string? Refusal) : INoSerializationVerificationNeeded;
+}

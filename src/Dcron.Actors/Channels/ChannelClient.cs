@@ -1,0 +1,54 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Upgrades;
+using Dcron.Core.Channels;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Channels;
+
+/// <summary>Reaches the <see cref="ChannelActor"/>. Every call ends in an answer or a <see cref="SchedulerUnavailableException"/>.</summary>
+public interface IChannelClient
+{
+    /// <summary>Waits until the node's <see cref="ChannelCopy"/> has had its first update.</summary>
+    Task LoadAsync(CancellationToken cancel);
+
+    Task<ChannelAnswer> SendAsync(ChannelCommand command, CancellationToken cancel);
+}
+
+/// <param name="scheduler">The singleton's proxy.</param>
+public sealed class ChannelClient(ActorSystem system, IActorRef scheduler, ChannelCopy copy, TimeSpan timeout, TimeProvider clock) : IChannelClient
+{
+    private IReadOnlyList<string> Holders => FormatGate.HoldersAmong(Cluster.Get(system).State.Members.Select(member => member.Roles), StoreFormat.V3);
+
+    public async Task LoadAsync(CancellationToken cancel)
+    {
+        try
+        {
+            // A scheduler of release 0.2.0 sends no updates.
+            if (!copy.Loaded.IsCompleted && Holders.Count == 0) await copy.Loaded.WaitAsync(timeout, clock, cancel);
+        }
+        catch (TimeoutException e)
+        {
+            throw new SchedulerUnavailableException($"No scheduler sent the notification channels to this node within {timeout.TotalSeconds:0} s.", e);
+        }
+    }
+
+    public async Task<ChannelAnswer> SendAsync(ChannelCommand command, CancellationToken cancel)
+    {
+        // Nor can it read the command.
+        if (command is ChannelCommand.Put put && copy.Current.Value.Channels.IsEmpty && Holders is { Count: > 0 } holders)
+            return new ChannelAnswer(false, ExplainFormat(put.Channel.Name, holders));
+        try
+        {
+            return await scheduler.Ask<ChannelAnswer>(command, timeout + ChannelActor.ConfirmWithin, cancel);
+        }
+        catch (AskTimeoutException e)
+        {
+            throw new SchedulerUnavailableException("No scheduler responded in time. The change may or may not have been applied: check the channel list.", e);
+        }
+    }
+
+    internal static string ExplainFormat(string channel, IReadOnlyList<string> holders) =>
+        $"The {FormatGate.ExplainRefusal("channel", channel, "the cluster's store", holders)}. Channels in configuration files work with any format.";
+}

@@ -1,0 +1,65 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Primitives;
+using Dcron.Core.Channels;
+
+namespace Dcron.Actors.Channels;
+
+/// <summary>The managed channels and the keys that a node has at one moment.</summary>
+public sealed record ChannelSet(ImmutableArray<ManagedChannel> Channels, ImmutableArray<ChannelKey> Keys);
+
+/// <summary>This node's copy of the managed channels, with which it sends notifications even without a scheduler or store. Thread-safe.</summary>
+public sealed class ChannelCopy
+{
+    // The active scheduler repeats its update well within this time. If only older ones arrive for longer, the store was restored.
+    private static readonly TimeSpan NewestWinsFor = TimeSpan.FromSeconds(30);
+
+    private readonly Lock gate = new();
+    private readonly ChannelFiles files;
+    private readonly TimeProvider clock;
+    private readonly TaskCompletionSource first = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private long takenAt;
+
+    public ChannelCopy(ChannelFiles files, TimeProvider clock)
+    {
+        (this.files, this.clock) = (files, clock);
+        Current = new(new ChannelSet(files.ReadChannels(), files.ReadKeys()));
+    }
+
+    public Reloadable<ChannelSet> Current { get; }
+
+    /// <summary>Completes with the first update from a scheduler. Until then, the channels are those of the node's last run.</summary>
+    public Task Loaded => first.Task;
+
+    /// <summary>The update that is in effect. It is set after the subscribers of <see cref="Current"/> have run.</summary>
+    internal Reloadable<ChannelsUpdate?> Applied { get; } = new(null);
+
+    public ChannelsConfirmed Take(ChannelsUpdate update)
+    {
+        lock (gate)
+        {
+            var last = Applied.Value;
+            var isOutdated = last is not null && (update.Term, update.Version).CompareTo((last.Term, last.Version)) < 0
+                && clock.GetElapsedTime(takenAt) < NewestWinsFor;
+            var isNew = !isOutdated && (update.Term, update.Version) != (last?.Term, last?.Version);
+            var (known, onDisk) = (Current.Value, files.ReadKeys());
+            ImmutableArray<ChannelKey> keys = [.. known.Keys.Union(onDisk).Union(update.Keys)];
+            files.SaveKeys(keys.Except(onDisk));
+            if (isNew) files.SaveChannels(update.Channels);
+            if (isNew || keys.Length > known.Keys.Length) Current.Set(new ChannelSet(isNew ? update.Channels : known.Channels, keys));
+            if (!isOutdated) takenAt = clock.GetTimestamp();
+            if (isNew) Applied.Set(update);
+            first.TrySetResult();
+            return new ChannelsConfirmed(update.Recipient, Applied.Value!.Version, keys);
+        }
+    }
+
+    /// <summary>The keys, including any that were just copied into the key directory.</summary>
+    public ImmutableArray<ChannelKey> ReadKeys() => [.. Current.Value.Keys.Union(files.ReadKeys())];
+
+    /// <summary>The key for new credentials. The first one is created here, and is on disk before it is used.</summary>
+    /// <exception cref="IOException">There is no key, and none can be saved.</exception>
+    public ChannelKey KeyForWriting()
+    {
+        lock (gate) return files.ReadKeys().Concat(Current.Value.Keys).FirstOrDefault() ?? files.CreateKey();
+    }
+}

@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using System.Runtime.Serialization;
+using Dcron.Actors.Wire;
+using Dcron.Core.Channels;
+using Dcron.Runners.Platform;
+using Google.Protobuf;
+using Microsoft.Extensions.Logging;
+
+namespace Dcron.Actors.Channels;
+
+/// <summary>A node's key files, and its cache of the managed channels with their credentials encrypted. A file problem is logged, and stops no alert.</summary>
+/// <param name="keyDir">Returns the current absolute path of the key directory.</param>
+public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger log)
+{
+    private const string KeyExtension = ".key";
+
+    private readonly HashSet<string> logged = [];
+
+    private static WireType Format => WireTable.ByType[typeof(ChannelEntry)];
+
+    private string Cache => Path.Combine(dataDir, "channels.cache");
+
+    internal ImmutableArray<ManagedChannel> ReadChannels() =>
+        Try(Cache, () => File.Exists(Cache) ? ((ChannelEntry)Format.Read(File.ReadAllBytes(Cache))).Saved : [], []);
+
+    internal void SaveChannels(ImmutableArray<ManagedChannel> channels) => Try(Cache, () =>
+    {
+        if (!channels.IsEmpty) PrivateFile.Write(Cache, Format.Write(new ChannelEntry(channels, [])));
+        else if (File.Exists(Cache)) File.Delete(Cache);
+        return true;
+    }, false);
+
+    /// <summary>In the order of their file names.</summary>
+    internal ImmutableArray<ChannelKey> ReadKeys()
+    {
+        var folder = keyDir();
+        var paths = Try(folder, () => Directory.Exists(folder) ? Directory.GetFiles(folder, "*" + KeyExtension) : [], []);
+        return [.. paths.Order(StringComparer.Ordinal).Select(path => Try(path, () => ReadKey(path), null)).OfType<ChannelKey>().Distinct()];
+    }
+
+    internal void SaveKeys(IEnumerable<ChannelKey> keys)
+    {
+        foreach (var key in keys) Try(keyDir(), () => Save(key), key);
+    }
+
+    /// <exception cref="IOException">It cannot be saved.</exception>
+    internal ChannelKey CreateKey()
+    {
+        try
+        {
+            return Save(ChannelKey.Create());
+        }
+        catch (UnauthorizedAccessException e)
+        {
+            throw new IOException(e.Message, e);
+        }
+    }
+
+    private static ChannelKey? ReadKey(string path) => File.ReadAllText(path).Trim() is { Length: >= ChannelKey.MinLength and <= ChannelKey.MaxLength } text
+        ? new ChannelKey(text)
+        : throw new InvalidDataException($"A key must have {ChannelKey.MinLength} to {ChannelKey.MaxLength} characters.");
+
+    private ChannelKey Save(ChannelKey key)
+    {
+        PrivateFile.CreateFolder(keyDir());
+        PrivateFile.Write(Path.Combine(keyDir(), key.Id + KeyExtension), key.Text + "\n");
+        return key;
+    }
+
+    private T Try<T>(string path, Func<T> use, T otherwise)
+    {
+        try
+        {
+            return use();
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or InvalidProtocolBufferException or SerializationException)
+        {
+            // Once, because the scheduler repeats its updates.
+            lock (logged)
+                if (logged.Add(path + e.Message)) log.LogWarning("Cannot use {Path} for managed notification channels: {Reason}", path, e.Message);
+            return otherwise;
+        }
+    }
+}

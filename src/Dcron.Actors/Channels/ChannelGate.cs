@@ -1,0 +1,52 @@
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Actors.ClusterState;
+using Dcron.Actors.Scheduler.Partitions;
+
+namespace Dcron.Actors.Channels;
+
+/// <summary>
+/// Starts the alerts feature once this node has the managed channels of the term, and holds its messages until then. Otherwise a new scheduler
+/// would fail the pending deliveries of channels that it does not know yet. It has no stored state.
+/// </summary>
+internal sealed class ChannelGate(long term, Props alerts, ChannelCopy copy) : UntypedActor
+{
+    // Reached only while the journal is unavailable. The alerts feature evaluates every job when it starts.
+    private const int MaxHeld = 10_000;
+
+    private readonly Queue<(object Message, IActorRef Sender)> held = new();
+    private IDisposable? subscription;
+    private IActorRef? started;
+
+    public static SchedulerFeature Around(SchedulerFeature alerts, ChannelCopy copy) => alerts with
+    {
+        Create = term =>
+        {
+            var inner = alerts.Create(term);
+            return Props.Create(() => new ChannelGate(term.Number, inner, copy));
+        },
+        // Before the first update, the feature cannot know whether there is a channel that needs these.
+        Accepts = message => (copy.Applied.Value is null && message is JobsToEvaluate) || alerts.Accepts?.Invoke(message) == true,
+    };
+
+    protected override void PreStart()
+    {
+        var self = Self;
+        subscription = copy.Applied.Subscribe(update =>
+        {
+            if (update?.Term == term) self.Tell(new Loaded(), ActorRefs.NoSender);
+        });
+    }
+
+    protected override void PostStop() => subscription?.Dispose();
+
+    protected override void OnReceive(object message)
+    {
+        if (message is Loaded) started ??= Context.ActorOf(alerts, "loaded");
+        else held.Enqueue((message, Sender));
+        if (held.Count > MaxHeld) held.Dequeue();
+        while (started is not null && held.TryDequeue(out var next)) started.Tell(next.Message, next.Sender);
+    }
+
+    private sealed record Loaded : INoSerializationVerificationNeeded, IDeadLetterSuppression;
+}

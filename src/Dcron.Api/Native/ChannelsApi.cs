@@ -1,0 +1,77 @@
+using Dcron.Api.Description;
+using Dcron.Api.Http;
+using Dcron.Api.Views;
+using Dcron.Application.Alerts;
+using Dcron.Application.Alerts.Managed;
+using Dcron.Contracts.Errors;
+using Dcron.Contracts.Responses;
+using Dcron.Core.Channels;
+using Dcron.Core.Documents;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Api.Native;
+
+/// <summary>Notification channels: list all of them, and change the managed ones.</summary>
+internal static class ChannelsApi
+{
+    public static void Map(IEndpointRouteBuilder api)
+    {
+        api.MapGet("/channels", ListAsync).Needs(Right.SeeAll)
+            .Describe("listChannels", "Lists the managed notification channels and those in configuration files, by name.")
+            .AnswersList("Channel");
+        api.MapPut("/channels/{name}", PutAsync).Needs(Right.Administer)
+            .Describe("putChannel", $"""
+                Creates or replaces a managed notification channel. An omitted credential is kept, unless the URL or the mail server changes. An empty
+                one is removed. A cluster can have up to {ChannelRules.MaxChannels} managed channels.
+                """)
+            .Body("ChannelDocument")
+            .Answers(200, "ChannelSaved")
+            .Answers(201, "ChannelSaved", "The channel was created.")
+            .Refuses(ProblemKind.ClusterRefused);
+        api.MapGet("/channels/{name}", ShowAsync).Needs(Right.SeeAll)
+            .Describe("showChannel", "Returns a notification channel, without its credentials.")
+            .Answers(200, "Channel")
+            .Refuses(ProblemKind.ChannelNotFound);
+        api.MapDelete("/channels/{name}", DeleteAsync).Needs(Right.Administer)
+            .Describe("deleteChannel", "Deletes a managed notification channel. Its pending notifications are not sent.")
+            .Answers(200, "JobDeleted")
+            .Refuses(ProblemKind.ChannelNotFound, ProblemKind.ClusterRefused);
+    }
+
+    private static async Task<IResult> ListAsync(HttpContext http, ChannelService service) =>
+        QueryReader.RefuseAny(http.Request) ?? JsonAnswer.List((await service.ListAsync(http.RequestAborted)).Select(ToResponse));
+
+    private static async Task<IResult> ShowAsync(HttpContext http, string name, ChannelService service) =>
+        Refuse(http, name) ?? JsonAnswer.Of(ToResponse(await service.ShowAsync(name, http.RequestAborted)));
+
+    private static async Task<IResult> PutAsync(HttpContext http, string name, ChannelService service)
+    {
+        if (Refuse(http, name) is { } refusal) return refusal;
+        using var body = await JsonBody.ReadAsync(http.Request);
+        if (body.Refusal is { } badBody) return badBody;
+        var values = ChannelDocument.Read(body.Root, out var problems);
+        if (problems.Count > 0) return ApiProblem.InvalidDocument(problems);
+
+        var saved = await service.PutAsync(name, values, revision: null, http.RequestAborted);
+        var created = saved.Change == JobChange.Created;
+        if (created) http.Response.Headers.Location = $"{http.Request.PathBase}/api/channels/{name}";
+        var response = new ChannelSavedResponse(saved.Change.Word(), ToResponse(saved.Channel), saved.Unreached);
+        return JsonAnswer.Of(response, created ? StatusCodes.Status201Created : StatusCodes.Status200OK);
+    }
+
+    private static async Task<IResult> DeleteAsync(HttpContext http, string name, ChannelService service)
+    {
+        if (Refuse(http, name) is { } refusal) return refusal;
+        if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
+        return JsonAnswer.Of(new JobDeletedResponse(name, await service.DeleteAsync(name, http.RequestAborted), Warnings: []));
+    }
+
+    private static ApiProblem? Refuse(HttpContext http, string name) =>
+        ChannelRules.IsName(name) ? QueryReader.RefuseAny(http.Request) : ApiProblem.InvalidChannelName(name);
+
+    private static ChannelResponse ToResponse(ChannelInfo info) => new(
+        info.Name, info.Type, info.Managed is null ? "file" : "managed", info.Status.ToString().ToLowerInvariant(), info.Problem, info.Receives,
+        info.Managed is { } managed ? ChannelDocument.Write(managed.Settings) : null, info.Managed?.Credentials ?? [], info.Managed?.UpdatedAt,
+        info.Managed?.UpdatedBy ?? "", info.Latest?.ToResponse());
+}

@@ -1,0 +1,108 @@
+using System.CommandLine;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
+using Dcron.Core.Channels;
+using Dcron.Core.Documents;
+
+namespace Dcron.Cli.Channels;
+
+internal static class ChannelCommands
+{
+    public static Command Build(GlobalOptions options) => Noun.Of(
+        "channel", "Manages notification channels.", List(options), Show(options), ChannelSet.Build(options), Delete(options), Test(options));
+
+    public static Argument<string> Name() => new("channel") { Description = "Channel name." };
+
+    public static void NoteUnreached(Terminal terminal, IReadOnlyList<string> nodes)
+    {
+        if (nodes.Count > 0) terminal.Note($"Not yet confirmed by {NameList.Some([.. nodes])}. A node gets the change when it is reachable.");
+    }
+
+    private static Verb List(GlobalOptions options) => new(
+        "list",
+        "Lists the managed channels and those in configuration files.",
+        "dcron channel list",
+        options,
+        async (_, session, cancel) =>
+        {
+            var answer = await session.Api.ListChannelsAsync(cancel);
+            session.PrintAll(answer, answer.Select(item => item.Value.Name).Distinct(), channels =>
+            {
+                var grid = new Grid("Channel", "Type", "Source", "Status", "Receives");
+                foreach (var one in channels) grid.Add(one.Name, one.Type, one.Source, one.Status, one.Receives);
+                if (grid.Count == 0) session.Terminal.Note("No channels found. Add one with 'dcron channel set NAME type=slack --ask url'.");
+                else grid.Print(session.Terminal);
+                foreach (var one in channels.Where(one => one.Status != "ok")) session.Terminal.Note($"{one.Name} cannot send: {one.Problem}.");
+            });
+        });
+
+    private static Verb Show(GlobalOptions options)
+    {
+        var name = Name();
+        return new Verb(
+            "show",
+            "Shows a channel's settings and its latest delivery. Credentials are listed by name only.",
+            "dcron channel show ops",
+            options,
+            async (parsed, session, cancel) => session.Print(
+                await session.Api.GetChannelAsync(parsed.GetRequiredValue(name), cancel), one => [one.Name], one => Print(session.Terminal, one)))
+        { name };
+    }
+
+    private static Verb Delete(GlobalOptions options)
+    {
+        var (name, confirmation) = (Name(), new Confirmation());
+        return new Verb(
+            "delete",
+            "Deletes a managed channel and its credentials. Its pending notifications are not sent.",
+            "dcron channel delete ops",
+            options,
+            async (parsed, session, cancel) =>
+            {
+                var channel = parsed.GetRequiredValue(name);
+                confirmation.Get(parsed, session.Terminal, $"Delete channel {channel}?");
+                var answer = await session.Api.DeleteChannelAsync(channel, cancel);
+                session.Say(answer, channel, $"deleted {channel}");
+                NoteUnreached(session.Terminal, answer.Value.Unreached);
+            })
+        { name, confirmation.Option };
+    }
+
+    private static Verb Test(GlobalOptions options)
+    {
+        var name = Name();
+        return new Verb(
+            "test",
+            "Sends a test alert to a channel and shows the receiver's response. Exits with 1 if the delivery fails.",
+            "dcron channel test ops",
+            options,
+            async (parsed, session, cancel) =>
+            {
+                var answer = await session.Api.TestAlertsAsync(parsed.GetRequiredValue(name), null, cancel);
+                session.PrintAll(answer, answer.Select(item => item.Value.Id), all => all.ForEach(one => session.Terminal.Out.WriteLine($"{one.State}: {one.Detail}")));
+                if (answer.Any(item => item.Value.State != "delivered")) throw Failure.Refused("The test was not delivered.", []);
+            })
+        { name };
+    }
+
+    private static void Print(Terminal terminal, ChannelResponse channel)
+    {
+        var facts = new Facts();
+        facts.Add("Channel", channel.Name);
+        facts.Add("Type", channel.Type);
+        facts.Add("Source", channel.Source);
+        facts.Add("Status", channel.Status);
+        facts.Add("Problem", channel.Problem);
+        facts.Add("Receives", channel.Receives);
+        var settings = channel.Settings is { } document ? ChannelDocument.Read(document, out _).Remove("type") : ChannelField.NoValues;
+        facts.Add("Settings", string.Join('\n',
+            from setting in settings from item in ChannelField.Items(setting.Value) select $"{ChannelField.Find(setting.Key)!.Key}={item}"));
+        facts.Add("Credentials", string.Join(", ", channel.Credentials));
+        if (channel.UpdatedAt is { } at) facts.Add("Updated", Instants.Text(at) + (channel.UpdatedBy.Length > 0 ? $" by {channel.UpdatedBy}" : ""));
+        if (channel.LatestDelivery is { } latest) facts.Add("Latest delivery", $"{Instants.Text(latest.ChangedAt)} {latest.State}: {latest.Detail}");
+        facts.Print(terminal);
+    }
+}

@@ -1,0 +1,82 @@
+using System.Collections.Immutable;
+using System.CommandLine;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Login;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Core.Channels;
+using Dcron.Core.Documents;
+
+namespace Dcron.Cli.Channels;
+
+/// <summary><c>dcron channel set</c>. No message quotes an argument, because it may be a credential.</summary>
+internal static class ChannelSet
+{
+    public static Verb Build(GlobalOptions options)
+    {
+        var name = ChannelCommands.Name();
+        var pairs = new Argument<string[]>("setting")
+        {
+            Description = "KEY=VALUE, with the keys of a channel in a configuration file. Repeat a key for a list. KEY= removes a setting.",
+            Arity = ArgumentArity.ZeroOrMore,
+        };
+        var ask = new Option<string[]>("--ask") { Description = "Prompt for a credential without echo. Repeatable.", HelpName = "KEY" };
+        var fromFile = PairOptions.Create("--from-file", "Read a value from a file, or from standard input with '-'.", "KEY=FILE");
+        return new Verb(
+            "set",
+            "Creates a managed channel, or changes the given settings and keeps the others.",
+            "dcron channel set ops type=slack labels=team=billing --ask url",
+            options,
+            async (parsed, session, cancel) =>
+            {
+                var (channel, terminal) = (parsed.GetRequiredValue(name), session.Terminal);
+                // It would be sent in the path, which proxies log.
+                if (!ChannelRules.IsName(channel)) throw Failure.WrongCall($"The first argument must be the channel's name: {ChannelRules.NameRule}.");
+                List<(ChannelField Field, string Value)> given =
+                [
+                    .. (parsed.GetValue(pairs) ?? []).Select(Pair),
+                    .. PairOptions.Read(parsed, fromFile).Select(pair => (FieldOf(pair.Key), InputFile.ReadText(pair.Value, terminal).TrimEnd('\r', '\n'))),
+                    .. (parsed.GetValue(ask) ?? []).Select(FieldOf).Select(field => (field, Ask(terminal, field))),
+                ];
+                var values = Apply(await StoredAsync(session, channel, cancel), given);
+                var answer = await session.Api.PutChannelAsync(channel, ChannelDocument.Write(values).GetRawText(), cancel);
+                session.Say(answer, channel, $"{(answer.Value.Change == "none" ? "unchanged" : answer.Value.Change)} {channel}");
+                ChannelCommands.NoteUnreached(terminal, answer.Value.Unreached);
+            })
+        { name, pairs, ask, fromFile };
+    }
+
+    private static (ChannelField, string) Pair(string text, int index) => text.Split('=', 2) is [var key, var value]
+        ? (FieldOf(key), value)
+        : throw Failure.WrongCall($"Setting {index + 1} must have the form KEY=VALUE.");
+
+    private static ChannelField FieldOf(string key) => ChannelField.Find(key) ?? throw Failure.WrongCall(
+        $"Unknown key{(ChannelRules.IsName(key.Replace('.', '-')) ? $" '{key}'" : "")}. Valid keys: {string.Join(", ", ChannelField.All.Select(one => one.Key))}.");
+
+    private static string Ask(Terminal terminal, ChannelField field) => terminal.CanAsk
+        ? HiddenLine.Ask(terminal, $"{field.Key}:").Trim()
+        : throw Failure.WrongCall($"Cannot prompt without a terminal. Use --from-file {field.Key}=FILE.");
+
+    private static async Task<ImmutableSortedDictionary<string, string>> StoredAsync(Session session, string channel, CancellationToken cancel)
+    {
+        var stored = (await session.Api.ListChannelsAsync(cancel)).Select(item => item.Value).FirstOrDefault(one => one.Name == channel);
+        if (stored?.Settings is not { } document) return ChannelField.NoValues;
+        var values = ChannelDocument.Read(document, out var problems);
+        return problems.Count == 0 ? values : throw Failure.Refused($"Channel '{channel}' has settings that this dcron does not know. Upgrade dcron.", []);
+    }
+
+    private static ImmutableSortedDictionary<string, string> Apply(ImmutableSortedDictionary<string, string> stored, List<(ChannelField Field, string Value)> given)
+    {
+        var values = stored;
+        foreach (var same in given.GroupBy(one => one.Field, one => one.Value))
+        {
+            if (same.Count() > 1 && same.Key.Kind != ChannelFieldKind.List) throw Failure.WrongCall($"{same.Key.Key} is given twice, but takes one value.");
+            values = values.SetItem(same.Key.Name, string.Join('\n', same));
+        }
+
+        // A change of type drops the stored settings that the new type lacks.
+        var type = values.GetValueOrDefault("type", "");
+        return values.RemoveRange(ChannelField.All.Where(field => !field.AppliesTo(type) && !given.Exists(one => one.Field == field)).Select(field => field.Name));
+    }
+}

@@ -1,0 +1,65 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+
+namespace Dcron.Core.Channels;
+
+public enum ChannelFieldKind
+{
+    Text,
+    MultilineText,
+    List,
+    Number,
+    Flag,
+}
+
+/// <summary>
+/// A field of a managed channel. A channel's values are a map from <see cref="Name"/> to text, with one line for each item of a list. What a value
+/// may be is decided by the reader of configuration files.
+/// </summary>
+/// <param name="Name">Its path in the API's document, which is also its stored name.</param>
+/// <param name="Types">The channel types that have it. Null: all.</param>
+public sealed record ChannelField(string Name, ChannelFieldKind Kind = ChannelFieldKind.Text, ImmutableArray<string>? Types = null, bool IsCredential = false)
+{
+    private static readonly ImmutableArray<string> Web = ["slack", "teams", "webhook", "http"], Http = ["http"], Email = ["email"];
+
+    public static readonly ImmutableSortedDictionary<string, string> NoValues = ImmutableSortedDictionary.Create<string, string>(StringComparer.Ordinal);
+
+    // Some mail providers use the API token as the user name too.
+    public static readonly ImmutableArray<ChannelField> All =
+    [
+        new("type"),
+        new("url", Types: Web, IsCredential: true),
+        new("headers", ChannelFieldKind.List, Web, IsCredential: true),
+        new("secret", Types: Web, IsCredential: true),
+        new("method", Types: Http),
+        new("body", ChannelFieldKind.MultilineText, Http, IsCredential: true),
+        new("maxSize", Types: Web),
+        new("to", ChannelFieldKind.List, Email),
+        new("jobs", ChannelFieldKind.List),
+        new("labels", ChannelFieldKind.List),
+        new("exceptLabels", ChannelFieldKind.List),
+        new("owners", ChannelFieldKind.List),
+        new("kinds", ChannelFieldKind.List),
+        new("quietHours"),
+        new("timezone"),
+        new("group", ChannelFieldKind.Flag),
+        new("perHour", ChannelFieldKind.Number),
+        new("repeat"),
+        new("smtp.host", Types: Email),
+        new("smtp.port", ChannelFieldKind.Number, Email),
+        new("smtp.security", Types: Email),
+        new("smtp.from", Types: Email),
+        new("smtp.user", Types: Email, IsCredential: true),
+        new("smtp.password", Types: Email, IsCredential: true),
+    ];
+
+    /// <summary>Its key in a configuration file.</summary>
+    public string Key => JsonNamingPolicy.KebabCaseLower.ConvertName(Name);
+
+    /// <summary>By its name or its key.</summary>
+    public static ChannelField? Find(string name) => All.FirstOrDefault(field => field.Name == name || field.Key == name);
+
+    public static ImmutableArray<string> Items(string value) => [.. value.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries)];
+
+    public bool AppliesTo(string type) => Types?.Contains(type) != false;
+}

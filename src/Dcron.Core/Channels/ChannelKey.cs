@@ -1,0 +1,52 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using Dcron.Core.Trust;
+
+namespace Dcron.Core.Channels;
+
+/// <summary>A key that encrypts the credentials of managed channels. It is kept in files on the nodes, and never in the store.</summary>
+/// <param name="Text">The content of its file.</param>
+public sealed record ChannelKey(string Text)
+{
+    public const int MinLength = 32, MaxLength = 1024;
+
+    // A changed store must not be able to attach credentials to another channel or mail server.
+    private static readonly string[] Bound = ["type", "smtp.host", "smtp.port", "smtp.security"];
+
+    public string Id => Convert.ToHexStringLower(HMACSHA256.HashData(Bytes, "id"u8))[..16];
+
+    private byte[] Bytes => SHA256.HashData(Encoding.UTF8.GetBytes(Text));
+
+    public static ChannelKey Create() => new(RandomNumberGenerator.GetHexString(64, lowercase: true));
+
+    /// <summary>The channel with these credentials.</summary>
+    public ManagedChannel Seal(ManagedChannel channel, ImmutableSortedDictionary<string, string> credentials) => channel with
+    {
+        Credentials = [.. credentials.Keys],
+        KeyId = Id,
+        Ciphertext = Convert.ToBase64String(Envelope.Seal(Bytes, PurposeOf(channel), JsonSerializer.SerializeToUtf8Bytes(credentials))),
+    };
+
+    /// <summary>The channel's credentials. Null: none of the keys decrypts them.</summary>
+    public static ImmutableSortedDictionary<string, string>? Open(ManagedChannel channel, IEnumerable<ChannelKey> keys)
+    {
+        if (channel.KeyId.Length == 0) return ChannelField.NoValues;
+        if (keys.FirstOrDefault(key => key.Id == channel.KeyId) is not { } found) return null;
+        try
+        {
+            var plaintext = Envelope.Open(found.Bytes, PurposeOf(channel), Convert.FromBase64String(channel.Ciphertext));
+            return ChannelField.NoValues.AddRange(JsonSerializer.Deserialize<Dictionary<string, string>>(plaintext)!);
+        }
+        catch (Exception e) when (e is CryptographicException or FormatException)
+        {
+            return null;
+        }
+    }
+
+    public override string ToString() => $"key {Id}";
+
+    private static string PurposeOf(ManagedChannel channel) =>
+        string.Join('\n', ["channel", channel.Name, .. Bound.Select(name => channel.Settings.GetValueOrDefault(name, ""))]);
+}

@@ -1,0 +1,72 @@
+using System.Collections.Immutable;
+using System.Text;
+using Values = System.Collections.Immutable.ImmutableSortedDictionary<string, string>;
+
+namespace Dcron.Core.Channels;
+
+/// <summary>The rules for changing managed channels.</summary>
+public static class ChannelRules
+{
+    // Together they keep all channels within one message, also in Base64.
+    public const int MaxChannels = 200, MaxBytes = 8192;
+
+    public const string NameRule = "1 to 64 letters, digits, '_' and '-'";
+
+    private static readonly string[] Destination = ["url", "smtp.host", "smtp.port", "smtp.security"];
+
+    public static bool IsName(string name) => name.Length is > 0 and <= 64 && name.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
+
+    /// <summary>The values of a channel after an update: the given ones, and the stored credentials that the update omits.</summary>
+    /// <param name="credentials">Those of <paramref name="stored"/>. Null: they cannot be decrypted.</param>
+    /// <param name="given">An empty value removes a credential.</param>
+    public static Values Merge(ManagedChannel? stored, Values? credentials, Values given, List<Problem> problems)
+    {
+        var type = given.GetValueOrDefault("type", "");
+        var before = (stored?.Settings ?? ChannelField.NoValues).SetItems(credentials ?? ChannelField.NoValues);
+        var omitted = (stored?.Credentials ?? []).Where(name => !given.ContainsKey(name) && ChannelField.Find(name)?.AppliesTo(type) == true).ToList();
+        var after = given.RemoveRange(given.Keys.Where(name => given[name].Length == 0))
+            .SetItems(before.Where(value => omitted.Contains(value.Key)));
+        var moved = Array.Find(Destination, name => before.GetValueOrDefault(name) != after.GetValueOrDefault(name));
+        if ((credentials is null ? "the stored value cannot be decrypted" : moved is null ? null : $"{moved} has changed") is { } why)
+            problems.AddRange(omitted.Select(name => new Problem(name, $"must be entered again or removed, because {why}")));
+
+        // A proxy routes by this header, so it would be a second way to change the destination.
+        if (ChannelField.Items(after.GetValueOrDefault("headers", "")).Any(line => line.Split(':')[0].Trim().Equals("Host", StringComparison.OrdinalIgnoreCase)))
+            problems.Add(new Problem("headers", "must not set Host; put the host name in the URL"));
+        if (after.Values.Sum(Encoding.UTF8.GetByteCount) > MaxBytes) problems.Add(new Problem("", $"A channel's values are limited to {MaxBytes} bytes in total"));
+        return after;
+    }
+
+    /// <summary>The change for the audit log. It names credentials without their values.</summary>
+    public static string Describe(Values before, Values after) => string.Join("; ",
+        from field in ChannelField.All
+        let value = after.GetValueOrDefault(field.Name)
+        where value != before.GetValueOrDefault(field.Name)
+        select value is null ? $"{field.Name} removed" : field.IsCredential ? $"{field.Name} entered" : $"{field.Name} = {value.Replace("\n", ", ")}");
+
+    /// <param name="version">The version that the list has after the change.</param>
+    /// <returns>The entry is empty if nothing changes. The refusal is empty if the command is accepted.</returns>
+    public static (ChannelEntry Entry, string Refusal) Decide(ImmutableArray<ManagedChannel> channels, ChannelCommand command, long version)
+    {
+        var none = new ChannelEntry([], []);
+        if (command is ChannelCommand.Put { Channel: var asked } && (Find(asked.Name)?.Revision ?? 0) != asked.Revision)
+            return (none, $"Channel '{asked.Name}' was changed by another request. Check it, and try again.");
+        var entry = command switch
+        {
+            ChannelCommand.Put put when !IsSame(Find(put.Channel.Name), put.Channel) => Saving([put.Channel]),
+            ChannelCommand.Delete delete when Find(delete.Name) is not null => new ChannelEntry([], [delete.Name]),
+            ChannelCommand.Restore restore => Saving(restore.Channels.Where(channel => Find(channel.Name) is null)),
+            _ => none,
+        };
+        return entry.ApplyTo(channels).Length <= MaxChannels
+            ? (entry, "")
+            : (none, $"A cluster can have at most {MaxChannels} managed channels. Delete one first.");
+
+        ManagedChannel? Find(string name) => channels.FirstOrDefault(channel => channel.Name == name);
+
+        ChannelEntry Saving(IEnumerable<ManagedChannel> saved) => new([.. saved.Select(channel => channel with { Revision = version })], []);
+    }
+
+    private static bool IsSame(ManagedChannel? stored, ManagedChannel asked) =>
+        stored?.Ciphertext == asked.Ciphertext && stored.Settings.SequenceEqual(asked.Settings);
+}

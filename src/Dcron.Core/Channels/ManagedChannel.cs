@@ -1,0 +1,62 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Channels;
+
+/// <summary>A notification channel that is stored in the cluster instead of a configuration file.</summary>
+/// <param name="Settings">The values that are not credentials, by <see cref="ChannelField.Name"/>.</param>
+public sealed record ManagedChannel(string Name, ImmutableSortedDictionary<string, string> Settings)
+{
+    /// <summary>The names of the fields in <see cref="Ciphertext"/>.</summary>
+    public ImmutableArray<string> Credentials { get; init; } = [];
+
+    /// <summary>Empty: it has no credentials.</summary>
+    public string KeyId { get; init; } = "";
+
+    /// <summary>In Base64.</summary>
+    public string Ciphertext { get; init; } = "";
+
+    /// <summary>The version of the channel list in which it was last changed.</summary>
+    public long Revision { get; init; }
+
+    public DateTimeOffset UpdatedAt { get; init; }
+
+    public string UpdatedBy { get; init; } = "";
+
+    public string Type => Settings.GetValueOrDefault("type", "");
+}
+
+/// <summary>A change of the managed channels in the journal, or all of them.</summary>
+public sealed record ChannelEntry(ImmutableArray<ManagedChannel> Saved, ImmutableArray<string> Deleted)
+{
+    public bool IsEmpty => Saved.IsEmpty && Deleted.IsEmpty;
+
+    public ImmutableArray<ManagedChannel> ApplyTo(ImmutableArray<ManagedChannel> channels) =>
+        [.. Saved.UnionBy(channels.RemoveAll(old => Deleted.Contains(old.Name)), one => one.Name).OrderBy(one => one.Name, StringComparer.Ordinal)];
+}
+
+/// <summary>Client to scheduler; answered by a <see cref="ChannelAnswer"/>.</summary>
+public abstract record ChannelCommand
+{
+    /// <param name="Channel">With the revision that the change is based on, or 0 for a new channel.</param>
+    /// <param name="Keys">The key of its credentials, which the scheduler passes on to the other nodes.</param>
+    public sealed record Put(ManagedChannel Channel, ImmutableArray<ChannelKey> Keys) : ChannelCommand;
+
+    public sealed record Delete(string Name) : ChannelCommand;
+
+    /// <summary>Adds the channels of a backup whose names are free.</summary>
+    public sealed record Restore(ImmutableArray<ManagedChannel> Channels) : ChannelCommand;
+}
+
+/// <param name="Refusal">Empty: the command was accepted.</param>
+public sealed record ChannelAnswer(bool Changed, string Refusal)
+{
+    /// <summary>The nodes that did not confirm the change in time.</summary>
+    public ImmutableArray<string> Unreached { get; init; } = [];
+}
+
+/// <summary>Scheduler to a scheduler or API node; answered by <see cref="ChannelsConfirmed"/>.</summary>
+/// <param name="Recipient">Identifies the process that it was sent to.</param>
+public sealed record ChannelsUpdate(long Recipient, long Term, long Version, ImmutableArray<ManagedChannel> Channels, ImmutableArray<ChannelKey> Keys);
+
+/// <param name="Keys">All that the node has. A new scheduler learns them this way.</param>
+public sealed record ChannelsConfirmed(long Recipient, long Version, ImmutableArray<ChannelKey> Keys);

@@ -1,0 +1,90 @@
+using System.Buffers;
+using System.Collections.Immutable;
+using System.Globalization;
+using System.Text.Json;
+using Dcron.Core.Channels;
+
+namespace Dcron.Core.Documents;
+
+/// <summary>A managed channel as JSON. Only the shape is checked here, and no problem quotes a value.</summary>
+public static class ChannelDocument
+{
+    private const string Smtp = "smtp.";
+    private const int MaxItems = 100;
+
+    private static readonly TextRule Line = new(ChannelRules.MaxBytes, Empty: true), Lines = Line with { Lines = true };
+
+    /// <summary>The values by <see cref="ChannelField.Name"/>. An empty string or array gives an empty value.</summary>
+    public static ImmutableSortedDictionary<string, string> Read(JsonElement json, out IReadOnlyList<Problem> problems)
+    {
+        var (found, values) = (new JobDocumentProblems(), ChannelField.NoValues);
+        if (JobDocumentObject.Open(json, "", found, """{"type": "slack", "url": "https://hooks.slack.com/services/SECRET"}""") is { } root)
+        {
+            var smtp = root.Child("smtp", """{"host": "smtp.example.org", "from": "dcron@example.org"}""");
+            foreach (var field in ChannelField.All)
+                if ((IsSmtp(field) ? smtp : root) is { } parent && ValueOf(parent, field) is { } value) values = values.Add(field.Name, value);
+            smtp?.Close();
+            root.Close();
+        }
+
+        problems = found.ToList();
+        return values;
+    }
+
+    /// <summary>A value that does not fit its field is written as a string, which <see cref="Read"/> refuses.</summary>
+    public static JsonElement Write(ImmutableSortedDictionary<string, string> values)
+    {
+        var (buffer, fields) = (new ArrayBufferWriter<byte>(), ChannelField.All.Where(field => values.ContainsKey(field.Name)).ToLookup(IsSmtp));
+        using (var json = new Utf8JsonWriter(buffer))
+        {
+            json.WriteStartObject();
+            foreach (var field in fields[false]) Write(json, field, values[field.Name]);
+            if (fields.Contains(true))
+            {
+                json.WriteStartObject("smtp");
+                foreach (var field in fields[true]) Write(json, field, values[field.Name]);
+                json.WriteEndObject();
+            }
+
+            json.WriteEndObject();
+        }
+
+        return JsonElement.Parse(buffer.WrittenSpan);
+    }
+
+    private static bool IsSmtp(ChannelField field) => field.Name.StartsWith(Smtp, StringComparison.Ordinal);
+
+    private static string MemberOf(ChannelField field) => IsSmtp(field) ? field.Name[Smtp.Length..] : field.Name;
+
+    private static string? ValueOf(JobDocumentObject parent, ChannelField field)
+    {
+        var name = MemberOf(field);
+        return field.Kind switch
+        {
+            ChannelFieldKind.Flag => parent.Flag(name) is { } flag ? flag ? "on" : "off" : null,
+            ChannelFieldKind.Number => parent.Whole(name, 0, int.MaxValue, 60)?.ToString(CultureInfo.InvariantCulture),
+            ChannelFieldKind.List when parent.Take(name) is { ValueKind: JsonValueKind.Array } list && list.GetArrayLength() == 0 => "",
+            ChannelFieldKind.List => parent.Texts(name, MaxItems, Line, """["a", "b"]""") is { } items
+                ? string.Join('\n', items.SelectMany(item => ChannelField.Items(item)))
+                : null,
+            _ => parent.Text(name, field.Kind == ChannelFieldKind.Text ? Line : Lines),
+        };
+    }
+
+    private static void Write(Utf8JsonWriter json, ChannelField field, string value)
+    {
+        json.WritePropertyName(MemberOf(field));
+        switch (field.Kind)
+        {
+            case ChannelFieldKind.List:
+                json.WriteStartArray();
+                foreach (var item in ChannelField.Items(value)) json.WriteStringValue(item);
+                json.WriteEndArray();
+                break;
+            case ChannelFieldKind.Flag or ChannelFieldKind.Number when value.Length == 0: json.WriteNullValue(); break;
+            case ChannelFieldKind.Flag when value is "on" or "true" or "off" or "false": json.WriteBooleanValue(value is "on" or "true"); break;
+            case ChannelFieldKind.Number when int.TryParse(value, CultureInfo.InvariantCulture, out var number): json.WriteNumberValue(number); break;
+            default: json.WriteStringValue(value); break;
+        }
+    }
+}

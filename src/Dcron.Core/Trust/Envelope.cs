@@ -1,0 +1,33 @@
+using System.Security.Cryptography;
+using System.Text;
+
+namespace Dcron.Core.Trust;
+
+/// <summary>Authenticated encryption with a shared key: AES-256-GCM with a random nonce, under a subkey for each purpose.</summary>
+public static class Envelope
+{
+    private const int NonceSize = 12;
+    private const int TagSize = 16;
+    private const int HeadSize = NonceSize + TagSize;
+
+    public static byte[] Seal(ReadOnlySpan<byte> key, string purpose, ReadOnlySpan<byte> plaintext)
+    {
+        var box = new byte[HeadSize + plaintext.Length];
+        RandomNumberGenerator.Fill(box.AsSpan(..NonceSize));
+        using var cipher = Cipher(key, purpose);
+        cipher.Encrypt(box.AsSpan(..NonceSize), plaintext, box.AsSpan(HeadSize), box.AsSpan(NonceSize..HeadSize));
+        return box;
+    }
+
+    /// <exception cref="CryptographicException">It was sealed with another key or for another purpose, or was modified.</exception>
+    public static byte[] Open(ReadOnlySpan<byte> key, string purpose, ReadOnlySpan<byte> box)
+    {
+        if (box.Length < HeadSize) throw new CryptographicException("The protected data is truncated.");
+        var plaintext = new byte[box.Length - HeadSize];
+        using var cipher = Cipher(key, purpose);
+        cipher.Decrypt(box[..NonceSize], box[HeadSize..], box[NonceSize..HeadSize], plaintext);
+        return plaintext;
+    }
+
+    private static AesGcm Cipher(ReadOnlySpan<byte> key, string purpose) => new(HMACSHA256.HashData(key, Encoding.UTF8.GetBytes(purpose)), TagSize);
+}

@@ -1,0 +1,66 @@
+using System.Collections.Immutable;
+using Dcron.Application.Alerts;
+using Dcron.Core.Channels;
+using Dcron.Node.Hocon;
+using Dcron.Runners.Policy;
+
+namespace Dcron.Node.Configuration;
+
+/// <summary>Reads a managed channel as if it were the only channel in the node's files, so that both kinds have the same rules and defaults.</summary>
+internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultSmtp)
+{
+    private const string Origin = "managed channel", AllowedUrls = "dcron.executor.allow.urls";
+
+    private static readonly string[] OtherChannels = ["channels", "letters", .. AlertSettingsReader.Plain];
+
+    private readonly List<Setting> defaults = [.. node.Under(AlertSettings.Section).Where(one => !OtherChannels.Contains(HoconPath.Split(one.Path)[2]))];
+    private readonly ImmutableArray<string> allowed = node.Find(AllowedUrls)?.List ?? ["*"];
+
+    /// <inheritdoc cref="ChannelReader"/>
+    public AlertSettings Read(string name, ImmutableSortedDictionary<string, string> values, List<Problem> problems)
+    {
+        var (section, settings, found) = (HoconPath.Append($"{AlertSettings.Section}.channels", name), new Settings(), new List<Problem>());
+        var type = values.GetValueOrDefault("type", "");
+        settings.Set(defaults);
+        settings.Set($"{section}.type", type, Origin);
+        foreach (var (member, value) in values)
+        {
+            // A later release may have stored a field that this one does not know.
+            if (ChannelField.Find(member) is not { } field) problems.Add(new Problem(member, "is not known to this release"));
+            else if (!field.AppliesTo(type)) found.Add(new Problem($"{section}.{field.Key}", $"applies only to the types {string.Join(", ", field.Types!)}"));
+            else if (field.Kind == ChannelFieldKind.List) settings.Set(new Setting($"{section}.{field.Key}", null, ChannelField.Items(value), Origin));
+            else settings.Set($"{section}.{field.Key}", value, Origin);
+        }
+
+        var read = new AlertSettingsReader(settings, found) { DefaultSmtp = defaultSmtp }.Read();
+        // Without a valid type, every other field would be reported too.
+        if (read.Policy.Channels.IsEmpty) found.RemoveAll(problem => problem.Field != $"{section}.type");
+        problems.AddRange(found.Select(problem => problem with { Field = MemberOf(problem.Field, section), Message = problem.Message.Replace($" ({Origin})", "") }));
+        if (found.Count > 0) return read;
+
+        if (read.Targets.GetValueOrDefault(name) is { } target) CheckAllowed("url", target.Url, problems);
+        if (values.ContainsKey("smtp.host") && read.MailServers[name] is var smtp) CheckAllowed("smtp.host", new UriBuilder("smtp", smtp.Host, smtp.Port).Uri, problems);
+        return read;
+    }
+
+    // A problem of the default mail server is shown at the field that would replace it.
+    private static string MemberOf(string path, string section)
+    {
+        var key = path[((HoconPath.IsUnder(path, section) ? section : AlertSettings.Section).Length + 1)..];
+        return ChannelField.Find(key)?.Name ?? path;
+    }
+
+    // Whoever may use the API must not reach more through a channel than through an HTTP job.
+    private void CheckAllowed(string field, Uri url, List<Problem> problems)
+    {
+        try
+        {
+            new ExecutionPolicy(new RunnerOptions { Allow = new Dictionary<string, string[]> { ["urls"] = [.. allowed] } }, []).CheckUrl(url);
+        }
+        catch (NotAllowedException)
+        {
+            // Its message has the URL.
+            problems.Add(new Problem(field, $"is not allowed by {AllowedUrls}; add it there on all scheduler and API nodes"));
+        }
+    }
+}

@@ -1,0 +1,53 @@
+using System.Collections.Immutable;
+using Dcron.Core.Channels;
+using Dcron.Core.Documents;
+
+namespace Dcron.Ui.Channels;
+
+/// <summary>What is entered in the channel form. It never holds a stored credential.</summary>
+public sealed class ChannelDraft(ManagedChannel? stored)
+{
+    private readonly Dictionary<string, string> values = new(stored?.Settings ?? ChannelField.NoValues.Add("type", "slack"));
+
+    /// <summary>Null: the channel is new.</summary>
+    public ManagedChannel? Stored => stored;
+
+    public string Name { get; set; } = stored?.Name ?? "";
+
+    /// <summary>The stored credentials to remove.</summary>
+    public HashSet<string> Removed { get; } = [];
+
+    public IReadOnlyList<Problem> Problems { get; set; } = [];
+
+    public string this[string field]
+    {
+        get => values.GetValueOrDefault(field, "");
+        set => values[field] = value;
+    }
+
+    public bool Has(string field) => ChannelField.Find(field)!.AppliesTo(this["type"]);
+
+    public bool IsStored(string credential) => stored?.Credentials.Contains(credential) == true;
+
+    public string? ProblemOf(string field) =>
+        Problems.FirstOrDefault(problem => problem.Field == field || problem.Field.StartsWith(field + "[", StringComparison.Ordinal))?.Message;
+
+    public void Toggle(string field, string item)
+    {
+        var items = ChannelField.Items(this[field]);
+        this[field] = string.Join('\n', items.Contains(item) ? items.Remove(item) : items.Add(item));
+    }
+
+    /// <summary>The values to save, checked as those of an API request are. Sets <see cref="Problems"/>.</summary>
+    public ImmutableSortedDictionary<string, string> Read()
+    {
+        var entered = ChannelField.NoValues.AddRange(
+            from field in ChannelField.All
+            let value = this[field.Name].Trim()
+            where Has(field.Name) && (value.Length > 0 || Removed.Contains(field.Name))
+            select KeyValuePair.Create(field.Name, value));
+        var read = ChannelDocument.Read(ChannelDocument.Write(entered), out var problems);
+        Problems = problems;
+        return read;
+    }
+}

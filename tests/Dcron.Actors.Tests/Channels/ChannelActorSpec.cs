@@ -1,0 +1,149 @@
+using Akka.Actor;
+using Akka.TestKit;
+using Akka.TestKit.TestActors;
+using Akka.TestKit.Xunit;
+using Dcron.Actors.Channels;
+using Dcron.Actors.Tests.Scheduler;
+using Dcron.Actors.Upgrades;
+using Dcron.Core.Backups;
+using Dcron.Core.Channels;
+using Dcron.Core.Nodes;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Actors.Tests.Channels;
+
+/// <summary>The actor of managed channels with two nodes that the test plays, and a node's copy.</summary>
+public sealed class ChannelActorSpec(ITestOutputHelper output) : TestKit(Store.Settings, "channels", output), IFormatMark
+{
+    private static readonly ChannelKey Key = ChannelKey.Create();
+    private static readonly ManagedChannel Ops =
+        Key.Seal(new ManagedChannel("ops", ChannelField.NoValues.Add("type", "slack")), ChannelField.NoValues.Add("url", "hush"));
+
+    private readonly FakeTimeProvider clock = new(new DateTimeOffset(2026, 11, 24, 12, 0, 0, TimeSpan.Zero));
+    private readonly string folder = Directory.CreateTempSubdirectory("dcron-channels-").FullName;
+    private StoreFormat format = StoreFormat.V2;
+
+    private TestProbe Own => field ??= CreateTestProbe("own");
+
+    private TestProbe Other => field ??= CreateTestProbe("other");
+
+    [Fact]
+    public async Task Answers_once_the_change_is_stored_and_names_the_nodes_that_did_not_confirm()
+    {
+        var actor = Start(term: 1);
+        await Own.ExpectMsgAsync<ChannelsUpdate>();
+
+        actor.Tell(new ChannelCommand.Put(Ops, [Key]), TestActor);
+        var update = await Own.FishForMessageAsync<ChannelsUpdate>(one => !one.Channels.IsEmpty);
+        Assert.Equal((StoreFormat.V3, 1), (format, Store.Of(Sys).Entries("channels").OfType<ChannelEntry>().Count()));
+        actor.Tell(new ChannelsConfirmed(update.Recipient, update.Version, update.Keys));
+        await BackupAsync(actor);
+        Assert.False(HasMessages);
+        clock.Advance(ChannelActor.ConfirmWithin);
+
+        Assert.Equal(["other"], (await ExpectMsgAsync<ChannelAnswer>()).Unreached);
+    }
+
+    [Fact]
+    public async Task A_new_scheduler_without_the_key_gets_it_from_another_node()
+    {
+        Start(term: 1).Tell(new ChannelCommand.Put(Ops, [Key]));
+        await Other.FishForMessageAsync<ChannelsUpdate>(one => !one.Channels.IsEmpty);
+
+        var next = Start(term: 2);
+        var update = await Other.FishForMessageAsync<ChannelsUpdate>(one => one.Term == 2);
+        Assert.Empty(update.Keys);
+        next.Tell(new ChannelsConfirmed(update.Recipient, update.Version, [Key]));
+
+        var passed = await Own.FishForMessageAsync<ChannelsUpdate>(one => one is { Term: 2, Keys.IsEmpty: false });
+        Assert.Equal("hush", ChannelKey.Open(passed.Channels[0], passed.Keys)!["url"]);
+    }
+
+    [Fact]
+    public async Task With_a_node_of_the_second_release_it_stores_and_sends_nothing_that_the_node_cannot_read()
+    {
+        var actor = Start(term: 1, otherIsCurrent: false);
+
+        actor.Tell(new ChannelCommand.Put(Ops, [Key]), TestActor);
+
+        Assert.Contains("held back by other", (await ExpectMsgAsync<ChannelAnswer>()).Refusal);
+        Assert.Equal("TermEntered", Assert.Single(Store.Of(Sys).Entries("channels")).GetType().Name);
+        Assert.Empty(Store.Of(Sys).Snapshots("channels"));
+        Assert.Equal((StoreFormat.V2, true, false), (format, Own.HasMessages, Other.HasMessages));
+    }
+
+    [Fact]
+    public async Task Alerts_start_only_with_the_channels_of_their_own_term_and_miss_no_message()
+    {
+        var (copy, seen) = (Copy(), TestActor);
+        copy.Take(new ChannelsUpdate(0, Term: 1, 1, [], []));
+        var gate = Sys.ActorOf(Props.Create(() => new ChannelGate(2, ForwardActor.Props(seen), copy)));
+
+        gate.Tell("early");
+        Assert.Null((await Sys.ActorSelection(gate.Path / "loaded").Ask<ActorIdentity>(new Identify(null), Until.Patience)).Subject);
+        copy.Take(new ChannelsUpdate(0, Term: 2, 2, [Ops], []));
+        gate.Tell("late");
+
+        await ExpectMsgAsync("early");
+        await ExpectMsgAsync("late");
+    }
+
+    [Fact]
+    public void A_restarted_node_has_the_channels_and_keys_before_it_hears_a_scheduler()
+    {
+        Copy().Take(new ChannelsUpdate(0, 1, 1, [Ops], [Key]));
+
+        var (channels, keys) = Copy().Current.Value;
+
+        Assert.Equal("hush", ChannelKey.Open(Assert.Single(channels), keys)!["url"]);
+        if (!OperatingSystem.IsWindows())
+            Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(Path.Combine(folder, "keys", $"{Key.Id}.key")));
+    }
+
+    [Fact]
+    public void A_damaged_cache_or_key_file_does_not_stop_the_node()
+    {
+        File.WriteAllText(Path.Combine(folder, "channels.cache"), "damaged");
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(Path.Combine(folder, "keys")).FullName, "a.key"), "short");
+
+        Assert.Equal(Key, Assert.Single(Copy().Take(new ChannelsUpdate(0, 1, 1, [Ops], [Key])).Keys));
+    }
+
+    [Fact]
+    public void An_update_of_an_earlier_term_counts_only_if_no_later_one_follows()
+    {
+        var (copy, earlier) = (Copy(), new ChannelsUpdate(0, Term: 1, 3, [], []));
+        copy.Take(new ChannelsUpdate(0, Term: 2, 5, [Ops], []));
+
+        Assert.Equal(5, copy.Take(earlier).Version);
+        clock.Advance(TimeSpan.FromSeconds(30));
+
+        Assert.Equal(3, copy.Take(earlier).Version);
+        Assert.Empty(Copy().Current.Value.Channels);
+    }
+
+    Task<StoreFormat> IFormatMark.ReadFormatAsync(CancellationToken cancel) => Task.FromResult(format);
+
+    Task IFormatMark.RaiseFormatAsync(StoreFormat raised, CancellationToken cancel) => Task.FromResult(format = raised);
+
+    protected override void AfterAll()
+    {
+        base.AfterAll();
+        Directory.Delete(folder, recursive: true);
+    }
+
+    // By then it has handled all earlier messages.
+    private static Task<BackupPage> BackupAsync(IActorRef actor) => actor.Ask<BackupPage>(new ReadBackup(BackupPart.Channels), Until.Patience);
+
+    private ChannelCopy Copy() => new(new ChannelFiles(folder, () => Path.Combine(folder, "keys"), NullLogger.Instance), clock);
+
+    private IActorRef Start(long term, bool otherIsCurrent = true)
+    {
+        IReadOnlyList<ChannelNode> all = [new(1, "own", true, true, Own.Ref), new(2, "other", true, otherIsCurrent, Other.Ref)];
+        var roles = new HashSet<string> { "scheduler", "name:other", otherIsCurrent ? "setting:formats-3=on" : "setting:formats-2=on" };
+        var formats = new FormatGate(this, () => [roles], NullLogger.Instance, clock);
+        Func<IReadOnlyList<ChannelNode>> nodes = () => all;
+        return Sys.ActorOf(Props.Create(() => new ChannelActor(term, nodes, formats, clock)));
+    }
+}
