@@ -73,7 +73,8 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
         {
             return use();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException or InvalidProtocolBufferException or SerializationException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException
+            or InvalidProtocolBufferException or SerializationException)
         {
             // Once, because the scheduler repeats its updates.
             lock (logged)

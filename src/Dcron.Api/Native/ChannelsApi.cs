@@ -43,7 +43,7 @@ internal static class ChannelsApi
         QueryReader.RefuseAny(http.Request) ?? JsonAnswer.List((await service.ListAsync(http.RequestAborted)).Select(ToResponse));
 
     private static async Task<IResult> ShowAsync(HttpContext http, string name, ChannelService service) =>
-        Refuse(http, name) ?? JsonAnswer.Of(ToResponse(await service.ShowAsync(name, http.RequestAborted)));
+        Refuse(http, name) is { } refusal ? refusal : JsonAnswer.Of(ToResponse(await service.ShowAsync(name, http.RequestAborted)));
 
     private static async Task<IResult> PutAsync(HttpContext http, string name, ChannelService service)
     {

@@ -82,7 +82,8 @@ internal static class ChannelCommands
             async (parsed, session, cancel) =>
             {
                 var answer = await session.Api.TestAlertsAsync(parsed.GetRequiredValue(name), null, cancel);
-                session.PrintAll(answer, answer.Select(item => item.Value.Id), all => all.ForEach(one => session.Terminal.Out.WriteLine($"{one.State}: {one.Detail}")));
+                session.PrintAll(answer, answer.Select(item => item.Value.Id),
+                    all => all.ForEach(one => session.Terminal.Out.WriteLine($"{one.State}: {one.Detail}")));
                 if (answer.Any(item => item.Value.State != "delivered")) throw Failure.Refused("The test was not delivered.", []);
             })
         { name };

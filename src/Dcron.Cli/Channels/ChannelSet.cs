@@ -52,7 +52,8 @@ internal static class ChannelSet
         : throw Failure.WrongCall($"Setting {index + 1} must have the form KEY=VALUE.");
 
     private static ChannelField FieldOf(string key) => ChannelField.Find(key) ?? throw Failure.WrongCall(
-        $"Unknown key{(ChannelRules.IsName(key.Replace('.', '-')) ? $" '{key}'" : "")}. Valid keys: {string.Join(", ", ChannelField.All.Select(one => one.Key))}.");
+        $"Unknown key{(ChannelRules.IsName(key.Replace('.', '-')) ? $" '{key}'" : "")}. "
+        + $"Valid keys: {string.Join(", ", ChannelField.All.Select(one => one.Key))}.");
 
     private static string Ask(Terminal terminal, ChannelField field) => terminal.CanAsk
         ? HiddenLine.Ask(terminal, $"{field.Key}:").Trim()
@@ -66,7 +67,8 @@ internal static class ChannelSet
         return problems.Count == 0 ? values : throw Failure.Refused($"Channel '{channel}' has settings that this dcron does not know. Upgrade dcron.", []);
     }
 
-    private static ImmutableSortedDictionary<string, string> Apply(ImmutableSortedDictionary<string, string> stored, List<(ChannelField Field, string Value)> given)
+    private static ImmutableSortedDictionary<string, string> Apply(
+        ImmutableSortedDictionary<string, string> stored, List<(ChannelField Field, string Value)> given)
     {
         var values = stored;
         foreach (var same in given.GroupBy(one => one.Field, one => one.Value))
@@ -77,6 +79,7 @@ internal static class ChannelSet
 
         // A change of type drops the stored settings that the new type lacks.
         var type = values.GetValueOrDefault("type", "");
-        return values.RemoveRange(ChannelField.All.Where(field => !field.AppliesTo(type) && !given.Exists(one => one.Field == field)).Select(field => field.Name));
+        return values.RemoveRange(
+            ChannelField.All.Where(field => !field.AppliesTo(type) && !given.Exists(one => one.Field == field)).Select(field => field.Name));
     }
 }

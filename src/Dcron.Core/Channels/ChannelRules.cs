@@ -31,9 +31,11 @@ public static class ChannelRules
             problems.AddRange(omitted.Select(name => new Problem(name, $"must be entered again or removed, because {why}")));
 
         // A proxy routes by this header, so it would be a second way to change the destination.
-        if (ChannelField.Items(after.GetValueOrDefault("headers", "")).Any(line => line.Split(':')[0].Trim().Equals("Host", StringComparison.OrdinalIgnoreCase)))
+        var headers = ChannelField.Items(after.GetValueOrDefault("headers", ""));
+        if (headers.Any(line => line.Split(':')[0].Trim().Equals("Host", StringComparison.OrdinalIgnoreCase)))
             problems.Add(new Problem("headers", "must not set Host; put the host name in the URL"));
-        if (after.Values.Sum(Encoding.UTF8.GetByteCount) > MaxBytes) problems.Add(new Problem("", $"A channel's values are limited to {MaxBytes} bytes in total"));
+        if (after.Values.Sum(Encoding.UTF8.GetByteCount) > MaxBytes)
+            problems.Add(new Problem("", $"A channel's values are limited to {MaxBytes} bytes in total"));
         return after;
     }
 

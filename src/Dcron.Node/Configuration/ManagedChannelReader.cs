@@ -35,11 +35,13 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
         var read = new AlertSettingsReader(settings, found) { DefaultSmtp = defaultSmtp }.Read();
         // Without a valid type, every other field would be reported too.
         if (read.Policy.Channels.IsEmpty) found.RemoveAll(problem => problem.Field != $"{section}.type");
-        problems.AddRange(found.Select(problem => problem with { Field = MemberOf(problem.Field, section), Message = problem.Message.Replace($" ({Origin})", "") }));
+        problems.AddRange(found.Select(problem =>
+            problem with { Field = MemberOf(problem.Field, section), Message = problem.Message.Replace($" ({Origin})", "") }));
         if (found.Count > 0) return read;
 
         if (read.Targets.GetValueOrDefault(name) is { } target) CheckAllowed("url", target.Url, problems);
-        if (values.ContainsKey("smtp.host") && read.MailServers[name] is var smtp) CheckAllowed("smtp.host", new UriBuilder("smtp", smtp.Host, smtp.Port).Uri, problems);
+        if (values.ContainsKey("smtp.host") && read.MailServers[name] is var smtp)
+            CheckAllowed("smtp.host", new UriBuilder("smtp", smtp.Host, smtp.Port).Uri, problems);
         return read;
     }
 
@@ -53,14 +55,7 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
     // Whoever may use the API must not reach more through a channel than through an HTTP job.
     private void CheckAllowed(string field, Uri url, List<Problem> problems)
     {
-        try
-        {
-            new ExecutionPolicy(new RunnerOptions { Allow = new Dictionary<string, string[]> { ["urls"] = [.. allowed] } }, []).CheckUrl(url);
-        }
-        catch (NotAllowedException)
-        {
-            // Its message has the URL.
-            problems.Add(new Problem(field, $"is not allowed by {AllowedUrls}; add it there on all scheduler and API nodes"));
-        }
+        var policy = new ExecutionPolicy(new RunnerOptions { Allow = new Dictionary<string, string[]> { ["urls"] = [.. allowed] } }, []);
+        if (!policy.AllowsUrl(url)) problems.Add(new Problem(field, $"is not allowed by {AllowedUrls}; add it there on all scheduler and API nodes"));
     }
 }

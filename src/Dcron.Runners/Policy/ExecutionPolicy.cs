@@ -48,6 +48,20 @@ public sealed class ExecutionPolicy
     /// <summary>Checks a URL against the node's own list.</summary>
     public void CheckUrl(Uri url) => ofNode.CheckUrl(url);
 
+    /// <summary>As <see cref="CheckUrl"/>, for a URL that must not appear in a message.</summary>
+    public bool AllowsUrl(Uri url)
+    {
+        try
+        {
+            CheckUrl(url);
+            return true;
+        }
+        catch (NotAllowedException)
+        {
+            return false;
+        }
+    }
+
     /// <param name="host">The request's Host header; null: that of the URL.</param>
     public void CheckRequest(ArmedAttempt attempt, Uri url, string? host) => For(attempt).ForEach(lists =>
     {

@@ -76,7 +76,8 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
         if (!ChannelRules.IsName(name)) throw RefusalException.Invalid(new Problem("name", $"must be {ChannelRules.NameRule}", "ops-slack"));
         var stored = await FindAsync(name, cancel);
         if (await IsInFileAsync(name, stored, cancel)) throw InFile(name);
-        if (revision == 0 && stored is not null) throw new RefusalException(ProblemKind.ClusterRefused, $"Channel '{name}' already exists. Choose another name.");
+        if (revision == 0 && stored is not null)
+            throw new RefusalException(ProblemKind.ClusterRefused, $"Channel '{name}' already exists. Choose another name.");
 
         var (credentials, problems) = (stored is null ? ChannelField.NoValues : ChannelKey.Open(stored, copy.ReadKeys()), new List<Problem>());
         var values = ChannelRules.Merge(stored, credentials, given, problems);

@@ -7,6 +7,7 @@ using Dcron.Node.Tests.Application.Alerts;
 using Dcron.Node.Tests.Application.Lists;
 using Dcron.Node.Tests.Cli;
 using Dcron.Node.Tests.EndToEnd;
+using Dcron.Node.Tests.Hosting.Trust;
 using Npgsql;
 
 namespace Dcron.Node.Tests.Application.Channels;
@@ -95,6 +96,29 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
     }
 
     [Fact]
+    public async Task With_certificates_the_key_reaches_API_nodes_and_no_executor()
+    {
+        TestMachine first = new("first"), api = new("api"), worker = new("worker");
+        started.AddRange([worker, api, first]);
+        TestMachine.Done(await first.InitAsync());
+        await first.StartAsync();
+        foreach (var (machine, role) in new[] { (api, "api"), (worker, "executor") })
+        {
+            TestMachine.Done(await machine.JoinAsync(first.Address, await first.InviteAsync($"--roles {role}"), "--set", "dcron.node.connection=member"));
+            await machine.StartAsync();
+        }
+
+        await first.UntilAsync("lists all nodes", async () => (await first.JsonAsync("node list")).GetArrayLength() == 3);
+        TestMachine.Done(await first.DcronAsync($"channel set hook type=webhook url={hook.Address}hush"));
+
+        await api.UntilAsync("has the key", () => Task.FromResult(Directory.Exists(Path.Combine(api.Data, "channel-keys"))));
+        Assert.False(Directory.Exists(Path.Combine(worker.Data, "channel-keys")));
+        Assert.Equal("admin", (await first.JsonAsync("channel show hook")).GetProperty("updatedBy").GetString());
+        // A node that has not confirmed would be named on standard error.
+        Assert.Equal(new CliRun(0, "updated hook\n", ""), await first.DcronAsync("channel set hook jobs=a"));
+    }
+
+    [Fact]
     public async Task A_cluster_that_keeps_the_way_back_refuses_managed_channels_and_lists_those_in_files()
     {
         var node = new InnerNode { Settings = [.. Quick, "dcron.cluster.keep-way-back=on", $"dcron.alerts.webhook.url={hook.Address}"] };
@@ -137,7 +161,8 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
 
     private static async Task FailAsync(HttpClient node, string job)
     {
-        (await node.PutAsJsonAsync($"/api/jobs/{job}", new { schedule = "@manually", work = new { kind = "shell", command = "exit 3" } })).EnsureSuccessStatusCode();
+        var document = new { schedule = "@manually", work = new { kind = "shell", command = "exit 3" } };
+        (await node.PutAsJsonAsync($"/api/jobs/{job}", document)).EnsureSuccessStatusCode();
         (await node.PostAsync($"/api/jobs/{job}/run", null)).EnsureSuccessStatusCode();
     }
 
