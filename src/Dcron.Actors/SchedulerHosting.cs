@@ -3,6 +3,7 @@ using Akka.Cluster.Tools.Singleton;
 using Akka.Hosting;
 using Dcron.Actors.Access;
 using Dcron.Actors.Alerts;
+using Dcron.Actors.Changes;
 using Dcron.Actors.Channels;
 using Dcron.Actors.ClusterState;
 using Dcron.Actors.Health;
@@ -29,6 +30,8 @@ public static class SchedulerHosting
     public static AkkaConfigurationBuilder WithCalendars(this AkkaConfigurationBuilder builder) => builder.WithFeature(CalendarActor.Feature);
 
     public static AkkaConfigurationBuilder WithPauses(this AkkaConfigurationBuilder builder) => builder.WithFeature(PauseActor.Feature);
+
+    public static AkkaConfigurationBuilder WithChanges(this AkkaConfigurationBuilder builder) => builder.WithFeature(ChangeActor.Feature);
 
     public static AkkaConfigurationBuilder WithTokens(this AkkaConfigurationBuilder builder) => builder.WithFeature(TokenActor.Feature);
 

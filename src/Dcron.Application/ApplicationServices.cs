@@ -1,3 +1,4 @@
+using Dcron.Actors.Changes;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Application.Access;
@@ -19,6 +20,7 @@ public static class ApplicationServices
         .AddSingleton<Sessions>()
         .AddSingleton<CallerViews>()
         .AddSingleton<ChangeLog>()
+        .AddSingleton<RunningChanges>()
         .AddScoped<CallerContext>()
         .AddScoped<GuardedClient>()
         .AddScoped<IDcronClient>(scope => scope.GetRequiredService<GuardedClient>())
@@ -28,7 +30,9 @@ public static class ApplicationServices
         .AddScoped<ExecutionList>()
         .AddScoped<JobService>()
         .AddScoped<BackfillService>()
+        .AddScoped<ChangeRecorder>()
         .AddScoped<ChangeService>()
+        .AddScoped<UndoService>()
         .AddScoped<NodeService>()
         .AddScoped<NodeAdmission>()
         .AddScoped<TokenService>()

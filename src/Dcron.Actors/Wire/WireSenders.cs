@@ -3,6 +3,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
 using Dcron.Core.Alerts;
 using Dcron.Core.Backups;
+using Dcron.Core.Changes;
 using Dcron.Core.Channels;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
@@ -41,6 +42,7 @@ internal static class WireSenders
         typeof(ShowScheduler), typeof(AskNodes), typeof(AskAttempts), typeof(DrainNode), typeof(UndrainNode), typeof(LeaveCluster), typeof(DownNodes),
         typeof(OnBehalf), typeof(FollowTokens), typeof(TokenCommand), typeof(TrustCommand), typeof(ReadBackup),
         typeof(ChannelCommand), typeof(ChannelsConfirmed),
+        typeof(ChangeQuestion),
     ];
 
     private static readonly Type[] OfSchedulersAlone =
@@ -56,6 +58,7 @@ internal static class WireSenders
         typeof(HistoryHealth), typeof(SchedulerShown), typeof(NodesShown), typeof(DrainAnswer), typeof(MembershipSaid),
         typeof(AuditAnswer), typeof(AlertsShown), typeof(TokenAnswer), typeof(BackupPage),
         typeof(Page<JobView>), typeof(JobView), typeof(ExecutionView), typeof(AccountingEntry), typeof(NodeView), typeof(ClusterView),
+        typeof(ChangeAnswer),
 
         // Who belongs to the cluster.
         typeof(ClusterTrust), typeof(TrustCommand.Admit), typeof(TrustCommand.Propose), typeof(TrustAnswer), typeof(TrustState),
@@ -66,6 +69,7 @@ internal static class WireSenders
 
         // What is stored.
         typeof(PartitionEvents), typeof(PartitionSnapshot), typeof(ClusterStateSnapshot), typeof(TermEntered), typeof(TermBegan), typeof(ClusterCreated),
+        typeof(ChangeEntry), typeof(ChangeSnapshot),
         typeof(SchedulerSnapshot), typeof(ParentsNoted), typeof(JobState), typeof(JobDefinition), typeof(AttemptRecord), typeof(SkipRecord),
         typeof(PauseRules), typeof(CalendarEntry), typeof(TokenEntry), typeof(AlertEntry),
     ];

@@ -188,6 +188,14 @@ internal static class WireTable
         Row("aur", WireMapper.ToProto, Proto.ReadAudit.Parser, WireMapper.ToCore),
         Row("aua", WireMapper.ToProto, Proto.AuditAnswer.Parser, WireMapper.ToCore),
 
+        // The change log for undo.
+        Row("udw", WireMapper.ToProto, Proto.RecordChanges.Parser, WireMapper.ToCore),
+        Row("udl", WireMapper.ToProto, Proto.ListChanges.Parser, WireMapper.ToCore),
+        Row("udf", WireMapper.ToProto, Proto.FindChange.Parser, WireMapper.ToCore),
+        Row("uda", WireMapper.ToProto, Proto.ChangeAnswer.Parser, WireMapper.ToCore),
+        Row("ude", WireMapper.ToProto, Proto.ChangeEntry.Parser, WireMapper.ToCore),
+        Row("uds", WireMapper.ToProto, Proto.ChangeSnapshot.Parser, WireMapper.ToCore),
+
         // Partitions and projections.
         Row("pjf", WireMapper.ToProto, Proto.FollowJobs.Parser, WireMapper.ToCore),
         Row("pjt", WireMapper.ToProto, Proto.JobsTold.Parser, WireMapper.ToCore),

@@ -1,6 +1,7 @@
 using Dcron.Api.Http;
 using Dcron.Application.Access;
 using Dcron.Application.Errors;
+using Dcron.Contracts.Client;
 using Dcron.Contracts.Errors;
 using Microsoft.AspNetCore.RateLimiting;
 
@@ -21,6 +22,13 @@ internal static class RouteGuard
 
         var services = http.RequestServices;
         var proof = await services.GetRequiredService<RequestAuthentication>().IdentifyAsync(http);
+        if (!HttpMethods.IsGet(http.Request.Method))
+        {
+            // A console keeps its connection for many unrelated commands.
+            var isConsole = services.GetRequiredService<CallerContext>().Door == "ops";
+            services.GetRequiredService<ChangeRecorder>().GroupBy(isConsole ? null : http.Request.Headers[ApiConnection.ChangeKeyHeader].ToString());
+        }
+
         if (!services.GetRequiredService<AccessSettings>().Required)
         {
             await next(http);

@@ -26,22 +26,26 @@ internal static class ChangesApi
             .Answers(200, "Forecast", "With `dryRun`.")
             .Answers(201, "MadeChange")
             .Refuses(ProblemKind.JobNotFound, ProblemKind.NodeNotFound, ProblemKind.ClusterRefused, ProblemKind.Refused);
-        api.MapGet("/changes", List).Needs(Right.Operate)
+        api.MapGet("/changes", ListAsync).Needs(Right.Operate)
             .Describe("listChanges", """
-                Lists the changes that this node can undo, newest first. These were made through `POST /api/changes` or the web UI since the node
-                started, by callers with no more permissions than the current caller.
+                Lists the cluster's recent changes, newest first. These were made through any interface, by callers with no more permissions than
+                the current caller. Each lists at most 50 items in `refused` and `leftOut`.
                 """)
             .AnswersList("MadeChange");
         api.MapPost("/changes/{id}/undo", UndoAsync).Needs(Right.Operate)
-            .Describe("undoChange", "Reverts a change, except for items that have been modified since. Repeat the request to retry the remaining items.")
+            .Describe("undoChange", """
+                Reverts a change, except for fields that have been modified since. Repeat the request to retry the remaining items. The `id` `latest`
+                is the caller's newest change that is not fully undone.
+                """)
             .Takes(DryRun)
             .Answers(200, "Forecast", "With `dryRun`.")
             .Answers(201, "MadeChange")
-            .Refuses(ProblemKind.ChangeNotFound);
+            .Refuses(ProblemKind.ChangeNotFound, ProblemKind.Refused);
     }
 
-    private static IResult List(HttpContext http, ChangeService service) =>
-        QueryReader.RefuseAny(http.Request) ?? JsonAnswer.List(service.Recent.Select(change => change.ToResponse()));
+    private static async Task<IResult> ListAsync(HttpContext http, UndoService undo) =>
+        QueryReader.RefuseAny(http.Request)
+        ?? JsonAnswer.List((await undo.ListAsync(ChangeHistory.MaxChanges, http.RequestAborted)).Select(change => change.ToResponse()));
 
     private static async Task<IResult> MakeAsync(HttpContext http, ChangeService service, TimeProvider clock)
     {
@@ -58,26 +62,19 @@ internal static class ChangesApi
         return JsonAnswer.Of(ChangeResponses.Forecast(foreseen, impacts, spread, undoes: null));
     }
 
-    private static async Task<IResult> UndoAsync(HttpContext http, string id, ChangeService service)
+    private static async Task<IResult> UndoAsync(HttpContext http, string id, ChangeService service, UndoService undo)
     {
         var query = new QueryReader(http.Request, "dryRun");
         var isDry = query.Flag("dryRun");
         if (query.Refusal is { } refusal) return refusal;
         if (await TextMembers.ReadAsync(http.Request) is { Refusal: { } badBody }) return badBody;
-        var change = service.Find(id);
-        if (isDry)
-        {
-            var (foreseen, impacts) = await service.ForeseeAsync(change.Reverse, http.RequestAborted);
-            return JsonAnswer.Of(ChangeResponses.Forecast(foreseen, impacts, spread: null, change));
-        }
-
-        await service.UndoAsync(change);
-        return await EndAsync(change, http.RequestAborted);
+        var cancel = http.RequestAborted;
+        if (!isDry) return await EndAsync(await undo.UndoAsync(id, cancel), cancel);
+        var change = await undo.FindAsync(id, cancel);
+        var (foreseen, impacts) = await service.ForeseeAsync(await undo.ProposeAsync(change, cancel), cancel);
+        return JsonAnswer.Of(ChangeResponses.Forecast(foreseen, impacts, spread: null, change));
     }
 
-    private static async Task<IResult> EndAsync(MadeChange change, CancellationToken cancel)
-    {
-        await change.Latest.Ended.WaitAsync(cancel);
-        return JsonAnswer.Of(change.ToResponse(), StatusCodes.Status201Created);
-    }
+    private static async Task<IResult> EndAsync(RunningChange change, CancellationToken cancel) =>
+        JsonAnswer.Of((await change.Ended.WaitAsync(cancel)).ToResponse(), StatusCodes.Status201Created);
 }

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using Dcron.Application.Changes;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Changes;
 
@@ -8,16 +7,16 @@ namespace Dcron.Api.Views;
 /// <summary>Maps forecasts and changes to responses.</summary>
 internal static class ChangeResponses
 {
-    public static ForecastResponse Forecast(Proposal proposal, IEnumerable<Impact> impacts, Spread? spread, MadeChange? undoes) => new(
-        proposal.Title, proposal.Steps.Length, NamesOf(proposal), undoes is null ? proposal.Fingerprint() : null, undoes?.Id,
+    public static ForecastResponse Forecast(Proposal proposal, IEnumerable<Impact> impacts, Spread? spread, ChangeSummary? undoes) => new(
+        proposal.Title, undoes?.PendingItems ?? proposal.Steps.Length, NamesOf(proposal), undoes is null ? proposal.Fingerprint() : null, undoes?.Header.Id,
         [.. impacts.Select(ToResponse)], Remarks(proposal.LeftOut), spread?.Before, spread?.After);
 
-    public static MadeChangeResponse ToResponse(this MadeChange change)
+    public static MadeChangeResponse ToResponse(this ChangeSummary change)
     {
         var run = change.Latest;
         return new(
-            change.Id, change.Proposal.Title, change.At, change.By, change.State, run.Count, run.Done, change.CanUndo, Remarks(run.Refused),
-            Remarks(change.Proposal.LeftOut), run.Unreached);
+            change.Header.Id, change.Title, change.Header.At, change.Header.By, change.State, run.Count, run.Done, change.CanUndo, Remarks(run.Refused),
+            Remarks(change.Doing?.LeftOut ?? []), run.Unreached);
     }
 
     private static ForecastImpact ToResponse(Impact impact) => new(
@@ -25,8 +24,11 @@ internal static class ChangeResponses
         [.. impact.Named.Select(job => new ForecastJob(job.Name.Value, job.Before, job.After))]);
 
     // A step that would be refused is among both the steps and the remarks.
-    private static string[] NamesOf(Proposal proposal) =>
-        [.. proposal.Steps.ExceptBy(proposal.LeftOut.Select(remark => remark.Thing), step => step.Thing).Select(NameOf).Order(StringComparer.Ordinal)];
+    private static string[] NamesOf(Proposal proposal)
+    {
+        var unchanged = proposal.LeftOut.Where(remark => !remark.IsPartial).Select(remark => remark.Thing);
+        return [.. proposal.Steps.ExceptBy(unchanged, step => step.Thing).Select(NameOf).Order(StringComparer.Ordinal)];
+    }
 
     private static string NameOf(ChangeStep step) => step switch
     {

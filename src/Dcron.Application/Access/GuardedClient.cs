@@ -19,8 +19,10 @@ namespace Dcron.Application.Access;
 /// </summary>
 /// <param name="jobs">As the caller sees them.</param>
 /// <param name="allJobs">For dry runs only: the scheduler's rules count every job.</param>
+/// <param name="recorder">Null: its commands cannot be undone.</param>
 public sealed partial class GuardedClient(
-    [FromKeyedServices(Unguarded.Key)] IDcronClient whole, [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, IJobProjection jobs, CallerContext access)
+    [FromKeyedServices(Unguarded.Key)] IDcronClient whole, [FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, IJobProjection jobs, CallerContext access,
+    ChangeRecorder? recorder = null)
     : IDcronClient
 {
     /// <summary>Reads a job before a change. If it is outside the caller's labels it is not found, and the attempt is audited as denied.</summary>
@@ -49,7 +51,7 @@ public sealed partial class GuardedClient(
         var signed = Signed(command, caller);
         var present = caller.IsLimited || simulation is not null ? await FindAnyJobAsync(command.Job, cancel) : null;
         if (await RefuseOutsideLabelsAsync(signed, present, change, cancel) is { } hidden) return hidden;
-        return await ApplyAsync(right, change, () => whole.SendAsync(signed, cancel), dry => dry.DecideAsync(signed, present, cancel), cancel);
+        return await ApplyAsync(right, change, () => SendRecordedAsync(signed, present, cancel), dry => dry.DecideAsync(signed, present, cancel), cancel);
     }
 
     public async Task<bool> DeleteHistoryAsync(JobId job, CancellationToken cancel)
@@ -89,21 +91,21 @@ public sealed partial class GuardedClient(
             By = access.Sign(new OperatorNote(pause.Reason, pause.By, pause.Until)).By,
             ByAdministrator = caller.Kind != CallerKind.Anonymous && caller.May(Right.Administer),
         };
-        return await ApplyAsync(right, change, () => whole.PauseJobsAsync(signed, cancel), SimulatePause, cancel);
+        return await ApplyAsync(right, change, () => SendRecordedAsync(signed, cancel), SimulatePause, cancel);
     }
 
     public async Task<PauseAnswer> LiftPauseAsync(string id, CancellationToken cancel)
     {
         var change = new Change("pause.lift", $"pause/{id}");
         await DemandPauseAsync(change, id, label: null, cancel);
-        return await ApplyAsync(RequiredRights.ForPause(id), change, () => whole.LiftPauseAsync(id, cancel), SimulatePause, cancel);
+        return await ApplyAsync(RequiredRights.ForPause(id), change, () => LiftRecordedAsync(id, cancel), SimulatePause, cancel);
     }
 
     public Task<CalendarReply> SendAsync(CalendarCommand command, CancellationToken cancel)
     {
         var action = command switch { CalendarCommand.Delete => "calendar.delete", CalendarCommand.Import => "calendar.import", _ => "calendar.put" };
         var change = new Change(action, $"calendar/{command.Calendar}", command);
-        return ApplyAsync(Right.EditAll, change, () => whole.SendAsync(command, cancel), dry => dry.DecideAsync(command, cancel), cancel);
+        return ApplyAsync(Right.EditAll, change, () => SendRecordedAsync(command, cancel), dry => dry.DecideAsync(command, cancel), cancel);
     }
 
     public Task<bool> LeaveAsync(string node, bool rejoin, string why, CancellationToken cancel)
@@ -128,13 +130,14 @@ public sealed partial class GuardedClient(
         var change = new Change("node.drain", $"node/{drain.Node}", drain);
         access.Demand(Right.Administer, change);
         var signed = drain with { By = access.Sign(new OperatorNote(drain.Reason, drain.By)).By };
-        if (!(await whole.ListNodesAsync(cancel)).Named(drain.Node, jobs).Roles.Contains(NodeRoles.Executor))
+        var node = (await whole.ListNodesAsync(cancel)).Named(drain.Node, jobs);
+        if (!node.Roles.Contains(NodeRoles.Executor))
             throw new RefusalException(ProblemKind.ClusterRefused, $"Node '{drain.Node}' cannot be drained because it does not have the executor role.");
-        return await ApplyAsync(Right.Administer, change, () => whole.DrainNodeAsync(signed, cancel), SimulateDrain, cancel);
+        return await ApplyAsync(Right.Administer, change, () => SendRecordedAsync(signed, node.Drain, cancel), SimulateDrain, cancel);
     }
 
     public Task<DrainAnswer> UndrainNodeAsync(string node, CancellationToken cancel) =>
-        ApplyAsync(Right.Administer, new Change("node.undrain", $"node/{node}"), () => whole.UndrainNodeAsync(node, cancel), SimulateDrain, cancel);
+        ApplyAsync(Right.Administer, new Change("node.undrain", $"node/{node}"), () => UndrainRecordedAsync(node, cancel), SimulateDrain, cancel);
 
     /// <param name="label">Null: the caller has given only the id, or the pause is that of all jobs.</param>
     private async Task<Caller> DemandPauseAsync(Change change, string id, JobLabel? label, CancellationToken cancel)

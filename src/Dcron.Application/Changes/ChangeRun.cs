@@ -10,26 +10,41 @@ public sealed class ChangeRun
     // Enough for the partitions to write whole batches.
     private const int AtATime = 256;
 
-    private readonly ImmutableArray<ChangeStep> steps = [];
     private readonly Func<int, string> nameOf;
     private readonly StepResult?[] results;
     private volatile bool stopped;
     private int unanswered;
 
     internal ChangeRun(ImmutableArray<ChangeStep> steps, Func<ChangeStep, Task<StepResult>> take)
-        : this(steps.Length, i => steps[i].Thing, i => take(steps[i]), AtATime) => this.steps = steps;
+        : this(steps.Length, i => steps[i].Thing, i => take(steps[i]), i => steps[i] is ChangeStep.Calendar ? 0 : 1)
+    {
+    }
 
-    private ChangeRun(int count, Func<int, string> nameOf, Func<int, Task<StepResult>> take, int atATime)
+    /// <param name="phaseOf">A step waits for all earlier ones if its phase differs from that of the step before it.</param>
+    internal ChangeRun(int count, Func<int, string> nameOf, Func<int, Task<StepResult>> take, Func<int, int> phaseOf, int atATime = AtATime)
     {
         (this.nameOf, results) = (nameOf, new StepResult?[count]);
-        Ended = Task.Run(() => BulkRunner.RunAsync(count, atATime, async i =>
+        Ended = Task.Run(async () =>
+        {
+            for (int from = 0, to = 1; from < count; to++)
+            {
+                if (to < count && phaseOf(to) == phaseOf(from)) continue;
+                var first = from;
+                await BulkRunner.RunAsync(to - from, atATime, i => TakeAsync(first + i));
+                from = to;
+            }
+        });
+
+        async Task TakeAsync(int i)
         {
             if (stopped) return;
             var result = results[i] = await take(i);
             // More than a takeover costs: without a scheduler each of the rest would wait for its deadline.
             if (result.Unanswered && Interlocked.Increment(ref unanswered) > AtATime) Stop();
-        }));
+        }
     }
+
+    internal static ChangeRun None { get; } = new([], _ => Task.FromResult(StepResult.Done));
 
     public Task Ended { get; }
 
@@ -41,22 +56,24 @@ public sealed class ChangeRun
     public int Done => Enumerable.Range(0, Count).Count(IsDone);
 
     public IReadOnlyList<Remark> Refused =>
-        [.. results.Select((result, i) => result?.Refusal is { } why ? new Remark(nameOf(i), why) : null).OfType<Remark>()];
+        [.. results.Select((result, i) => result?.Refusal is { } why ? new Remark(nameOf(i), why) { IsPartial = result.IsPartial } : null).OfType<Remark>()];
 
     /// <summary>Nodes that did not confirm in time, and may still start what was handed out before.</summary>
     public IReadOnlyList<string> Unreached => [.. results.SelectMany(result => result?.Unreached ?? []).Distinct().Order(StringComparer.Ordinal)];
 
-    /// <summary>What was changed, or may have been.</summary>
-    internal IEnumerable<ChangeStep> Taken => results.Select(result => result?.Taken).OfType<ChangeStep>();
-
-    internal IEnumerable<ChangeStep> NotDone => steps.Where((_, i) => !IsDone(i));
+    public ChangeProgress Progress()
+    {
+        // First, so that a final report has every result.
+        var isOver = Ended.IsCompleted;
+        return new ChangeProgress("", Count) { IsOver = isOver, Answered = Answered, Done = Done, Refused = [.. Refused], Unreached = [.. Unreached] };
+    }
 
     /// <summary>What is under way still gets its answer; the rest is not sent.</summary>
     public void Stop() => stopped = true;
 
-    /// <summary>Begins commands that have no undo, one for each item.</summary>
+    /// <summary>Begins one command for each item.</summary>
     internal static ChangeRun Of<T>(IReadOnlyList<T> items, Func<T, string> nameOf, Func<T, Task<JobReply>> send, int atATime = AtATime) =>
-        new(items.Count, i => nameOf(items[i]), i => StepResult.CatchAsync(async () => StepResult.Of(await send(items[i]), null), () => null), atATime);
+        new(items.Count, i => nameOf(items[i]), i => StepResult.CatchAsync(async () => StepResult.Of(await send(items[i]))), _ => 0, atATime);
 
     internal bool IsDone(int step) => results[step] is { Refusal: null };
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Actors.Changes;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Access;
@@ -11,25 +12,10 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Changes;
 
-/// <summary>Where one caller has a change foreseen, made and undone: the same for pages and API. Each step is guarded and audited as any command is.</summary>
-public sealed class ChangeService(GuardedClient client, IJobProjection jobs, CallerContext access, ChangeLog log, TimeProvider clock)
+/// <summary>Previews and makes one caller's bulk changes, for pages and API alike. Each step is authorized, audited and recorded like any command.</summary>
+public sealed class ChangeService(
+    GuardedClient client, IJobProjection jobs, CallerContext access, ChangeRecorder recorder, ChangeLog log, RunningChanges running, TimeProvider clock)
 {
-    /// <summary>Those of callers who may do nothing that this one may not, the latest first.</summary>
-    public IEnumerable<MadeChange> Recent
-    {
-        get
-        {
-            var caller = access.Demand(Right.See);
-            return log.All.Where(change => caller.Covers(change.Caller));
-        }
-    }
-
-    /// <param name="id"><c>latest</c>: the caller's own last change.</param>
-    public MadeChange Find(string id) =>
-        Recent.FirstOrDefault(one => id == "latest" ? one.Caller.Subject == access.Caller!.Subject : one.Id == id) ?? throw new RefusalException(
-            ProblemKind.ChangeNotFound,
-            $"Change '{Excerpt.Of(id)}' was not found on this node. A change can be undone only on the node that made it, and only until that node restarts.");
-
     /// <summary>Resolves a request against the present jobs and nodes.</summary>
     public async Task<(Proposal Proposal, Spread? Spread)> ProposeAsync(ChangeRequest asked, CancellationToken cancel)
     {
@@ -55,31 +41,47 @@ public sealed class ChangeService(GuardedClient client, IJobProjection jobs, Cal
     /// <returns>The proposal with the steps that would be refused added to <see cref="Proposal.LeftOut"/>.</returns>
     public async Task<(Proposal Proposal, ImmutableArray<Impact> Impacts)> ForeseeAsync(Proposal proposal, CancellationToken cancel)
     {
-        var run = Begin(proposal, client.DryRun(await jobs.FreshAsync(cancel)));
+        var executor = ExecutorFor(proposal, client.DryRun(await jobs.FreshAsync(cancel)));
+        // A dry run keeps no definitions, so it would find a calendar in use by the jobs that the same undo has just reverted.
+        var freesCalendars = proposal.IsUndo && proposal.Steps.Any(step => step is ChangeStep.Job);
+        var run = new ChangeRun(
+            proposal.Steps, step => freesCalendars && step is ChangeStep.Calendar { After: null } ? Task.FromResult(StepResult.Done) : executor.TakeAsync(step));
         await run.EndAsync(cancel);
         var accepted = proposal with { Steps = [.. proposal.Steps.Where((_, i) => run.IsDone(i))] };
         var impacts = await ReckonAsync((situation, _) => Forecast.Of(situation, accepted, clock.GetUtcNow(), cancel: cancel), cancel);
-        return (proposal with { LeftOut = [.. proposal.LeftOut, .. run.Refused] }, impacts);
+        var refused = run.Refused.Select(remark => remark.Thing).ToHashSet(StringComparer.Ordinal);
+        return (proposal with { LeftOut = [.. proposal.LeftOut.Where(remark => !remark.IsPartial || !refused.Contains(remark.Thing)), .. run.Refused] }, impacts);
     }
 
     public Task<Spread> SpreadAsync(DateTimeOffset hour, Func<JobDefinition, bool> mayMove, CancellationToken cancel) =>
         ReckonAsync((situation, all) => Spread.Of(situation, all, mayMove, hour, clock.GetUtcNow()), cancel);
 
-    /// <summary>Begins it; <see cref="MadeChange.Doing"/> tells how far it is.</summary>
+    /// <summary>Begins it in the background.</summary>
     /// <param name="fingerprint">Only if the proposal still has this one; null: whatever it is.</param>
     /// <exception cref="RefusalException">The caller may not do such things.</exception>
-    public MadeChange Make(Proposal proposal, string by, string? fingerprint = null)
+    public RunningChange Make(Proposal proposal, string by, string? fingerprint = null)
     {
         if (fingerprint is not null && fingerprint != proposal.Fingerprint())
             throw new RefusalException(ProblemKind.Refused, "Nothing was changed because the result would no longer match the dry run. Repeat the dry run.");
-        var change = new MadeChange(proposal, access.Demand(Right.Operate), access.By(by), clock.GetUtcNow(), Begin(proposal, client));
-        if (!proposal.Steps.IsEmpty) log.Add(change);
-        return change;
-    }
+        var header = ChangeRecorder.NewHeader(ChangeRecorder.NewId(), access, by, proposal.Title);
+        var own = recorder.For(header);
+        var executor = ExecutorFor(proposal, client.RecordedBy(own));
+        var start = new ChangeProgress("", proposal.Steps.Length) { LeftOut = proposal.LeftOut };
+        if (proposal.Steps.IsEmpty) return new RunningChange(IsUndo: false, ChangeRun.None, Task.FromResult(Summarize(start with { IsOver = true })));
+        _ = log.AddAsync(Report(start));
+        return running.Follow(header.Id, isUndo: false, new ChangeRun(proposal.Steps, executor.TakeAsync), Report, Summarize);
 
-    /// <summary>Ends when the undo has begun.</summary>
-    /// <inheritdoc cref="Make"/>
-    public Task<ChangeRun> UndoAsync(MadeChange change) => change.UndoAsync(reverse => Begin(reverse, client));
+        ChangeUpdate Report(ChangeProgress progress) => new(header) { Doing = (progress with { LeftOut = proposal.LeftOut }).Abridged() };
+
+        // Not read from the change log, because the change has succeeded even if that is down.
+        ChangeSummary Summarize(ChangeProgress progress) => new(header)
+        {
+            Doing = progress with { LeftOut = proposal.LeftOut },
+            Items = own.Steps,
+            PendingItems = log.IsSupported ? own.Steps : 0,
+            IsAboutJobs = proposal.Steps.All(step => step is ChangeStep.Job or ChangeStep.JobPause),
+        };
+    }
 
     private static Proposal Propose(ChangeRequest asked, IEnumerable<JobView> chosen) => asked.Action switch
     {
@@ -92,10 +94,10 @@ public sealed class ChangeService(GuardedClient client, IJobProjection jobs, Cal
         _ => throw new ArgumentOutOfRangeException(nameof(asked), asked.Action, "This action has no proposal."),
     };
 
-    private ChangeRun Begin(Proposal proposal, GuardedClient target)
+    private StepExecutor ExecutorFor(Proposal proposal, GuardedClient target)
     {
         foreach (var right in proposal.Steps.Select(step => step.Needs).Distinct()) access.Demand(right);
-        return new ChangeRun(proposal.Steps, step => new StepExecutor(target, clock, proposal.IsUndo).TakeAsync(step));
+        return new StepExecutor(target, clock, proposal.IsUndo);
     }
 
     private async Task<T> ReckonAsync<T>(Func<ForecastInput, IReadOnlyList<JobView>, T> reckon, CancellationToken cancel)

@@ -3,7 +3,6 @@ using Dcron.Application.Access;
 using Dcron.Core.Changes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
-using Dcron.Core.Nodes;
 using Dcron.Core.Rules;
 
 namespace Dcron.Application.Changes;
@@ -14,14 +13,12 @@ namespace Dcron.Application.Changes;
 /// </summary>
 internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, bool isUndo)
 {
-    private static readonly StepResult Changed = new(null, JobReplies.Changed);
-    private static readonly StepResult Gone = new(null, JobReplies.Gone);
-    private static readonly StepResult NameTaken = new(null, "another job with this name now exists");
+    private static readonly StepResult Changed = new(JobReplies.Changed);
+    private static readonly StepResult Gone = new(JobReplies.Gone);
+    private static readonly StepResult NameTaken = new("another job with this name now exists");
 
-    // A command that is on its way is waited for, or its step would be missing from the undo.
+    // A command that is on its way is waited for, so that its result is known.
     private static readonly CancellationToken Never = CancellationToken.None;
-
-    private ChangeStep? sent;
 
     public Task<StepResult> TakeAsync(ChangeStep step) => StepResult.CatchAsync(() => step switch
     {
@@ -31,17 +28,17 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
         ChangeStep.NodeDrain drain => TakeAsync(drain),
         ChangeStep.Calendar calendar => TakeAsync(calendar),
         _ => throw new ArgumentOutOfRangeException(nameof(step), step.GetType().Name, "This step has no command."),
-    }, () => sent);
+    });
 
     private async Task<StepResult> TakeAsync(ChangeStep.Job step)
     {
         if (await client.FindToChangeAsync(step.Name, step.After is null ? "job.delete" : "job.put", Never) is not { } present)
             return step.Before is null ? await RestoreAsync(step) : Gone;
-        if (present.Definition.Equals(step.After)) return StepResult.Needless;
+        if (present.Definition.Equals(step.After)) return StepResult.Done;
         if (!present.Definition.Equals(step.Before)) return step.Before is null ? NameTaken : Changed;
         return step.After is null
-            ? await SendAsync(step with { Paused = Own(present) }, new JobCommand.Delete(step.Name) { Expected = JobVersion.Of(present) })
-            : await SendAsync(step, new JobCommand.Put(step.After) { Expected = JobVersion.Of(present) });
+            ? await SendAsync(new JobCommand.Delete(step.Name) { Expected = JobVersion.Of(present) })
+            : await SendAsync(new JobCommand.Put(step.After) { Expected = JobVersion.Of(present) });
     }
 
     private async Task<StepResult> RestoreAsync(ChangeStep.Job step)
@@ -50,85 +47,66 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
         // Another job of this name may have been deleted since.
         if (deleted is not null && !deleted.Definitions[0].Document.SequenceEqual(EarlierDefinition.Of(0, default, step.After!).Document)) return Changed;
         var pause = deleted is null ? step.Paused : deleted.Pause;
-        return await SendAsync(step, new JobCommand.Put(step.After!) { Expected = JobVersion.Absent, Paused = pause, Restores = deleted });
+        return await SendAsync(new JobCommand.Put(step.After!) { Expected = JobVersion.Absent, Paused = pause, Restores = deleted });
     }
 
     private async Task<StepResult> TakeAsync(ChangeStep.JobPause step)
     {
         if (await client.FindToChangeAsync(step.Name, step.After is null ? "job.resume" : "job.pause", Never) is not { } job) return Gone;
-        if (Settled(ref step, Own(job)) is { } settled) return settled;
-        if (step.After is not { } pause) return await SendAsync(step, new JobCommand.Resume(step.Name));
-        var result = await SendAsync(step, new JobCommand.Pause(step.Name, pause.Reason) { By = pause.By, Until = pause.Until, OnlyExtends = !isUndo });
-        // By its instant this pause is told from a later one in the same words.
-        return result.Taken is not null && Own(await client.FindJobAsync(step.Name, Never)) is { } made && step.LeadsTo(made)
-            ? result with { Taken = step with { After = made } }
-            : result;
+        if (Settled(ref step, Holds.Of(job)) is { } settled) return settled;
+        if (step.After is not { } pause) return await SendAsync(new JobCommand.Resume(step.Name));
+        return await SendAsync(new JobCommand.Pause(step.Name, pause.Reason) { By = pause.By, Until = pause.Until, OnlyExtends = !isUndo });
     }
 
     private async Task<StepResult> TakeAsync(ChangeStep.LabelPause step)
     {
         var rules = await client.ListPausesAsync(Never);
-        if (Settled(ref step, HoldOf(new PauseRules(0, rules).Find(step.Id))) is { } settled) return settled;
-        sent = step;
+        if (Settled(ref step, Holds.Of(new PauseRules(0, rules).Find(step.Id))) is { } settled) return settled;
         var answer = await (step.After is { } pause
             ? client.PauseJobsAsync(new SetPause(step.Label, pause.Reason, pause.By, pause.Until), Never)
             : client.LiftPauseAsync(step.Id, Never));
-        return StepResult.Done(step.After is null ? step : step with { After = HoldOf(answer.Rule) }, answer.Unreached);
+        return StepResult.Done with { Unreached = answer.Unreached };
     }
 
     private async Task<StepResult> TakeAsync(ChangeStep.NodeDrain step)
     {
         var name = step.Node;
         if ((await client.ListNodesAsync(Never)).FirstOrDefault(one => one.Name == name) is not { } node)
-            return new StepResult(null, "the node is not currently in the cluster");
+            return new StepResult("the node is not currently in the cluster");
         // The list of nodes hears of a drain a moment after it is made, so that it shows none proves nothing.
-        if ((node.Drain is not null || step.After is not null) && Settled(ref step, HoldOf(node.Drain)) is { } settled) return settled;
-        sent = step;
-        return step.After is { } drain
-            ? StepResult.Done(step with { After = HoldOf((await client.DrainNodeAsync(new DrainNode(name, drain.Reason, drain.By), Never)).Drain) }, [])
-            : StepResult.Done(step with { Before = HoldOf((await client.UndrainNodeAsync(name, Never)).Drain) }, []);
+        if ((node.Drain is not null || step.After is not null) && Settled(ref step, Holds.Of(node.Drain)) is { } settled) return settled;
+        await (step.After is { } drain ? client.DrainNodeAsync(new DrainNode(name, drain.Reason, drain.By), Never) : client.UndrainNodeAsync(name, Never));
+        return StepResult.Done;
     }
 
     private async Task<StepResult> TakeAsync(ChangeStep.Calendar step)
     {
         var present = await client.FindCalendarAsync(step.Name, Never);
-        if (Equals(present, step.After)) return StepResult.Needless;
+        if (Equals(present, step.After)) return StepResult.Done;
         if ((isUndo || step.IsConditional) && !Equals(present, step.Before)) return Changed;
-        sent = step with { Before = present };
         CalendarCommand command = step.After is null ? new CalendarCommand.Delete(step.Name) : new CalendarCommand.Put(step.After);
         return await client.SendAsync(command, Never) switch
         {
-            CalendarReply.Accepted accepted => StepResult.Done(sent, accepted.Unreached),
-            CalendarReply.Refused refused => new StepResult(null, refused.Reason),
+            CalendarReply.Accepted accepted => StepResult.Done with { Unreached = accepted.Unreached },
+            CalendarReply.Refused refused => new StepResult(refused.Reason),
             _ => Gone,
         };
     }
 
-    // Null: the command is to be sent, and the step now starts from what is there.
+    // Null: the command is to be sent.
     private StepResult? Settled<T>(ref T step, Pause? present)
         where T : ChangeStep.Hold
     {
         var now = clock.GetUtcNow();
         // Either pause may have ended by itself meanwhile.
         if (isUndo) step = step with { Before = step.Before?.Until <= now ? null : step.Before, After = step.After?.Until <= now ? null : step.After };
-        if (!isUndo && step.After?.Until <= now) return new StepResult(null, "the pause's end time has already passed; choose a later one");
-        if (isUndo && step.LeadsTo(present)) return StepResult.Needless;
+        if (!isUndo && step.After?.Until <= now) return new StepResult("the pause's end time has already passed; choose a later one");
+        if (isUndo && step.LeadsTo(present)) return StepResult.Done;
         if (isUndo && !step.StartsFrom(present)) return Changed;
-        step = step with { Before = present };
         // An undo restores a stored reason, which need not be one that a request may give.
         if (isUndo && step.After is { } old) step = step with { After = old with { Reason = OperatorNote.Clean(old.Reason, OperatorNote.LongestReason) } };
         return null;
     }
 
-    private async Task<StepResult> SendAsync(ChangeStep step, JobCommand command)
-    {
-        sent = step;
-        return StepResult.Of(await client.SendAsync(command, Never), step);
-    }
-
-    private static Pause? Own(JobView? job) => job?.Pause is { Rule: null } own ? own : null;
-
-    private static Pause? HoldOf(PauseRule? rule) => rule is null ? null : new Pause(rule.At, rule.Reason) { By = rule.By, Until = rule.Until };
-
-    private static Pause? HoldOf(Drain? drain) => drain is null ? null : new Pause(drain.At, drain.Reason) { By = drain.By };
+    private async Task<StepResult> SendAsync(JobCommand command) => StepResult.Of(await client.SendAsync(command, Never));
 }

@@ -1,31 +1,26 @@
 using Dcron.Actors.Protocol;
 using Dcron.Application.Errors;
-using Dcron.Core.Changes;
 using Dcron.Core.Jobs;
 
 namespace Dcron.Application.Changes;
 
 /// <summary>What became of a step.</summary>
-/// <param name="Taken">With what was there before and is there now; null: nothing was changed, so there is nothing to undo.</param>
 /// <param name="Refusal">Null: the thing is as it was wished.</param>
-internal sealed record StepResult(ChangeStep? Taken, string? Refusal = null)
+internal sealed record StepResult(string? Refusal)
 {
-    public static readonly StepResult Needless = new(Taken: null);
+    public static readonly StepResult Done = new(Refusal: null);
 
     /// <summary>Nodes that may still start what was handed out before.</summary>
     public IReadOnlyList<string> Unreached { get; init; } = [];
 
     public bool Unanswered { get; init; }
 
-    // Not by what the answer says was changed: a command that had to be sent again finds its work done.
-    public static StepResult Done(ChangeStep? step, IReadOnlyList<string> unreached) =>
-        new(step is ChangeStep.Hold hold && hold.Before == hold.After ? null : step) { Unreached = unreached };
+    /// <summary>The refusal concerns some fields only.</summary>
+    public bool IsPartial { get; init; }
 
-    public static StepResult Of(JobReply reply, ChangeStep? step) =>
-        JobReplies.WhyNot(reply) is { } why ? new StepResult(null, why) : Done(step, (reply as JobReply.Accepted)?.Unreached ?? []);
+    public static StepResult Of(JobReply reply) => new(JobReplies.WhyNot(reply)) { Unreached = (reply as JobReply.Accepted)?.Unreached ?? [] };
 
-    /// <param name="sent">The step whose command may have been carried out when the fault came.</param>
-    public static async Task<StepResult> CatchAsync(Func<Task<StepResult>> take, Func<ChangeStep?> sent)
+    public static async Task<StepResult> CatchAsync(Func<Task<StepResult>> take)
     {
         try
         {
@@ -33,11 +28,11 @@ internal sealed record StepResult(ChangeStep? Taken, string? Refusal = null)
         }
         catch (RefusalException e)
         {
-            return new StepResult(e.SignedOut ? sent() : null, e.Message);
+            return new StepResult(e.Message);
         }
         catch (SchedulerUnavailableException e)
         {
-            return new StepResult(sent(), $"no response, so the change may or may not have been applied: {e.Message}") { Unanswered = true };
+            return new StepResult($"no response, so the change may or may not have been applied: {e.Message}") { Unanswered = true };
         }
     }
 }

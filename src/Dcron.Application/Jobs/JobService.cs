@@ -59,16 +59,19 @@ public sealed class JobService(GuardedClient client, CallerContext access)
     /// <summary>False for a job of a watched crontab, which returns only with its line.</summary>
     public static bool CanRestore(DeletedJob job) => !JsonElement.Parse(job.Definitions[0].Document.AsSpan()).TryGetProperty("crontab", out _);
 
-    public ChangeRun RestoreAll(IReadOnlyList<JobId> jobs) =>
-        ChangeRun.Of(jobs, job => job.Value, async job => await RestoreAsync(job, CancellationToken.None) switch
+    public ChangeRun RestoreAll(IReadOnlyList<JobId> jobs)
+    {
+        var together = AsOneChange();
+        return ChangeRun.Of(jobs, job => job.Value, async job => await together.RestoreAsync(job, CancellationToken.None) switch
         {
             JobReply.NotFound => new JobReply.Refused("the deleted job is no longer retained"),
             JobReply.Changed => new JobReply.Refused("another job with this name now exists"),
             var reply => reply,
         });
+    }
 
     /// <summary>Creates or updates the jobs of a crontab. Existing jobs keep the fields that it does not set.</summary>
-    public ChangeRun ImportAll(IReadOnlyList<CrontabJob> lines) => ChangeRun.Of(lines, line => line.Definition.Name.Value, ImportAsync);
+    public ChangeRun ImportAll(IReadOnlyList<CrontabJob> lines) => ChangeRun.Of(lines, line => line.Definition.Name.Value, AsOneChange().ImportAsync);
 
     /// <summary>What an import of the line would store. It has the caller's labels, without which a limited caller can put no job.</summary>
     public JobDefinition AsImported(CrontabJob line, JobDefinition? existing)
@@ -76,6 +79,8 @@ public sealed class JobService(GuardedClient client, CallerContext access)
         var labels = line.Definition.Labels.SetItems(access.Caller!.Labels.Select(label => KeyValuePair.Create(label.Name, label.Value)));
         return CrontabMerge.Apply(line with { Definition = line.Definition with { Labels = labels } }, existing);
     }
+
+    private JobService AsOneChange() => new(client.AsOneChange(), access);
 
     private async Task<JobReply> ImportAsync(CrontabJob line)
     {

@@ -35,11 +35,15 @@ public sealed class DkronImporter(DkronJobs jobs, CallerContext access)
 
     /// <summary>One after the other, because a job is refused while its parent does not exist.</summary>
     /// <param name="disabled">Copy them paused, so that not both schedulers run them.</param>
-    public ChangeRun CopyAll(IReadOnlyList<DkronJob> found, bool disabled) => ChangeRun.Of(found, job => job.Name, async job =>
+    public ChangeRun CopyAll(IReadOnlyList<DkronJob> found, bool disabled)
     {
-        await jobs.SaveAsync(job with { Disabled = job.Disabled || disabled }, dryRun: false, CancellationToken.None);
-        return new JobReply.Accepted(JobChange.Created, 0, []);
-    }, atATime: 1);
+        var together = jobs.AsOneChange();
+        return ChangeRun.Of(found, job => job.Name, async job =>
+        {
+            await together.SaveAsync(job with { Disabled = job.Disabled || disabled }, dryRun: false, CancellationToken.None);
+            return new JobReply.Accepted(JobChange.Created, 0, []);
+        }, atATime: 1);
+    }
 
     /// <summary>Nothing is saved unless every job is valid and every parent exists, in the backup or already.</summary>
     /// <returns>The jobs in the order in which they were tried.</returns>

@@ -172,6 +172,8 @@ public sealed class DkronJobs(GuardedClient client, IJobProjection projection, T
         return DkronTranslation.Of(sent, stored, tag => nodes.Any(n => n.Tags.ContainsKey(tag)), clock.GetUtcNow());
     }
 
+    internal DkronJobs AsOneChange() => With(client.AsOneChange());
+
     private DkronJobs With(GuardedClient other) => new(other, projection, clock);
 
     private async Task<JobView?> FindToChangeAsync(string name, string action, CancellationToken cancel) =>

@@ -82,7 +82,7 @@ internal static class ChangeCommands
     }
 
     private static Verb List(GlobalOptions options) => new(
-        "list", "Lists the changes that this node can undo, newest first.", "dcron change list", options,
+        "list", "Lists the cluster's recent changes, newest first.", "dcron change list", options,
         async (_, session, cancel) =>
         {
             var changes = await session.Api.ListChangesAsync(cancel);
@@ -97,10 +97,14 @@ internal static class ChangeCommands
 
     private static Verb Undo(GlobalOptions options)
     {
-        var id = new Argument<string>("ID") { Description = "ID from 'dcron change list'; 'latest' is your last change.", DefaultValueFactory = _ => "latest" };
+        var id = new Argument<string>("ID")
+        {
+            Description = "ID from 'dcron change list'; 'latest' is your last change that is not fully undone.", DefaultValueFactory = _ => "latest",
+        };
         var flow = new ChangeFlow();
         return flow.AddTo(new Verb(
-            "undo", "Reverts a change, except for anything that has been modified since.", "dcron change undo 4f1d09ab37", options,
+            "undo", "Reverts a change, except for fields that have been modified since. Repeat it to go further back.",
+            "dcron change undo 4f1d09ab37", options,
             (parsed, session, cancel) => flow.UndoAsync(parsed.GetRequiredValue(id), parsed, session, cancel))
         { id });
     }

@@ -91,6 +91,8 @@ internal sealed class ChangeFlow
         Unreached.Note(session.Terminal, change.Unreached);
         if (change.CanUndo && !state.EndsWith("undone", StringComparison.Ordinal))
             session.Terminal.Note($"To undo: dcron change undo {id}");
+        else if (change.CanUndo)
+            session.Terminal.Note("'dcron change undo' retries this change. To go further back, pass an ID from 'dcron change list'.");
         if (state is not ("done" or "undone"))
             throw Failure.Refused($"only {change.Done} of {change.Steps} changes were applied", [.. Reasons(change.Refused)]);
     }

@@ -50,7 +50,11 @@ internal sealed class GlobalOptions(Terminal terminal)
         var form = Enum.Parse<OutputForm>(parsed.GetRequiredValue(Output), ignoreCase: true);
         return new Session(Terminal, form, () => new DcronApiClient(new ApiConnection(
             endpoints is null ? FindEndpoints(parsed) : [.. endpoints.Select(url => At(AddressOf(url, "the address"), itsToken ?? Token))],
-            timeout, Failure.Of)));
+            timeout, Failure.Of)
+        {
+            // One command is one change, however many requests it takes.
+            ChangeKey = Guid.NewGuid().ToString("n"),
+        }));
     }
 
     /// <param name="from">Where the text was given, for the message.</param>

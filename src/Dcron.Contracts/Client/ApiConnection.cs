@@ -11,6 +11,9 @@ public sealed class ApiConnection : IDisposable
     /// <summary>Requests at a time when there are many; more than this only makes them wait on the server.</summary>
     public const int Parallelism = 32;
 
+    /// <summary>The request header that carries <see cref="ChangeKey"/>.</summary>
+    public const string ChangeKeyHeader = "Dcron-Change-Key";
+
     private const int LargestPage = 1000;
 
     private readonly HttpClient http;
@@ -27,6 +30,17 @@ public sealed class ApiConnection : IDisposable
         (this.endpoints, this.timeout, this.translate) = (new EndpointFailover(endpoints, timeout), timeout, translate);
         http = new HttpClient(this.endpoints) { BaseAddress = EndpointFailover.Placeholder, Timeout = Timeout.InfiniteTimeSpan };
         http.DefaultRequestHeaders.UserAgent.ParseAdd("dcron");
+    }
+
+    /// <summary>Requests of one caller with the same key are recorded as one change, and undone together. Null: each request is a change.</summary>
+    public string? ChangeKey
+    {
+        get;
+        init
+        {
+            field = value;
+            if (value is not null) http.DefaultRequestHeaders.Add(ChangeKeyHeader, value);
+        }
     }
 
     /// <summary>The address that it talks to, for messages.</summary>

@@ -49,7 +49,7 @@ public sealed record ProblemKind(string Name, int Status, string Title, string M
     public static readonly ProblemKind BackfillNotFound = new("backfill-not-found", 404, "No such backfill",
         "The job has never been backfilled.");
     public static readonly ProblemKind ChangeNotFound = new("change-not-found", 404, "No such change",
-        "The change was made on another node, before this node started, or by a caller with more permissions, or it is too old to be kept.");
+        "The change was made by a caller with more permissions, or it is too old to be kept.");
     public static readonly ProblemKind PathNotFound = new("path-not-found", 404, "Path not found",
         "No endpoint exists at this path.");
     public static readonly ProblemKind MethodNotAllowed = new("method-not-allowed", 405, "Method not allowed",

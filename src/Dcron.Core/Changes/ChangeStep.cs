@@ -6,15 +6,13 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Core.Changes;
 
-/// <summary>One thing as it was and as it is to be. With the two swapped, it is its own undo.</summary>
+/// <summary>One thing as it was and as it is to be.</summary>
 public abstract record ChangeStep
 {
     /// <summary>What it is about, for people: a job by its name alone.</summary>
     public abstract string Thing { get; }
 
     public abstract Right Needs { get; }
-
-    public abstract ChangeStep Reversed();
 
     /// <param name="Before">Null: it comes out of the trash.</param>
     /// <param name="After">Null: it is deleted.</param>
@@ -26,11 +24,9 @@ public abstract record ChangeStep
         public override string Thing => Name.Value;
 
         public override Right Needs => Right.Edit;
-
-        public override ChangeStep Reversed() => this with { Before = After, After = Before };
     }
 
-    /// <param name="Before">Known once the step is taken; null: there was none.</param>
+    /// <param name="Before">Known only to an undo or a conditional step; null: there was none.</param>
     public sealed record Calendar(CalendarId Name, CalendarDefinition? Before, CalendarDefinition? After) : ChangeStep
     {
         /// <summary>It is taken only while the calendar is as <see cref="Before"/> says.</summary>
@@ -39,23 +35,19 @@ public abstract record ChangeStep
         public override string Thing => $"calendar {Name}";
 
         public override Right Needs => Right.EditAll;
-
-        public override ChangeStep Reversed() => this with { Before = After, After = Before };
     }
 
     /// <summary>Something is kept from working, for a reason and by somebody, or works again (null).</summary>
     public abstract record Hold(Pause? After) : ChangeStep
     {
-        /// <summary>Known once the step is taken.</summary>
+        /// <summary>Known only to an undo.</summary>
         public Pause? Before { get; init; }
 
-        public override ChangeStep Reversed() => this with { Before = After, After = Before };
-
-        /// <summary>Whether it is the very hold that the step starts from. Where an answer was lost, its instant and author are not known.</summary>
+        /// <summary>Whether it is the hold that the step starts from. One that an undo has restored names its first author in parentheses.</summary>
         public bool StartsFrom(Pause? present) =>
             Before is null || present is null
                 ? Before == present
-                : Alike(Before, present) && (Before.At == default || (Millis(Before.At) == Millis(present.At) && Before.By == present.By));
+                : Alike(Before, present) && (Before.By == present.By || present.By.Contains($"({Before.By})", StringComparison.Ordinal));
 
         public bool LeadsTo(Pause? present) => After is null || present is null ? After == present : Alike(After, present);
 

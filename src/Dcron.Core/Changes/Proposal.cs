@@ -102,4 +102,8 @@ public sealed record Proposal(string Title, ImmutableArray<ChangeStep> Steps)
 }
 
 /// <summary>What there is to say of one thing of a change.</summary>
-public sealed record Remark(string Thing, string Text);
+public sealed record Remark(string Thing, string Text)
+{
+    /// <summary>It concerns some fields only, and the others are changed.</summary>
+    public bool IsPartial { get; init; }
+}

@@ -49,6 +49,11 @@ public static class NodeRoles
 
     public static bool KnowsProfiles(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ProfilesKnown.Key}={ProfilesKnown.Value}");
 
+    /// <summary>An API node with this role records its changes for undo, and a scheduler node stores them.</summary>
+    public static readonly KeyValuePair<string, string> ChangesKnown = new("changes", "on");
+
+    public static bool KnowsChanges(IEnumerable<string> encoded) => encoded.Contains($"{SettingPrefix}{ChangesKnown.Key}={ChangesKnown.Value}");
+
     /// <summary>A scheduler node that says so reads compressed journal entries and packed history, and lets them be written.</summary>
     public static readonly KeyValuePair<string, string> NewFormats = new("formats-2", "on");
 

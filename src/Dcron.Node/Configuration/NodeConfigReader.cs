@@ -282,6 +282,7 @@ internal sealed partial class NodeConfigReader(Settings settings, KnownKeys keys
     private void Derive(string name, ImmutableSortedDictionary<string, string> tags, ImmutableArray<string> roles, string dataDir, bool keepsList)
     {
         var told = AgreedKeys.Of(settings, roles).Add(NodeRoles.ProfilesKnown.Key, NodeRoles.ProfilesKnown.Value);
+        if (roles is not [NodeRoles.Executor]) told = told.Add(NodeRoles.ChangesKnown.Key, NodeRoles.ChangesKnown.Value);
         if (keepsList) told = told.Add(NodeRoles.ListKept.Key, NodeRoles.ListKept.Value);
         if (roles is not [NodeRoles.Executor] && ConnectionRules.FitsRemoting(settings)) told = told.Add(NodeRoles.LinksKnown.Key, NodeRoles.LinksKnown.Value);
         var keepsWayBack = roles.Contains(NodeRoles.Scheduler) && Text("dcron.cluster.keep-way-back") is not ("off" or "false");

@@ -7,12 +7,14 @@ using Akka.Persistence.Etcd.Client;
 using Akka.Persistence.Sql;
 using Dcron.Actors;
 using Dcron.Actors.Alerts;
+using Dcron.Actors.Changes;
 using Dcron.Actors.Channels;
 using Dcron.Actors.Executor;
 using Dcron.Actors.History.Packs;
 using Dcron.Actors.Nodes;
 using Dcron.Actors.Primitives;
 using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using Dcron.Actors.Remoting;
 using Dcron.Actors.Settings;
 using Dcron.Actors.Upgrades;
@@ -76,6 +78,9 @@ internal static partial class NodeHost
             .AddDkronApi(new DkronSettings(config.Name, config.HttpOrigins))
             .AddSingleton(services => new JobProjection(services.GetRequiredService<DcronSettings>().ClientTimeout, TimeProvider.System))
             .AddKeyedSingleton<IJobProjection>(Unguarded.Key, (services, _) => services.GetRequiredService<JobProjection>())
+            .AddSingleton<IChangeStore>(services => new ChangeClient(
+                services.GetRequiredService<ActorSystem>(), services.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
+                config.ActorSettings.ClientTimeout))
             .AddDcronMetrics(config.Name)
             .AddDcronBackups()
             .AddDcronSignIn(config.SignIn, config.Trust?.Identity.Cluster ?? "local")
@@ -170,6 +175,7 @@ internal static partial class NodeHost
                 .WithWatchdog(clock)
                 .WithCalendars()
                 .WithPauses()
+                .WithChanges()
                 .WithExecutorRegistry(settings)
                 .WithTrust(config.Trust)
                 .WithAlerts(services.GetRequiredService<Alerting>(), services.GetRequiredService<ChannelCopy>())

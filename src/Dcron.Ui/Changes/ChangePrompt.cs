@@ -7,7 +7,7 @@ using MudBlazor;
 namespace Dcron.Ui.Changes;
 
 /// <summary>How a page changes one thing: after a look at the <see cref="NextDay"/>, and with a note that offers to undo it.</summary>
-internal sealed class ChangePrompt(ChangeService service, IDialogService dialogs, ISnackbar snackbar, ClusterWatch cluster)
+internal sealed class ChangePrompt(ChangeService service, UndoService undos, IDialogService dialogs, ISnackbar snackbar, ClusterWatch cluster)
 {
     private const int OfferedMilliseconds = 20_000;
 
@@ -26,30 +26,39 @@ internal sealed class ChangePrompt(ChangeService service, IDialogService dialogs
         var request = new PendingRequest();
         await request.RunAsync(async () =>
         {
-            var change = service.Make(proposal, by: proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "");
-            request.Problem = await EndAsync(change.Doing);
-            if (request.Problem is null) Tell(done, change.Doing, change.CanUndo ? () => UndoAsync(change) : null);
+            var change = await service.Make(proposal, by: proposal.Steps is [ChangeStep.Hold { After: { } hold }] ? hold.By : "").Ended;
+            request.Problem = await EndAsync(change);
+            if (request.Problem is null) Tell(done, change.Latest, change.CanUndo ? () => UndoAsync(change) : null);
         });
         return request.Problem;
     }
 
-    private async Task UndoAsync(MadeChange change)
+    private async Task UndoAsync(ChangeSummary change)
     {
         var request = new PendingRequest();
-        await request.RunAsync(async () => request.Problem = await EndAsync(await service.UndoAsync(change)));
-        if (request.Problem is { } why) snackbar.Add($"Undo failed: {why.TrimEnd('.')}.", Severity.Warning, note => note.RequireInteraction = true);
-        else Tell($"Undone: {change.Proposal.Title}", change.Latest, undo: null);
+        await request.RunAsync(async () =>
+        {
+            change = await (await undos.UndoAsync(change.Header.Id, CancellationToken.None)).Ended;
+            request.Problem = await EndAsync(change);
+        });
+        if (request.Problem is { } why)
+        {
+            var verdict = change.IsPartlyReverted ? "Partly undone" : "Undo failed";
+            snackbar.Add($"{verdict}: {why.TrimEnd('.')}.", Severity.Warning, note => note.RequireInteraction = true);
+            return;
+        }
+
+        Tell($"Undone: {change.Title}", change.Latest, undo: null);
     }
 
-    private async Task<string?> EndAsync(ChangeRun run)
+    private async Task<string?> EndAsync(ChangeSummary change)
     {
-        await run.Ended;
-        if (run.Refused is [var refused, ..]) return refused.Text;
+        if (change.Latest.Refused is [var refused, ..]) return refused.Text;
         await cluster.LookAsync();
         return null;
     }
 
-    private void Tell(string done, ChangeRun run, Func<Task>? undo)
+    private void Tell(string done, ChangeProgress run, Func<Task>? undo)
     {
         var but = ChangeWords.Unreached(run);
         snackbar.Add(but is null ? $"{done}." : $"{done}, but {but}.", but is null ? Severity.Success : Severity.Warning, note =>

@@ -183,6 +183,7 @@ internal static partial class Samples
         .. OfChannels(),
         .. OfBackups(),
         .. OfTrust(),
+        .. OfChanges(),
         .. Accesses,
         .. Operations,
         .. Memberships,

@@ -3,6 +3,7 @@ using Dcron.Actors.Access;
 using Dcron.Actors.Alerts;
 using Dcron.Actors.Audit;
 using Dcron.Actors.Backups;
+using Dcron.Actors.Changes;
 using Dcron.Actors.Channels;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
@@ -106,6 +107,7 @@ internal sealed class ApiServer : IAsyncDisposable
         .AddSingleton(client.Access)
         .AddSingleton(client.Tokens.Copy)
         .AddSingleton<ITokenClient>(client.Tokens)
+        .AddSingleton<IChangeStore>(client.Changes)
         .AddSingleton(new TokenFactory(() => null))
         .AddKeyedSingleton<IDcronClient>(Unguarded.Key, client)
         .AddKeyedSingleton<IJobProjection>(Unguarded.Key, client.Projection)

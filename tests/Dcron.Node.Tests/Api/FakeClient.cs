@@ -18,6 +18,7 @@ using Dcron.Core.Primitives;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Node.Tests.Application.Access;
+using Dcron.Node.Tests.Application.Changes;
 
 namespace Dcron.Node.Tests.Api;
 
@@ -29,6 +30,8 @@ internal sealed partial class FakeClient : IDcronClient
     public AccessSettings Access { get; init; } = AccessSettings.Open;
 
     public FakeTokens Tokens { get; } = new();
+
+    public FakeChanges Changes => LazyInitializer.EnsureInitialized(ref field, () => new FakeChanges(Tokens.Clock));
 
     private readonly ConcurrentDictionary<JobId, JobView> jobs = new();
 

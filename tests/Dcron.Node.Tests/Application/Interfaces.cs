@@ -44,7 +44,7 @@ internal static class Interfaces
     });
 
     public static InterfaceCall PageChange(Func<JobView, Proposal> propose) =>
-        InPage<ChangeService>((changes, job) => RefusalsAsync(changes.Make(propose(job), "").Doing));
+        InPage<ChangeService>((changes, job) => RefusalsAsync(changes.Make(propose(job), "").Run));
 
     public static InterfaceCall PageForecast(Func<JobView, Proposal> propose) =>
         InPage<ChangeService>(async (changes, job) => string.Join(' ', (await changes.ForeseeAsync(propose(job), CancellationToken.None)).Proposal.LeftOut));

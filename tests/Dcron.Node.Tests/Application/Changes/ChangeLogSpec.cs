@@ -1,31 +1,114 @@
-using Dcron.Application.Changes;
+using Dcron.Actors.Changes;
+using Dcron.Actors.Protocol;
 using Dcron.Core.Changes;
 using Dcron.Core.Identity;
+using Microsoft.Extensions.Logging.Abstractions;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Node.Tests.Application.Changes;
 
-public sealed class ChangeLogSpec
+public sealed class ChangeLogSpec : IDisposable
 {
-    [Theory]
-    [InlineData(2 * ChangeLog.MaxChanges, 1)]
-    [InlineData(4, ChangeLog.MaxSteps / 2)]
-    public async Task A_busy_caller_displaces_only_their_own_changes(int changes, int steps)
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(60);
+
+    private readonly FakeTimeProvider clock = new();
+    private readonly TaskCompletionSource release = new();
+    private readonly FakeChanges store;
+    private readonly ChangeLog log;
+    private long stepIds;
+
+    public ChangeLogSpec()
     {
-        var (log, quiet, busy) = (new ChangeLog(), await MakeAsync("b", 1), await MakeAsync("a", steps));
-        log.Add(quiet);
-
-        for (var i = 0; i < changes; i++) log.Add(busy);
-
-        Assert.Same(quiet, log.All[^1]);
-        Assert.InRange(log.All.Length, 2, ChangeLog.MaxChanges);
-        Assert.InRange(log.All.Skip(1).Sum(change => change.Doing.Count), 1, ChangeLog.MaxSteps);
+        store = new FakeChanges(clock);
+        log = new ChangeLog(store, clock, NullLogger<ChangeLog>.Instance);
     }
 
-    private static async Task<MadeChange> MakeAsync(string caller, int steps)
+    public void Dispose() => log.Dispose();
+
+    [Fact]
+    public async Task Updates_that_arrive_during_a_write_share_the_next_one()
     {
-        var proposal = new Proposal("Undrain", [.. Enumerable.Repeat<ChangeStep>(new ChangeStep.NodeDrain("a", null), steps)]);
-        var run = new ChangeRun(proposal.Steps, _ => Task.FromResult(StepResult.Needless));
-        await run.Ended;
-        return new MadeChange(proposal, new Caller(CallerKind.Person, caller, Role.Operator, []), "", default, run);
+        store.Held = release.Task;
+        var first = AddAsync("first");
+        await Until.TrueAsync("the first write has begun", Patience, () => store.Writes == 1);
+        var rest = Enumerable.Range(0, 900).Select(i => AddAsync(i % 2 == 0 ? "group" : $"c{i}")).ToList();
+        Assert.False(first.IsCompleted);
+
+        release.SetResult();
+        await Task.WhenAll([first, .. rest]);
+
+        Assert.Equal((2, 450), (store.Writes, (await FindAsync("group")).Items));
     }
+
+    [Fact]
+    public async Task A_silent_store_delays_one_request_and_hides_no_change()
+    {
+        await AddAsync("old");
+        store.Held = release.Task;
+        var first = AddAsync("first");
+        clock.Advance(ChangeLog.MaxWait);
+        await first;
+        Assert.True(AddAsync("second").IsCompleted);
+
+        var latest = FindAsync(FindChange.Latest);
+        clock.Advance(ChangeLog.FlushTimeout);
+        await Assert.ThrowsAsync<SchedulerUnavailableException>(() => latest);
+
+        release.SetResult();
+        Assert.True(await FindAsync(FindChange.Latest) is { Header.Id: "second", PrecedesGap: false });
+    }
+
+    [Fact]
+    public async Task A_failed_write_is_repeated()
+    {
+        store.Fails = true;
+        var added = AddAsync("a");
+        await AdvanceUntilAsync(() => store.Writes >= 2);
+
+        store.Fails = false;
+        await AdvanceUntilAsync(() => store.Stored == 1);
+
+        await added;
+        Assert.Equal(1, (await FindAsync("a")).Items);
+    }
+
+    [Fact]
+    public async Task An_update_that_does_not_fit_the_queue_leaves_a_gap()
+    {
+        store.Held = release.Task;
+        var added = Enumerable.Range(0, 9).Select(i => AddAsync($"c{i}", ChangeLog.MaxQueuedBytes / 8)).ToList();
+
+        release.SetResult();
+        await Task.WhenAll(added);
+
+        Assert.True(await FindAsync(FindChange.Latest) is { Header.Id: "c6", PrecedesGap: true });
+    }
+
+    [Fact]
+    public async Task A_scheduler_of_an_earlier_release_is_sent_nothing_and_delays_nothing()
+    {
+        await AddAsync("old");
+        store.IsSupported = false;
+
+        Assert.True(AddAsync("lost").IsCompleted);
+        Assert.Contains("0.2.0", (await Assert.ThrowsAsync<SchedulerUnavailableException>(() => FindAsync("old"))).Message);
+        Assert.Equal(1, store.Writes);
+
+        store.IsSupported = true;
+        await AdvanceUntilAsync(() => store.Stored == 2);
+        Assert.True(await FindAsync(FindChange.Latest) is { Header.Id: "old", PrecedesGap: true });
+    }
+
+    private Task AdvanceUntilAsync(Func<bool> condition) => Until.TrueAsync("the log has tried again", Patience, () =>
+    {
+        clock.Advance(ChangeLog.RetryAfter);
+        return condition();
+    });
+
+    private Task AddAsync(string id, int bytes = 10) => log.AddAsync(new ChangeUpdate(new ChangeHeader(id, Caller.Anybody, "", clock.GetUtcNow()))
+    {
+        Steps = [new RecordedStep(StepTarget.Job, $"j{++stepIds}", StepAction.Deleted, new string('x', bytes)) { Id = stepIds }],
+    });
+
+    private async Task<ChangeSummary> FindAsync(string id) => (await log.AskAsync(new FindChange(Caller.Anybody, id), CancellationToken.None)).Changes.Single();
 }

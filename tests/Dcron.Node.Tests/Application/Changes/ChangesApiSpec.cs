@@ -27,16 +27,17 @@ public sealed class ChangesApiSpec : ApiSpec
 
         Assert.Equal(kind, (await SendAsync("POST changes?dryRun=true", change)).GetProperty("impacts")[0].GetProperty("kind").GetString());
         Assert.Equal(before, Everything());
-        Assert.Equal("done", await StateAsync("changes", change));
+        var made = await SendAsync("POST changes", change);
+        Assert.Equal("done", made.GetProperty("state").GetString());
         Assert.NotEqual(before, Everything());
         Assert.Equal("undone", await StateAsync("changes/latest/undo"));
-        Assert.Equal("undone", await StateAsync("changes/latest/undo"));
+        Assert.Equal("undone", await StateAsync($"changes/{made.GetProperty("id")}/undo"));
         Assert.Equal(before, Everything());
 
-        await SendAsync("POST changes", change);
+        var id = (await SendAsync("POST changes", change)).GetProperty("id");
         await SendAsync(theirs, body);
         var changed = Everything();
-        Assert.Equal("not undone", await StateAsync("changes/latest/undo"));
+        Assert.Equal("not undone", await StateAsync($"changes/{id}/undo"));
         Assert.Equal(changed, Everything());
     }
 
@@ -72,7 +73,7 @@ public sealed class ChangesApiSpec : ApiSpec
         await Host.PutJobAsync("k", Backup);
 
         (await AskAsync("POST changes", Delete.Insert(1, $"'fingerprint': '{seen}', "))).AssertProblem(409, "refused");
-        (await AskAsync("POST changes/latest/undo", null)).AssertProblem(404, "change-not-found");
+        Assert.Equal("Undo: Create k", (await SendAsync("POST changes/latest/undo?dryRun=true", null)).GetProperty("title").GetString());
         Assert.Empty(Client.Deleted);
     }
 
@@ -95,11 +96,12 @@ public sealed class ChangesApiSpec : ApiSpec
         Assert.Contains("1 run of 1 job is skipped", (await RunAsync("pause j --dry-run")).Out);
         foreach (var wrong in new[] { edit, "delete --yes", "edit j --yes", "undo .." }) Assert.Equal(2, (await RunAsync(wrong)).ExitCode);
         Assert.Equal("done: Edit minute, labels, owner of 2 jobs\n", (await RunAsync(edit + " --yes")).Out);
+        var id = (await RunAsync("list -o name")).Out.Split('\n')[0];
         await SendAsync("PUT jobs/k", Other);
-        var undo = await RunAsync("undo --yes");
+        var undo = await RunAsync($"undo {id} --yes");
 
         Assert.Equal(1, undo.ExitCode);
-        Assert.Contains("k: it was changed by someone else in the meantime", undo.Error);
+        Assert.Contains("k: a later edit of schedule is kept", undo.Error);
         Assert.Contains("partly undone", (await RunAsync("list")).Out);
         Assert.Equal(["0 3 * * *", "@daily"], Client.Projection.Current.Jobs.Select(job => job.Definition.Schedule.Text));
     }

@@ -1,0 +1,90 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Dcron.Actors.ClusterState;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Wire;
+using Dcron.Core.Changes;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Changes;
+
+/// <summary>
+/// Stores the <see cref="ChangeHistory"/>; a child of the scheduler. Release 0.2.0 never reads its journal, so it needs no storage format.
+/// While it is down, changes still succeed and the API nodes queue their records.
+/// </summary>
+/// <param name="subscribe">Sends the actor the cluster's member events, beginning with the present members.</param>
+internal sealed class ChangeActor(long term, Action<IActorRef> subscribe, TimeProvider clock) : ClusterStateActor("changes", term, clock)
+{
+    private const int EntryWeight = 2048, LeastSnapshotWeight = 1024 * 1024;
+
+    // Members whose API makes changes without recording them.
+    private readonly HashSet<UniqueAddress> oldMembers = [];
+    private ChangeHistory history = new();
+    private long journalWeight;
+
+    // It starts with every term, because a term that is missing from its journal means that changes went unrecorded.
+    public static SchedulerFeature Feature { get; } = new(
+        "changes",
+        term =>
+        {
+            Action<IActorRef> subscribe = actor =>
+                Cluster.Get(term.System).Subscribe(actor, ClusterEvent.InitialStateAsEvents, typeof(ClusterEvent.IMemberEvent));
+            return Props.Create(() => new ChangeActor(term.Number, subscribe, term.Clock)).Supervised();
+        },
+        message => message is ChangeQuestion);
+
+    protected override bool Recover(object entry)
+    {
+        if (entry is ChangeSnapshot snapshot) history = new ChangeHistory(snapshot);
+        else if (entry is ChangeEntry recorded) Apply(recorded);
+        return entry is ChangeSnapshot or ChangeEntry;
+    }
+
+    protected override void Enter()
+    {
+        Record(new RecordChanges([], HasGap: history.Term != Term - 1), ActorRefs.Nobody);
+        subscribe(Self);
+    }
+
+    protected override bool Take(object message)
+    {
+        switch (message)
+        {
+            case RecordChanges m: Record(m, Sender); return true;
+            case FindChange m: Sender.Tell(history.Find(m, Clock.Now())); return true;
+            case ListChanges m: Sender.Tell(Fit(history.List(m, Clock.Now()))); return true;
+            case ClusterEvent.IMemberEvent m: return Take(new MemberSeen(m.Member.UniqueAddress, m.Member.Roles, m is ClusterEvent.MemberRemoved));
+            case MemberSeen m: NoteMember(m); return true;
+            default: return false;
+        }
+    }
+
+    private static ChangeAnswer Fit(ChangeAnswer list) =>
+        new(MessageBudget.Take(list.Changes, change => MessageSize.OfMessage(new ChangeAnswer([change])), MessageSize.MaxBytes));
+
+    private void NoteMember(MemberSeen member)
+    {
+        if (!member.Roles.Contains(NodeRoles.Api) || NodeRoles.KnowsChanges(member.Roles)) return;
+        if (member.IsRemoved ? oldMembers.Remove(member.Address) : oldMembers.Add(member.Address))
+            Record(new RecordChanges([], HasGap: true), ActorRefs.Nobody);
+    }
+
+    private void Record(RecordChanges asked, IActorRef asker) =>
+        Persist(new ChangeEntry(Term, Clock.Now(), asked.Updates, asked.HasGap || oldMembers.Count > 0), entry =>
+        {
+            Apply(entry);
+            asker.Tell(new ChangeAnswer([]));
+            // A snapshot may be megabytes, so it waits until it saves as much as it costs.
+            if (journalWeight < LeastSnapshotWeight || journalWeight < history.Bytes) return;
+            journalWeight = 0;
+            SaveState(history.Save());
+        });
+
+    private void Apply(ChangeEntry entry)
+    {
+        history.Apply(entry);
+        journalWeight += EntryWeight + entry.Updates.Sum(update => update.Bytes);
+    }
+
+    internal sealed record MemberSeen(UniqueAddress Address, IReadOnlySet<string> Roles, bool IsRemoved) : INoSerializationVerificationNeeded;
+}

@@ -1,0 +1,42 @@
+using Akka.Actor;
+using Akka.Cluster;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Changes;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Changes;
+
+/// <summary>The way to the cluster's change history.</summary>
+public interface IChangeStore
+{
+    /// <summary>False while a scheduler node is of a release that has no change history. Nothing may be sent then.</summary>
+    bool IsSupported { get; }
+
+    /// <exception cref="SchedulerUnavailableException">It did not answer in time.</exception>
+    Task<ChangeAnswer> AskAsync(ChangeQuestion question, CancellationToken cancel);
+}
+
+/// <param name="scheduler">The singleton's proxy.</param>
+public sealed class ChangeClient(ActorSystem system, IActorRef scheduler, TimeSpan timeout) : IChangeStore
+{
+    // A write that a failover has lost is repeated soon, because later ones wait behind it.
+    private static readonly TimeSpan WriteTimeout = TimeSpan.FromSeconds(3);
+
+    private readonly Cluster cluster = Cluster.Get(system);
+
+    public bool IsSupported => cluster.State.Members.All(member => !member.HasRole(NodeRoles.Scheduler) || NodeRoles.KnowsChanges(member.Roles));
+
+    public async Task<ChangeAnswer> AskAsync(ChangeQuestion question, CancellationToken cancel)
+    {
+        var limit = question is RecordChanges ? WriteTimeout : timeout;
+        try
+        {
+            return await scheduler.Ask<ChangeAnswer>(question, limit, cancel);
+        }
+        catch (AskTimeoutException e)
+        {
+            throw new SchedulerUnavailableException(
+                $"The change log did not respond within {limit.TotalSeconds:0} s. A failover may be in progress, or the journal may be unavailable.", e);
+        }
+    }
+}

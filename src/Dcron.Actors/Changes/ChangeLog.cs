@@ -1,0 +1,158 @@
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Wire;
+using Dcron.Core.Changes;
+using Microsoft.Extensions.Logging;
+
+namespace Dcron.Actors.Changes;
+
+/// <summary>
+/// One API node's access to the change history. Updates are sent in order, and those that arrive during a write share the next one.
+/// A write that fails is repeated. If updates have to be discarded, the history is told that it has a gap.
+/// </summary>
+public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<ChangeLog> log) : IDisposable
+{
+    public const int MaxQueuedBytes = 16 * 1024 * 1024;
+
+    /// <summary>The longest that a request waits for its record. After one such wait, none waits until a write succeeds.</summary>
+    public static readonly TimeSpan MaxWait = TimeSpan.FromSeconds(2);
+
+    public static readonly TimeSpan RetryAfter = TimeSpan.FromMilliseconds(500);
+    public static readonly TimeSpan FlushTimeout = TimeSpan.FromSeconds(10);
+
+    private const int MaxBatch = 1000;
+
+    private readonly Lock gate = new();
+    private readonly Queue<(ChangeUpdate Update, int Bytes, TaskCompletionSource Stored)> queue = new();
+    private Task last = Task.CompletedTask;
+    private long queuedBytes;
+    private bool hasGap;
+    private bool isSending;
+    private volatile bool isFailing;
+    private volatile bool isDisposed;
+
+    /// <inheritdoc cref="IChangeStore.IsSupported"/>
+    public bool IsSupported => store.IsSupported;
+
+    /// <summary>Completes when the update is durable, or when it is not worth waiting for. It never fails.</summary>
+    public async Task AddAsync(ChangeUpdate update)
+    {
+        var stored = Enqueue(update);
+        if (isFailing) return;
+        await stored.WaitAsync(MaxWait, clock).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (!stored.IsCompleted) isFailing = true;
+    }
+
+    /// <summary>Reads the history once it has all of this node's updates.</summary>
+    /// <exception cref="SchedulerUnavailableException">It does not, or it did not answer.</exception>
+    public async Task<ChangeAnswer> AskAsync(ChangeQuestion question, CancellationToken cancel)
+    {
+        if (!store.IsSupported)
+            throw new SchedulerUnavailableException("Undo is unavailable because a scheduler node runs release 0.2.0 or earlier. Upgrade all scheduler nodes.");
+        try
+        {
+            Task pending;
+            lock (gate) pending = last;
+            await pending.WaitAsync(FlushTimeout, clock, cancel);
+        }
+        catch (TimeoutException e)
+        {
+            throw new SchedulerUnavailableException("This node's latest changes are not in the change log yet, which is not responding. Try again.", e);
+        }
+
+        return await store.AskAsync(question, cancel);
+    }
+
+    public void Dispose() => isDisposed = true;
+
+    private static ChangeUpdate Merge(IEnumerable<ChangeUpdate> updates) => new(updates.Last().Header)
+    {
+        Steps = [.. updates.SelectMany(update => update.Steps)],
+        Withdrawn = [.. updates.SelectMany(update => update.Withdrawn)],
+        Reverted = [.. updates.SelectMany(update => update.Reverted)],
+        Doing = updates.LastOrDefault(update => update.Doing is not null)?.Doing,
+    };
+
+    private Task Enqueue(ChangeUpdate update)
+    {
+        var (bytes, isSupported) = (update.Bytes, store.IsSupported);
+        lock (gate)
+        {
+            var isKept = isSupported && queuedBytes + bytes <= MaxQueuedBytes;
+            if (isKept) Append(update, bytes);
+            else if (!hasGap) NoteGap(isSupported);
+            if (!isSending) _ = Task.Run(SendAllAsync);
+            isSending = true;
+            return isKept ? last : Task.CompletedTask;
+        }
+    }
+
+    private void Append(ChangeUpdate update, int bytes)
+    {
+        var stored = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        queue.Enqueue((update, bytes, stored));
+        (queuedBytes, last) = (queuedBytes + bytes, stored.Task);
+    }
+
+    private void NoteGap(bool isSupported)
+    {
+        hasGap = true;
+        log.LogWarning(
+            "Changes are not recorded and cannot be undone, because {Reason}.",
+            isSupported ? "the change log is not responding" : "a scheduler node runs release 0.2.0 or earlier");
+    }
+
+    private async Task SendAllAsync()
+    {
+        while (NextBatch() is var (batch, count))
+        {
+            if (!await TrySendAsync(batch))
+            {
+                await Task.Delay(RetryAfter, clock);
+                continue;
+            }
+
+            lock (gate)
+            {
+                for (var i = 0; i < count; i++)
+                {
+                    var (_, bytes, stored) = queue.Dequeue();
+                    queuedBytes -= bytes;
+                    stored.SetResult();
+                }
+
+                // The gap is behind everything that was queued, so every batch carries it until the queue is empty.
+                if (batch.HasGap && queue.Count == 0) hasGap = false;
+                isFailing = false;
+            }
+        }
+    }
+
+    private (RecordChanges Batch, int Count)? NextBatch()
+    {
+        lock (gate)
+        {
+            isSending = !isDisposed && (queue.Count > 0 || hasGap);
+            if (!isSending) return null;
+            var taken = MessageBudget.Take(queue.Take(MaxBatch), queued => queued.Bytes, MessageSize.BatchBytes);
+            // A report of an undo stays apart: merged, one run's claim could replace another's result.
+            var groups = taken.Select(queued => queued.Update).Index().GroupBy(one => (one.Item.Header.Id, one.Item.Undoing is null ? -1 : one.Index), one => one.Item);
+            return (new RecordChanges([.. groups.Select(group => group.Count() == 1 ? group.First() : Merge(group))], hasGap), taken.Length);
+        }
+    }
+
+    private async Task<bool> TrySendAsync(RecordChanges batch)
+    {
+        try
+        {
+            if (!store.IsSupported) return false;
+            await store.AskAsync(batch, CancellationToken.None);
+            return true;
+        }
+        catch (Exception e)
+        {
+            if (!isDisposed) log.LogWarning("Could not record changes for undo; retrying. {Reason}", e.Message);
+            isFailing = true;
+            return false;
+        }
+    }
+}

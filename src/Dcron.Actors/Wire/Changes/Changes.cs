@@ -1,0 +1,44 @@
+using Dcron.Core.Changes;
+using static Dcron.Actors.Wire.Values;
+
+namespace Dcron.Actors.Wire;
+
+// The change log for undo.
+internal static partial class WireMapper
+{
+    public static partial Proto.RecordChanges ToProto(this RecordChanges model);
+
+    public static partial RecordChanges ToCore(this Proto.RecordChanges proto);
+
+    public static partial Proto.ListChanges ToProto(this ListChanges model);
+
+    public static partial ListChanges ToCore(this Proto.ListChanges proto);
+
+    public static partial Proto.FindChange ToProto(this FindChange model);
+
+    public static partial FindChange ToCore(this Proto.FindChange proto);
+
+    public static partial Proto.ChangeAnswer ToProto(this ChangeAnswer model);
+
+    public static partial ChangeAnswer ToCore(this Proto.ChangeAnswer proto);
+
+    public static partial Proto.ChangeEntry ToProto(this ChangeEntry model);
+
+    public static partial ChangeEntry ToCore(this Proto.ChangeEntry proto);
+
+    public static partial Proto.ChangeSnapshot ToProto(this ChangeSnapshot model);
+
+    public static partial ChangeSnapshot ToCore(this Proto.ChangeSnapshot proto);
+
+    private static int Convert(StepTarget word) => (int)word;
+
+    private static StepTarget ToStepTarget(int number) => Known((StepTarget)number);
+
+    private static int Convert(StepAction word) => (int)word;
+
+    private static StepAction ToStepAction(int number) => Known((StepAction)number);
+
+    private static int Convert(StepState word) => (int)word;
+
+    private static StepState ToStepState(int number) => Known((StepState)number);
+}

@@ -1,0 +1,77 @@
+using Dcron.Actors.Protocol;
+using Dcron.Core.Calendars;
+using Dcron.Core.Changes;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+using Dcron.Core.Rules;
+
+namespace Dcron.Application.Access;
+
+// Every interface sends its commands through this client, so this is the one place that records them for undo.
+public sealed partial class GuardedClient
+{
+    /// <summary>A client whose commands are undone together.</summary>
+    public GuardedClient AsOneChange() => RecordedBy(recorder?.AsOneChange());
+
+    /// <param name="other">Null: its commands are not recorded.</param>
+    internal GuardedClient RecordedBy(ChangeRecorder? other) => new(whole, allJobs, jobs, access, other) { simulation = simulation, snapshot = snapshot };
+
+    private async Task<JobReply> SendRecordedAsync(JobCommand command, JobView? known, CancellationToken cancel)
+    {
+        Func<Task<JobReply>> send = () => whole.SendAsync(command, cancel);
+        if (recorder is null || command is not (JobCommand.Put or JobCommand.Delete or JobCommand.Pause or JobCommand.Resume)) return await send();
+        var (present, isRead) = (known, true);
+        try
+        {
+            if (command is not JobCommand.Put { Expected.Revision: 0 }) present ??= await whole.FindJobAsync(command.Job, cancel);
+        }
+        catch (SchedulerUnavailableException e) when (e.InnerException is null)
+        {
+            // No timeout: the job is too large for an answer, and must still be open to changes.
+            isRead = false;
+        }
+
+        var expected = isRead ? RecordedStep.Expected(command, present) : [];
+        return await recorder.RecordAsync(expected, send, reply => RecordedStep.Actual(command, present, expected, reply));
+    }
+
+    private async Task<CalendarReply> SendRecordedAsync(CalendarCommand command, CancellationToken cancel)
+    {
+        if (recorder is null) return await whole.SendAsync(command, cancel);
+        var before = await whole.FindCalendarAsync(command.Calendar, cancel);
+        var decision = CalendarRules.Decide(CalendarCatalogue.Of(0, before is null ? [] : [before]), command);
+        var steps = decision.Change == JobChange.None ? [] : RecordedStep.OfCalendar(command.Calendar, before, decision.Put);
+        return await recorder.RecordAsync(
+            steps, () => whole.SendAsync(command, cancel), reply => reply is CalendarReply.Accepted { Change: not JobChange.None } ? steps : []);
+    }
+
+    private async Task<PauseAnswer> SendRecordedAsync(SetPause pause, CancellationToken cancel)
+    {
+        if (recorder is null) return await whole.PauseJobsAsync(pause, cancel);
+        var before = new PauseRules(0, await whole.ListPausesAsync(cancel)).Find(PauseRule.IdOf(pause.Label));
+        var steps = RecordedStep.OfLabelPause(pause.Label, Holds.Of(before), new Pause(default, pause.Reason) { By = pause.By, Until = pause.Until });
+        return await recorder.RecordAsync(steps, () => whole.PauseJobsAsync(pause, cancel), answer => answer.Change == JobChange.None ? [] : steps);
+    }
+
+    private async Task<PauseAnswer> LiftRecordedAsync(string id, CancellationToken cancel)
+    {
+        if (recorder is null) return await whole.LiftPauseAsync(id, cancel);
+        var before = new PauseRules(0, await whole.ListPausesAsync(cancel)).Find(id);
+        return await recorder.RecordAsync(Lifted(before), () => whole.LiftPauseAsync(id, cancel), answer => Lifted(answer.Rule));
+
+        static IReadOnlyList<RecordedStep> Lifted(PauseRule? rule) => RecordedStep.OfLabelPause(rule?.Label, Holds.Of(rule), null);
+    }
+
+    private Task<DrainAnswer> SendRecordedAsync(DrainNode drain, Drain? before, CancellationToken cancel)
+    {
+        var steps = RecordedStep.OfDrain(drain.Node, Holds.Of(before), new Pause(default, drain.Reason) { By = drain.By });
+        return recorder?.RecordAsync(steps, () => whole.DrainNodeAsync(drain, cancel), answer => answer.Change == JobChange.None ? [] : steps)
+            ?? whole.DrainNodeAsync(drain, cancel);
+    }
+
+    // The list of nodes lags behind drains, so only the answer tells what was there.
+    private Task<DrainAnswer> UndrainRecordedAsync(string node, CancellationToken cancel) =>
+        recorder?.RecordAsync([], () => whole.UndrainNodeAsync(node, cancel), answer => RecordedStep.OfDrain(node, Holds.Of(answer.Drain), null))
+        ?? whole.UndrainNodeAsync(node, cancel);
+}

@@ -1,0 +1,157 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Changes;
+using Dcron.Actors.Projection;
+using Dcron.Application.Access;
+using Dcron.Application.Errors;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Calendars;
+using Dcron.Core.Changes;
+using Dcron.Core.Identity;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Application.Changes;
+
+/// <summary>Lists and reverts the cluster's recorded changes for one caller. Each reverting command is authorized and audited like any other.</summary>
+public sealed class UndoService(GuardedClient client, IJobProjection jobs, CallerContext access, ChangeLog log, RunningChanges running, TimeProvider clock)
+{
+    private const string ReasonWithheld = "it was not reverted; preview the undo to see why";
+
+    private static readonly TimeSpan PollEvery = TimeSpan.FromMilliseconds(250);
+
+    private Caller Caller => access.Demand(Right.Operate);
+
+    /// <summary>The changes of callers whose permissions do not exceed this caller's, newest first.</summary>
+    public async Task<ImmutableArray<ChangeSummary>> ListAsync(int limit, CancellationToken cancel) =>
+        (await log.AskAsync(new ListChanges(Caller, limit), cancel)).Changes;
+
+    /// <param name="id"><see cref="FindChange.Latest"/>: the caller's newest change that is not fully undone.</param>
+    /// <exception cref="RefusalException">There is none, or it cannot be undone.</exception>
+    public async Task<ChangeSummary> FindAsync(string id, CancellationToken cancel)
+    {
+        var (change, isLatest) = (Only(await log.AskAsync(new FindChange(Caller, id), cancel), id), id == FindChange.Latest);
+        if (isLatest && change.PrecedesGap)
+            throw new RefusalException(
+                ProblemKind.Refused,
+                "Your latest change is unknown, because some changes were not recorded during an upgrade or an outage. "
+                + $"Your last recorded change is '{change.Title}'. To undo it, run 'dcron change undo {change.Header.Id}'.");
+        if (change.IsTooLarge)
+            throw new RefusalException(
+                ProblemKind.Refused,
+                $"'{change.Title}' cannot be undone because its record exceeded {ChangeHistory.MaxChangeBytes >> 20} MiB. "
+                + "Use job revisions or the trash. To undo an earlier change, pass its ID from 'dcron change list'.");
+        return change;
+    }
+
+    /// <summary>What an undo would send now. Its conflicts are in <see cref="Proposal.LeftOut"/>.</summary>
+    public async Task<Proposal> ProposeAsync(ChangeSummary change, CancellationToken cancel)
+    {
+        var (items, picture) = (await ReadItemsAsync(change.Header.Id, cancel), await jobs.FreshAsync(cancel));
+        var (steps, conflicts) = (new List<ChangeStep>(), new List<Remark>());
+        foreach (var item in items)
+        {
+            var reversal = await PlanAsync(item, job => Task.FromResult(picture.Find(job)), cancel);
+            if (reversal.Step is { } step) steps.Add(step);
+            if (reversal.Conflict is { } why) conflicts.Add(new Remark(item.Thing, why) { IsPartial = reversal.Step is not null });
+        }
+
+        return new Proposal($"Undo: {change.Title}", [.. steps]) { IsUndo = true, LeftOut = [.. conflicts] };
+    }
+
+    /// <summary>
+    /// Completes when the undo has begun. A bulk change is stopped first if this node is making it, and awaited otherwise.
+    /// Callers who ask at the same time, through any nodes, get the result of one undo.
+    /// </summary>
+    public async Task<RunningChange> UndoAsync(string id, CancellationToken cancel)
+    {
+        var change = await FindAsync(id, cancel);
+        (id, var runId, var sawOtherUndo) = (change.Header.Id, ChangeRecorder.NewId(), false);
+        while (change.Undoing?.RunId != runId)
+        {
+            if (running.Find(id) is { } local)
+            {
+                if (local.IsUndo) return local;
+                local.Run.Stop();
+                await local.Ended.WaitAsync(cancel);
+            }
+            else if (change.IsRunning)
+            {
+                sawOtherUndo |= change.Undoing is not null;
+                await Task.Delay(PollEvery, clock, cancel);
+            }
+            else if (!change.CanUndo || (sawOtherUndo && change.Undoing is { IsOver: true }))
+            {
+                return new RunningChange(IsUndo: true, ChangeRun.None, Task.FromResult(change));
+            }
+            else
+            {
+                // A claim that is left unused would block the change until its lease ends.
+                cancel = CancellationToken.None;
+                await log.AddAsync(new ChangeUpdate(change.Header) { Undoing = new ChangeProgress(runId, change.PendingItems) });
+            }
+
+            change = await FindAsync(id, cancel);
+        }
+
+        return Begin(change, runId, await ReadItemsAsync(id, cancel));
+    }
+
+    private static ChangeSummary Only(ChangeAnswer answer, string id) => answer.Changes is [var change] ? change : throw new RefusalException(
+        ProblemKind.ChangeNotFound,
+        (id == FindChange.Latest ? "You have no change to undo." : $"Change '{Excerpt.Of(id)}' was not found.")
+        + $" Changes are kept for up to {ChangeHistory.MaxAge.Days} days. See 'dcron change list'.");
+
+    private RunningChange Begin(ChangeSummary change, string runId, ImmutableArray<ChangedItem> items)
+    {
+        // A refusal may name jobs outside the labels of the change's author, who can read what is stored.
+        var isWider = !change.Header.Caller.Covers(Caller.Labels);
+        var executor = new StepExecutor(client.RecordedBy(null), clock, isUndo: true);
+        var run = new ChangeRun(items.Length, i => items[i].Thing, i => RevertAsync(change.Header, items[i], executor), i => items[i].Phase);
+        return running.Follow(change.Header.Id, isUndo: true, run, Report, progress => change with
+        {
+            Undoing = progress with { RunId = runId },
+            PendingItems = progress.Count - progress.Done,
+            IsPartlyReverted = change.IsPartlyReverted || progress.Done > 0 || progress.Refused.Any(remark => remark.IsPartial),
+            IsRunning = false,
+        });
+
+        ChangeUpdate Report(ChangeProgress progress)
+        {
+            var stored = progress.Abridged() with { RunId = runId };
+            if (isWider) stored = stored with { Refused = [.. stored.Refused.Select(remark => remark with { Text = ReasonWithheld })] };
+            return new ChangeUpdate(change.Header) { Undoing = stored };
+        }
+    }
+
+    private Task<StepResult> RevertAsync(ChangeHeader header, ChangedItem item, StepExecutor executor) => StepResult.CatchAsync(async () =>
+    {
+        var reversal = await PlanAsync(item, job => client.FindToChangeAsync(job, "job.put", CancellationToken.None), CancellationToken.None);
+        var result = reversal.Step is { } step ? await executor.TakeAsync(step) : StepResult.Done;
+        if (result.Refusal is not null) return result;
+        if (reversal.Conflict is { } why) return result with { Refusal = why, IsPartial = reversal.Step is not null };
+        // The final report is queued behind this, and is awaited.
+        _ = log.AddAsync(new ChangeUpdate(header) { Reverted = [.. item.Steps.Select(recorded => recorded.Id)] });
+        return result;
+    });
+
+    private async Task<Reversal> PlanAsync(ChangedItem item, Func<JobId, Task<JobView?>> findJob, CancellationToken cancel) => item.Target switch
+    {
+        StepTarget.Job => item.Revert((await findJob(JobId.Of(item.Name)))?.Definition),
+        StepTarget.Calendar => item.Revert(await client.FindCalendarAsync(CalendarId.Of(item.Name), cancel)),
+        _ => item.RevertHold(),
+    };
+
+    private async Task<ImmutableArray<ChangedItem>> ReadItemsAsync(string id, CancellationToken cancel)
+    {
+        var (steps, from) = (new List<RecordedStep>(), 0);
+        do
+        {
+            var page = await log.AskAsync(new FindChange(Caller, id, WithSteps: true, from), cancel);
+            Only(page, id);
+            steps.AddRange(page.Steps);
+            from = page.Next;
+        }
+        while (from > 0);
+
+        return ChangedItem.Of(steps);
+    }
+}

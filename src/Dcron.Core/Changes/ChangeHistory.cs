@@ -1,0 +1,95 @@
+using Dcron.Core.Identity;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>The cluster's recent changes, as a function of the journal entries that were applied. Not thread-safe.</summary>
+public sealed class ChangeHistory
+{
+    public const int MaxChanges = 1000;
+    public const int MaxBytes = 32 * 1024 * 1024;
+    public const int MaxChangeBytes = MaxBytes / 2;
+    public const int PageBytes = 512 * 1024;
+
+    public static readonly TimeSpan MaxAge = TimeSpan.FromDays(7);
+
+    /// <summary>A bulk change or undo whose node has not reported for this long counts as interrupted.</summary>
+    public static readonly TimeSpan Lease = TimeSpan.FromSeconds(30);
+
+    private static readonly TimeSpan ClockTolerance = TimeSpan.FromSeconds(1);
+
+    // Oldest first.
+    private readonly List<StoredChange> changes = [];
+
+    public ChangeHistory()
+    {
+    }
+
+    public ChangeHistory(ChangeSnapshot snapshot)
+    {
+        Term = snapshot.Term;
+        changes.AddRange(snapshot.Changes.Select(saved => new StoredChange(saved)));
+    }
+
+    /// <summary>The scheduler term of the latest entry.</summary>
+    public long Term { get; private set; }
+
+    public int Bytes => changes.Sum(change => change.Bytes);
+
+    public ChangeSnapshot Save() => new(Term, [.. changes.Select(change => change.Save())]);
+
+    public void Apply(ChangeEntry entry)
+    {
+        Term = entry.Term;
+        foreach (var update in entry.Updates) Apply(update, entry.At);
+        if (entry.HasGap) changes.ForEach(change => change.MarkGap());
+        changes.RemoveAll(change => IsExpired(change, entry.At));
+        while (changes.Count > MaxChanges) Evict(_ => 1);
+        while (changes.Count > 1 && Bytes > MaxBytes) Evict(change => change.Bytes);
+    }
+
+    public ChangeAnswer List(ListChanges asked, DateTimeOffset now) =>
+        new([.. VisibleTo(asked.Caller, now).Take(asked.Limit).Select(change => change.Summarize(now))]);
+
+    public ChangeAnswer Find(FindChange asked, DateTimeOffset now)
+    {
+        var found = VisibleTo(asked.Caller, now).FirstOrDefault(change => asked.Id == FindChange.Latest
+            ? change.Header.Caller.Subject == asked.Caller.Subject && change.Summarize(now) is { PendingItems: > 0 } or { IsTooLarge: true } or { IsRunning: true }
+            : change.Header.Id == asked.Id);
+        if (found is null) return new ChangeAnswer([]);
+        var (page, bytes, next) = (new List<RecordedStep>(), 0, asked.WithSteps ? asked.From : found.Steps.Count);
+        for (; next < found.Steps.Count; next++)
+        {
+            if (found.Steps[next] is not { State: StepState.Applied } step) continue;
+            if ((bytes += step.Bytes) > PageBytes && page.Count > 0) break;
+            page.Add(step);
+        }
+
+        return new ChangeAnswer([found.Summarize(now)]) { Steps = [.. page], Next = next < found.Steps.Count ? next : 0 };
+    }
+
+    private static bool IsExpired(StoredChange change, DateTimeOffset now) => now - change.LastStepAt > MaxAge;
+
+    private IEnumerable<StoredChange> VisibleTo(Caller caller, DateTimeOffset now) =>
+        Enumerable.Reverse(changes).Where(change => caller.Covers(change.Header.Caller) && !IsExpired(change, now));
+
+    private void Apply(ChangeUpdate update, DateTimeOffset now)
+    {
+        var (header, position) = (update.Header, changes.FindLastIndex(one => one.Header.Id == update.Header.Id));
+        var change = position >= 0 ? changes[position] : new StoredChange(new SavedChange(new ChangeSummary(header), [], header.At, now));
+        // Who may see a change depends on its author's permissions, so nobody else may add to it.
+        var author = change.Header.Caller;
+        if (author.Subject != header.Caller.Subject || !author.Covers(header.Caller) || !header.Caller.Covers(author)) return;
+        change.Apply(update, now);
+        if (position >= 0 && update.Steps.IsEmpty && !change.IsEmpty) return;
+        if (position >= 0) changes.RemoveAt(position);
+        // The order of arrival is exact whatever the nodes' clocks say. Only an update that a failure has delayed is placed by its time.
+        if (!change.IsEmpty) changes.Insert(changes.FindLastIndex(one => one.LastStepAt <= change.LastStepAt + ClockTolerance) + 1, change);
+    }
+
+    // The caller who uses most makes room, so nobody displaces another's undo. Tokens have their creator's subject, so more tokens give no more room.
+    private void Evict(Func<StoredChange, int> size)
+    {
+        var shares = changes.GroupBy(change => change.Header.Caller.Subject, StringComparer.Ordinal);
+        changes.Remove(shares.OrderByDescending(share => share.Sum(size)).Select(share => share.First()).First(oldest => oldest != changes[^1]));
+    }
+}

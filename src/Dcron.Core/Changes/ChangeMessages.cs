@@ -1,0 +1,59 @@
+using System.Collections.Immutable;
+using Dcron.Core.Identity;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>Adds to one change, and creates it if needed. It is safe to repeat.</summary>
+public sealed record ChangeUpdate(ChangeHeader Header)
+{
+    public ImmutableArray<RecordedStep> Steps { get; init; } = [];
+
+    /// <summary>The ids of steps whose command changed nothing.</summary>
+    public ImmutableArray<long> Withdrawn { get; init; } = [];
+
+    /// <summary>The ids of steps that an undo has reverted.</summary>
+    public ImmutableArray<long> Reverted { get; init; } = [];
+
+    public ChangeProgress? Doing { get; init; }
+
+    /// <summary>The first report of a run claims the undo. It is ignored while another run holds the claim.</summary>
+    public ChangeProgress? Undoing { get; init; }
+
+    /// <summary>An estimate of its encoded size.</summary>
+    public int Bytes => 256 + Steps.Sum(step => step.Bytes) + (10 * (Withdrawn.Length + Reverted.Length)) + (Doing?.Bytes ?? 0) + (Undoing?.Bytes ?? 0);
+}
+
+/// <summary>API node to the change log. Answered by a <see cref="ChangeAnswer"/>.</summary>
+public abstract record ChangeQuestion;
+
+/// <summary>Answered once it is durable.</summary>
+/// <param name="HasGap">The node had to discard updates.</param>
+public sealed record RecordChanges(ImmutableArray<ChangeUpdate> Updates, bool HasGap) : ChangeQuestion;
+
+/// <summary>The changes of callers whose permissions do not exceed this caller's, newest first.</summary>
+public sealed record ListChanges(Caller Caller, int Limit) : ChangeQuestion;
+
+/// <param name="Id"><see cref="Latest"/>: the caller's newest change that is not fully undone.</param>
+/// <param name="From">Where the page of steps begins: zero, or the <see cref="ChangeAnswer.Next"/> of the previous page.</param>
+public sealed record FindChange(Caller Caller, string Id, bool WithSteps = false, int From = 0) : ChangeQuestion
+{
+    public const string Latest = "latest";
+}
+
+public sealed record ChangeAnswer(ImmutableArray<ChangeSummary> Changes)
+{
+    /// <summary>A page of the steps that are not reverted yet.</summary>
+    public ImmutableArray<RecordedStep> Steps { get; init; } = [];
+
+    /// <summary>Zero: this is the last page.</summary>
+    public int Next { get; init; }
+}
+
+/// <summary>A journal entry of the change log.</summary>
+/// <param name="HasGap">Changes that were made up to now may be missing.</param>
+public sealed record ChangeEntry(long Term, DateTimeOffset At, ImmutableArray<ChangeUpdate> Updates, bool HasGap);
+
+/// <param name="Changes">Oldest first.</param>
+public sealed record ChangeSnapshot(long Term, ImmutableArray<SavedChange> Changes);
+
+public sealed record SavedChange(ChangeSummary Summary, ImmutableArray<RecordedStep> Steps, DateTimeOffset LastStepAt, DateTimeOffset ReportedAt);

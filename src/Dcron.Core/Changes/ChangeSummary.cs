@@ -1,0 +1,84 @@
+using System.Collections.Immutable;
+using Dcron.Core.Identity;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>Identifies a change and its author.</summary>
+/// <param name="By">Empty: not said.</param>
+/// <param name="Title">Empty: it is derived from the steps.</param>
+public sealed record ChangeHeader(string Id, Caller Caller, string By, DateTimeOffset At, string Title = "");
+
+/// <summary>How far a bulk change or an undo is.</summary>
+/// <param name="RunId">Tells one undo from another that a second node has begun.</param>
+public sealed record ChangeProgress(string RunId, int Count)
+{
+    public const int MaxStoredRemarks = 50;
+
+    /// <summary>Less than <see cref="Count"/> at the end, if it was stopped.</summary>
+    public int Answered { get; init; }
+
+    public int Done { get; init; }
+
+    public bool IsOver { get; init; }
+
+    public ImmutableArray<Remark> Refused { get; init; } = [];
+
+    public ImmutableArray<Remark> LeftOut { get; init; } = [];
+
+    public ImmutableArray<string> Unreached { get; init; } = [];
+
+    public int Bytes => 64 + (3 * (Refused.Concat(LeftOut).Sum(remark => 8 + remark.Thing.Length + remark.Text.Length) + Unreached.Sum(node => node.Length)));
+
+    /// <summary>As it is stored. The request that made it gets the full lists.</summary>
+    public ChangeProgress Abridged() => this with { Refused = Abridge(Refused), LeftOut = Abridge(LeftOut), Unreached = [.. Unreached.Take(MaxStoredRemarks)] };
+
+    private static ImmutableArray<Remark> Abridge(ImmutableArray<Remark> remarks) =>
+        [.. remarks.Take(MaxStoredRemarks).Select(remark => remark with { Text = Excerpt.Within(remark.Text, 300) })];
+}
+
+/// <summary>A recorded change without its steps. It holds no values of job definitions.</summary>
+public sealed record ChangeSummary(ChangeHeader Header)
+{
+    public string Title { get; init; } = Header.Title;
+
+    /// <summary>The number of jobs, calendars, pauses and drains that it changed.</summary>
+    public int Items { get; init; }
+
+    /// <summary>The items that are not reverted yet.</summary>
+    public int PendingItems { get; init; }
+
+    /// <summary>The names of the first few items.</summary>
+    public ImmutableArray<string> Examples { get; init; } = [];
+
+    public bool IsAboutJobs { get; init; }
+
+    /// <summary>Its steps exceeded <see cref="ChangeHistory.MaxChangeBytes"/> and were discarded.</summary>
+    public bool IsTooLarge { get; init; }
+
+    /// <summary>Later changes may be missing from the log, so this one is not known to be its author's latest.</summary>
+    public bool PrecedesGap { get; init; }
+
+    public bool IsPartlyReverted { get; init; }
+
+    /// <summary>Null: it is no bulk change.</summary>
+    public ChangeProgress? Doing { get; init; }
+
+    /// <summary>The latest attempt; null: there has been none.</summary>
+    public ChangeProgress? Undoing { get; init; }
+
+    /// <summary>A node is making or undoing it, and has reported within <see cref="ChangeHistory.Lease"/>.</summary>
+    public bool IsRunning { get; init; }
+
+    public ChangeProgress Latest => Undoing ?? Doing ?? new ChangeProgress("", Items) { Answered = Items, Done = Items, IsOver = true };
+
+    public bool CanUndo => !IsRunning && PendingItems > 0;
+
+    /// <summary>The word that the API reports.</summary>
+    public string State => (Undoing, IsRunning) switch
+    {
+        (null, true) => "doing",
+        (null, false) => Latest.Done == Latest.Count ? "done" : Latest is { Done: 0, IsOver: true } ? "not done" : "partly done",
+        (_, true) => "undoing",
+        _ => PendingItems == 0 ? "undone" : IsPartlyReverted ? "partly undone" : "not undone",
+    };
+}

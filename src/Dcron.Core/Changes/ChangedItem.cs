@@ -1,0 +1,147 @@
+using System.Collections.Immutable;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>How to revert one item.</summary>
+/// <param name="Step">Null: there is nothing that can or must be sent.</param>
+/// <param name="Conflict">What stays as it is, and why. It names fields but never their values. Null: all of it is reverted.</param>
+public sealed record Reversal(ChangeStep? Step, string? Conflict = null);
+
+/// <summary>One job, calendar, pause or drain with its steps in one change, oldest first. It is the unit of an undo.</summary>
+public sealed record ChangedItem(StepTarget Target, string Name, ImmutableArray<RecordedStep> Steps)
+{
+    private const string NotKnown = "its earlier state was not recorded, because it was too large or was changed by two requests at once";
+
+    private delegate bool Reader<T>(JsonElement root, out T? document, out IReadOnlyList<Problem> problems);
+
+    /// <summary>The same text as <see cref="ChangeStep.Thing"/>.</summary>
+    public string Thing => Target switch
+    {
+        StepTarget.Calendar => $"calendar {Name}",
+        StepTarget.NodeDrain => $"node {Name}",
+        StepTarget.LabelPause => Name.Length == 0 ? "all jobs" : $"all jobs with label {Name}",
+        _ => Name,
+    };
+
+    public bool IsJob => Target is StepTarget.Job or StepTarget.JobPause;
+
+    /// <summary>Items are reverted in this order: a calendar must exist for as long as jobs name it, and a job before it is paused.</summary>
+    public int Phase => Target switch { StepTarget.Calendar => IsNew ? 3 : 0, StepTarget.Job => 1, _ => 2 };
+
+    public string Verb => (Target, Steps[^1].Action) switch
+    {
+        (StepTarget.Job or StepTarget.Calendar, StepAction.Deleted) => "Delete",
+        (StepTarget.Calendar, _) => "Save",
+        (StepTarget.Job, _) => Steps[0].Action switch { StepAction.Created => "Create", StepAction.Restored => "Restore", _ => "Edit" },
+        (_, StepAction.Unknown) => "Change",
+        (StepTarget.NodeDrain, var action) => action == StepAction.Deleted ? "Undrain" : "Drain",
+        (_, var action) => action == StepAction.Deleted ? "Resume" : "Pause",
+    };
+
+    private bool IsNew => Steps[0].Action is StepAction.Created or StepAction.Restored;
+
+    private IEnumerable<RecordedStep> OwnSteps => Steps.Where(step => step.Target == Target);
+
+    /// <summary>Groups steps, in the order of their undo.</summary>
+    public static ImmutableArray<ChangedItem> Of(IEnumerable<RecordedStep> steps)
+    {
+        var created = new HashSet<string>(StringComparer.Ordinal);
+        // The pause of a new job goes with the job. As an item of its own, it would resume a job whose deletion is refused.
+        var groups = steps.GroupBy(step =>
+        {
+            if (step is { Target: StepTarget.Job, Action: StepAction.Created or StepAction.Restored }) created.Add(step.Name);
+            return (Target: step.Target == StepTarget.JobPause && created.Contains(step.Name) ? StepTarget.Job : step.Target, step.Name);
+        });
+        return [.. groups.Select(group => new ChangedItem(group.Key.Target, group.Key.Name, [.. group])).OrderBy(item => item.Phase)];
+    }
+
+    /// <summary>A title such as <c>Delete 3 jobs</c>.</summary>
+    public static string TitleOf(IReadOnlyList<ChangedItem> items)
+    {
+        var verb = items.Select(item => item.Verb).Distinct().ToList() is [var only] ? only : "Change";
+        var things = items.Select(item => item.Thing).Distinct().ToList();
+        return things is [var one] ? $"{verb} {one}" : $"{verb} {things.Count:N0} {(items.All(item => item.IsJob) ? "jobs" : "items")}";
+    }
+
+    /// <param name="present">Null: there is no such job.</param>
+    public Reversal Revert(JobDefinition? present)
+    {
+        var name = JobId.Of(Name);
+        var (wanted, conflict) = Revert(present, JobDocument.ToJson, (JsonElement root, out JobDefinition? job, out IReadOnlyList<Problem> problems) =>
+            JobDocument.TryRead(root, name, out job, out problems));
+        if (Equals(wanted, present)) return new Reversal(null, conflict);
+        var deletion = present is null ? OwnSteps.LastOrDefault(step => step.Action == StepAction.Deleted) : null;
+        var pause = deletion is null ? null : RecordedStep.ReadPause(JsonNode.Parse(deletion.Data)!["pause"]);
+        return new Reversal(new ChangeStep.Job(name, present, wanted) { Paused = pause }, conflict);
+    }
+
+    /// <param name="present">Null: there is no such calendar.</param>
+    public Reversal Revert(CalendarDefinition? present)
+    {
+        var name = CalendarId.Of(Name);
+        var (wanted, conflict) = Revert(
+            present, CalendarDocument.ToJson, (JsonElement root, out CalendarDefinition? calendar, out IReadOnlyList<Problem> problems) =>
+                CalendarDocument.TryRead(root, name, out calendar, out problems));
+        return new Reversal(Equals(wanted, present) ? null : new ChangeStep.Calendar(name, present, wanted), conflict);
+    }
+
+    /// <summary>For a pause or drain. Its step is compared with the present state when it is taken.</summary>
+    public Reversal RevertHold()
+    {
+        if (Steps.Any(step => step.Action == StepAction.Unknown)) return new Reversal(null, NotKnown);
+        var first = JsonNode.Parse(Steps[0].Data)!;
+        var (earlier, made) = (RecordedStep.ReadPause(first["before"]), RecordedStep.ReadPause(JsonNode.Parse(Steps[^1].Data)!["after"]));
+        ChangeStep.Hold hold = Target switch
+        {
+            StepTarget.JobPause => new ChangeStep.JobPause(JobId.Of(Name), earlier),
+            StepTarget.NodeDrain => new ChangeStep.NodeDrain(Name, earlier),
+            _ => new ChangeStep.LabelPause(first["label"] is { } label ? new JobLabel((string)label[0]!, (string)label[1]!) : null, earlier),
+        };
+        return new Reversal(earlier == made ? null : hold with { Before = made });
+    }
+
+    private (T? Wanted, string? Conflict) Revert<T>(T? present, Func<T, string> write, Reader<T> read)
+        where T : class
+    {
+        var (state, kept) = (present, new List<string>());
+        foreach (var step in OwnSteps.Reverse())
+        {
+            switch (step.Action)
+            {
+                case StepAction.Created or StepAction.Restored:
+                    if (state is not null && RecordedStep.HashOf(write(state)) != step.Data)
+                        return (present, "it was edited later, so it is not deleted; undo that edit first");
+                    state = null;
+                    break;
+                case StepAction.Deleted:
+                    if (!read(JsonElement.Parse(step.Data).GetProperty("document"), out var deleted, out var problems))
+                        return (present, $"its recorded definition is no longer valid: see {FieldsOf(problems)}");
+                    if (state is not null && !state.Equals(deleted))
+                        return (present, $"another {(Target == StepTarget.Job ? "job" : "calendar")} with this name now exists");
+                    state = deleted;
+                    break;
+                case StepAction.Edited when state is null:
+                    return (present, "it has been deleted");
+                case StepAction.Edited:
+                    var (document, conflicts) = FieldPatch.Parse(step.Data).Revert(JsonNode.Parse(write(state))!.AsObject());
+                    kept.AddRange(conflicts);
+                    if (!read(JsonElement.Parse(document.ToJsonString()), out state, out problems))
+                        return (present, $"the old values are not valid together with a later edit: see {FieldsOf(problems)}");
+                    break;
+                default:
+                    return (present, NotKnown);
+            }
+        }
+
+        if (kept.Count == 0) return (state, null);
+        var rest = Equals(state, present) ? "" : "; other fields are reverted";
+        return (state, $"a later edit of {NameList.Some([.. kept.Distinct()])} is kept{rest}");
+    }
+
+    private static string FieldsOf(IReadOnlyList<Problem> problems) => NameList.Some([.. problems.Select(problem => problem.Field).Distinct()]);
+}

@@ -1,0 +1,16 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>Pauses and drains in the form that a <see cref="ChangeStep.Hold"/> compares. Null: there is none.</summary>
+public static class Holds
+{
+    /// <summary>The job's own pause, and not that of a label.</summary>
+    public static Pause? Of(JobView? job) => job?.Pause is { Rule: null } own ? own : null;
+
+    public static Pause? Of(PauseRule? rule) => rule is null ? null : new Pause(rule.At, rule.Reason) { By = rule.By, Until = rule.Until };
+
+    public static Pause? Of(Drain? drain) => drain is null ? null : new Pause(drain.At, drain.Reason) { By = drain.By };
+}

@@ -1,0 +1,147 @@
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using Dcron.Core.Calendars;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Changes;
+
+/// <summary>The numbers of this and the next two enums are stored: append only.</summary>
+public enum StepTarget
+{
+    Job = 1,
+    Calendar = 2,
+    JobPause = 3,
+    LabelPause = 4,
+    NodeDrain = 5,
+}
+
+public enum StepAction
+{
+    /// <summary>Also a pause or drain that is set or replaced.</summary>
+    Created = 1,
+    Edited = 2,
+    Deleted = 3,
+    Restored = 4,
+
+    /// <summary>It was changed, but its earlier state is not known.</summary>
+    Unknown = 5,
+}
+
+public enum StepState
+{
+    Applied = 1,
+    Reverted = 2,
+
+    /// <summary>It was recorded ahead of a command that then changed nothing.</summary>
+    Withdrawn = 3,
+}
+
+/// <summary>One command's effect as the change log stores it: only as much as an undo needs.</summary>
+/// <param name="Name">Of the job, calendar or node, or the label of a pause; empty for the pause of all jobs.</param>
+/// <param name="Data">A creation has a hash of the document, an edit its <see cref="FieldPatch"/>, and a deletion the document. It may hold secrets.</param>
+public sealed record RecordedStep(StepTarget Target, string Name, StepAction Action, string Data)
+{
+    /// <summary>A larger step is recorded as <see cref="StepAction.Unknown"/>, so that every step fits into a message.</summary>
+    public const int MaxBytes = 3 * 1024 * 1024;
+
+    private static readonly JsonSerializerOptions Compact = new() { Encoder = JobDocument.WriterOptions.Encoder };
+
+    /// <summary>Unique within its change, so that a repeated message adds nothing.</summary>
+    public long Id { get; init; }
+
+    public StepState State { get; init; } = StepState.Applied;
+
+    /// <summary>An upper bound of its encoded size.</summary>
+    public int Bytes => 48 + Encoding.UTF8.GetByteCount(Name) + Encoding.UTF8.GetByteCount(Data);
+
+    /// <summary>What a job command is expected to do to the job as it is now.</summary>
+    public static IReadOnlyList<RecordedStep> Expected(JobCommand command, JobView? present)
+    {
+        var (name, own) = (command.Job.Value, Holds.Of(present));
+        return (command, present) switch
+        {
+            (JobCommand.Put put, null) => [Created(put)],
+            (_, null) => [],
+            (JobCommand.Put { Expected: { } seen }, _) when seen == JobVersion.Absent => [],
+            (JobCommand.Put put, _) =>
+            [
+                .. OfDocument(StepTarget.Job, name, present.Definition, put.Definition, JobDocument.ToJson),
+                .. OfHold(StepTarget.JobPause, name, null, present.Pause is null ? put.Paused : null),
+            ],
+            (JobCommand.Delete, _) => [Deleted(StepTarget.Job, name, JobDocument.ToJson(present.Definition), own)],
+            (JobCommand.Pause asked, _) => OfHold(StepTarget.JobPause, name, own, new Pause(default, asked.Reason) { By = asked.By, Until = asked.Until }),
+            (JobCommand.Resume, _) => OfHold(StepTarget.JobPause, name, own, null),
+            _ => [],
+        };
+    }
+
+    /// <summary>What the command did. The reply's revision shows whether somebody edited the job after <paramref name="present"/> was read.</summary>
+    public static IReadOnlyList<RecordedStep> Actual(JobCommand command, JobView? present, IReadOnlyList<RecordedStep> expected, JobReply reply)
+    {
+        if (reply is not JobReply.Accepted { Change: not JobChange.None } accepted) return [];
+        if (command is JobCommand.Put put && accepted.Change == JobChange.Created)
+            return expected is [{ Target: StepTarget.Job, Action: StepAction.Created or StepAction.Restored }] ? expected : [Created(put)];
+        var isDefinition = command is JobCommand.Put or JobCommand.Delete;
+        var edits = command is JobCommand.Put ? expected.Count(step => step.Target == StepTarget.Job) : 0;
+        return expected.Count > 0 && (!isDefinition || accepted.Revision == present?.Revision + edits)
+            ? expected
+            : [new RecordedStep(isDefinition ? StepTarget.Job : StepTarget.JobPause, command.Job.Value, StepAction.Unknown, "")];
+    }
+
+    public static IReadOnlyList<RecordedStep> OfCalendar(CalendarId name, CalendarDefinition? before, CalendarDefinition? after) =>
+        OfDocument(StepTarget.Calendar, name.Value, before, after, CalendarDocument.ToJson);
+
+    /// <param name="label">Null: all jobs.</param>
+    public static IReadOnlyList<RecordedStep> OfLabelPause(JobLabel? label, Pause? before, Pause? after) =>
+        OfHold(StepTarget.LabelPause, label?.ToString() ?? "", before, after, label);
+
+    public static IReadOnlyList<RecordedStep> OfDrain(string node, Pause? before, Pause? after) => OfHold(StepTarget.NodeDrain, node, before, after);
+
+    internal static string HashOf(string document) => $"{StableHash.Of(document):x16}";
+
+    internal static Pause? ReadPause(JsonNode? pause) => pause is null ? null : new Pause(default, (string)pause["reason"]!)
+    {
+        By = (string)pause["by"]!,
+        Until = (long?)pause["until"] is { } until ? DateTimeOffset.FromUnixTimeMilliseconds(until) : null,
+        ByAdministrator = (bool)pause["byAdministrator"]!,
+    };
+
+    private static JsonObject? Write(Pause? pause) => pause is null ? null : new JsonObject
+    {
+        ["reason"] = pause.Reason,
+        ["by"] = pause.By,
+        ["until"] = pause.Until?.ToUnixTimeMilliseconds(),
+        ["byAdministrator"] = pause.ByAdministrator,
+    };
+
+    private static RecordedStep Created(JobCommand.Put put) =>
+        new(StepTarget.Job, put.Job.Value, put.Restores is null ? StepAction.Created : StepAction.Restored, HashOf(JobDocument.ToJson(put.Definition)));
+
+    // The trash cannot stand in for the document: it keeps no ephemeral jobs, and only one of each name.
+    private static RecordedStep Deleted(StepTarget target, string name, string document, Pause? pause) =>
+        Of(target, name, StepAction.Deleted, new JsonObject { ["document"] = JsonNode.Parse(document), ["pause"] = Write(pause) });
+
+    private static IReadOnlyList<RecordedStep> OfDocument<T>(StepTarget target, string name, T? before, T? after, Func<T, string> write)
+        where T : class
+    {
+        if (Equals(before, after)) return [];
+        if (before is null) return [new RecordedStep(target, name, StepAction.Created, HashOf(write(after!)))];
+        if (after is null) return [Deleted(target, name, write(before), pause: null)];
+        var patch = FieldPatch.Between(JsonNode.Parse(write(before))!.AsObject(), JsonNode.Parse(write(after))!.AsObject());
+        return [Of(target, name, StepAction.Edited, patch.ToJson())];
+    }
+
+    private static IReadOnlyList<RecordedStep> OfHold(StepTarget target, string name, Pause? before, Pause? after, JobLabel? label = null)
+    {
+        if ((before?.Reason, before?.By, before?.Until) == (after?.Reason, after?.By, after?.Until)) return [];
+        var data = new JsonObject { ["before"] = Write(before), ["after"] = Write(after) };
+        if (label is { } known) data["label"] = new JsonArray(known.Name, known.Value);
+        return [Of(target, name, after is null ? StepAction.Deleted : StepAction.Created, data)];
+    }
+
+    private static RecordedStep Of(StepTarget target, string name, StepAction action, JsonNode data) =>
+        new RecordedStep(target, name, action, data.ToJsonString(Compact)) is { Bytes: <= MaxBytes } step ? step : new(target, name, StepAction.Unknown, "");
+}

@@ -1,0 +1,99 @@
+namespace Dcron.Core.Changes;
+
+/// <summary>One change in the <see cref="ChangeHistory"/>. It is mutable, because a bulk change grows to thousands of steps in small updates.</summary>
+internal sealed class StoredChange
+{
+    private const int MaxExamples = 3;
+
+    private readonly List<RecordedStep> steps = [];
+    private readonly Dictionary<long, int> positions = [];
+    private ChangeSummary summary;
+    private bool isCounted;
+    private int stepBytes;
+    private int liveSteps;
+    private DateTimeOffset reportedAt;
+
+    public StoredChange(SavedChange saved)
+    {
+        (summary, LastStepAt, reportedAt) = (saved.Summary, saved.LastStepAt, saved.ReportedAt);
+        foreach (var step in saved.Steps) Add(step);
+    }
+
+    public ChangeHeader Header => summary.Header;
+
+    /// <summary>By the clock of the node that recorded it.</summary>
+    public DateTimeOffset LastStepAt { get; private set; }
+
+    /// <summary>A withdrawn step keeps its place, so that a position stays valid from one page to the next.</summary>
+    public IReadOnlyList<RecordedStep> Steps => steps;
+
+    public int Bytes => 256 + stepBytes + (summary.Doing?.Bytes ?? 0) + (summary.Undoing?.Bytes ?? 0);
+
+    /// <summary>None of its commands changed anything, and it has no result to show.</summary>
+    public bool IsEmpty => liveSteps == 0 && summary is { Doing: null, IsTooLarge: false };
+
+    public SavedChange Save() => new(summary, [.. steps], LastStepAt, reportedAt);
+
+    public void MarkGap() => summary = summary.PrecedesGap ? summary : summary with { PrecedesGap = true };
+
+    public ChangeSummary Summarize(DateTimeOffset now)
+    {
+        if (!isCounted && !summary.IsTooLarge) Count();
+        return summary with { IsRunning = (summary.Undoing ?? summary.Doing) is { IsOver: false } && now - reportedAt < ChangeHistory.Lease };
+    }
+
+    public void Apply(ChangeUpdate update, DateTimeOffset now)
+    {
+        if (!update.Steps.IsEmpty) (LastStepAt, summary) = (update.Header.At, summary with { PrecedesGap = false });
+        foreach (var step in update.Steps) Add(step);
+        foreach (var id in update.Withdrawn) Close(id, StepState.Withdrawn);
+        foreach (var id in update.Reverted) Close(id, StepState.Reverted);
+        if (stepBytes > ChangeHistory.MaxChangeBytes) Discard();
+        if (update.Doing is { } doing) (summary, reportedAt) = (summary with { Doing = doing }, now);
+        if (update.Undoing is not { } undoing || (undoing.RunId != summary.Undoing?.RunId && !Summarize(now).CanUndo)) return;
+        var isPartly = summary.IsPartlyReverted || undoing.Refused.Any(remark => remark.IsPartial);
+        (summary, reportedAt) = (summary with { Undoing = undoing, IsPartlyReverted = isPartly }, now);
+    }
+
+    private void Add(RecordedStep step)
+    {
+        if (summary.IsTooLarge || !positions.TryAdd(step.Id, steps.Count)) return;
+        steps.Add(step);
+        (stepBytes, isCounted) = (stepBytes + step.Bytes, false);
+        if (step.State != StepState.Withdrawn) liveSteps++;
+    }
+
+    // The data goes as soon as no undo can need it, because it may hold secrets.
+    private void Close(long id, StepState state)
+    {
+        if (!positions.TryGetValue(id, out var position) || steps[position] is not { State: StepState.Applied } step) return;
+        steps[position] = step with { State = state, Data = "" };
+        (stepBytes, isCounted) = (stepBytes - step.Bytes + steps[position].Bytes, false);
+        if (state == StepState.Withdrawn) liveSteps--;
+        else summary = summary.IsPartlyReverted ? summary : summary with { IsPartlyReverted = true };
+    }
+
+    // An undo of some of its steps would pass for an undo of all.
+    private void Discard()
+    {
+        Count();
+        summary = summary with { IsTooLarge = true, PendingItems = 0, Title = Header.Title.Length > 0 ? Header.Title : $"{summary.Title} or more" };
+        steps.Clear();
+        positions.Clear();
+        stepBytes = 0;
+    }
+
+    private void Count()
+    {
+        var items = ChangedItem.Of(steps.Where(step => step.State != StepState.Withdrawn));
+        summary = summary with
+        {
+            Title = Header.Title.Length > 0 ? Header.Title : ChangedItem.TitleOf(items),
+            Items = items.Length,
+            PendingItems = items.Count(item => item.Steps.Any(step => step.State == StepState.Applied)),
+            Examples = [.. items.Select(item => item.Thing).Distinct().Take(MaxExamples)],
+            IsAboutJobs = items.All(item => item.IsJob),
+        };
+        isCounted = true;
+    }
+}

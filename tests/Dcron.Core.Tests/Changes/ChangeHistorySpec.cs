@@ -1,0 +1,144 @@
+using Dcron.Core.Changes;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+
+namespace Dcron.Core.Tests.Changes;
+
+public sealed class ChangeHistorySpec
+{
+    private static readonly Caller Ada = new(CallerKind.Person, "ada", Role.Editor, []), Bob = new(CallerKind.Person, "bob", Role.Editor, []);
+
+    private ChangeHistory history = new();
+    private DateTimeOffset now = Scene.Now;
+    private long stepIds;
+
+    [Theory]
+    [InlineData(2 * ChangeHistory.MaxChanges, 10)]
+    [InlineData(40, 2 * 1024 * 1024)]
+    public void A_busy_caller_displaces_only_their_own_oldest_changes(int changes, int bytes)
+    {
+        Apply(Update("quiet", Bob));
+        for (var i = 0; i < changes; i++) Apply(Update($"c{i}", Ada, bytes: bytes));
+
+        var kept = Ids(Ada);
+        Assert.Equal([.. Enumerable.Range(0, changes).Reverse().Take(kept.Count - 1).Select(i => $"c{i}"), "quiet"], kept);
+        Assert.InRange(kept.Count, 2, Math.Min(changes - 1, ChangeHistory.MaxChanges));
+        Assert.InRange(history.Bytes, 1, ChangeHistory.MaxBytes);
+    }
+
+    [Fact]
+    public void The_latest_change_is_the_callers_own_newest_that_is_not_fully_undone()
+    {
+        var (first, second) = (Update("first", Ada), Update("second", Ada, steps: 2));
+        Apply(first, second, Update("theirs", Bob));
+
+        Apply(new ChangeUpdate(second.Header) { Reverted = [second.Steps[0].Id] });
+        Assert.Equal("second", Find(FindChange.Latest)!.Header.Id);
+        Apply(new ChangeUpdate(second.Header) { Reverted = [second.Steps[1].Id] });
+        Assert.Equal("first", Find(FindChange.Latest)!.Header.Id);
+        Assert.All(history.Save().Changes[1].Steps, step => Assert.Empty(step.Data));
+    }
+
+    [Fact]
+    public void A_repeated_update_adds_nothing_and_a_withdrawn_one_leaves_nothing()
+    {
+        var update = Update("a", Ada, steps: 2);
+        Apply(update, update);
+        Assert.Equal(("Delete 2 jobs", 2), (Find("a")!.Title, history.Save().Changes[0].Steps.Length));
+
+        Apply(new ChangeUpdate(update.Header) { Withdrawn = [.. update.Steps.Select(step => step.Id)] });
+        Assert.Empty(Ids(Ada));
+    }
+
+    [Fact]
+    public void A_change_that_is_too_large_stays_the_latest_without_its_steps()
+    {
+        Apply(Update("small", Ada));
+        for (var i = 0; i < 10; i++) Apply(Update("large", Ada, bytes: 2 * 1024 * 1024));
+
+        Assert.True(Find(FindChange.Latest) is { Header.Id: "large", IsTooLarge: true, CanUndo: false });
+        Assert.InRange(history.Bytes, 1, 2000);
+    }
+
+    [Fact]
+    public void Steps_are_read_in_pages_also_after_a_snapshot()
+    {
+        var update = Update("a", Ada, steps: 5000, bytes: 500);
+        Apply(update);
+        history = new ChangeHistory(history.Save());
+
+        var pages = new List<ChangeAnswer>();
+        do pages.Add(history.Find(new FindChange(Ada, "a", WithSteps: true, pages.LastOrDefault()?.Next ?? 0), now));
+        while (pages[^1].Next > 0);
+
+        Assert.Equal(update.Steps, pages.SelectMany(page => page.Steps));
+        Assert.All(pages, page => Assert.InRange(page.Steps.Sum(step => step.Bytes), 1, ChangeHistory.PageBytes));
+    }
+
+    [Fact]
+    public void One_undo_holds_a_change_until_it_ends_or_its_node_is_silent()
+    {
+        var update = Update("a", Ada);
+        Apply(update, Claim("one"), Claim("two"));
+        Assert.Equal(("one", "undoing"), (Find("a")!.Undoing!.RunId, Find("a")!.State));
+
+        now += ChangeHistory.Lease;
+        Assert.Equal("not undone", Find("a")!.State);
+        Apply(Claim("two"), Claim("one", isOver: true));
+        Assert.Equal(("two", "undoing"), (Find("a")!.Undoing!.RunId, Find("a")!.State));
+
+        Apply(new ChangeUpdate(update.Header) { Reverted = [update.Steps[0].Id] }, Claim("two", isOver: true), Claim("three"));
+        Assert.Equal(("two", "undone"), (Find("a")!.Undoing!.RunId, Find("a")!.State));
+
+        ChangeUpdate Claim(string run, bool isOver = false) => new(update.Header) { Undoing = new ChangeProgress(run, 1) { IsOver = isOver } };
+    }
+
+    [Fact]
+    public void A_caller_neither_sees_nor_extends_a_change_of_wider_permissions()
+    {
+        var limited = Ada with { Labels = [new JobLabel("team", "web")] };
+        Apply(Update("wide", Ada), Update("narrow", limited), Update("narrow", Ada), Update("narrow", limited with { Subject = "other" }));
+
+        Assert.Equal(["narrow"], Ids(limited));
+        Assert.Empty(Ids(limited with { Role = Role.Operator }));
+        Assert.Empty(history.Find(new FindChange(limited, "wide", WithSteps: true), now).Steps);
+        Assert.Equal(1, Find("narrow")!.Items);
+    }
+
+    [Fact]
+    public void Arrival_decides_the_order_unless_an_update_was_delayed()
+    {
+        var delayed = Update("delayed", Ada);
+        now += TimeSpan.FromSeconds(5);
+        Apply(Update("fast clock", Ada));
+        now -= TimeSpan.FromMilliseconds(500);
+        Apply(Update("slow clock", Ada), delayed);
+
+        Assert.Equal(["slow clock", "fast clock", "delayed"], Ids(Ada));
+    }
+
+    [Fact]
+    public void A_gap_marks_only_earlier_changes_and_old_changes_expire()
+    {
+        history.Apply(new ChangeEntry(1, now, [Update("before", Ada)], HasGap: true));
+        now += ChangeHistory.MaxAge;
+        Apply(Update("after", Ada));
+        Assert.Equal((true, false), (Find("before")!.PrecedesGap, Find("after")!.PrecedesGap));
+
+        now += TimeSpan.FromSeconds(1);
+        Assert.Equal(["after"], Ids(Ada));
+        Apply();
+        Assert.Single(history.Save().Changes);
+    }
+
+    private ChangeUpdate Update(string id, Caller caller, int steps = 1, int bytes = 10) => new(new ChangeHeader(id, caller, "", now))
+    {
+        Steps = [.. Enumerable.Range(0, steps).Select(_ => new RecordedStep(StepTarget.Job, $"j{++stepIds}", StepAction.Deleted, new('x', bytes)) { Id = stepIds })],
+    };
+
+    private void Apply(params ChangeUpdate[] updates) => history.Apply(new ChangeEntry(1, now, [.. updates], HasGap: false));
+
+    private ChangeSummary? Find(string id) => history.Find(new FindChange(Ada, id), now).Changes.SingleOrDefault();
+
+    private List<string> Ids(Caller caller) => [.. history.List(new ListChanges(caller, int.MaxValue), now).Changes.Select(change => change.Header.Id)];
+}

@@ -1,0 +1,147 @@
+using CsCheck;
+using Dcron.Core.Changes;
+using Dcron.Core.Definitions;
+using Dcron.Core.Documents;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Tests.Changes;
+
+/// <summary>JSON is written with single quotes here. A document without a schedule or work gets a default one.</summary>
+public sealed class FieldRevertSpec
+{
+    private const string Shell = "'work': {'kind': 'shell', 'command': ";
+
+    // Each is a field with two values besides its default.
+    private static readonly Func<JobDefinition, int, JobDefinition>[] Fields =
+    [
+        (job, n) => job with { Description = n == 0 ? "" : $"text {n}" },
+        (job, n) => job with { Labels = n == 0 ? job.Labels.Remove("a.b") : job.Labels.SetItem("a.b", $"{n}") },
+        (job, n) => job with { Labels = n == 0 ? job.Labels.Remove("team") : job.Labels.SetItem("team", $"{n}") },
+        (job, n) => job with { Target = job.Target with { Tags = n == 0 ? job.Target.Tags.Remove("dc") : job.Target.Tags.SetItem("dc", $"{n}") } },
+        (job, n) => job with { Timeout = n == 0 ? null : TimeSpan.FromMinutes(n) },
+        (job, n) => job with { Retry = job.Retry with { Attempts = n + 1 } },
+        (job, n) => job with { Retry = job.Retry with { Delay = TimeSpan.FromSeconds(10 + n) } },
+        (job, n) => job with { Owner = job.Owner with { Name = n == 0 ? "" : $"owner {n}" } },
+        (job, n) => job with { Priority = n },
+    ];
+
+    [Theory]
+    [InlineData("", "'timeout': '1m'", "'timeout': '1m'", "", null)]
+    [InlineData("", "'target': {'tags': {'dc': 'moon'}}", "'target': {'tags': {'dc': 'moon'}}, 'description': 'x'", "'description': 'x'", null)]
+    [InlineData("", "'labels': {'a': '1'}", "'labels': {'a': '1', 'b': '2'}", "'labels': {'b': '2'}", null)]
+    [InlineData("'labels': {'a': '1'}", "", "'labels': {'b': '2'}", "'labels': {'a': '1', 'b': '2'}", null)]
+    [InlineData("", "'timeout': '1m'", "", "", null)]
+    [InlineData("", "'timezone': 'Europe/Berlin'", "'timezone': 'Europe/Berlin', 'schedule': '5 4 * * *'", "'schedule': '5 4 * * *'", null)]
+    [InlineData("", "'timeout': '1m'", "'timeout': '2m'", "'timeout': '2m'", "a later edit of timeout is kept")]
+    [InlineData("'timeout': '5m'", "'timeout': '1m'", "", "", "a later edit of timeout is kept")]
+    [InlineData("", "'timeout': '1m', 'priority': 1", "'timeout': '2m', 'priority': 1", "'timeout': '2m'", "timeout is kept; other fields are reverted")]
+    [InlineData("", "'calendars': ['a']", "'calendars': ['a', 'b']", "'calendars': ['a', 'b']", "a later edit of calendars is kept")]
+    [InlineData(
+        "", "'overlap': 'skip'", "'overlap': 'skip', 'cooldown': '1m'", "'overlap': 'skip', 'cooldown': '1m'", "not valid together with a later edit: see cooldown")]
+    [InlineData("", "'schedule': '@hourly'", "'after': {'jobs': ['a']}", "'after': {'jobs': ['a']}", "a later edit")]
+    [InlineData(
+        Shell + "'a'}", Shell + "'b'}", Shell + "'b', 'environment': {'K': 'v'}}", Shell + "'a', 'environment': {'K': 'v'}}", null)]
+    [InlineData(
+        Shell + "'a', 'stdin': '1'}", Shell + "'b', 'stdin': '2'}", Shell + "'c', 'stdin': '2'}", Shell + "'c', 'stdin': '2'}", "work.command is kept")]
+    public void Reverts_the_fields_that_nobody_has_edited_since(string before, string after, string present, string expected, string? conflict)
+    {
+        var reversal = Item(Put(Job(before), Job(after))).Revert(Job(present));
+
+        Assert.Equal(JobDocument.ToJson(Job(expected)), JobDocument.ToJson((reversal.Step as ChangeStep.Job)?.After ?? Job(present)));
+        Assert.Equal(conflict is null, reversal.Conflict is null);
+        Assert.Contains(conflict ?? "", reversal.Conflict ?? "");
+    }
+
+    [Fact]
+    public void Every_field_is_reverted_or_kept_on_its_own()
+    {
+        var values = Gen.Int[0, 2].Array[Fields.Length];
+        Gen.Select(values, values, values).Sample(
+            (before, after, present) =>
+            {
+                if (before.SequenceEqual(after)) return;
+                int[] expected = [.. present.Select((value, i) => value == after[i] ? before[i] : value)];
+                var hasConflict = present.Where((value, i) => before[i] != after[i] && value != before[i] && value != after[i]).Any();
+
+                var reversal = Item(Put(Job(before), Job(after))).Revert(Job(present));
+
+                Assert.Equal(Job(expected), (reversal.Step as ChangeStep.Job)?.After ?? Job(present));
+                Assert.Equal(hasConflict, reversal.Conflict is not null);
+            },
+            seed: "0000000000001", iter: 2000);
+    }
+
+    [Fact]
+    public void Any_sequence_of_commands_in_one_change_is_reverted_to_its_start() =>
+        Gen.Int[0, 2].Array[Fields.Length].Select(Job).Null().Array[2, 6].Sample(
+            states =>
+            {
+                var steps = states.Zip(states.Skip(1), (before, after) => after is null ? Delete(before) : Put(before, after)).SelectMany(one => one).ToList();
+                if (steps.Count == 0) return;
+
+                var reversal = Item(steps).Revert(states[^1]);
+
+                Assert.Null(reversal.Conflict);
+                Assert.Equal(states[0], reversal.Step is ChangeStep.Job step ? step.After : states[^1]);
+            },
+            seed: "0000000000001", iter: 1000);
+
+    [Fact]
+    public void An_edit_stores_only_its_fields_and_a_creation_and_a_conflict_no_values()
+    {
+        var (first, second, third) = (Secret("one"), Secret("two"), Secret("three"));
+
+        Assert.DoesNotContain("hush", Put(null, first)[0].Data + Put(first, first with { Priority = 1 })[0].Data);
+        Assert.Equal("a later edit of work.environment.KEY is kept", Item(Put(first, second)).Revert(third).Conflict);
+
+        static JobDefinition Secret(string value) => Job(Shell + $"'a', 'environment': {{'KEY': 'hush {value}'}}}}");
+    }
+
+    [Fact]
+    public void A_job_that_is_not_as_it_was_left_is_neither_deleted_nor_replaced_nor_recreated()
+    {
+        var (job, other) = (Job(""), Job("'priority': 1"));
+
+        Assert.Equal(new Reversal(null, "it was edited later, so it is not deleted; undo that edit first"), Item(Put(null, job)).Revert(other));
+        Assert.Equal(new Reversal(null, "another job with this name now exists"), Item(Delete(job)).Revert(other));
+        Assert.Equal(new Reversal(null, "it has been deleted"), Item(Put(job, other)).Revert((JobDefinition?)null));
+    }
+
+    [Theory]
+    [InlineData(JobChange.Updated, 2, StepAction.Edited)]
+    [InlineData(JobChange.Updated, 3, StepAction.Unknown)]
+    [InlineData(JobChange.Created, 1, StepAction.Created)]
+    [InlineData(JobChange.None, 2, null)]
+    public void The_reply_shows_whether_the_job_was_still_the_one_that_was_read(JobChange change, long revision, StepAction? recorded)
+    {
+        var (read, put) = (View(Job("")), new JobCommand.Put(Job("'priority': 1")));
+
+        var steps = RecordedStep.Actual(put, read, RecordedStep.Expected(put, read), new JobReply.Accepted(change, revision, []));
+
+        Assert.Equal(recorded, steps.SingleOrDefault()?.Action);
+    }
+
+    private static ChangedItem Item(IEnumerable<RecordedStep> steps) => Assert.Single(ChangedItem.Of(steps));
+
+    private static IReadOnlyList<RecordedStep> Put(JobDefinition? before, JobDefinition after) => RecordedStep.Expected(new JobCommand.Put(after), View(before));
+
+    private static IReadOnlyList<RecordedStep> Delete(JobDefinition? job) => RecordedStep.Expected(new JobCommand.Delete(JobId.Of("j")), View(job));
+
+    private static JobView? View(JobDefinition? job) => job is null ? null : new JobView(job, 1, Scene.Now, Scene.Now, null, Scene.Now, [], [], []);
+
+    private static JobDefinition Job(int[] values) => values.Index().Aggregate(Job(""), (job, one) => Fields[one.Index](job, one.Item));
+
+    private static JobDefinition Job(string members)
+    {
+        string[] all =
+        [
+            members,
+            members.Contains("'schedule'") || members.Contains("'after'") ? "" : "'schedule': '0 3 * * *'",
+            members.Contains("'work'") ? "" : "'work': {'kind': 'noop'}",
+        ];
+        var document = Scene.Json(string.Join(", ", all.Where(member => member.Length > 0)));
+        Assert.True(JobDocument.TryRead(document, JobId.Of("j"), out var job, out var problems), string.Join('\n', problems));
+        return job;
+    }
+}
