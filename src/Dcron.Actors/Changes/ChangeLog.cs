@@ -135,7 +135,8 @@ public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<Ch
             if (!isSending) return null;
             var taken = MessageBudget.Take(queue.Take(MaxBatch), queued => queued.Bytes, MessageSize.BatchBytes);
             // A report of an undo stays apart: merged, one run's claim could replace another's result.
-            var groups = taken.Select(queued => queued.Update).Index().GroupBy(one => (one.Item.Header.Id, one.Item.Undoing is null ? -1 : one.Index), one => one.Item);
+            var groups = taken.Select(queued => queued.Update).Index()
+                .GroupBy(one => (one.Item.Header.Id, one.Item.Undoing is null ? -1 : one.Index), one => one.Item);
             return (new RecordChanges([.. groups.Select(group => group.Count() == 1 ? group.First() : Merge(group))], hasGap), taken.Length);
         }
     }

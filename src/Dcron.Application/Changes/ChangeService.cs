@@ -45,12 +45,14 @@ public sealed class ChangeService(
         // A dry run keeps no definitions, so it would find a calendar in use by the jobs that the same undo has just reverted.
         var freesCalendars = proposal.IsUndo && proposal.Steps.Any(step => step is ChangeStep.Job);
         var run = new ChangeRun(
-            proposal.Steps, step => freesCalendars && step is ChangeStep.Calendar { After: null } ? Task.FromResult(StepResult.Done) : executor.TakeAsync(step));
+            proposal.Steps,
+            step => freesCalendars && step is ChangeStep.Calendar { After: null } ? Task.FromResult(StepResult.Done) : executor.TakeAsync(step));
         await run.EndAsync(cancel);
         var accepted = proposal with { Steps = [.. proposal.Steps.Where((_, i) => run.IsDone(i))] };
         var impacts = await ReckonAsync((situation, _) => Forecast.Of(situation, accepted, clock.GetUtcNow(), cancel: cancel), cancel);
         var refused = run.Refused.Select(remark => remark.Thing).ToHashSet(StringComparer.Ordinal);
-        return (proposal with { LeftOut = [.. proposal.LeftOut.Where(remark => !remark.IsPartial || !refused.Contains(remark.Thing)), .. run.Refused] }, impacts);
+        var earlier = proposal.LeftOut.Where(remark => !remark.IsPartial || !refused.Contains(remark.Thing));
+        return (proposal with { LeftOut = [.. earlier, .. run.Refused] }, impacts);
     }
 
     public Task<Spread> SpreadAsync(DateTimeOffset hour, Func<JobDefinition, bool> mayMove, CancellationToken cancel) =>

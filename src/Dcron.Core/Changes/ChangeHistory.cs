@@ -53,7 +53,8 @@ public sealed class ChangeHistory
     public ChangeAnswer Find(FindChange asked, DateTimeOffset now)
     {
         var found = VisibleTo(asked.Caller, now).FirstOrDefault(change => asked.Id == FindChange.Latest
-            ? change.Header.Caller.Subject == asked.Caller.Subject && change.Summarize(now) is { PendingItems: > 0 } or { IsTooLarge: true } or { IsRunning: true }
+            ? change.Header.Caller.Subject == asked.Caller.Subject
+                && change.Summarize(now) is { PendingItems: > 0 } or { IsTooLarge: true } or { IsRunning: true }
             : change.Header.Id == asked.Id);
         if (found is null) return new ChangeAnswer([]);
         var (page, bytes, next) = (new List<RecordedStep>(), 0, asked.WithSteps ? asked.From : found.Steps.Count);

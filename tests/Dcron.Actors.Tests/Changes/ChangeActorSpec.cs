@@ -56,7 +56,8 @@ public sealed class ChangeActorSpec(ITestOutputHelper output) : TestKit(Store.Se
     public async Task No_change_counts_as_the_latest_while_an_api_node_does_not_record(bool hasGap, params string[] roles)
     {
         var actor = Start(term: 1);
-        var member = new ChangeActor.MemberSeen(new UniqueAddress(new Address("akka.tcp", "dcron", "old", 4053), 1), roles.ToImmutableHashSet(), IsRemoved: false);
+        var address = new UniqueAddress(new Address("akka.tcp", "dcron", "old", 4053), 1);
+        var member = new ChangeActor.MemberSeen(address, roles.ToImmutableHashSet(), IsRemoved: false);
         await RecordAsync(actor, "before");
 
         actor.Tell(member);

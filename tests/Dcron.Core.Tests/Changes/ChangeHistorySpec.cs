@@ -133,7 +133,8 @@ public sealed class ChangeHistorySpec
 
     private ChangeUpdate Update(string id, Caller caller, int steps = 1, int bytes = 10) => new(new ChangeHeader(id, caller, "", now))
     {
-        Steps = [.. Enumerable.Range(0, steps).Select(_ => new RecordedStep(StepTarget.Job, $"j{++stepIds}", StepAction.Deleted, new('x', bytes)) { Id = stepIds })],
+        Steps = [.. Enumerable.Range(0, steps)
+            .Select(_ => new RecordedStep(StepTarget.Job, $"j{++stepIds}", StepAction.Deleted, new('x', bytes)) { Id = stepIds })],
     };
 
     private void Apply(params ChangeUpdate[] updates) => history.Apply(new ChangeEntry(1, now, [.. updates], HasGap: false));

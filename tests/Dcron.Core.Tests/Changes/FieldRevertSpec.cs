@@ -38,7 +38,7 @@ public sealed class FieldRevertSpec
     [InlineData("", "'timeout': '1m', 'priority': 1", "'timeout': '2m', 'priority': 1", "'timeout': '2m'", "timeout is kept; other fields are reverted")]
     [InlineData("", "'calendars': ['a']", "'calendars': ['a', 'b']", "'calendars': ['a', 'b']", "a later edit of calendars is kept")]
     [InlineData(
-        "", "'overlap': 'skip'", "'overlap': 'skip', 'cooldown': '1m'", "'overlap': 'skip', 'cooldown': '1m'", "not valid together with a later edit: see cooldown")]
+        "", "'overlap': 'skip'", "'overlap': 'skip', 'cooldown': '1m'", "'overlap': 'skip', 'cooldown': '1m'", "with a later edit: see cooldown")]
     [InlineData("", "'schedule': '@hourly'", "'after': {'jobs': ['a']}", "'after': {'jobs': ['a']}", "a later edit")]
     [InlineData(
         Shell + "'a'}", Shell + "'b'}", Shell + "'b', 'environment': {'K': 'v'}}", Shell + "'a', 'environment': {'K': 'v'}}", null)]
@@ -69,7 +69,7 @@ public sealed class FieldRevertSpec
                 Assert.Equal(Job(expected), (reversal.Step as ChangeStep.Job)?.After ?? Job(present));
                 Assert.Equal(hasConflict, reversal.Conflict is not null);
             },
-            seed: "0000000000001", iter: 2000);
+            iter: 2000);
     }
 
     [Fact]
@@ -85,7 +85,7 @@ public sealed class FieldRevertSpec
                 Assert.Null(reversal.Conflict);
                 Assert.Equal(states[0], reversal.Step is ChangeStep.Job step ? step.After : states[^1]);
             },
-            seed: "0000000000001", iter: 1000);
+            iter: 1000);
 
     [Fact]
     public void An_edit_stores_only_its_fields_and_a_creation_and_a_conflict_no_values()
@@ -124,7 +124,8 @@ public sealed class FieldRevertSpec
 
     private static ChangedItem Item(IEnumerable<RecordedStep> steps) => Assert.Single(ChangedItem.Of(steps));
 
-    private static IReadOnlyList<RecordedStep> Put(JobDefinition? before, JobDefinition after) => RecordedStep.Expected(new JobCommand.Put(after), View(before));
+    private static IReadOnlyList<RecordedStep> Put(JobDefinition? before, JobDefinition after) =>
+        RecordedStep.Expected(new JobCommand.Put(after), View(before));
 
     private static IReadOnlyList<RecordedStep> Delete(JobDefinition? job) => RecordedStep.Expected(new JobCommand.Delete(JobId.Of("j")), View(job));
 

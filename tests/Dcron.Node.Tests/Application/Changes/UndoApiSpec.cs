@@ -23,7 +23,8 @@ public sealed class UndoApiSpec : ApiSpec
     [InlineData("Resume held", "POST /api/jobs/held/resume", null)]
     [InlineData("Change 2 jobs", "POST /api/jobs:apply", "[{'name': 'j', " + Noop + "}, {'name': 'new', " + Noop + "}]")]
     [InlineData("Change 2 jobs", "POST /api/jobs:apply?paused=true", "[{'name': 'j', " + Noop + "}, {'name': 'new', " + Noop + "}]")]
-    [InlineData("Change 2 items", "POST /api/jobs:apply", "[{'calendar': {'name': 'd', 'dates': ['2030-01-01']}}, {'name': 'j', 'calendars': ['d'], " + Noop + "}]")]
+    [InlineData(
+        "Change 2 items", "POST /api/jobs:apply", "[{'calendar': {'name': 'd', 'dates': ['2030-01-01']}}, {'name': 'j', 'calendars': ['d'], " + Noop + "}]")]
     [InlineData("Save calendar c", "PUT /api/calendars/c", "{'dates': ['2031-01-01']}")]
     [InlineData("Delete calendar c", "DELETE /api/calendars/c", null)]
     [InlineData("Pause all jobs with label team=web", "POST /api/pauses", "{'label': 'team=web'}")]
@@ -122,7 +123,8 @@ public sealed class UndoApiSpec : ApiSpec
         await Until.TrueAsync("the gap is recorded", TimeSpan.FromSeconds(60), async () =>
         {
             Client.Tokens.Clock.Advance(TimeSpan.FromSeconds(1));
-            return (await RunAsync("change undo --dry-run")).Error.Contains($"Your last recorded change is 'Create j'. To undo it, run 'dcron change undo {id}'");
+            return (await RunAsync("change undo --dry-run")).Error
+                .Contains($"Your last recorded change is 'Create j'. To undo it, run 'dcron change undo {id}'");
         });
 
         (await AskAsync("POST /api/changes/latest/undo")).AssertProblem(409, "refused");
