@@ -49,7 +49,10 @@ internal sealed partial class FakeClient
         return new Page<DeletedJob>([.. rest.Take(limit)], rest.Count > limit ? rest[limit - 1].Name.Value : null);
     });
 
-    public Task<DeletedJob?> FindDeletedAsync(JobId job, CancellationToken cancel) => Answer(() => Deleted.GetValueOrDefault(job));
+    public Task<DeletedJob?> FindDeletedAsync(JobId job, CancellationToken cancel) => Answer(() =>
+    {
+        lock (Deleted) return Deleted.GetValueOrDefault(job);
+    });
 
     public List<PauseRule> Pauses { get; } = [];
 

@@ -98,7 +98,8 @@ internal sealed partial class FakeClient : IDcronClient
         return Answer(() =>
         {
             Overtake(command);
-            var reply = Reply ?? Obey(command);
+            JobReply reply;
+            lock (Deleted) reply = Reply ?? Obey(command);
             if (!LosesAnAnswer) return reply;
             LosesAnAnswer = false;
             throw new SchedulerUnavailableException("the answer was lost");

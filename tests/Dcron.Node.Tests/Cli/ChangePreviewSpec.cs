@@ -24,10 +24,10 @@ public sealed class ChangePreviewSpec : ApiSpec
     public async Task Omits_a_job_that_an_undo_would_not_revert()
     {
         foreach (var name in new[] { "j", "k" }) await Host.PutJobAsync(name, Backup);
-        Assert.Equal(0, (await RunAsync("edit --all --set-minute 5 --yes")).ExitCode);
+        var id = (await RunAsync("edit --all --set-minute 5 --yes -o name")).Out.Trim();
         await Host.PutJobAsync("k", Yearly);
 
-        Assert.Equal("j\n", (await RunAsync("undo --dry-run -o name")).Out);
+        Assert.Equal("j\n", (await RunAsync($"undo {id} --dry-run -o name")).Out);
     }
 
     [Fact]

@@ -67,7 +67,7 @@ public sealed class UndoApiSpec : ApiSpec
 
         await SendAsync("PUT /api/jobs/j", Backup);
         Client.Reply = new JobReply.Refused("no");
-        Assert.Equal(409, (await AskAsync("DELETE /api/jobs/j")).Status);
+        Assert.Equal(409, (await AskAsync("PUT /api/jobs/j", "{" + Noop + "}")).Status);
         Client.Reply = null;
 
         foreach (var state in states)
