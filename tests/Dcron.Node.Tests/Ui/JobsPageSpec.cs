@@ -64,6 +64,19 @@ public sealed class JobsPageSpec(UiCluster ui)
         await page.Page.WaitForFunctionAsync("place => document.querySelector('tr.job') && Math.abs(scrollY - place) < 2", place);
     }
 
+    [Theory]
+    [InlineData(1440)]
+    [InlineData(1200)]
+    public async Task Shows_the_whole_reason_why_a_job_cannot_run(int width)
+    {
+        await using var page = await ui.OpenAsync("jobs?q=recommendations", width);
+        var reason = page.Page.Locator("tr.job .next .reason");
+
+        await Assertions.Expect(reason).ToContainTextAsync("none of");
+        Assert.True(await reason.EvaluateAsync<bool>("e => e.scrollWidth <= e.clientWidth && e.scrollHeight <= e.clientHeight + 1"), "The reason is cut off.");
+        Assert.Equal(57, (await page.Page.Locator("tr.job").BoundingBoxAsync())!.Height, tolerance: 0.5);
+    }
+
     private async Task PutAsync(params string[] names)
     {
         foreach (var name in names)
