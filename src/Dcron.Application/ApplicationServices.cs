@@ -9,6 +9,7 @@ using Dcron.Application.Backups;
 using Dcron.Application.Changes;
 using Dcron.Application.Jobs;
 using Dcron.Application.Migration;
+using Dcron.Application.Night;
 using Dcron.Application.Nodes;
 
 namespace Dcron.Application;
@@ -31,6 +32,8 @@ public static class ApplicationServices
         .AddScoped<JobService>()
         .AddScoped<BackfillService>()
         .AddScoped<ChangeRecorder>()
+        .AddSingleton<RepairQueue>()
+        .AddScoped<NightRepair>()
         .AddScoped<ChangeService>()
         .AddScoped<UndoService>()
         .AddScoped<NodeService>()

@@ -5,6 +5,7 @@ using Dcron.Actors.Projection;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Api.Views;
+using Dcron.Application.Access;
 using Dcron.Application.Audit;
 using Dcron.Application.Night;
 using Dcron.Core.Definitions;
@@ -53,7 +54,7 @@ internal static class NightApi
     }
 
     private static async Task<IResult> ShowAsync(
-        HttpContext http, IDcronClient client, IJobProjection jobs, AuditReader audit, ApiSettings settings, TimeProvider clock)
+        HttpContext http, IDcronClient client, IJobProjection jobs, AuditReader audit, CallerContext access, ApiSettings settings, TimeProvider clock)
     {
         var query = new QueryReader(http.Request, "when", "timezone", "label", "owner", "format");
         var (label, format, name) = (ReadLabel(query), query.Word("format", Formats), query.Text("timezone") ?? "UTC");
@@ -65,7 +66,8 @@ internal static class NightApi
 
         var question = new NightQuestion(window!) { Label = label, Owner = query.Text("owner") is { Length: > 0 } owner ? owner : null };
         var cancel = http.RequestAborted;
-        var report = await new NightReader(client, audit.ListOfJobAsync, clock).ReadAsync(question, await jobs.FreshAsync(cancel), cancel);
+        var reader = new NightReader(client, audit.ListOfJobAsync, clock) { IsLimited = access.Caller is { IsLimited: true } };
+        var report = await reader.ReadAsync(question, await jobs.FreshAsync(cancel), cancel);
         return format switch
         {
             "text" => Results.Text(NightText.Of(report, settings.PublicUrl), "text/plain; charset=utf-8"),
@@ -74,7 +76,7 @@ internal static class NightApi
         };
     }
 
-    private static async Task<IResult> RerunAsync(HttpContext http, IDcronClient client, TimeProvider clock)
+    private static async Task<IResult> RerunAsync(HttpContext http, NightRepair repair)
     {
         if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
         using var body = await JsonBody.ReadAsync(http.Request);
@@ -83,7 +85,7 @@ internal static class NightApi
         var problems = new List<Problem>();
         var (dueTimes, by) = Read(body.Root, problems);
         if (problems.Count > 0) return ApiProblem.InvalidDocument(problems);
-        return JsonAnswer.List((await new NightRepair(client, clock).RunAsync(dueTimes, by, http.RequestAborted)).Select(rerun => rerun.ToResponse()));
+        return JsonAnswer.List((await repair.RunAsync(dueTimes, by, http.RequestAborted)).Select(rerun => rerun.ToResponse()));
     }
 
     private static (List<ExecutionId> DueTimes, string By) Read(JsonElement body, List<Problem> problems)

@@ -12,7 +12,8 @@ internal static class NightResponses
         report.Question.Window.From, report.Question.Window.To, NightText.Subject(report), report.IsQuiet, report.IsComplete, ToResponse(report.Counts),
         report.Notes, [.. report.Groups.Select(ToResponse)]);
 
-    public static RerunResponse ToResponse(this Rerun rerun) => new(rerun.DueTime.ToString(), rerun.Execution?.ToString(), rerun.Refusal);
+    public static RerunResponse ToResponse(this Rerun rerun) =>
+        new(rerun.DueTime.ToString(), rerun.Execution?.ToString(), rerun.Refusal) { Queued = rerun.IsQueued };
 
     private static NightCountsResponse ToResponse(NightCounts counts) =>
         new(counts.Due, counts[Fate.Ran], counts[Fate.Failed], counts[Fate.NeverRan], counts[Fate.Open], counts[Fate.LeftOut], counts[Fate.Unknown]);

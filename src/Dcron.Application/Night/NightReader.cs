@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Core.Connectors;
@@ -8,18 +7,27 @@ using Dcron.Core.Work;
 
 namespace Dcron.Application.Night;
 
+/// <param name="Own">The present state of the execution's due time, which a rerun may have changed.</param>
+/// <param name="Group">Null: nothing went wrong.</param>
+public sealed record ExecutionCause(DueFate Own, NightGroup? Group);
+
 /// <summary>Makes the report of a window, of the jobs that its client sees. Nothing is kept for it while nobody asks.</summary>
 public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProvider clock)
 {
     private const int OutputsOfOneJob = 20;
     private const int MaxOutputs = 1000;
-    private const int StepsEachWay = 12;
+    private const int MaxJobsOfExecution = 500;
+
+    private readonly WorkflowReader workflows = new(client, clock);
 
     /// <summary>For counting. The default is for somebody who waits.</summary>
     public TimeSpan Patience { get; init; } = TimeSpan.FromSeconds(20);
 
     /// <summary>Where the client hides nothing: hides the values that a viewer may not see, and output and edits of jobs not asked for.</summary>
     public bool Masks { get; init; }
+
+    /// <summary>The caller has a label scope, so causes must not name the jobs outside it.</summary>
+    public bool IsLimited { get; init; }
 
     public async Task<NightReport> ReadAsync(NightQuestion question, JobReadModel jobs, CancellationToken cancel)
     {
@@ -34,7 +42,7 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
             .FindAll(group => group.Roots.Concat(group.Downstream).Any(due => question.Covers(jobs.Find(due.Job)!.Definition)));
         var shown = new List<NightGroup>();
         foreach (var some in groups.Take(NightReport.MaxGroups).Chunk(NightCensus.AtOnce))
-            shown.AddRange(await Task.WhenAll(some.Select(group => ExplainAsync(group, chains.Around(group.Root.Job, StepsEachWay), jobs, cancel))));
+            shown.AddRange(await Task.WhenAll(some.Select(ExplainUnlessSkippedAsync)));
         shown = shown.ConvertAll(group => IsShown(group.Root) ? group : group with { Comparison = null });
 
         var quarantined = asked.Where(job => job.Fault is not null).Select(job => job.Definition.Name).ToList();
@@ -45,12 +53,38 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
             Causes = groups.Count(group => group.NeedsLook),
         };
 
+        Task<NightGroup> ExplainUnlessSkippedAsync(NightGroup group) =>
+            group.Root.Fate == Fate.LeftOut ? Task.FromResult(group) : ExplainAsync(group, [], chains, cancel);
+
         bool IsShown(DueFate due) => !Masks || question.Covers(jobs.Find(due.Job)!.Definition);
     }
 
-    /// <summary>Null: the job was not due then, or its chain has not reached it.</summary>
-    public static async Task<DueFate?> FateAsync(IDcronClient client, JobView job, DateTimeOffset due, DateTimeOffset now, CancellationToken cancel) =>
-        DueFate.Of(job, await client.AccountAsync(job.Definition.Name, due.AddSeconds(-1), due, cancel) ?? [], now).FirstOrDefault(one => one.Due == due);
+    /// <summary>The report's group for one execution of any age, as things stand now. Null: nothing is known of that due time.</summary>
+    /// <param name="place">The execution, or the one in whose place it ran.</param>
+    public async Task<ExecutionCause?> ReadAsync(ExecutionId place, JobReadModel jobs, CancellationToken cancel)
+    {
+        if (jobs.Find(place.Job) is not { } job || await workflows.FateAsync(job, place, cancel) is not { } own) return null;
+        var chains = new JobChains(jobs.Find);
+        var upstream = chains.Before([own.Job]).ToList();
+        var others = upstream.Union(chains.Workflow(own.Job)).Where(name => name != own.Job).Take(MaxJobsOfExecution);
+        List<DueFate> fates = [own, .. await workflows.FatesAsync(others.Select(jobs.Find).OfType<JobView>(), own.Place, cancel)];
+
+        var notable = fates.FindAll(due => due.IsBad || due.IsRerun || (due == own && due.Fate == Fate.LeftOut));
+        var diagnoses = await DiagnoseAsync(notable, jobs, cancel);
+        var groups = RootCauses.Of(notable, chains, due => diagnoses.GetValueOrDefault(due.Place));
+        var group = groups.Find(one => one.Roots.Contains(own) || one.Downstream.Contains(own))
+            ?? groups.Find(one => one.Roots.Any(root => root.IsRerun && upstream.Contains(root.Job)));
+        // This branch is repaired, but the workflow still waits for another.
+        if (group is { Reruns.IsEmpty: true, OtherBlockers: [var blocker, ..] }) group = groups.Find(one => one.Roots.Contains(blocker));
+        if (group is null) return new ExecutionCause(own, null);
+        if (group.Root != own && group.Roots.Contains(own))
+            group = new NightGroup(diagnoses.GetValueOrDefault(own.Place)?.Text ?? group.Cause, [own, .. group.Roots.Remove(own)], group.Downstream)
+            {
+                Blocked = group.Blocked,
+                OtherBlockers = group.OtherBlockers,
+            };
+        return new ExecutionCause(own, await ExplainAsync(group, fates, chains, cancel));
+    }
 
     private static IEnumerable<string> Notes(NightTally tally, List<JobId> quarantined, int unlisted)
     {
@@ -77,21 +111,17 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
         return found;
     }
 
-    private async Task<NightGroup> ExplainAsync(NightGroup group, List<(JobId Job, int Depth)> steps, JobReadModel jobs, CancellationToken cancel)
+    private async Task<NightGroup> ExplainAsync(NightGroup group, List<DueFate> known, JobChains chains, CancellationToken cancel)
     {
-        var (root, job) = (group.Root, jobs.Find(group.Root.Job)!);
-        if (root.Fate == Fate.LeftOut) return group;
-        var chain = ImmutableArray.CreateBuilder<ChainStep>();
-        var known = group.Downstream.Where(due => due.Due == root.Due).Append(root).ToDictionary(due => due.Job);
-        foreach (var (name, depth) in steps.Count > 1 ? steps : [])
-            chain.Add(new(name, depth, known.GetValueOrDefault(name) ?? await FateAsync(client, jobs.Find(name)!, root.Due, clock.GetUtcNow(), cancel)));
-
+        var (root, job) = (group.Root, chains.Find(group.Root.Job)!);
+        var sameRun = known.Concat(group.Roots).Concat(group.OtherBlockers).Concat(group.Downstream).Where(due => due.Due == root.Due);
         var failed = root is { Fate: Fate.Failed, Entry.Execution: { } id } ? await client.FindExecutionAsync(id, cancel) : null;
         var latest = group.Roots.Max(one => one.Due);
         var works = root.IsBad && job.Last is [{ Outcome: Outcome.Succeeded } last, ..] && last.Execution.Due > latest;
         return group with
         {
-            Chain = chain.ToImmutable(),
+            Cause = IsLimited ? chains.Redact(group.Cause) : group.Cause,
+            Workflow = await workflows.ReadAsync(chains, root.Place, sameRun, cancel),
             Comparison = failed is null ? null : await new LastGoodRun(client, audit, Masks).CompareAsync(job, failed, cancel),
             Since = works ? $"A later run of `{root.Job}` succeeded."
                 : failed?.Revision < job.Revision ? $"`{root.Job}` has since been edited; a new run uses revision {job.Revision}."

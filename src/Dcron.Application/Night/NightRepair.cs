@@ -9,29 +9,47 @@ using Dcron.Core.Schedules;
 namespace Dcron.Application.Night;
 
 /// <param name="Execution">Null: it was refused.</param>
-public sealed record Rerun(ExecutionId DueTime, ExecutionId? Execution, string? Refusal);
+public sealed record Rerun(ExecutionId DueTime, ExecutionId? Execution, string? Refusal)
+{
+    /// <summary>It waits in <see cref="RepairQueue"/>, so the execution does not exist yet.</summary>
+    public bool IsQueued { get; init; }
+}
 
 /// <summary>
 /// Runs due times again that failed or never ran; the scheduler then lets what was skipped after them go on. A report may be hours old, and two
 /// people may have it open: so each due time is judged anew, and its run is named after the failure that it mends.
 /// </summary>
-public sealed class NightRepair(IDcronClient client, TimeProvider clock)
+public sealed class NightRepair(IDcronClient client, RepairQueue queue, TimeProvider clock)
 {
+    private const string NoJob = "the job does not exist";
+
+    private readonly WorkflowReader workflows = new(client, clock);
+
+    /// <returns>One result per due time, oldest first.</returns>
     public async Task<List<Rerun>> RunAsync(IEnumerable<ExecutionId> dueTimes, string by, CancellationToken cancel)
     {
-        var done = new List<Rerun>();
-        foreach (var some in dueTimes.DistinctBy(due => (due.Job, due.Due)).OrderBy(due => due.Due).GroupBy(due => due.Job).Chunk(NightCensus.AtOnce))
-            done.AddRange((await Task.WhenAll(some.Select(job => RunJobAsync(job, by, cancel)))).SelectMany(reruns => reruns));
-        return done;
+        var asked = dueTimes.DistinctBy(due => (due.Job, due.Due)).OrderBy(due => due.Due).ToList();
+        var (done, planned) = (new List<Rerun>(), new List<QueuedRerun>());
+        foreach (var some in asked.GroupBy(due => due.Job).Chunk(NightCensus.AtOnce))
+            foreach (var job in await Task.WhenAll(some.Select(job => PlanAsync(job, by, cancel))))
+            {
+                done.AddRange(job.Done);
+                planned.AddRange(job.Planned);
+            }
+
+        var results = done.Concat(await queue.SubmitAsync(planned, cancel)).ToDictionary(result => (result.DueTime.Job, result.DueTime.Due));
+        return asked.ConvertAll(due => results[(due.Job, due.Due)]);
     }
 
-    private async Task<List<Rerun>> RunJobAsync(IGrouping<JobId, ExecutionId> asked, string by, CancellationToken cancel)
+    private async Task<(List<Rerun> Done, List<QueuedRerun> Planned)> PlanAsync(IGrouping<JobId, ExecutionId> asked, string by, CancellationToken cancel)
     {
-        if (await client.FindJobAsync(asked.Key, cancel) is not { } job) return [.. asked.Select(due => new Rerun(due, null, "the job does not exist"))];
+        if (await client.FindJobAsync(asked.Key, cancel) is not { } job) return ([.. asked.Select(due => new Rerun(due, null, NoJob))], []);
         var (done, wanted, now) = (new List<Rerun>(), new List<DueFate>(), clock.GetUtcNow());
         foreach (var id in asked)
         {
-            var due = id.Due <= now && id.Due > DateTimeOffset.UnixEpoch ? await NightReader.FateAsync(client, job, id.Due, now, cancel) : null;
+            // The ID of an earlier rerun names its due time.
+            var due = id.Due > now ? null
+                : await workflows.FateAsync(job, id, cancel) ?? await workflows.FateAsync(job, ExecutionId.Scheduled(id.Job, id.Due), cancel);
             if (WhyNot(job, due) is { } refusal) done.Add(new Rerun(id, null, refusal));
             else wanted.Add(due!);
         }
@@ -40,37 +58,45 @@ public sealed class NightRepair(IDcronClient client, TimeProvider clock)
         foreach (var due in wanted) given.Add(await GivenAsync(job, due, cancel));
 
         // A backfill takes one due time after the other, but begins a chain of its own, in which other parents have no part. It carries no inputs.
-        if (wanted.Count > 1 && job is { Followers.IsEmpty: true, Definition.Schedule: not AfterSchedule } && given.TrueForAll(one => one.IsEmpty))
+        if (wanted.Count > 1 && job is { Followers.IsEmpty: true, Definition.Schedule: not AfterSchedule } && given.TrueForAll(one => one.IsEmpty)
+            && wanted.TrueForAll(due => due.Entry.Suffix.Length == 0))
         {
             var suffix = SuffixOf(job, wanted);
             var backfill = new JobCommand.Backfill(asked.Key, suffix, job.Revision, wanted[0].Due, wanted[^1].Due, [.. wanted.Select(due => due.Due)], 1);
-            var reply = await client.SendAsync(backfill, cancel);
-            return [.. done, .. wanted.Select(due => Told(due, suffix, reply))];
+            var refusal = RefusalOf(await client.SendAsync(backfill, cancel));
+            return ([.. done, .. wanted.Select(due => new Rerun(due.Place, refusal is null ? due.Place with { Suffix = suffix } : null, refusal))], []);
         }
 
-        var wouldKill = job.Definition.Overlap == OverlapPolicy.Replace && job.Open.Any(open => open.Id.Due <= now);
-        foreach (var (i, due) in wanted.Index())
+        var planned = new List<QueuedRerun>();
+        foreach (var (due, overrides) in wanted.Zip(given))
         {
-            done.Add((i > 0 || wouldKill) && job.Definition.Overlap is OverlapPolicy.Skip or OverlapPolicy.Replace
-                ? new Rerun(due.Place, null, "the job's overlap policy allows only one run at a time; try again when the current run finishes")
-                : await RunInPlaceAsync(job, due, given[i], by, cancel));
+            var run = new JobCommand.Run(due.Job, SuffixOf(job, [due])) { InPlaceOf = due.Place, By = by, Overrides = overrides };
+            if (overrides != overrides.OnlyInputs() || overrides.Environment.ContainsValue(SecretNames.Mask))
+                done.Add(new Rerun(due.Place, null, "its last run used overrides; use Run again on that execution's page"));
+            else
+                planned.Add(new QueuedRerun(due.Place, due.Place with { Suffix = run.Suffix }, stop => StartAsync(due, run, stop)));
         }
 
-        return done;
+        return (done, planned);
     }
 
     // An earlier try may have been given or have inherited inputs, without which this one would do something else.
     private async Task<RunOverrides> GivenAsync(JobView job, DueFate due, CancellationToken cancel) =>
-        (due.IsRerun || !job.Definition.Inputs.IsEmpty) && due.Entry.Execution is { } id && await client.FindExecutionAsync(id, cancel) is { } earlier
+        due.Entry.Execution is { } id && (id.Suffix is { Length: > 0 } || !job.Definition.Inputs.IsEmpty)
+            && await client.FindExecutionAsync(id, cancel) is { } earlier
             ? earlier.Request.Overrides
             : RunOverrides.None;
 
-    private async Task<Rerun> RunInPlaceAsync(JobView job, DueFate due, RunOverrides given, string by, CancellationToken cancel)
+    // This may be hours after the request. The client checks the caller's rights again, and audits the run as theirs.
+    private async Task<string?> StartAsync(DueFate asked, JobCommand.Run run, CancellationToken cancel)
     {
-        if (given != given.OnlyInputs() || given.Environment.ContainsValue(SecretNames.Mask))
-            return new Rerun(due.Place, null, "its last run used overrides; rerun it from that execution's page");
-        var run = new JobCommand.Run(due.Job, SuffixOf(job, [due])) { InPlaceOf = due.Place, By = by, Overrides = given };
-        return Told(due, run.Suffix, await client.SendAsync(run, cancel));
+        if (await client.FindJobAsync(run.Job, cancel) is not { } job) return NoJob;
+        var due = await workflows.FateAsync(job, asked.Place, cancel);
+        if (WhyNot(job, due) is { } refusal) return refusal;
+        if (due!.Entry.Execution != asked.Entry.Execution) return "it has been rerun in the meantime";
+        return job.Definition.Overlap == OverlapPolicy.Replace && RerunOrder.WouldOverlap(job, clock.GetUtcNow())
+            ? "the job's overlap policy allows only one run at a time; try again when the current run finishes"
+            : RefusalOf(await client.SendAsync(run, cancel));
     }
 
     private static string? WhyNot(JobView job, DueFate? due) => due switch
@@ -93,7 +119,6 @@ public sealed class NightRepair(IDcronClient client, TimeProvider clock)
         return suffix;
     }
 
-    private static Rerun Told(DueFate due, string suffix, JobReply reply) => reply is JobReply.RunAccepted or JobReply.Accepted
-        ? new Rerun(due.Place, due.Place with { Suffix = suffix }, null)
-        : new Rerun(due.Place, null, (reply as JobReply.Refused)?.Reason ?? "the job does not exist");
+    private static string? RefusalOf(JobReply reply) =>
+        reply is JobReply.RunAccepted or JobReply.Accepted ? null : (reply as JobReply.Refused)?.Reason ?? NoJob;
 }

@@ -58,10 +58,12 @@ internal static class NightVerb
             throw Failure.Refused($"'{job}' is not the root cause of any failed or missed run in that period", [.. causes]);
         }
 
-        ask($"Rerun {job} for {(dueTimes.Count == 1 ? "one due time" : $"{dueTimes.Count} due times")}, followed by its skipped dependent jobs?");
+        var which = dueTimes.Count == 1 ? "one due time" : $"{dueTimes.Count} due times, oldest first and one at a time";
+        ask($"Rerun {job} for {which}, followed by its skipped dependent jobs?");
         var answer = await session.Api.RerunAsync(dueTimes, session.Terminal.Account, cancel);
         var begun = answer.Value.Items.Select(one => one.ExecutionId ?? "").Where(id => id.Length > 0).ToList();
-        session.Print(answer.Json, begun, () => begun.ForEach(id => session.Terminal.Out.WriteLine($"{id} accepted")));
+        var queued = answer.Value.Items.Where(one => one.Queued).Select(one => one.ExecutionId).ToHashSet();
+        session.Print(answer.Json, begun, () => begun.ForEach(id => session.Terminal.Out.WriteLine($"{id} accepted{(queued.Contains(id) ? ", queued" : "")}")));
         var refused = answer.Value.Items.Where(one => one.Refusal is not null).Select(one => $"{one.DueTime}: {one.Refusal}");
         if (begun.Count < dueTimes.Count) throw Failure.Refused($"{dueTimes.Count - begun.Count} of {dueTimes.Count} due times were not run", [.. refused]);
     }

@@ -62,4 +62,8 @@ public sealed record RunDifferenceResponse(string What, string Before, string Af
 
 [Description("The result for one due time.")]
 public sealed record RerunResponse(
-    string DueTime, [Description("Null if rejected.")] string? ExecutionId, [Description("Why it was rejected; null if accepted.")] string? Refusal);
+    string DueTime, [Description("Null if rejected.")] string? ExecutionId, [Description("Why it was rejected; null if accepted.")] string? Refusal)
+{
+    [OmitEmpty, Description("True if it waits for an earlier due time. The execution exists once it starts.")]
+    public bool Queued { get; init; }
+}

@@ -80,7 +80,8 @@ public static class Accounting
             : decisive.Id.Node;
         return new AccountingEntry(execution.Id.Due, outcome.ToString(), decisive.Result.Reason, nodes is "" ? null : nodes, execution.Id)
         {
-            Suffix = SuffixOf(execution.Id, decisive.Trigger),
+            // The rerun of a manual run is no scheduled run either.
+            Suffix = decisive.Request?.InPlaceOf ?? SuffixOf(execution.Id, decisive.Trigger),
             StartedAt = execution.Attempts.Min(a => a.Result.StartedAt),
             ToStartAt = Lateness.ToStart(execution),
             DecidedAt = execution.Attempts.Min(a => a.PlannedAt),

@@ -1,3 +1,4 @@
+using Dcron.Core.Executions;
 using Dcron.Core.History;
 using Dcron.Core.Jobs;
 using Dcron.Core.Rules;
@@ -37,7 +38,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     public bool IsBad => Fate is Fate.Failed or Fate.NeverRan;
 
     /// <summary>Somebody has asked for this due time afterwards.</summary>
-    public bool IsRerun => Entry is { Suffix: "", Execution.Suffix.Length: > 0 };
+    public bool IsRerun => Entry.Execution is { Suffix: { Length: > 0 } suffix } && suffix != Entry.Suffix;
 
     /// <summary>It did not run because of a job before it.</summary>
     public bool IsDownstream => Fate == Fate.NeverRan && StoredReason.IsDependency(Entry.Reason);
@@ -60,6 +61,20 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
             var latest = own.Outcome == nameof(Outcome.Skipped) ? same.Where(entry => entry.StartedAt is not null).MaxBy(entry => entry.StartedAt) ?? own : own;
             yield return Of(job, latest, now);
         }
+    }
+
+    /// <summary>The state of a job in a run that a manual run or a backfill began. Null: it has no part in that run.</summary>
+    /// <param name="runs">The job's executions of that due time, open ones first.</param>
+    public static DueFate? OfRun(JobView job, string suffix, IReadOnlyList<ExecutionView> runs, DateTimeOffset now)
+    {
+        var own = runs.Where(run => (run.InPlaceOf ?? run.Id).Suffix == suffix).ToList();
+        if (own.Count == 0) return null;
+        // An open rerun does not say whose place it takes.
+        var latest = own.Concat(runs.Where(run => run is { Outcome: null, Trigger: Trigger.Backfill }))
+            .MaxBy(run => (run.Outcome is null, run.Outcome != Outcome.Skipped, run.Attempts.Max(attempt => attempt.Result?.FinishedAt)))!;
+        var node = RunComparison.Deciding(latest)?.Id.Node;
+        var entry = new AccountingEntry(latest.Id.Due, latest.Outcome?.ToString() ?? "Open", latest.Reason, node is "" ? null : node, latest.Id);
+        return Of(job, entry with { Suffix = suffix, StartedAt = latest.Attempts.Min(attempt => attempt.StartedAt) }, now);
     }
 
     private static DueFate Of(JobView job, AccountingEntry entry, DateTimeOffset now)

@@ -62,28 +62,57 @@ public sealed record NightGroup(string Cause, ImmutableArray<DueFate> Roots, Imm
     public ImmutableArray<JobId> Jobs { get; } = [.. Roots.Select(root => root.Job).Distinct()];
 
     /// <summary>The due times from which the rest can be run: of each job the latest, as many as its followers remember.</summary>
-    public ImmutableArray<ExecutionId> Reruns { get; } =
-    [
-        .. Roots.Where(root => root.CanRunAgain).GroupBy(root => root.Job)
-            .SelectMany(job => job.OrderByDescending(root => root.Due).Take(DependencyInbox.MaxMissed)).Take(MaxReruns).Select(root => root.Place),
-    ];
+    public ImmutableArray<ExecutionId> Reruns { get; } = [.. Latest(Roots.Where(root => root.CanRunAgain)).Select(root => root.Place)];
+
+    /// <summary>What waits for the latest roots. Unlike <see cref="Downstream"/>, it includes steps that are counted under another failed parent.</summary>
+    public ImmutableArray<DueFate> Blocked { get; init; } = [];
+
+    /// <summary>Failures with another cause that <see cref="Blocked"/> also waits for, such as the second branch of a diamond.</summary>
+    public ImmutableArray<DueFate> OtherBlockers { get; init; } = [];
+
+    /// <summary>All that must run again for the blocked steps to run.</summary>
+    public IEnumerable<ExecutionId> Repairs => Reruns.IsEmpty ? [] : Reruns.Concat(OtherBlockers.Select(due => due.Place)).Take(MaxReruns);
+
+    /// <summary>The jobs that did not run as a result.</summary>
+    public IEnumerable<JobId> BlockedJobs => Downstream.Concat(Blocked).Select(due => due.Job).Distinct();
 
     public bool NeedsLook => Root.Fate is not (Fate.Ran or Fate.LeftOut) || !Downstream.IsEmpty;
 
-    /// <summary>For the due time of <see cref="Root"/>, in the order of running; empty: that job stands alone.</summary>
-    public ImmutableArray<ChainStep> Chain { get; init; } = [];
+    /// <summary>For the due time of <see cref="Root"/>.</summary>
+    public WorkflowRun Workflow { get; init; } = WorkflowRun.None;
+
+    public ImmutableArray<ChainStep> Chain => Workflow.Steps;
 
     /// <summary>Of <see cref="Root"/>; null: it has not run, or not failed.</summary>
     public RunComparison? Comparison { get; init; }
 
     /// <summary>What has happened to the job of <see cref="Root"/> since, in sentences; may be empty.</summary>
     public string Since { get; init; } = "";
+
+    internal static IEnumerable<DueFate> Latest(IEnumerable<DueFate> roots) =>
+        roots.GroupBy(root => root.Job).SelectMany(job => job.OrderByDescending(root => root.Due).Take(DependencyInbox.MaxMissed)).Take(MaxReruns);
+}
+
+/// <summary>Jobs that are connected by dependencies, for one due time.</summary>
+/// <param name="Steps">In run order. Empty: the job has no upstream or dependent jobs.</param>
+/// <param name="Omitted">Jobs beyond <see cref="MaxSteps"/>.</param>
+public sealed record WorkflowRun(ImmutableArray<ChainStep> Steps, int Omitted)
+{
+    public const int MaxSteps = 30;
+
+    public static readonly WorkflowRun None = new([], 0);
 }
 
 /// <param name="Depth">Steps of one depth do not wait for each other.</param>
 /// <param name="Due">Null: the chain has not reached it.</param>
 public sealed record ChainStep(JobId Job, int Depth, DueFate? Due)
 {
+    /// <summary>The upstream jobs that the reader may see.</summary>
+    public ImmutableArray<JobId> Parents { get; init; } = [];
+
+    /// <summary>The number of upstream jobs that are deleted or outside the reader's label scope.</summary>
+    public int HiddenParents { get; init; }
+
     public string State => Due is null ? "not reached" : NightWords.State(Due);
 
     /// <summary>The state in the HTTP API, which keeps its released values.</summary>

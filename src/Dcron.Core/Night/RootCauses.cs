@@ -18,7 +18,7 @@ public sealed record Diagnosis(string Text, bool IsShared)
 /// <summary>Follows what did not run up its chain, and puts together what began for the same reason.</summary>
 public static class RootCauses
 {
-    /// <summary>Broken chains first, then all else that needs a look; of each, what touched most jobs.</summary>
+    /// <summary>Failures first, ordered by the number of jobs that they block and then by the number of jobs that failed.</summary>
     /// <param name="diagnose">Null: no more is known than the recorded reason.</param>
     public static List<NightGroup> Of(IReadOnlyList<DueFate> notable, JobChains chains, Func<DueFate, Diagnosis?> diagnose)
     {
@@ -32,8 +32,9 @@ public static class RootCauses
             .Select(roots => new NightGroup(
                 Diagnose(roots.First()).Text,
                 [.. roots],
-                [.. roots.SelectMany(root => downstream[root.Place]).OrderBy(due => chains.DepthOf(due.Job)).ThenBy(due => due.Job)]));
-        return [.. groups.OrderBy(Rank).ThenByDescending(group => group.Jobs.Length + group.Downstream.DistinctBy(due => due.Job).Count())];
+                [.. roots.SelectMany(root => downstream[root.Place]).OrderBy(due => chains.DepthOf(due.Job)).ThenBy(due => due.Job)]))
+            .Select(group => WithBlocked(group, known, chains));
+        return [.. groups.OrderBy(Rank).ThenByDescending(group => group.BlockedJobs.Count()).ThenByDescending(group => group.Jobs.Length)];
 
         Diagnosis Diagnose(DueFate root) => diagnose(root) ?? root.Fate switch
         {
@@ -52,8 +53,26 @@ public static class RootCauses
         }
     }
 
-    private static int Rank(NightGroup group) =>
-        group.Root.IsBad ? (group.Downstream.IsEmpty ? 0 : -1) : group.NeedsLook ? 1 : group.Root.Fate == Fate.Ran ? 2 : 3;
+    private static int Rank(NightGroup group) => group.Root.IsBad ? 0 : group.NeedsLook ? 1 : group.Root.Fate == Fate.Ran ? 2 : 3;
+
+    // Down through the steps that were skipped, and from these up again to every failure that they wait for.
+    private static NightGroup WithBlocked(NightGroup group, Dictionary<(JobId, DateTimeOffset), DueFate> known, JobChains chains)
+    {
+        var (blocked, others) = (new List<DueFate>(), new List<DueFate>());
+        foreach (var roots in NightGroup.Latest(group.Roots).GroupBy(root => root.Due, root => root.Job))
+        {
+            var skipped = JobChains.Walk(roots, job => chains.Followers(job).Where(IsSkipped)).ToList();
+            var upstream = JobChains.Walk(skipped, job => IsSkipped(job) ? chains.Parents(job) : []);
+            blocked.AddRange(chains.InRunOrder(skipped).Select(job => known[(job, roots.Key)]));
+            others.AddRange(upstream.Except(roots).Select(FateOf).OfType<DueFate>().Where(due => due.CanRunAgain));
+
+            DueFate? FateOf(JobId job) => known.GetValueOrDefault((job, roots.Key));
+
+            bool IsSkipped(JobId job) => FateOf(job) is { IsDownstream: true };
+        }
+
+        return blocked.Count == 0 ? group : group with { Blocked = [.. blocked], OtherBlockers = [.. others] };
+    }
 
     // The reason names what began it at the time. Where that has been mended since, what is still broken before the job is the cause now.
     private static DueFate RootOf(DueFate due, Dictionary<(JobId, DateTimeOffset), DueFate> known, JobChains chains)

@@ -22,6 +22,7 @@ internal sealed record Place(string Name, string Address, string Icon, char Key,
         .. Under(
             "Monitoring",
             new("Alerts", "alerts", Icons.Material.Rounded.NotificationsNone, 'l'),
+            new("Run grid", "runs", Icons.Material.Rounded.GridView, 'u'),
             new("Wallboard", "wall", Icons.Material.Rounded.Tv, 'w'),
             new("Changes", "changes", Icons.Material.Rounded.History, 'h', Right.Operate),
             new("Trash", "deleted", Icons.Material.Rounded.DeleteOutline, 'r')),

@@ -15,6 +15,10 @@ internal static class FateStyles
         _ => "stopped",
     };
 
+    /// <summary>The page that explains a job's due time.</summary>
+    public static string Address(JobId job, DueFate? due) =>
+        due?.Entry.Execution is { } id ? $"executions/{id}" : due?.Fate is Fate.NeverRan or Fate.LeftOut ? $"executions/{due.Place}" : $"jobs/{job}?tab=why";
+
     public static string Icon(Fate? fate) => fate switch
     {
         Fate.Ran => Icons.Material.Rounded.Check,

@@ -1,6 +1,7 @@
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
 using Dcron.Application.Audit;
 using Dcron.Application.Errors;
 using Dcron.Application.Night;
@@ -51,6 +52,12 @@ public sealed partial class NightPage
     private AuditReader Audit { get; set; } = null!;
 
     [Inject]
+    private CallerContext CallerContext { get; set; } = null!;
+
+    [Inject]
+    private RepairQueue Queue { get; set; } = null!;
+
+    [Inject]
     private TimeProvider Clock { get; set; } = null!;
 
     [Inject]
@@ -86,7 +93,8 @@ public sealed partial class NightPage
         try
         {
             var jobs = await Projection.FreshAsync(CancellationToken.None);
-            var found = await new NightReader(Client, Audit.ListOfJobAsync, Clock).ReadAsync(wanted, jobs, CancellationToken.None);
+            var reader = new NightReader(Client, Audit.ListOfJobAsync, Clock) { IsLimited = CallerContext.Caller is { IsLimited: true } };
+            var found = await reader.ReadAsync(wanted, jobs, CancellationToken.None);
             if (read != reads) return;
             (report, problem) = (found, null);
             foreach (var group in found.Groups) places.TryAdd(group.Root.Place, places.Count);
@@ -100,7 +108,7 @@ public sealed partial class NightPage
         // The dearer a report is, the less often it is read.
         var now = Clock.GetUtcNow();
         readAgainAt = problem is not null || now - pressedAt < Calm ? now + (now - began)
-            : report!.Counts[Fate.Open] > 0 ? now + (Calm / 20) + (10 * (now - began))
+            : report!.Counts[Fate.Open] > 0 || report.Groups.SelectMany(group => group.Reruns).Any(Queue.Contains) ? now + (Calm / 20) + (10 * (now - began))
             : now + Calm + (100 * (now - began));
     }
 

@@ -1,8 +1,10 @@
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Night;
 using Dcron.Ui.Live;
 using Dcron.Ui.Parts;
 using Dcron.Ui.Runs;
@@ -20,14 +22,22 @@ public sealed partial class ExecutionPage
     private ExecutionView? run;
     private JobView? job;
     private string? problem;
+    private string? named;
     private string? seen;
     private bool looked;
+    private bool isSkipped;
+
+    // A skipped step runs under the same ID once it is repaired, and its card must not vanish at that moment.
+    private bool hasFailed;
     private int attempts;
     private DateTimeOffset openAt;
     private AttemptId shown;
 
     [Inject]
     private IDcronClient Client { get; set; } = null!;
+
+    [Inject]
+    private CallerContext CallerContext { get; set; } = null!;
 
     [Inject]
     private TimeProvider Clock { get; set; } = null!;
@@ -50,6 +60,8 @@ public sealed partial class ExecutionPage
 
     private string Title => $"{run!.Id.Job} at {Times.Short(run.Id.Due, Clock.GetUtcNow(), Viewer)}";
 
+    private ExecutionId Place => run!.InPlaceOf ?? run.Id;
+
     private AttemptView? Shown => Begun.FirstOrDefault(a => a.Id == shown);
 
     private bool IsMeasured => run!.Attempts.Any(a => a.Result?.Usage is not null);
@@ -63,7 +75,8 @@ public sealed partial class ExecutionPage
     protected override async Task OnParametersSetAsync()
     {
         // The page stays when somebody goes from one execution to another.
-        if (run is not null && ExecutionId.TryParse(Name, out var asked) && run.Id != asked) (run, job, seen, problem, looked, attempts) = (null, null, null, null, false, 0);
+        if (Name != named) (run, job, seen, problem, looked, attempts, hasFailed, isSkipped) = (null, null, null, null, false, 0, false, false);
+        named = Name;
         await ReadAsync();
         looked = true;
     }
@@ -88,8 +101,9 @@ public sealed partial class ExecutionPage
         {
             var found = await Client.FindExecutionAsync(id, CancellationToken.None);
             if (Name != asked) return;
-            run = found ?? run;
+            run = (found is not null && CallerContext.Caller is { IsLimited: true } ? new JobChains(Jobs.Current.Find).Redact(found) : found) ?? run;
             if (run is not null) Choose();
+            hasFailed |= run is { Outcome: not (null or Outcome.Succeeded) };
             job = Jobs.Current.Find(id.Job);
             problem = null;
         }
@@ -97,6 +111,12 @@ public sealed partial class ExecutionPage
         {
             problem = e.Message;
         }
+    }
+
+    private Task OnFateChangedAsync(DueFate due)
+    {
+        isSkipped = due.Fate is Fate.NeverRan or Fate.LeftOut || due.IsRerun;
+        return ReadAsync();
     }
 
     // What somebody reads stays, until a further attempt begins.
@@ -112,6 +132,8 @@ public sealed partial class ExecutionPage
 
     private Task KillAsync() => Dialogs.ShowAsync<KillDialog>("Kill execution", new DialogParameters<KillDialog> { { d => d.Execution, run!.Id } });
 
-    private Task RunAgainAsync() =>
-        Dialogs.ShowAsync<RunDialog>($"Run {run!.Id.Job}", new DialogParameters<RunDialog> { { d => d.Job, job! }, { d => d.Given, run.Request.Overrides.Masked() }, { d => d.Again, run.InPlaceOf ?? run.Id } });
+    private Task RunAgainAsync() => Dialogs.ShowAsync<RunDialog>($"Run {run!.Id.Job}", new DialogParameters<RunDialog>
+    {
+        { d => d.Job, job! }, { d => d.Given, run.Request.Overrides.Masked() }, { d => d.Again, run.Outcome is null ? null : Place },
+    });
 }

@@ -61,6 +61,7 @@ public sealed partial class RunDialog
 
     protected override void OnInitialized()
     {
+        inPlace = Again is not null && !Job.Definition.IsLocal;
         foreach (var input in Job.Definition.Inputs)
             inputs[input.Variable] = Given.Environment.GetValueOrDefault(input.Variable, input.Default ?? "") is not SecretNames.Mask and var kept ? kept : "";
         if (!MayOverride) return;

@@ -21,7 +21,7 @@ internal static class RouteRows
     private static readonly (Who Who, string Path)[] Pages =
     [
         (Viewers, "/"), (Viewers, "/jobs"), (Viewers, "/jobs/{Name}"), (Viewers, "/executions/{Name}"), (Viewers, "/timeline"), (Viewers, "/deleted"),
-        (Viewers, "/night"), (Viewers, "/search"), (Viewers, "/wall"), (Viewers, "/pauses"), (Viewers, "/queue"),
+        (Viewers, "/night"), (Viewers, "/runs"), (Viewers, "/search"), (Viewers, "/wall"), (Viewers, "/pauses"), (Viewers, "/queue"),
         (Viewers, "/calendars"), (Viewers, "/calendars/{Name}"),
         (Viewers, "/nodes"), (Viewers, "/cluster"), (Viewers, "/me"), (Viewers, "/tokens"), (Viewers, "/not-found"),
         (Editors, "/new"), (Editors, "/jobs/{Name}/edit"), (Editors, "/import"),

@@ -5,6 +5,7 @@ using Dcron.Application.Access;
 using Dcron.Application.Night;
 using Dcron.Core.Identity;
 using Dcron.Core.Night;
+using Dcron.Core.Primitives;
 using Dcron.Node.Tests.Api.Description;
 using Dcron.Node.Tests.Application.Access;
 using Dcron.Node.Tests.Cli;
@@ -49,6 +50,44 @@ public sealed class NightAccessSpec(AskingCluster cluster)
         Assert.Matches("it already succeeded", (await cluster.SendAsync(ada, "POST /api/night:rerun", body)).Text);
     }
 
+    [Fact]
+    public async Task Queued_reruns_outlive_the_request_and_end_with_the_callers_token()
+    {
+        const string Ledgers = "GET /api/night?when=1h&label=team%3Dledgers";
+        var hold = Path.Combine(cluster.Data, "hold-");
+        await PutAsync("ledger-read", "test $DCRON_TRIGGER = backfill", "@manually");
+        await PutAsync("ledger-post", $"while test -e '{hold}'$DCRON_DUE_TIME; do sleep 0.1; done", after: new { jobs = new[] { "ledger-read" } });
+        var dueTimes = new List<string>();
+        for (var i = 1; i <= 3; i++)
+        {
+            dueTimes.Add(await DueSoon.PutAsync(schedule => PutAsync("ledger-read", "test $DCRON_TRIGGER = backfill", schedule)));
+            await UntilSaysAsync($"{i} failed, {i} did not run", Ledgers);
+        }
+
+        await File.WriteAllTextAsync(hold + dueTimes[1], "");
+        var created = await cluster.DoAsync("POST /api/tokens", """{"name": "night-bob", "role": "operator", "labels": {"team": "ledgers"}}""");
+        var (bob, group) = (created.GetProperty("token").GetString(), (await cluster.DoAsync(Ledgers)).GetProperty("groups")[0]);
+        var answer = await cluster.SendAsync(bob, "POST /api/night:rerun", JsonSerializer.Serialize(new { dueTimes = group.GetProperty("rerun") }));
+        var items = answer.Json.GetProperty("items").EnumerateArray().ToList();
+        Assert.Equal([false, true, true], items.Select(item => item.TryGetProperty("queued", out _)));
+        await UntilSaysAsync("3 succeeded, 1 failed", Ledgers);
+        Assert.Equal("night-bob", (await cluster.DoAsync($"GET /api/executions/{items[1].GetProperty("executionId")}")).GetProperty("by").GetString());
+
+        await cluster.SendAsync(cluster.Admin, $"DELETE /api/tokens/{created.GetProperty("id")}");
+        await Until.TrueAsync("the token is revoked", AskingCluster.Patience, async () => (await cluster.SendAsync(bob, Ledgers)).Status == 401);
+        File.Delete(hold + dueTimes[1]);
+        var (queue, last) = (cluster.Services.GetRequiredService<RepairQueue>(), ExecutionId.Parse(items[2].GetProperty("dueTime").GetString()!));
+        await Until.TrueAsync("the last is cancelled", AskingCluster.Patience, () => Task.FromResult(!queue.Contains(last)));
+        await UntilSaysAsync("4 succeeded, 1 failed, 1 did not run", Ledgers);
+    }
+
+    private async Task<JsonElement> PutAsync(string name, string command, string? schedule = null, object? after = null)
+    {
+        var job = new { schedule, after, labels = new { team = "ledgers" }, work = new { kind = "shell", command } };
+        await cluster.DoAsync($"PUT /api/jobs/{name}", JsonSerializer.Serialize(job));
+        return await cluster.DoAsync($"GET /api/jobs/{name}");
+    }
+
     private Task<NightDigest> WriteLetterAsync()
     {
         Assert.True(NightWindow.TryParse("1h", TimeProvider.System.GetUtcNow(), TimeZoneInfo.Utc, out var window, out _));
@@ -67,9 +106,9 @@ public sealed class NightAccessSpec(AskingCluster cluster)
         await UntilSaysAsync(until);
     }
 
-    private Task UntilSaysAsync(string text)
+    private Task UntilSaysAsync(string text, string report = Report)
     {
         var said = "";
-        return Until.TrueAsync(text, AskingCluster.Patience, async () => (said = (await cluster.DoAsync(Report)).GetRawText()).Contains(text), () => said);
+        return Until.TrueAsync(text, AskingCluster.Patience, async () => (said = (await cluster.DoAsync(report)).GetRawText()).Contains(text), () => said);
     }
 }

@@ -128,10 +128,10 @@ public sealed class NightReaderSpec
         night.Job("alone", "0 * * * *").Skipped("alone", "no node")
             .Job("head", "0 * * * *", overlap: "replace").Skipped("head", "no node").Job("tail", "after head");
 
-        var done = await new NightRepair(night.Client, TimeProvider.System).RunAsync((await night.ReadAsync()).Groups[0].Reruns, "", default);
+        var done = await night.Repair.RunAsync((await night.ReadAsync()).Groups[0].Reruns, "", default);
 
         Assert.True(night.Sent is [JobCommand.Backfill { Due.Length: 8, MaxParallel: 1 }, JobCommand.Run { InPlaceOf.Due.Hour: 0 }]);
-        Assert.Equal(7, done.Count(one => one.Refusal is not null));
+        Assert.Equal((0, 7), (done.Count(one => one.Refusal is not null), done.Count(one => one.IsQueued)));
     }
 
     [Theory]
@@ -141,7 +141,8 @@ public sealed class NightReaderSpec
     {
         night.Job("a", "0 3,4 * * *").Ended("a", Failed).Ended("a", failures == 2 ? Failed : Succeeded, hour: 4).Given("a", "dry_run", "true");
 
-        await new NightRepair(night.Client, TimeProvider.System).RunAsync((await night.ReadAsync()).Groups[0].Reruns, "", default);
+        var reruns = await night.Repair.RunAsync((await night.ReadAsync()).Groups[0].Reruns, "", default);
+        await night.Finished(reruns[0].Execution!.Value, Succeeded).Queue.AdvanceAsync(default);
 
         Assert.Equal(failures, night.Sent.Count);
         Assert.All(night.Sent, sent => Assert.Equal("true", Assert.IsType<JobCommand.Run>(sent).Overrides.Environment["DCRON_INPUT_DRY_RUN"]));
@@ -164,6 +165,6 @@ public sealed class NightReaderSpec
         Assert.Equal(["load", "load-sales", "unload", "a"], JobSearch.Find(night.Picture, "Load", 6).Items.Select(job => job.Definition.Name.Value));
     }
 
-    private Task<List<Rerun>> RepairAsync(params string[] jobs) => new NightRepair(night.Client, TimeProvider.System)
+    private Task<List<Rerun>> RepairAsync(params string[] jobs) => night.Repair
         .RunAsync(jobs.Select(job => ExecutionId.Scheduled(JobId.Of(job), PastNight.Midnight.AddHours(3))), "", default);
 }

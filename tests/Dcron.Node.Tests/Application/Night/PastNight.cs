@@ -3,6 +3,7 @@ using System.Reflection;
 using System.Text.Json;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
 using Dcron.Application.Night;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
@@ -12,11 +13,13 @@ using Dcron.Core.Jobs;
 using Dcron.Core.Night;
 using Dcron.Core.Primitives;
 using Dcron.Core.Schedules;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Time.Testing;
 
 namespace Dcron.Node.Tests.Application.Night;
 
 /// <summary>A history that a test writes, behind the reads of a client. Due times are accounted for by the real rules.</summary>
-public class PastNight : DispatchProxy
+public class PastNight : DispatchProxy, IJobProjection, ILogger<RepairQueue>
 {
     public static readonly DateTimeOffset Midnight = DateTimeOffset.Parse("2025-10-20T00:00:00Z");
     public static readonly NightQuestion All = new(new NightWindow("Last night", Midnight, Midnight.AddHours(8), TimeZoneInfo.Utc));
@@ -32,6 +35,21 @@ public class PastNight : DispatchProxy
     public List<JobCommand> Sent { get; } = [];
 
     public int Accounts { get; private set; }
+
+    public bool IsUnavailable { get; set; }
+
+    /// <summary>It stands still, so the queue advances only when a test says so.</summary>
+    public TimeProvider Clock { get; } = new FakeTimeProvider(Midnight.AddDays(1));
+
+    public RepairQueue Queue => field ??= new RepairQueue(this, Clock, this);
+
+    public NightRepair Repair => new(Client, Queue, Clock);
+
+    public List<string> Logged { get; } = [];
+
+    JobReadModel IJobProjection.Current => Picture;
+
+    public static ExecutionId Id(string job, int hour) => ExecutionId.Scheduled(JobId.Of(job), Midnight.AddHours(hour));
 
     public static PastNight New() => (PastNight)Create<IDcronClient, PastNight>();
 
@@ -69,8 +87,25 @@ public class PastNight : DispatchProxy
         return this;
     }
 
-    public PastNight Broken(string name, string by) =>
-        Ended(name, Outcome.Skipped, reason: $"after: {Cause.Of(JobId.Of(by), Outcome.Failed).Text}, so '{name}' did not run");
+    /// <summary>An execution ends now, and replaces an earlier record of the same ID.</summary>
+    public PastNight Finished(ExecutionId id, Outcome outcome, Trigger trigger = Trigger.Backfill, string? inPlaceOf = null)
+    {
+        var at = Clock.GetUtcNow();
+        var (result, request) = (new AttemptResult(outcome, 1, "", at, at), RunRequest.None with { InPlaceOf = inPlaceOf });
+        runs.RemoveAll(run => run.Id == id);
+        runs.Add(new(id, [new(new(id, "n1", 1), trigger, 1, result, "", 0, HistoryPolicy.Default) { Request = request }]));
+        jobs[id.Job] = jobs[id.Job] with { Last = [new LastOutcome(id, outcome, "", at), .. jobs[id.Job].Last.Take(JobState.LastKept - 1)] };
+        return this;
+    }
+
+    public PastNight Paused(string name)
+    {
+        jobs[JobId.Of(name)] = jobs[JobId.Of(name)] with { Pause = new Pause(Clock.GetUtcNow(), "") };
+        return this;
+    }
+
+    public PastNight Broken(string name, string by, int hour = 3) =>
+        Ended(name, Outcome.Skipped, hour: hour, reason: $"after: {Cause.Of(JobId.Of(by), Outcome.Failed).Text}, so '{name}' did not run");
 
     public PastNight Skipped(string name, string reason)
     {
@@ -82,8 +117,20 @@ public class PastNight : DispatchProxy
     public Task<NightReport> ReadAsync(NightQuestion? question = null, int patience = 600) =>
         new NightReader(Client, null, TimeProvider.System) { Patience = TimeSpan.FromSeconds(patience) }.ReadAsync(question ?? All, Picture, default);
 
+    Task<JobReadModel> IJobProjection.FreshAsync(CancellationToken cancel) => Task.FromResult(Picture);
+
+    Task<JobReadModel> IJobProjection.NextAsync(JobReadModel seen, CancellationToken cancel) => throw new NotSupportedException();
+
+    IDisposable? ILogger.BeginScope<TState>(TState state) => null;
+
+    bool ILogger.IsEnabled(LogLevel logLevel) => true;
+
+    void ILogger.Log<TState>(LogLevel logLevel, EventId eventId, TState state, Exception? exception, Func<TState, Exception?, string> formatter) =>
+        Logged.Add(formatter(state, exception));
+
     protected override object? Invoke(MethodInfo? targetMethod, object?[]? args)
     {
+        if (IsUnavailable) throw new SchedulerUnavailableException("No scheduler answers.");
         switch (targetMethod!.Name, args)
         {
             case (nameof(IDcronClient.AccountAsync), [JobId job, DateTimeOffset from, DateTimeOffset to, _]):

@@ -33,6 +33,7 @@ public sealed class PageRightsSpec
         ["/spread"] = Right.Edit,
         ["/pauses"] = Right.See,
         ["/queue"] = Right.See,
+        ["/runs"] = Right.See,
         ["/search"] = Right.See,
         ["/timeline"] = Right.See,
         ["/tokens"] = Right.OwnTokens,

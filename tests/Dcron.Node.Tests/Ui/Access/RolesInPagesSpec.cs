@@ -32,6 +32,7 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
         ["/spread"] = ("in the busiest minute", []),
         ["/pauses"] = ("Which jobs are paused", [("Pause by label", Right.Operate), ("Pause all jobs", Right.EditAll)]),
         ["/queue"] = ("No concurrency limits", []),
+        ["/runs"] = ("Manual runs are not shown", []),
         ["/search"] = ("Text to find", []),
         ["/timeline"] = ("web-shop", []),
         ["/tokens"] = ("this browser", [("New token", Right.OwnTokens)]),

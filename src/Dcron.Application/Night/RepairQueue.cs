@@ -1,0 +1,205 @@
+using Dcron.Actors.Projection;
+using Dcron.Actors.Protocol;
+using Dcron.Application.Access;
+using Dcron.Application.Errors;
+using Dcron.Core.Jobs;
+using Dcron.Core.Night;
+
+namespace Dcron.Application.Night;
+
+/// <param name="Place">The due time to rerun.</param>
+/// <param name="Execution">The ID that the rerun gets.</param>
+/// <param name="StartAsync">Checks the due time again and starts it, as the caller who asked. Returns why it did not, or null.</param>
+public sealed record QueuedRerun(ExecutionId Place, ExecutionId Execution, Func<CancellationToken, Task<string?>> StartAsync);
+
+/// <summary>
+/// Starts the reruns of a workflow one due time after another, oldest first. It belongs to this node, so it outlives the page or request and a
+/// scheduler failover, but not the process. A rerun that is dropped is logged, and its due time stays failed in the report.
+/// </summary>
+/// <param name="allJobs">A workflow must also wait for steps that the caller cannot see.</param>
+public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, TimeProvider clock, ILogger<RepairQueue> log) : IDisposable
+{
+    public const int MaxQueued = 5000;
+
+    private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(500);
+
+    private readonly Lock gate = new();
+    private readonly Dictionary<ExecutionId, QueuedRerun> queued = [];
+
+    // Sent, but not in the read model yet.
+    private readonly Dictionary<ExecutionId, DateTimeOffset> unseen = [];
+    private readonly CancellationTokenSource stopped = new();
+    private bool isRunning;
+
+    public bool Contains(ExecutionId place)
+    {
+        lock (gate) return queued.ContainsKey(place);
+    }
+
+    /// <summary>Starts the oldest due time of each workflow if it is its turn, and queues the others.</summary>
+    public async Task<List<Rerun>> SubmitAsync(IReadOnlyList<QueuedRerun> reruns, CancellationToken cancel)
+    {
+        if (reruns.Count == 0) return [];
+        var workflows = new Workflows(await allJobs.FreshAsync(cancel));
+        var (results, first) = (new List<Rerun>(), new List<QueuedRerun>());
+        lock (gate)
+        {
+            var busy = queued.Keys.Select(place => workflows.Of(place.Job)).ToHashSet();
+            foreach (var same in reruns.GroupBy(rerun => workflows.Of(rerun.Place.Job)))
+            {
+                var oldest = Oldest(same);
+                var startsNow = !busy.Contains(same.Key) && (oldest.Count == same.Count() || IsReady(same.Key, oldest));
+                if (startsNow) first.AddRange(oldest);
+                results.AddRange((startsNow ? same.Except(oldest) : same).Select(Enqueue));
+            }
+
+            first.ForEach(rerun => unseen[rerun.Execution] = clock.GetUtcNow());
+        }
+
+        try
+        {
+            foreach (var some in first.Chunk(NightCensus.AtOnce))
+                foreach (var (rerun, refusal) in some.Zip(await Task.WhenAll(some.Select(rerun => StartAsync(rerun, cancel)))))
+                    results.Add(new Rerun(rerun.Place, refusal is null ? rerun.Execution : null, refusal));
+        }
+        catch
+        {
+            // The caller sees an error, so the later due times must not run behind their back.
+            lock (gate) results.FindAll(result => result.IsQueued).ForEach(result => queued.Remove(result.DueTime));
+            throw;
+        }
+
+        lock (gate)
+        {
+            if (queued.Count > 0 && !isRunning) (isRunning, _) = (true, Task.Run(RunAsync, CancellationToken.None));
+        }
+
+        return results;
+    }
+
+    /// <summary>Starts the next due time of each workflow that is ready for it.</summary>
+    internal async Task AdvanceAsync(CancellationToken cancel)
+    {
+        var jobs = await allJobs.FreshAsync(cancel);
+        if (jobs is not { Complete: true, StaleSince: null }) return;
+        var (workflows, next) = (new Workflows(jobs), new List<QueuedRerun>());
+        lock (gate)
+        {
+            foreach (var rerun in queued.Values.ToList())
+                if (jobs.Find(rerun.Place.Job) is not { Pause: null }) Drop(rerun, "the job was paused or deleted");
+            foreach (var same in queued.Values.GroupBy(rerun => workflows.Of(rerun.Place.Job)))
+                if (Oldest(same) is var oldest && IsReady(same.Key, oldest)) next.AddRange(oldest);
+        }
+
+        foreach (var rerun in next)
+        {
+            string? refusal;
+            try
+            {
+                refusal = await StartAsync(rerun, cancel);
+            }
+            catch (RefusalException e)
+            {
+                refusal = e.Message;
+            }
+
+            lock (gate)
+            {
+                if (refusal is null) queued.Remove(rerun.Place);
+                else Drop(rerun, refusal);
+            }
+        }
+    }
+
+    public void Dispose()
+    {
+        stopped.Cancel();
+        DropAll("this node is stopping");
+    }
+
+    private static List<QueuedRerun> Oldest(IEnumerable<QueuedRerun> reruns) => [.. reruns.GroupBy(rerun => rerun.Place.Due).MinBy(same => same.Key)!];
+
+    private Rerun Enqueue(QueuedRerun rerun) =>
+        queued.Count >= MaxQueued ? new Rerun(rerun.Place, null, $"this node already has {MaxQueued:N0} queued reruns; try again later")
+        : queued.TryAdd(rerun.Place, rerun) ? new Rerun(rerun.Place, rerun.Execution, null) { IsQueued = true }
+        : new Rerun(rerun.Place, null, "it is already queued");
+
+    private bool IsReady(IReadOnlyList<JobView> workflow, List<QueuedRerun> next)
+    {
+        var (now, due) = (clock.GetUtcNow(), next[0].Place.Due);
+        foreach (var job in workflow)
+            foreach (var id in job.Open.Select(open => open.Id).Concat(job.Last.Select(last => last.Execution))) unseen.Remove(id);
+        foreach (var (id, sentAt) in unseen)
+            if (now - sentAt > RerunOrder.HandOver) unseen.Remove(id);
+        var (awaited, starting) = (unseen.Keys.Where(id => id.Due < due).Select(id => id.Job).ToHashSet(), next.Select(one => one.Place.Job).ToHashSet());
+        return RerunOrder.IsReady(workflow, due, now)
+            && !workflow.Any(job => awaited.Contains(job.Definition.Name) || (starting.Contains(job.Definition.Name) && RerunOrder.WouldOverlap(job, now)));
+    }
+
+    private async Task<string?> StartAsync(QueuedRerun rerun, CancellationToken cancel)
+    {
+        var refusal = await rerun.StartAsync(cancel);
+        lock (gate)
+        {
+            if (refusal is null && queued.Count > 0) unseen[rerun.Execution] = clock.GetUtcNow();
+            else unseen.Remove(rerun.Execution);
+        }
+
+        return refusal;
+    }
+
+    private async Task RunAsync()
+    {
+        while (true)
+        {
+            try
+            {
+                await Task.Delay(Interval, clock, stopped.Token);
+                await AdvanceAsync(stopped.Token);
+            }
+            catch (SchedulerUnavailableException e)
+            {
+                // A rerun keeps its ID, so sending it again cannot start it twice.
+                log.LogDebug("Queued reruns are waiting for a scheduler: {Reason}", e.Message);
+            }
+            catch (Exception e)
+            {
+                if (stopped.IsCancellationRequested) return;
+                log.LogError(e, "Could not start the queued reruns.");
+                DropAll(e.Message);
+            }
+
+            lock (gate)
+            {
+                isRunning = queued.Count > 0;
+                if (!isRunning) return;
+            }
+        }
+    }
+
+    private void DropAll(string reason)
+    {
+        lock (gate) queued.Values.ToList().ForEach(rerun => Drop(rerun, reason));
+    }
+
+    private void Drop(QueuedRerun rerun, string reason)
+    {
+        if (queued.Remove(rerun.Place)) log.LogWarning("Cancelled the queued rerun of {DueTime}: {Reason}", rerun.Place, reason);
+    }
+
+    /// <summary>Gives all jobs of one workflow the same list, so that the list can be a key.</summary>
+    private sealed class Workflows(JobReadModel jobs)
+    {
+        private readonly JobChains chains = new(jobs.Find);
+        private readonly Dictionary<JobId, IReadOnlyList<JobView>> known = [];
+
+        public IReadOnlyList<JobView> Of(JobId job)
+        {
+            if (known.TryGetValue(job, out var workflow)) return workflow;
+            var members = chains.Workflow(job).ToList();
+            workflow = members.Select(jobs.Find).OfType<JobView>().ToList();
+            members.ForEach(member => known[member] = workflow);
+            return workflow;
+        }
+    }
+}

@@ -1,0 +1,98 @@
+using System.Collections.Immutable;
+using Dcron.Actors.Client;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Night;
+
+namespace Dcron.Application.Night;
+
+/// <summary>Reads the state of jobs in one run of their workflow. A run is a due time, plus a suffix if a manual run or a backfill began it.</summary>
+public sealed class WorkflowReader(IDcronClient client, TimeProvider clock)
+{
+    private const int MaxOfOneDueTime = 100;
+
+    /// <summary>The latest state of a job in the run of <paramref name="place"/>, reruns included.</summary>
+    /// <returns>Null: the job was not due then, or the run has not reached it.</returns>
+    public async Task<DueFate?> FateAsync(JobView job, ExecutionId place, CancellationToken cancel)
+    {
+        var (name, due, now) = (job.Definition.Name, place.Due, clock.GetUtcNow());
+        if (due <= DateTimeOffset.UnixEpoch) return null;
+        var entries = await client.AccountAsync(name, due.AddSeconds(-1), due, cancel) ?? [];
+        var scheduled = DueFate.Of(job, entries, now).FirstOrDefault(one => one.Due == due);
+        if (string.IsNullOrEmpty(place.Suffix)) return scheduled;
+
+        // Accounting omits manual runs.
+        var recorded = await client.FindExecutionsAsync(new ExecutionQuery { Job = name, From = due, To = due }, null, MaxOfOneDueTime, cancel);
+        var runs = job.Open.Where(open => open.Id.Due == due).Concat(recorded.Items).ToList();
+        var original = runs.Find(run => run.Id.Suffix == place.Suffix);
+        // A backfill or a rerun stands for the due time itself.
+        if (original is { Trigger: Trigger.Backfill, InPlaceOf: null }) return scheduled;
+        return DueFate.OfRun(job, place.Suffix, runs, now);
+    }
+
+    /// <summary>The same for several jobs. Those without a state are omitted.</summary>
+    public async Task<List<DueFate>> FatesAsync(IEnumerable<JobView> jobs, ExecutionId place, CancellationToken cancel)
+    {
+        var found = new List<DueFate>();
+        foreach (var some in jobs.Chunk(NightCensus.AtOnce))
+            found.AddRange((await Task.WhenAll(some.Select(job => FateAsync(job, place, cancel)))).OfType<DueFate>());
+        return found;
+    }
+
+    /// <summary>The workflow around the job of <paramref name="place"/>, with the state of each step.</summary>
+    /// <param name="known">States in this run that have been read already. A workflow that is too large keeps the failures among them.</param>
+    public async Task<WorkflowRun> ReadAsync(JobChains chains, ExecutionId place, IEnumerable<DueFate> known, CancellationToken cancel)
+    {
+        var fates = known.DistinctBy(due => due.Job).ToDictionary(due => due.Job);
+        var workflow = chains.Around(place.Job, job => fates.GetValueOrDefault(job) is { IsBad: true, IsDownstream: false });
+        var missing = workflow.Steps.Where(step => !fates.ContainsKey(step.Job)).Select(step => chains.Find(step.Job)).OfType<JobView>().ToList();
+        foreach (var due in await FatesAsync(missing, place, cancel)) fates[due.Job] = due;
+        return workflow with { Steps = [.. workflow.Steps.Select(step => step with { Due = fates.GetValueOrDefault(step.Job) })] };
+    }
+
+    /// <param name="jobs">The rows, at most <see cref="RunGrid.MaxRows"/>.</param>
+    /// <param name="through">The latest due time to include.</param>
+    public async Task<RunGrid> GridAsync(IReadOnlyList<JobView> jobs, DateTimeOffset through, CancellationToken cancel)
+    {
+        // One more than fits tells whether there are older ones.
+        const int Wanted = RunGrid.MaxColumns + 1;
+        var dueTimes = new SortedSet<DateTimeOffset>();
+        foreach (var some in jobs.Chunk(NightCensus.AtOnce))
+            dueTimes.UnionWith((await Task.WhenAll(some.Select(job => LatestAsync(job, through, Wanted, cancel)))).SelectMany(latest => latest));
+
+        var (fates, unread) = (new List<DueFate>(), ImmutableArray.CreateBuilder<JobId>());
+        var after = dueTimes.TakeLast(Wanted).DefaultIfEmpty(through).First().AddSeconds(-1);
+        foreach (var some in jobs.Chunk(NightCensus.AtOnce))
+            foreach (var (job, entries) in some.Zip(await Task.WhenAll(some.Select(AccountAsync))))
+            {
+                if (entries is { } read) fates.AddRange(DueFate.Of(job, read, clock.GetUtcNow()));
+                else unread.Add(job.Definition.Name);
+            }
+
+        return RunGrid.Of(jobs.Select(job => job.Definition.Name), fates) with { Unread = unread.ToImmutable() };
+
+        async Task<ImmutableArray<AccountingEntry>?> AccountAsync(JobView job)
+        {
+            try
+            {
+                return await client.AccountAsync(job.Definition.Name, after, through, cancel) ?? [];
+            }
+            catch (TooManyDueTimesException)
+            {
+                return null;
+            }
+        }
+    }
+
+    // The schedule knows due times that left no execution, and the history knows those of earlier schedules and of dependent jobs.
+    private async Task<IEnumerable<DateTimeOffset>> LatestAsync(JobView job, DateTimeOffset through, int most, CancellationToken cancel)
+    {
+        var recorded = await client.FindExecutionsAsync(new ExecutionQuery { Job = job.Definition.Name, To = through }, null, 4 * most, cancel);
+        var runs = job.Open.Concat(recorded.Items).Where(run => run.Id.Due <= through && IsScheduled(run)).Select(run => run.Id.Due);
+        return job.Fault is null && job.UpdatedAt < through ? runs.Concat(DueTimes.LatestBetween(job.Definition, job.UpdatedAt, through, most)) : runs;
+    }
+
+    private static bool IsScheduled(ExecutionView run) =>
+        string.IsNullOrEmpty((run.InPlaceOf ?? run.Id).Suffix) || run is { Trigger: Trigger.Backfill, InPlaceOf: null };
+}
