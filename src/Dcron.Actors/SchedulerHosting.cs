@@ -43,7 +43,7 @@ public static class SchedulerHosting
         trust is null ? builder : builder.WithFeature(TrustActor.Feature(trust));
 
     public static AkkaConfigurationBuilder WithAlerts(this AkkaConfigurationBuilder builder, Alerting alerting, ChannelCopy channels) =>
-        builder.WithFeature(ChannelActor.Feature).WithFeature(ChannelGate.Around(AlertSwitch.Feature(alerting), channels));
+        builder.WithFeature(ChannelActor.Feature).WithFeature(ChannelGate.Around(AlertActor.Feature(alerting), channels));
 
     public static AkkaConfigurationBuilder WithHealthMonitoring(this AkkaConfigurationBuilder builder) =>
         builder.WithFeature(SchedulerHeartbeat.Feature).WithFeature(StallMonitor.Feature);

@@ -65,6 +65,7 @@ public static class DcronApi
         QueueApi.Map(api);
         AlertsApi.Map(api);
         ChannelsApi.Map(api);
+        SilencesApi.Map(api);
         AuditApi.Map(api);
         BackupsApi.Map(api);
         EventsApi.Map(api);

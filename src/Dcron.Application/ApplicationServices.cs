@@ -41,6 +41,7 @@ public static class ApplicationServices
         .AddScoped<TokenService>()
         .AddScoped<AlertService>()
         .AddScoped<ChannelService>()
+        .AddScoped<SilenceService>()
         .AddScoped<BackupService>()
         .AddScoped<AuditReader>()
         .AddScoped<DkronJobs>()

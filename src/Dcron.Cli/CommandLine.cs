@@ -97,6 +97,7 @@ internal static class CommandLine
             EventsCommands.Build(options),
             AlertCommands.Build(options),
             ChannelCommands.Build(options),
+            SilenceCommands.Build(options),
             AuditVerb.Build(options),
             MigrateCommands.Build(options),
             BackupCommands.Build(options),

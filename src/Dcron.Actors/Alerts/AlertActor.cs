@@ -12,16 +12,16 @@ using Dcron.Core.Health;
 namespace Dcron.Actors.Alerts;
 
 /// <summary>
-/// Keeps the book of alerts, and has its messages sent; <see cref="AlertSwitch"/> runs it. An alert is in the journal with the
+/// Keeps the book of alerts, and has its messages sent; the scheduler runs it, even without channels. An alert is in the journal with the
 /// trouble that it begins or ends, and each try before it is made. When it dies, the next one looks at all jobs anew and sends what is owed.
 /// </summary>
-/// <param name="since">When the term began, or a reload added a channel: a cluster that gets its first channel is not told of its past.</param>
+/// <param name="since">When the term began: the first book raises no alerts for what happened before.</param>
 internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlertFacts partitions, Alerting alerting, TimeProvider clock)
     : ClusterStateActor("alerts", term, clock)
 {
     private const int SnapshotEvery = 200;
 
-    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1);
+    private static readonly TimeSpan Second = TimeSpan.FromSeconds(1), RemindersEvery = TimeSpan.FromSeconds(5);
 
     private readonly AlertState book = new("scheduler");
     private readonly HashSet<string> underWay = [];
@@ -30,14 +30,20 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
     private readonly AlertMeters meters = new();
     private readonly AlertEvaluator evaluator = new(partitions, alerting, clock);
     private bool looking;
+    private DateTimeOffset remindersAt;
     private StallReport? stalls;
 
     private AlertPolicy Policy => alerting.Policy;
 
-    public static Props PropsOf(SchedulerTerm term, DateTimeOffset since, Alerting alerting)
+    public static SchedulerFeature Feature(Alerting alerting) => new(
+        "alerts",
+        term => PropsOf(term, alerting),
+        message => message is AlertQuestion or ReadBackup { Part: BackupPart.Troubles } or JobsToEvaluate or StallsEvaluated or PartitionUp);
+
+    private static Props PropsOf(SchedulerTerm term, Alerting alerting)
     {
         var partitions = new PartitionAlertFacts(term.Partitions, term.Settings.ClientTimeout);
-        return Props.Create(() => new AlertActor(term.Number, since, partitions, alerting, term.Clock)).Supervised();
+        return Props.Create(() => new AlertActor(term.Number, term.Since, partitions, alerting, term.Clock)).Supervised();
     }
 
     protected override void PostStop()
@@ -70,6 +76,9 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
             case ShowAlerts m: Sender.Tell(AnswerLimit.Fit(AlertsShown.Of(book, Policy, m, Clock.Now()))); break;
             case TestAlert m: Answer(Routing.Test(book, m, Policy, Clock.Now()), Sender); break;
             case RecordAlerts m: Answer(new AlertEntry { Alerts = m.Alerts, Deliveries = m.Deliveries.RemoveAll(d => !d.IsOver) }, Sender); break;
+            case AcknowledgeAlerts m: Answer(AlertControls.Decide(book, m), Sender); break;
+            case AddSilence m: Answer(AlertControls.Decide(book, m, Clock.Now()), Sender); break;
+            case RemoveSilence m: Answer(AlertControls.Decide(book, m, Clock.Now()), Sender); break;
             case ReadBackup m: Sender.Tell(BackupPages.Troubles(book, m.After)); break;
             case RestoreIncidents m: Answer(new AlertEntry { Watches = m.Troubles.RemoveAll(w => book.Watches.ContainsKey(w.Key)) }, Sender); break;
             default: return false;
@@ -82,7 +91,14 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
     {
         Timer.At(Clock.Now() + Second);
         if (!looking) Look();
-        Write(Routing.Letters(book, Policy, Clock.Now()), RaiseStalls);
+        Write(Routing.Letters(book, Policy, Clock.Now()), Remind);
+    }
+
+    private void Remind()
+    {
+        var isDue = Clock.Now().Reaches(remindersAt, RemindersEvery);
+        if (isDue) remindersAt = Clock.Now() + RemindersEvery;
+        Write(isDue ? Reminders.Due(book, Policy, Clock.Now()) : new AlertEntry(), RaiseStalls);
     }
 
     // Not through the lookout, which waits for partitions that may be the very ones that are stuck.
@@ -101,7 +117,8 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
     private void Hear(JobsToEvaluate news) => forLookout.Add(() =>
     {
         foreach (var (job, setback) in news.Jobs)
-            if (setback is not { IsExecution: true } || book.Watches.GetValueOrDefault(job.Value)?.Find(setback.Kind) is null) evaluator.Note(job, setback);
+            if (setback is not { IsExecution: true } || book.Watches.GetValueOrDefault(job.Value)?.Find(setback.Kind) is not { ClearedAt: null })
+                evaluator.Note(job, setback);
     });
 
     private void Look()
@@ -159,6 +176,8 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
         asker.Tell(AlertsShown.Of(Policy) with { Deliveries = entry.Deliveries });
         Send();
     });
+
+    private void Answer((AlertEntry Entry, AlertsShown Answer) decision, IActorRef asker) => Write(decision.Entry, () => asker.Tell(decision.Answer));
 
     private void Write(AlertEntry entry, Action then)
     {

@@ -99,7 +99,8 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
         var gone = names.FindAll(name => !sights.ContainsKey(name));
         gone.ForEach(expected.Forget);
         catchingUp.ExceptWith(gone);
-        List<AlertEntry> found = [new() { Forgotten = [.. gone.Select(name => name.Value).Where(watches.ContainsKey)] }];
+        List<AlertEntry> found =
+            [.. gone.Select(name => watches.GetValueOrDefault(name.Value)).OfType<Watch>().Select(watch => JobIncidents.Deleted(watch, now))];
         foreach (var sight in sights.Values)
         {
             var job = await expected.CompleteAsync(sight, now, cancel) with { Setbacks = news.GetValueOrDefault(sight.Name, []) };

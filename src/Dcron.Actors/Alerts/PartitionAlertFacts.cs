@@ -48,6 +48,8 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     private static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
     {
         IsPaused = job.Pause is not null,
+        ReachesThreshold = job.ConsecutiveFailures >= (job.Definition.Alerts.AfterFailures ?? 1),
+        Open = [.. job.Open.Select(open => open.Id)],
         OpenDueTimes = [.. job.Open.Where(open => open.IsScheduled).Select(open => open.Due)],
         FirstUnreported = job.Pause is null && partition.Quarantine.FaultOf(job.Name) is null
             ? Unreported.FirstDue(job.Definition, job.Cursor, job.UpdatedAt)

@@ -41,7 +41,7 @@ internal static class AnswerLimit
         return told with { Jobs = [.. told.Jobs.Select(job => Fit(job, room, log)).OfType<JobView>()], Left = TakeAbridged(told.Left, ref room) };
     }
 
-    /// <summary>Alerts and open alerts get a quarter of the message each, and the deliveries get the rest.</summary>
+    /// <summary>Alerts, open alerts and silences get a quarter of the message each, and the deliveries get the rest.</summary>
     public static AlertsShown Fit(AlertsShown shown)
     {
         if (MessageSize.OfMessage(shown) <= MessageSize.MaxBytes) return shown;
@@ -51,6 +51,7 @@ internal static class AnswerLimit
             Open = MessageBudget.Take(shown.Open, MessageSize.Of, MessageSize.MaxBytes / 4),
             Alerts = alerts,
             More = shown.More || alerts.Length < shown.Alerts.Length,
+            Silences = MessageBudget.Take(shown.Silences, MessageSize.Of, MessageSize.MaxBytes / 4),
             Deliveries = [],
         };
         var ids = alerts.Select(alert => alert.Id).ToHashSet(StringComparer.Ordinal);

@@ -16,7 +16,52 @@ internal static partial class WireMapper
     public static partial AlertsShown ToCore(this Proto.AlertsShown proto);
     public static partial JobLabel ToCore(this Proto.AlertLabel proto);
     public static partial ChannelView ToCore(this Proto.AlertChannel proto);
-    public static partial Watch ToCore(this Proto.AlertWatch proto);
+    public static partial Proto.AddSilence ToProto(this AddSilence model);
+    public static partial AddSilence ToCore(this Proto.AddSilence proto);
+    public static partial Proto.RemoveSilence ToProto(this RemoveSilence model);
+    public static partial RemoveSilence ToCore(this Proto.RemoveSilence proto);
+    public static partial Proto.AcknowledgeAlerts ToProto(this AcknowledgeAlerts model);
+    private static partial Acknowledgement ToCore(Proto.AlertAcknowledgement proto);
+    private static partial Proto.AlertLabel ToProto(JobLabel model);
+
+    public static AcknowledgeAlerts ToCore(Proto.AcknowledgeAlerts asked) =>
+        new(asked.Labels.Read(label => label.ToCore()), asked.Subject, asked.IsNode, asked.Acknowledgement is { } given ? ToCore(given) : null);
+
+    public static Watch ToCore(this Proto.AlertWatch watch) => new(watch.Key, Instant(watch.Seen), watch.Open.Read(alert => ToCore(alert)))
+    {
+        Notices = watch.Notices?.Items.Read(notice => new Notice(notice.Channel, Known((AlertKind)notice.Kind), Instant(notice.At))),
+    };
+
+    private static Proto.AlertWatch ToProto(Watch watch) => new()
+    {
+        Key = watch.Key,
+        Seen = Millis(watch.Seen),
+        Open = { watch.Open.Select(alert => alert.ToProto()) },
+        Notices = watch.Notices is not { } notices
+            ? null
+            : new() { Items = { notices.Select(notice => new Proto.AlertNotice { Channel = notice.Channel, Kind = (int)notice.Kind, At = Millis(notice.At) }) } },
+    };
+
+    public static Proto.AlertSilence ToProto(this Silence silence) => new()
+    {
+        Id = silence.Id,
+        CreatedAt = Millis(silence.CreatedAt),
+        Until = Millis(silence.Until),
+        By = silence.By,
+        Reason = silence.Reason,
+        Jobs = { silence.Jobs },
+        Labels = { silence.Labels.Select(label => ToProto(label)) },
+        Nodes = { silence.Nodes },
+        Kinds = { silence.Kinds.Select(kind => (int)kind) },
+    };
+
+    private static Silence ToCore(Proto.AlertSilence silence) => new(silence.Id, Instant(silence.CreatedAt), Instant(silence.Until), silence.By, silence.Reason)
+    {
+        Jobs = [.. silence.Jobs],
+        Labels = silence.Labels.Read(label => label.ToCore()),
+        Nodes = [.. silence.Nodes],
+        Kinds = silence.Kinds.Read(kind => Known((AlertKind)kind)),
+    };
 
     public static partial Proto.AlertEntry ToProto(this AlertEntry model);
     public static AlertEntry ToCore(this Proto.AlertEntry entry) => Plain(entry) with { Floor = Instant(entry.HasFloor, entry.Floor) };
@@ -47,6 +92,12 @@ internal static partial class WireMapper
         Node = alert.Node,
         Output = alert.Output,
         Downstream = [.. alert.Downstream],
+        Description = alert.Description,
+        Runbook = alert.Runbook,
+        IsClosed = alert.IsClosed,
+        Acknowledged = alert.Acknowledged is { } given ? ToCore(given) : null,
+        ClearedAt = Instant(alert.HasClearedAt, alert.ClearedAt),
+        SilencedUntil = Instant(alert.HasSilencedUntil, alert.SilencedUntil),
     };
 
     public static partial Proto.AlertDelivery ToProto(this Delivery model);

@@ -55,6 +55,8 @@ internal static class MessageSize
 
     public static int Of(Alert alert) => OfItem(alert.ToProto());
 
+    public static int Of(Silence silence) => OfItem(silence.ToProto());
+
     public static int Of(Delivery delivery) => OfItem(delivery.ToProto());
 
     public static int Of(string text) => TagBytes + CodedOutputStream.ComputeStringSize(text);

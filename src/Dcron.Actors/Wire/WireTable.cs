@@ -167,6 +167,9 @@ internal static class WireTable
         Row("alt", WireMapper.ToProto, Proto.TestAlert.Parser, WireMapper.ToCore),
         Row("alr", WireMapper.ToProto, Proto.RecordAlerts.Parser, WireMapper.ToCore),
         Row("als", WireMapper.ToProto, Proto.AlertsShown.Parser, WireMapper.ToCore),
+        Row("alk", WireMapper.ToProto, Proto.AcknowledgeAlerts.Parser, WireMapper.ToCore),
+        Row("alsa", WireMapper.ToProto, Proto.AddSilence.Parser, WireMapper.ToCore),
+        Row("alsr", WireMapper.ToProto, Proto.RemoveSilence.Parser, WireMapper.ToCore),
 
         // Managed channels.
         Row("che", WireMapper.ToProto, Proto.ChannelEntry.Parser, WireMapper.ToCore),

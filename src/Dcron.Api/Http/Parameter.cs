@@ -25,6 +25,7 @@ public sealed record Parameter(string Name, string In, string Text, string Schem
         ["executions"] = new("id", "path", "The execution `id`, as shown in execution lists.", """{"type": "string"}""", "backup.20261124T070000Z"),
         ["nodes"] = new("name", "path", "The node's name.", """{"type": "string"}""", "a"),
         ["tokens"] = new("id", "path", "The `id` of a token, or the name of an API token.", """{"type": "string"}""", "dashboard"),
+        ["silences"] = new("id", "path", "The silence `id`, as shown in the list of silences.", """{"type": "string"}""", "3f9a1c7e52d0"),
         ["pauses"] = new("id", "path", "The pause `id`, as shown in the list of pauses.", """{"type": "string"}""", "all"),
     };
 

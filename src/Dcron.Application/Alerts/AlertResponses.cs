@@ -10,7 +10,17 @@ public static class AlertResponses
     public static AlertResponse ToResponse(this Alert alert, IEnumerable<Delivery>? deliveries = null) => new(
         alert.Id, alert.Kind.Word(), [.. alert.Was.Select(AlertWords.Word)], alert.At, AlertWords.Headline(alert), alert.Cause, OrNull(alert.Job),
         OrNull(alert.Node), OrNull(alert.Execution), alert.Output, alert.Downstream, alert.Labels, new AlertOwner(alert.Owner.Name, alert.Owner.Email),
-        deliveries?.Select(delivery => delivery.ToResponse()).ToList());
+        deliveries?.Select(delivery => delivery.ToResponse()).ToList())
+    {
+        Description = OrNull(alert.Description),
+        Runbook = OrNull(alert.Runbook),
+        Acknowledged = alert.Acknowledged is { } given ? new AcknowledgementResponse(given.At, given.By, given.Reason) : null,
+        SilencedUntil = alert.SilencedUntil,
+    };
+
+    public static SilenceResponse ToResponse(this Silence silence) => new(
+        silence.Id, silence.Jobs, silence.Labels.ToDictionary(label => label.Name, label => label.Value), silence.Nodes,
+        [.. silence.Kinds.Select(AlertWords.Word)], silence.Describe(), silence.CreatedAt, silence.Until, silence.By, silence.Reason);
 
     public static DeliveryResponse ToResponse(this Delivery delivery) => new(
         delivery.Id, delivery.Channel, OrNull(delivery.To), delivery.Title, delivery.State.Word(), delivery.Tries, delivery.Detail, delivery.CreatedAt,

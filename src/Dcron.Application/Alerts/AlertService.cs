@@ -15,10 +15,10 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
     private static readonly TimeSpan LookAgain = TimeSpan.FromMilliseconds(200);
 
     /// <summary>Whoever is limited to labels sees their jobs' alerts and whether those arrived, and no name of another's job.</summary>
-    public async Task<AlertsShown> ShowAsync(JobId? job, string? before, int limit, CancellationToken cancel)
+    public async Task<AlertsShown> ShowAsync(JobId? job, string? before, int limit, CancellationToken cancel, string search = "")
     {
         var caller = access.Demand(Right.See);
-        var shown = await keeper.AskAsync(new ShowAlerts(caller.Labels, job?.Value ?? "", before ?? "", limit), cancel);
+        var shown = await keeper.AskAsync(new ShowAlerts(caller.Labels, job?.Value ?? "", before ?? "", limit) { Search = Excerpt.Head(search, 200) }, cancel);
         return !caller.IsLimited ? shown : shown with
         {
             Channels = [.. shown.Channels.Select(channel => channel with { Gets = "" })],
@@ -47,7 +47,7 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
     }
 
     // Any other skip comes from a dependency, and its cause names upstream jobs.
-    private static Alert WithoutOthers(Alert alert) => alert with
+    internal static Alert WithoutOthers(Alert alert) => alert with
     {
         Downstream = [],
         Cause = alert.Kind == AlertKind.Skipped && !StoredReason.IsMisfire(alert.Cause) && !OverlapStreak.IsDescription(alert.Cause)

@@ -1,5 +1,6 @@
 using Dcron.Actors.Protocol;
 using Dcron.Core.Access;
+using Dcron.Core.Alerts;
 using Dcron.Core.Audit;
 using Dcron.Core.Channels;
 using Dcron.Core.Definitions;
@@ -42,6 +43,8 @@ internal static class AuditWords
         PauseAnswer pause => Changed(entry, pause.Change),
         ChannelAnswer { Refusal: [_, ..] why } => entry.Ended(AuditOutcome.Failed, why),
         ChannelAnswer { Changed: false } => Changed(entry, JobChange.None),
+        AlertsShown { Open.IsEmpty: true } when entry.Action.EndsWith("acknowledge", StringComparison.Ordinal) =>
+            entry.Ended(AuditOutcome.Failed, "no alert is firing, or it is outside the caller's scope"),
         DrainAnswer drain => Changed(entry, drain.Change),
         TrustAnswer { Refusal: { } why } => entry.Ended(AuditOutcome.Failed, why),
         TokenAnswer { Refusal: { } why, Fault: var fault } => entry.Ended(fault == TokenFault.Denied ? AuditOutcome.Denied : AuditOutcome.Failed, why),

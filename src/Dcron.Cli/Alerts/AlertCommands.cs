@@ -9,8 +9,9 @@ namespace Dcron.Cli.Alerts;
 
 internal static class AlertCommands
 {
-    public static Command Build(GlobalOptions options) =>
-        Noun.Of("alert", "Lists alerts and tests notification channels.", Status(options), List(options), Deliveries(options), Test(options));
+    public static Command Build(GlobalOptions options) => Noun.Of(
+        "alert", "Lists and acknowledges alerts, and tests notification channels.",
+        Status(options), List(options), SilenceCommands.Acknowledge(options), Deliveries(options), Test(options));
 
     private static Verb Status(GlobalOptions options) => new(
         "status",
@@ -43,7 +44,7 @@ internal static class AlertCommands
                     grid.Add(Instants.Text(alert.At), alert.Title, string.Join(", ", told), alert.Cause);
                 }
 
-                Print(session, answer, alert => alert.Id, grid, "No alerts found. Run 'dcron alert status' to check that a channel is configured.");
+                Print(session, answer, alert => alert.Id, grid, "No alerts found.");
             })
         { job, limit };
     }
@@ -68,10 +69,19 @@ internal static class AlertCommands
             {
                 var answer = await session.Api.TestAlertsAsync(parsed.GetValue(channel), parsed.GetValue(job), cancel);
                 PrintDeliveries(session, answer);
+                if (parsed.GetValue(channel) is null && parsed.GetValue(job) is null) await NoteUntestedAsync(session, answer, cancel);
                 var failed = answer.Select(item => item.Value).Where(one => one.State != "delivered").Select(one => $"{Receiver(one)}: {one.Detail}");
                 if (failed.ToList() is [_, ..] all) throw Failure.Refused("The test was not delivered to all recipients.", all);
             })
         { channel, job };
+    }
+
+    // A channel that emails only owners has no recipient without a job.
+    private static async Task NoteUntestedAsync(Session session, IReadOnlyList<Response<DeliveryResponse>> tests, CancellationToken cancel)
+    {
+        var channels = (await session.Api.GetAlertStatusAsync(cancel)).Value.Channels.Where(one => one.Type == "email").Select(one => one.Name);
+        if (string.Join(", ", channels.Except(tests.Select(test => test.Value.Channel))) is { Length: > 0 } untested)
+            session.Terminal.Note($"Not tested, because they email only job owners: {untested}. Run 'dcron alert test --job NAME' to test them.");
     }
 
     private static string Receiver(DeliveryResponse delivery) => $"{delivery.Channel} {delivery.To}".TrimEnd();
@@ -91,18 +101,17 @@ internal static class AlertCommands
             else grid.Print(session.Terminal);
         });
 
+    private static string StateOf(AlertResponse alert) =>
+        (alert.Acknowledged is { } given ? $" (acknowledged{(given.By.Length > 0 ? $" by {given.By}" : "")})" : "")
+        + (alert.SilencedUntil is { } until ? $" (silenced until {Instants.Text(until)})" : "");
+
     private static void PrintStatus(Terminal terminal, AlertStatusResponse status)
     {
         var (channels, open) = (new Grid("Channel", "Type", "Gets"), new Grid("Since", "Not over", "Cause") { EndsWithReason = true });
         foreach (var one in status.Channels) channels.Add(one.Name, one.Type, one.Gets);
-        foreach (var one in status.Open) open.Add(Instants.Text(one.At), one.Title, one.Cause);
-        if (channels.Count == 0)
-        {
-            terminal.Out.WriteLine("No notification channels are configured. Set one on the scheduler nodes, for example dcron.alerts.webhook.url.");
-            return;
-        }
-
-        channels.Print(terminal);
+        foreach (var one in status.Open) open.Add(Instants.Text(one.At), one.Title + StateOf(one), one.Cause);
+        if (channels.Count > 0) channels.Print(terminal);
+        else terminal.Out.WriteLine("No notification channels are configured. Set one on the scheduler nodes, for example dcron.alerts.webhook.url.");
         terminal.Out.WriteLine();
         if (open.Count == 0) terminal.Out.WriteLine("No alerts are firing.");
         else open.Print(terminal);

@@ -22,8 +22,8 @@ internal static class TokenCreate
             async (parsed, session, cancel) =>
             {
                 var answer = await session.Api.CreateTokenAsync(
-                    parsed.GetRequiredValue(name), parsed.GetRequiredValue(role), LabelsOf(parsed.GetValue(labels) ?? []), LifetimeOf(parsed.GetValue(lasts)),
-                    cancel);
+                    parsed.GetRequiredValue(name), parsed.GetRequiredValue(role),
+                    LabelOptions.Read(parsed.GetValue(labels) ?? [], "Create a token for each value."), LifetimeOf(parsed.GetValue(lasts)), cancel);
                 var made = answer.Value;
                 // The token alone is the output, for TOKEN=$(dcron token create ...).
                 session.Say(answer, made.Token ?? "", made.Token ?? "");
@@ -37,17 +37,4 @@ internal static class TokenCreate
         text is null or "ever" || DurationText.TryParse(text, out _)
             ? text
             : throw Failure.WrongCall($"--for '{text}' is not a valid lifetime. Use a duration such as 30d, or 'ever'.");
-
-    private static Dictionary<string, string> LabelsOf(string[] texts)
-    {
-        var labels = new Dictionary<string, string>();
-        foreach (var text in texts)
-        {
-            if (!JobLabel.TryParse(text, out var label)) throw Failure.WrongCall($"--label '{text}' must be NAME=VALUE, such as team=web.");
-            if (!labels.TryAdd(label.Name, label.Value))
-                throw Failure.WrongCall($"--label specifies '{label.Name}' twice, but a job has only one value per label. Create a token for each value.");
-        }
-
-        return labels;
-    }
 }

@@ -46,6 +46,8 @@ public sealed record ProblemKind(string Name, int Status, string Title, string M
         "The notification channel does not exist.");
     public static readonly ProblemKind PauseNotFound = new("pause-not-found", 404, "No such pause",
         "The pause does not exist. It may have expired.");
+    public static readonly ProblemKind SilenceNotFound = new("silence-not-found", 404, "No such silence",
+        "The silence does not exist. It may have expired.");
     public static readonly ProblemKind BackfillNotFound = new("backfill-not-found", 404, "No such backfill",
         "The job has never been backfilled.");
     public static readonly ProblemKind ChangeNotFound = new("change-not-found", 404, "No such change",
@@ -75,7 +77,7 @@ public sealed record ProblemKind(string Name, int Status, string Title, string M
     [
         InvalidName, InvalidQuery, InvalidJson, InvalidDocument, BadRequest, ForeignHost, CrossOrigin, JobNotFound, ExecutionNotFound, AttemptNotFound, NodeNotFound, ClusterRefused, CalendarNotFound, CalendarRefused,
         PauseNotFound, BackfillNotFound, PathNotFound, MethodNotAllowed, Refused, OpsRefused, PreconditionFailed, BodyTooLarge, UnsupportedMediaType, TooManyRequests, Internal, SchedulerUnavailable,
-        Unauthenticated, Forbidden, TooManyAttempts, TokenNotFound, TokenRefused, ChangeNotFound, ChannelNotFound,
+        Unauthenticated, Forbidden, TooManyAttempts, TokenNotFound, TokenRefused, ChangeNotFound, ChannelNotFound, SilenceNotFound,
     ];
 
     public string Type => "urn:dcron:problem:" + Name;

@@ -18,7 +18,36 @@ public sealed record AlertResponse(
     [Description("The 20 nearest dependent jobs.")] IReadOnlyList<string> Downstream,
     IReadOnlyDictionary<string, string> Labels,
     AlertOwner Owner,
-    [OmitEmpty] IReadOnlyList<DeliveryResponse>? Deliveries);
+    [OmitEmpty] IReadOnlyList<DeliveryResponse>? Deliveries)
+{
+    [OmitEmpty, Description("The start of the job's description, or else its crontab line.")]
+    public string? Description { get; init; }
+
+    [OmitEmpty, Description("The job's runbook URL.")]
+    public string? Runbook { get; init; }
+
+    [OmitEmpty]
+    public AcknowledgementResponse? Acknowledged { get; init; }
+
+    [OmitEmpty, Description("For a firing alert that a silence covers.")]
+    public DateTimeOffset? SilencedUntil { get; init; }
+}
+
+[Description("Who is working on a firing alert.")]
+public sealed record AcknowledgementResponse(DateTimeOffset At, string By, string Reason);
+
+[Description("Holds back the notifications of the alerts that match all of its filters.")]
+public sealed record SilenceResponse(
+    string Id,
+    IReadOnlyList<string> Jobs,
+    IReadOnlyDictionary<string, string> Labels,
+    IReadOnlyList<string> Nodes,
+    [Schema("AlertKind", OfItems = true)] IReadOnlyList<string> Kinds,
+    [Description("The filters as text.")] string Description,
+    DateTimeOffset CreatedAt,
+    DateTimeOffset Until,
+    string By,
+    string Reason);
 
 public sealed record AlertOwner(string Name, string Email);
 

@@ -22,6 +22,7 @@ namespace Dcron.Contracts.Responses;
 [JsonSerializable(typeof(ListResponse<OpsPaletteResponse>)), JsonSerializable(typeof(ListResponse<CalendarSummaryResponse>))]
 [JsonSerializable(typeof(ListResponse<MadeChangeResponse>)), JsonSerializable(typeof(ListResponse<RerunResponse>))]
 [JsonSerializable(typeof(ListResponse<ChannelResponse>)), JsonSerializable(typeof(ChannelSavedResponse))]
+[JsonSerializable(typeof(ListResponse<SilenceResponse>))]
 [JsonSerializable(typeof(ListResponse<AlertResponse>)), JsonSerializable(typeof(ListResponse<DeliveryResponse>))]
 [JsonSerializable(typeof(ListResponse<TokenResponse>)), JsonSerializable(typeof(ListResponse<AuditEntryResponse>))]
 internal sealed partial class ResponseContext : JsonSerializerContext;

@@ -48,6 +48,24 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
     /// <summary>Jobs that run after this one, however far down the chain; the nearest of them.</summary>
     public ImmutableArray<string> Downstream { get; init; } = [];
 
+    /// <summary>The start of the job's description, or else its crontab line.</summary>
+    public string Description { get; init; } = "";
+
+    /// <summary>A URL; empty: the job has none.</summary>
+    public string Runbook { get; init; } = "";
+
+    /// <summary>Of a recovery: nothing was repaired, but the job or its SLA no longer exists.</summary>
+    public bool IsClosed { get; init; }
+
+    /// <summary>Of a firing alert.</summary>
+    public Acknowledgement? Acknowledged { get; init; }
+
+    /// <summary>Of a firing alert: its condition ended at this time, and flap damping delays the recovery.</summary>
+    public DateTimeOffset? ClearedAt { get; init; }
+
+    /// <summary>Of a firing alert as it is shown. It is not stored.</summary>
+    public DateTimeOffset? SilencedUntil { get; init; }
+
     /// <summary>What begins, or what ends.</summary>
     public ImmutableArray<AlertKind> Troubles => Was.IsEmpty ? [Kind] : Was;
 
@@ -62,6 +80,16 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
         Execution.Length > 0 ? "executions/" + Uri.EscapeDataString(Execution)
         : IsAboutJob ? "jobs/" + Uri.EscapeDataString(Subject)
         : Troubles[0] switch { AlertKind.NodeGone => "nodes", AlertKind.Test => "alerts", _ => "cluster" };
+
+    internal string WatchKey => Troubles[0] switch
+    {
+        AlertKind.NodeGone => ClusterIncidents.NodePrefix + Subject,
+        AlertKind.Stalled => ClusterIncidents.StallPrefix + Subject,
+        var kind when !IsAboutJob => ClusterIncidents.ClusterPrefix + kind.Word(),
+        _ => Subject,
+    };
+
+    internal bool Has(ImmutableArray<JobLabel> labels) => labels.All(label => Labels.GetValueOrDefault(label.Name) == label.Value);
 
     /// <summary>As it is stored: a job's labels alone may be megabytes.</summary>
     internal Alert Shortened()
@@ -78,6 +106,9 @@ public sealed record Alert(AlertKind Kind, string Subject, DateTimeOffset At, st
 /// <param name="Open">The troubles that have begun and are not over.</param>
 public sealed record Watch(string Key, DateTimeOffset Seen, ImmutableArray<Alert> Open)
 {
+    /// <summary>What the channels believe to be firing. Null: an earlier release wrote the watch.</summary>
+    public ImmutableArray<Notice>? Notices { get; init; }
+
     public bool IsOfJob => !Key.Contains('/', StringComparison.Ordinal);
 
     public Alert? Find(AlertKind kind) => Open.FirstOrDefault(alert => alert.Kind == kind);
@@ -88,17 +119,19 @@ public sealed record AlertEntry
 {
     public ImmutableArray<Watch> Watches { get; init; } = [];
 
-    /// <summary>Keys of watches.</summary>
+    /// <summary>Keys of watches and silences.</summary>
     public ImmutableArray<string> Forgotten { get; init; } = [];
 
     public ImmutableArray<Alert> Alerts { get; init; } = [];
 
     public ImmutableArray<Delivery> Deliveries { get; init; } = [];
 
+    public ImmutableArray<Silence> Silences { get; init; } = [];
+
     /// <summary>Null: it stays.</summary>
     public DateTimeOffset? Floor { get; init; }
 
-    public bool IsEmpty => Watches.IsEmpty && Forgotten.IsEmpty && Alerts.IsEmpty && Deliveries.IsEmpty && Floor is null;
+    public bool IsEmpty => Watches.IsEmpty && Forgotten.IsEmpty && Alerts.IsEmpty && Deliveries.IsEmpty && Silences.IsEmpty && Floor is null;
 
     public static AlertEntry Of(IReadOnlyCollection<AlertEntry> parts) => new()
     {
@@ -106,6 +139,7 @@ public sealed record AlertEntry
         Forgotten = [.. parts.SelectMany(part => part.Forgotten)],
         Alerts = [.. parts.SelectMany(part => part.Alerts)],
         Deliveries = [.. parts.SelectMany(part => part.Deliveries)],
+        Silences = [.. parts.SelectMany(part => part.Silences)],
         Floor = parts.Max(part => part.Floor),
     };
 }

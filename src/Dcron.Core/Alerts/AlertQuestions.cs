@@ -9,7 +9,11 @@ public abstract record AlertQuestion;
 /// <param name="Labels">Only alerts of jobs that had all of these.</param>
 /// <param name="Job">Only those of this job; empty: all.</param>
 /// <param name="Before">Only those before the one with this id; empty: the latest.</param>
-public sealed record ShowAlerts(ImmutableArray<JobLabel> Labels, string Job, string Before, int Limit) : AlertQuestion;
+public sealed record ShowAlerts(ImmutableArray<JobLabel> Labels, string Job, string Before, int Limit) : AlertQuestion
+{
+    /// <summary>Only those with this text in their subject, kind or cause.</summary>
+    public string Search { get; init; } = "";
+}
 
 /// <summary>The answer has the deliveries that were made for it, and the channels.</summary>
 /// <param name="Channel">Empty: all.</param>
@@ -28,7 +32,7 @@ public sealed record AlertsShown
     /// <summary>Of alerts, and of open troubles: the answer travels in one message.</summary>
     public const int MaxShown = 100;
 
-    /// <summary>None: nobody is told anything, and nothing is watched.</summary>
+    /// <summary>None: alerts fire, but nobody is notified.</summary>
     public ImmutableArray<ChannelView> Channels { get; init; } = [];
 
     public ImmutableArray<Alert> Open { get; init; } = [];
@@ -43,6 +47,11 @@ public sealed record AlertsShown
     /// <summary>Each names only those of its alerts that are shown.</summary>
     public ImmutableArray<Delivery> Deliveries { get; init; } = [];
 
+    public ImmutableArray<Silence> Silences { get; init; } = [];
+
+    /// <summary>False: the active scheduler runs a release without silences and acknowledgements.</summary>
+    public bool SupportsSilences { get; init; }
+
     public IEnumerable<Delivery> DeliveriesOf(Alert alert) => Deliveries.Where(delivery => delivery.Alerts.Contains(alert.Id));
 
     public static AlertsShown Of(AlertPolicy policy) => new() { Channels = [.. policy.Channels.Select(c => new ChannelView(c.Name, c.Type, c.Describe()))] };
@@ -56,7 +65,13 @@ public sealed record AlertsShown
         var waits = Dispatch.Turns(book, policy, now).ToDictionary(t => t.Delivery.Id, t => t.At > now ? $"{t.Why} until {Instants.Text(t.At)}" : "");
         return Of(policy) with
         {
-            Open = [.. open.OrderByDescending(alert => alert.At).ThenBy(alert => alert.Subject, StringComparer.Ordinal).Take(MaxShown)],
+            Open =
+            [
+                .. open.OrderByDescending(alert => alert.At).ThenBy(alert => alert.Subject, StringComparer.Ordinal).Take(MaxShown)
+                    .Select(alert => alert with { SilencedUntil = book.SilenceOf(alert, now)?.Until }),
+            ],
+            Silences = book.ActiveSilences(asked.Labels, now),
+            SupportsSilences = true,
             OpenCount = open.Count,
             Alerts = page,
             More = alerts.Count > page.Length,
@@ -64,8 +79,12 @@ public sealed record AlertsShown
         };
 
         bool Fits(Alert alert) =>
-            (asked.Job.Length == 0 || alert.Job == asked.Job)
-            && asked.Labels.All(label => alert.Labels.GetValueOrDefault(label.Name) == label.Value);
+            (asked.Job.Length == 0 || alert.Job == asked.Job) && alert.Has(asked.Labels)
+            && SearchableTexts(alert).Any(text => text.Contains(asked.Search, StringComparison.OrdinalIgnoreCase));
+
+        // The cause of a skip can name upstream jobs, which a limited caller must not find by searching.
+        string[] SearchableTexts(Alert alert) =>
+            [alert.Subject, alert.Kind.Word(), alert.Kind == AlertKind.Skipped && !asked.Labels.IsEmpty ? "" : alert.Cause];
 
         Delivery Show(Delivery delivery)
         {

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using Dcron.Core.Definitions;
 
 namespace Dcron.Core.Alerts;
 
@@ -27,13 +28,18 @@ public sealed class AlertState(string origin)
     /// <inheritdoc cref="Alerts"/>
     public IReadOnlyDictionary<string, Delivery> Deliveries => deliveries;
 
-    public AlertEntry Whole => new() { Watches = [.. Watches.Values], Alerts = [.. alerts.Values], Deliveries = [.. deliveries.Values], Floor = Floor };
+    /// <summary>Some may have expired.</summary>
+    internal ImmutableDictionary<string, Silence> Silences { get; private set; } = ImmutableDictionary<string, Silence>.Empty;
+
+    public AlertEntry Whole =>
+        new() { Watches = [.. Watches.Values], Alerts = [.. alerts.Values], Deliveries = [.. deliveries.Values], Silences = [.. Silences.Values], Floor = Floor };
 
     public AlertMessage MessageOf(Delivery delivery) => new(delivery, [.. delivery.Alerts.Select(id => alerts[id])]);
 
     public void Apply(AlertEntry entry)
     {
         Watches = Watches.RemoveRange(entry.Forgotten).SetItems(entry.Watches.Select(watch => KeyValuePair.Create(watch.Key, watch)));
+        Silences = Silences.RemoveRange(entry.Forgotten).SetItems(entry.Silences.Select(silence => KeyValuePair.Create(silence.Key, silence)));
         foreach (var alert in entry.Alerts) alerts[Counted(alert.Id)] = alert;
         foreach (var delivery in entry.Deliveries) deliveries[Counted(delivery.Id)] = delivery;
         foreach (var withdrawn in entry.Deliveries.Where(delivery => delivery.IsWithdrawn)) deliveries.Remove(withdrawn.Id);
@@ -47,6 +53,14 @@ public sealed class AlertState(string origin)
         var owed = deliveries.Values.Where(d => !d.IsOver).SelectMany(d => d.Alerts);
         foreach (var id in alerts.Keys.SkipLast(AlertsKept).Except(owed).ToList()) alerts.Remove(id);
     }
+
+    /// <summary>The silences that are limited to these labels, by expiry.</summary>
+    internal ImmutableArray<Silence> ActiveSilences(ImmutableArray<JobLabel> labels, DateTimeOffset now) =>
+        [.. Silences.Values.Where(silence => silence.Until > now && silence.IsWithin(labels)).OrderBy(silence => silence.Until).ThenBy(s => s.CreatedAt)];
+
+    /// <summary>Of those that cover the alert, the one that expires last.</summary>
+    internal Silence? SilenceOf(Alert alert, DateTimeOffset now) =>
+        Silences.IsEmpty ? null : Silences.Values.Where(silence => silence.Covers(alert, now)).MaxBy(silence => silence.Until);
 
     /// <summary>Whether a pending delivery reports a problem, and not only recoveries.</summary>
     internal bool HasTrigger(Delivery delivery) => delivery.Alerts.Any(id => alerts[id].Kind != AlertKind.Recovered);

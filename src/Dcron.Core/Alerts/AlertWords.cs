@@ -24,6 +24,7 @@ public static class AlertWords
     {
         var (job, node) = count == 1 ? (alert.Subject, "Node " + alert.Subject) : ($"{count} jobs", $"{count} nodes");
         var (are, were, have, their) = count == 1 ? ("is", "was", "has", "its") : ("are", "were", "have", "their");
+        if (alert.IsClosed) return $"The alerts of {job} were closed";
         return (alert.Troubles[0], Over: alert.Kind == AlertKind.Recovered) switch
         {
             (AlertKind.Failed, false) => $"{job} failed",
@@ -56,6 +57,9 @@ public static class AlertWords
         var kinds = alerts.OrderBy(a => a.Kind).GroupBy(a => Headline(a, 2)).Select(same => Headline(same.First(), same.DistinctBy(a => a.Subject).Count()));
         return Excerpt.Head(string.Join("; ", kinds), 200) + (omitted > 0 ? $"; {omitted} more" : "");
     }
+
+    internal static Delivery WithTitle(Delivery delivery, IReadOnlyList<Alert> alerts) =>
+        delivery with { Title = (delivery.IsReminder ? "Reminder: " : "") + Title(alerts, delivery.Omitted) };
 
     /// <summary>Alerts that say the same but for their subject, bad news first; of one subject the earlier first, so that its last word is true.</summary>
     public static List<List<Alert>> ByReason(IEnumerable<Alert> alerts) =>
@@ -91,7 +95,7 @@ public static class AlertWords
     internal static string After(TimeSpan firing) => $"after {Rounded(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
 
     // Times and counts differ from job to job where the reason is the same; an exit code does not.
-    private static string ReasonOf(Alert alert) => alert.Kind == AlertKind.Recovered || alert.Subject.Length == 0
+    private static string ReasonOf(Alert alert) => alert is { Kind: AlertKind.Recovered, IsClosed: false } || alert.Subject.Length == 0
         ? ""
         : OutputLines.Shape(string.Join(' ', alert.Cause.Split(' ').Where(word => word.Trim('\'', '"', '[', ']', ':', ',') != alert.Subject)));
 }

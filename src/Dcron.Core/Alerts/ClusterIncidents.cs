@@ -7,8 +7,7 @@ namespace Dcron.Core.Alerts;
 /// <summary>Which troubles of nodes, scheduler and store begin and which end. One begins when it has lasted: a takeover or a restart is none.</summary>
 public sealed class ClusterIncidents
 {
-    private const string NodePrefix = "node/";
-    private const string StallPrefix = "stall/";
+    internal const string NodePrefix = "node/", StallPrefix = "stall/", ClusterPrefix = "cluster/";
 
     private static readonly TimeSpan NodeForgottenAfter = TimeSpan.FromDays(7);
 
@@ -61,7 +60,7 @@ public sealed class ClusterIncidents
     /// <param name="wrong">What is wrong now; null: nothing.</param>
     public AlertEntry Judge(AlertState book, AlertKind kind, string cluster, string? wrong, TimeSpan grace, DateTimeOffset now)
     {
-        var key = "cluster/" + kind.Word();
+        var key = ClusterPrefix + kind.Word();
         return Judge(book.Watches.GetValueOrDefault(key) ?? new Watch(key, now, []), kind, cluster, wrong, grace, now);
     }
 

@@ -44,6 +44,9 @@ public sealed record Delivery(string Id, string Channel, string To, DateTimeOffs
     /// <summary>The receiver asked for no request before this. Null: it did not.</summary>
     public DateTimeOffset? RetryAt { get; init; }
 
+    /// <summary>The receiver has been notified of all its alerts before.</summary>
+    public bool IsReminder { get; init; }
+
     public bool IsOver => State is DeliveryState.Delivered or DeliveryState.Failed;
 
     internal bool IsWithdrawn => this is { State: DeliveryState.Failed, Tries: 0 };

@@ -52,6 +52,7 @@ public static class Dispatch
             Omitted = tried.Omitted,
             Title = tried.Title,
             IsTest = tried.IsTest,
+            IsReminder = tried.IsReminder,
             ChangedAt = now,
         });
         return new AlertEntry { Deliveries = [settled, .. retries] };
@@ -60,9 +61,9 @@ public static class Dispatch
     /// <summary>The next message of each receiver: when it may leave, and why not before.</summary>
     internal static IEnumerable<(Delivery Delivery, DateTimeOffset At, string Why)> Turns(AlertState book, AlertPolicy policy, DateTimeOffset now) =>
         from line in book.Deliveries.Values.GroupBy(d => (d.Channel, d.IsTest ? d.Id : d.To))
-        let pending = line.Where(d => !d.IsOver).OrderBy(d => d.State == DeliveryState.Sending ? 0 : book.HasTrigger(d) ? 1 : 2).ToList()
+        let pending = line.Where(d => !d.IsOver).OrderBy(d => d.State == DeliveryState.Sending ? 0 : IsNews(book, d) ? 1 : 2).ToList()
         from first in pending.Take(1)
-        let hold = Holds(first, line, pending.Skip(1).Any(book.HasTrigger), policy, now).MaxBy(hold => hold.Until)
+        let hold = Holds(first, line, pending.Skip(1).Any(d => IsNews(book, d)), policy, now).MaxBy(hold => hold.Until)
         select (first, hold.Until, hold.Why);
 
     /// <summary>How many notifications the rate limit lets through within <see cref="LongestWait"/>; at least one.</summary>
@@ -71,6 +72,9 @@ public static class Dispatch
         var first = Instants.Later(AllowedAt(line, channel, now), now - BurstOf(channel));
         return 1 + (int)Math.Max(0, (now + LongestWait - first) / IntervalOf(channel));
     }
+
+    // With priority, reminders could use up the rate limit for good, and no recovery would leave.
+    private static bool IsNews(AlertState book, Delivery delivery) => !delivery.IsReminder && book.HasTrigger(delivery);
 
     private static IEnumerable<(DateTimeOffset Until, string Why)> Holds(
         Delivery next, IEnumerable<Delivery> line, bool blocksProblem, AlertPolicy policy, DateTimeOffset now)

@@ -16,6 +16,14 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     /// <summary>Of the unfinished executions that its schedule started.</summary>
     public ImmutableArray<DateTimeOffset> OpenDueTimes { get; init; } = [];
 
+    public ImmutableArray<ExecutionId> Open { get; init; } = [];
+
+    /// <summary>Whether enough executions in a row have failed for an alert.</summary>
+    public bool ReachesThreshold { get; init; } = true;
+
+    /// <summary>See <see cref="Alerts.DurationRecord"/>. Null: it is not known, or the job has its own limit.</summary>
+    public TimeSpan? DurationRecord { get; init; }
+
     public ImmutableArray<string> Downstream { get; init; } = [];
 
     /// <summary>What went wrong since the last look, which <see cref="Last"/> may not have, or no longer.</summary>

@@ -5,11 +5,23 @@ namespace Dcron.Core.Alerts;
 /// <summary>Which troubles of a job begin and which end. Judged again, the same sight gives nothing: so a new scheduler may look at everything anew.</summary>
 public sealed class JobIncidents
 {
+    private const string JobDeleted = "the job was deleted";
+    private const int MaxDescription = 300;
+
     private readonly JobAlertFacts job;
+    private readonly DateTimeOffset now;
     private readonly List<Alert> raised = [];
     private Watch watch;
 
-    private JobIncidents(JobAlertFacts job, Watch watch) => (this.job, this.watch) = (job, watch);
+    private JobIncidents(JobAlertFacts job, Watch watch, DateTimeOffset now) => (this.job, this.watch, this.now) = (job, watch, now);
+
+    private TimeSpan Damping => job.Definition.Alerts.KeepFiringFor ?? TimeSpan.Zero;
+
+    private RunTimes? Overlong => job.Runs.FirstOrDefault(run => run.Outcome is null && DurationRecord.IsExceeded(job.DurationRecord, run.Length));
+
+    /// <summary>For the watch of a job that no longer exists.</summary>
+    public static AlertEntry Deleted(Watch watch, DateTimeOffset now) =>
+        new() { Forgotten = [watch.Key], Alerts = watch.Open.IsEmpty ? [] : [Closing([.. watch.Open], JobDeleted, now)] };
 
     /// <param name="known">Null: nothing has been told of it lately.</param>
     /// <param name="floor">As in <see cref="AlertState.Floor"/>.</param>
@@ -18,10 +30,12 @@ public sealed class JobIncidents
         // The latest result of a plain crontab line may arrive long after the floor has passed it.
         if (job.Definition.IsLocal) floor = DateTimeOffset.UnixEpoch;
         known ??= new Watch(job.Name.Value, floor, []);
-        var open = known.Open.RemoveAll(alert => alert.At < job.CreatedAt || !ExpectationRules.Holds(job.Definition.Expect, alert.Kind));
-        var troubles = new JobIncidents(job, known with { Open = open });
+        var troubles = new JobIncidents(job, known, now);
+        troubles.Close(alert => alert.At < job.CreatedAt, JobDeleted);
+        troubles.Close(alert => !ExpectationRules.Holds(job.Definition.Expect, alert.Kind) && !DurationRecord.Raised(alert), "its SLA was removed");
         if (!job.IsCatchingUp(now)) troubles.JudgeEnds(Instants.Later(known.Seen, floor));
-        troubles.JudgeExpectations(Instants.Later(job.UpdatedAt, floor), now);
+        troubles.JudgeExpectations(Instants.Later(job.UpdatedAt, floor));
+        troubles.ResolveDamped();
         return troubles.watch == known ? new AlertEntry() : new AlertEntry { Watches = [troubles.watch], Alerts = [.. troubles.raised] };
     }
 
@@ -36,16 +50,22 @@ public sealed class JobIncidents
             : ends.Where(x => x.End.At >= job.CreatedAt);
         foreach (var (end, setback) in relevant.Where(x => x.End.At > seen))
         {
-            var before = raised.Count;
-            if (setback is not null) Raise(setback.Kind, Instants.Later(end.At, job.CreatedAt), setback.Cause, setback.IsExecution ? end.Execution : null);
-            else if (end.Outcome == Outcome.Succeeded) Close(open => IsMendedBy(open, end), end.At, end.Execution);
-            if (raised.Count > before) watch = watch with { Seen = end.At };
+            var before = watch;
+            if (setback is not null && Counts(setback))
+                Raise(setback.Kind, Instants.Later(end.At, job.CreatedAt), setback.Cause, setback.IsExecution ? end.Execution : null);
+            else if (end.Outcome == Outcome.Succeeded) Clear(open => IsMendedBy(open, end), end.At, end.Execution);
+            if (watch != before) watch = watch with { Seen = end.At };
         }
 
-        if (OverlapStreak.Describe(job.Last) is not { } streak || job.Last[0].At <= seen || watch.Find(AlertKind.Skipped) is not null) return;
+        if (OverlapStreak.Describe(job.Last) is not { } streak || job.Last[0].At <= seen || watch.Find(AlertKind.Skipped) is { ClearedAt: null }) return;
         Raise(AlertKind.Skipped, Instants.Later(job.Last[0].At, job.CreatedAt), streak, job.Last[0].Execution);
         watch = watch with { Seen = job.Last[0].At };
     }
+
+    // The count of failures is known only for the latest one. An alert that is still firing needs no threshold.
+    private bool Counts(Setback setback) =>
+        setback.Kind is not (AlertKind.Failed or AlertKind.Lost) || job.Definition.Alerts.AfterFailures is null or 1 || watch.Find(setback.Kind) is not null
+        || (job.ReachesThreshold && !job.Last.Any(end => end.At > setback.End.At && end.Outcome is not (Outcome.Skipped or Outcome.Cancelled)));
 
     // After an outage the misfire policy skips the older due times, and a later one runs for them.
     private bool IsCaughtUp(Setback skip) =>
@@ -55,6 +75,8 @@ public sealed class JobIncidents
     {
         AlertKind.Failed or AlertKind.Lost or AlertKind.NoNode or AlertKind.Skipped => !IsForEarlierDueTime(success, open),
         AlertKind.Overdue => success.At >= open.At && !(success.Execution.Due < job.Owed),
+        AlertKind.TooLong when job.Definition.Expect.RunsAtMost is null =>
+            success.At >= open.At && Overlong is null && !job.Open.Contains(ExecutionId.Parse(open.Execution)),
         _ => false,
     };
 
@@ -65,32 +87,72 @@ public sealed class JobIncidents
             .Any(failed => string.IsNullOrEmpty(failed.Suffix) && failed.Due > success.Execution.Due);
 
     /// <param name="since">What was over by then was expected of nobody.</param>
-    private void JudgeExpectations(DateTimeOffset since, DateTimeOffset now)
+    private void JudgeExpectations(DateTimeOffset since)
     {
         if (ExpectationRules.Deadline(job.Definition, now) is { } deadline && deadline > since && ExpectationRules.WhyOverdue(job) is { } why)
             Raise(AlertKind.Overdue, deadline, why, null);
+        if (Overlong is { } overlong) Raise(AlertKind.TooLong, now, DurationRecord.Describe(job.DurationRecord!.Value, overlong.Length!.Value), overlong.Id);
         foreach (var (kind, run, broken) in ExpectationRules.Verdicts(job))
         {
-            if (broken is null) Close(open => open.Kind == kind && run.SeenAt >= open.At, now, run.Id);
+            if (broken is null) Clear(open => open.Kind == kind && run.SeenAt >= open.At, now, run.Id);
             else if (run.SeenAt > since) Raise(kind, run.SeenAt, broken, run.Id);
         }
     }
 
     private void Raise(AlertKind kind, DateTimeOffset at, string cause, ExecutionId? execution)
     {
-        if (watch.Find(kind) is not null) return;
-        var alert = About(kind, at, cause, execution);
+        if (watch.Find(kind) is { } firing)
+        {
+            if (firing.ClearedAt is not null) watch = watch with { Open = watch.Open.Replace(firing, firing with { ClearedAt = null }) };
+            return;
+        }
+
+        var definition = job.Definition;
+        var description = definition.Description.Length > 0 ? definition.Description : $"{definition.Crontab}";
+        var alert = About(kind, at, cause, execution) with
+        {
+            Description = Excerpt.Head(description.ReplaceLineEndings(" "), MaxDescription),
+            Runbook = definition.Runbook,
+        };
         watch = watch with { Open = watch.Open.Add(alert.Shortened()) };
         raised.Add(alert with { Downstream = job.Downstream });
     }
 
-    private void Close(Func<Alert, bool> isOver, DateTimeOffset at, ExecutionId execution)
+    /// <summary>The condition of these alerts has ended.</summary>
+    private void Clear(Func<Alert, bool> isOver, DateTimeOffset at, ExecutionId execution)
     {
-        var over = watch.Open.Where(isOver).ToList();
+        var over = watch.Open.Where(alert => alert.ClearedAt is null && isOver(alert)).ToList();
         if (over.Count == 0) return;
+        if (Damping == TimeSpan.Zero) Resolve(over, at, execution);
+        else watch = watch with { Open = [.. watch.Open.Select(alert => over.Contains(alert) ? alert with { ClearedAt = at } : alert)] };
+    }
+
+    private void ResolveDamped()
+    {
+        if (watch.Open.Where(alert => alert.ClearedAt + Damping <= now).ToList() is not { Count: > 0 } over) return;
+        Resolve(over, over.Max(alert => alert.ClearedAt!.Value), job.Last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded)?.Execution);
+    }
+
+    private void Resolve(List<Alert> over, DateTimeOffset at, ExecutionId? execution)
+    {
         watch = watch with { Open = watch.Open.RemoveRange(over) };
         raised.Add(About(AlertKind.Recovered, at, AlertWords.After(at - over[0].At), execution) with { Was = [.. over.Select(a => a.Kind)] });
     }
+
+    private void Close(Func<Alert, bool> isObsolete, string why)
+    {
+        if (watch.Open.Where(isObsolete).ToList() is not { Count: > 0 } obsolete) return;
+        watch = watch with { Open = watch.Open.RemoveRange(obsolete) };
+        raised.Add(Closing(obsolete, why, now));
+    }
+
+    private static Alert Closing(List<Alert> obsolete, string why, DateTimeOffset now) => new(AlertKind.Recovered, obsolete[0].Subject, now, why)
+    {
+        Was = [.. obsolete.Select(alert => alert.Kind)],
+        Labels = obsolete[^1].Labels,
+        Owner = obsolete[^1].Owner,
+        IsClosed = true,
+    };
 
     private Alert About(AlertKind kind, DateTimeOffset at, string cause, ExecutionId? execution) =>
         new(kind, job.Name.Value, at, cause) { Labels = job.Definition.Labels, Owner = job.Definition.Owner, Execution = execution?.ToString() ?? "" };

@@ -50,10 +50,13 @@ public sealed class NotificationQueue
         if (untrue.Count > 0)
         {
             if (queue.Count == 0) queue.Add(new Delivery(newId(), channel.Name, to, now));
-            queue[0] = queue[0] with { Alerts = [.. untrue.SelectMany(delivery => delivery.Alerts), .. queue[0].Alerts] };
+            queue[0] = queue[0] with { Alerts = [.. untrue.SelectMany(delivery => delivery.Alerts), .. queue[0].Alerts], IsReminder = false };
         }
 
         current.ExceptWith(Repeats(line, waiting, current));
+        var recovered = AlertsOf(waiting).Where(IsRecovery).Select(SubjectOf).ToHashSet();
+        queue = queue.ConvertAll(delivery =>
+            delivery.IsReminder ? delivery with { Alerts = delivery.Alerts.RemoveAll(id => recovered.Contains(SubjectOf(state.Alerts[id]))) } : delivery);
         queue = Summarize(Keeping(queue, current), Dispatch.Capacity(line, channel, now), now);
         var before = waiting.ToDictionary(delivery => delivery.Id);
         return
@@ -61,7 +64,7 @@ public sealed class NotificationQueue
             .. untrue.Select(delivery => delivery with { State = DeliveryState.Failed, Detail = Superseded, ChangedAt = now }),
             .. waiting.ExceptBy(queue.Select(delivery => delivery.Id), delivery => delivery.Id).Select(delivery => delivery.Withdraw()),
             .. queue.Where(delivery => before.GetValueOrDefault(delivery.Id)?.Alerts.SequenceEqual(delivery.Alerts) != true)
-                .Select(delivery => delivery with { Title = AlertWords.Title([.. AlertsOf([delivery])], delivery.Omitted) }),
+                .Select(delivery => AlertWords.WithTitle(delivery, [.. AlertsOf([delivery])])),
         ];
     }
 
@@ -117,6 +120,7 @@ public sealed class NotificationQueue
         var summary = first with
         {
             Alerts = [.. alerts.TakeLast(Routing.MaxInMessage)],
+            IsReminder = overflow.TrueForAll(delivery => delivery.IsReminder),
             Omitted = overflow.Sum(delivery => delivery.Omitted) + Math.Max(0, alerts.Length - Routing.MaxInMessage),
         };
         return [.. queue.Except(overflow), summary];

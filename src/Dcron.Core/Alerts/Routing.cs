@@ -1,3 +1,5 @@
+using System.Collections.Immutable;
+
 namespace Dcron.Core.Alerts;
 
 /// <summary>Which message an alert goes into: for each receiver, the one that has not left yet.</summary>
@@ -17,40 +19,35 @@ public static class Routing
     /// <summary>What was found, with ids for its alerts and the deliveries that tell them.</summary>
     public static AlertEntry Route(AlertState book, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
     {
-        if (found.Alerts.IsEmpty) return found;
-        var newId = book.NewIds(now);
+        if (found.IsEmpty) return found;
+        var (newId, ledger) = (book.NewIds(now), new NoticeLedger(book, found, policy, now));
         var raised = found.Alerts.Select(alert => alert with { Id = newId() }).ToList();
-        var known = book.Alerts.Values.Concat(raised).ToDictionary(alert => alert.Id);
-        var pending = book.Deliveries.Values.Where(d => !d.IsOver && !d.IsTest).ToLookup(d => (d.Channel, d.To));
-        var watches = book.Watches.SetItems(found.Watches.Select(watch => KeyValuePair.Create(watch.Key, watch)));
-        var routes =
-            from channel in policy.Channels
-            from alert in raised.Where(channel.Wants)
-            where !IsPartialRecovery(alert, channel)
-            from to in channel.Recipients(alert.Owner)
-            group alert by (Channel: channel, To: to);
+        var routes = (from channel in policy.Channels from alert in raised where ledger.Admits(alert, channel) select (channel, alert, false)).ToList();
+        return found with { Watches = ledger.Watches, Alerts = [.. raised.Select(alert => alert.Shortened())], Deliveries = Enqueue(book, routes, newId, now) };
+    }
 
+    /// <summary>The deliveries that are new or changed when these alerts join the queues of their channels.</summary>
+    internal static ImmutableArray<Delivery> Enqueue(
+        AlertState book, List<(AlertChannel Channel, Alert Alert, bool IsReminder)> routes, Func<string> newId, DateTimeOffset now)
+    {
+        if (routes.Count == 0) return [];
+        var known = book.Alerts.Values.UnionBy(routes.Select(route => route.Alert), alert => alert.Id).ToDictionary(alert => alert.Id);
+        var pending = book.Deliveries.Values.Where(d => !d.IsOver && !d.IsTest).ToLookup(d => (d.Channel, d.To));
         List<Delivery> changed = [];
-        foreach (var route in routes)
+        foreach (var receiver in from route in routes from to in route.Channel.Recipients(route.Alert.Owner) group route by (route.Channel, To: to))
         {
-            var (channel, to) = route.Key;
+            var (channel, to) = receiver.Key;
             var line = pending[(channel.Name, to)].ToList();
-            foreach (var alert in route)
+            foreach (var (_, alert, isReminder) in receiver)
             {
-                if (!JoinsLast(line, alert, channel, known, now)) line.Add(new Delivery(newId(), channel.Name, to, now));
-                line[^1] = With(line[^1], alert, known) with { ChangedAt = now };
+                if (!JoinsLast(line, alert, channel, known, now)) line.Add(new Delivery(newId(), channel.Name, to, now) { IsReminder = true });
+                line[^1] = With(line[^1], alert, known) with { ChangedAt = now, IsReminder = line[^1].IsReminder && isReminder };
             }
 
-            changed.AddRange(line.Except(pending[(channel.Name, to)])
-                .Select(d => d with { Title = AlertWords.Title([.. d.Alerts.Select(id => known[id])], d.Omitted) }));
+            changed.AddRange(line.Except(pending[(channel.Name, to)]).Select(d => AlertWords.WithTitle(d, [.. d.Alerts.Select(id => known[id])])));
         }
 
-        return found with { Alerts = [.. raised.Select(alert => alert.Shortened())], Deliveries = [.. changed] };
-
-        // A pager would close the job's incident while the job still has another problem.
-        bool IsPartialRecovery(Alert alert, AlertChannel channel) =>
-            alert is { Kind: AlertKind.Recovered, IsAboutJob: true }
-            && watches.GetValueOrDefault(alert.Subject)?.Open.Any(open => channel.Wants(open) && !alert.Was.Contains(open.Kind)) == true;
+        return [.. changed];
     }
 
     /// <summary>A test for one channel or letter, or for all channels; with a job, for those that would hear of it.</summary>

@@ -250,7 +250,7 @@ public sealed class JobIncidentsSpec
         Look(job with { Owed = Noon.AddHours(14) }, deadline);
         Look(Expecting("0 2 * * *", Expectations.None), deadline);
 
-        Assert.Equal("overdue", Kinds);
+        Assert.Equal(("overdue recovered", true, "its SLA was removed"), (Kinds, told[1].IsClosed, told[1].Cause));
         Assert.Empty(book.Watches["j"].Open);
     }
 

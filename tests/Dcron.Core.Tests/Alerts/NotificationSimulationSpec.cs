@@ -1,9 +1,16 @@
 using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
 using Dcron.Core.Tests.Rules;
 
 namespace Dcron.Core.Tests.Alerts;
 
-/// <summary>Jobs fail, recover and flap while the receiver has outages and the scheduler fails over. The channel has the default rate limit.</summary>
+/// <summary>
+/// Jobs fail, recover and flap, and are paused, edited, silenced and deleted, while the receiver has outages and the scheduler fails over.
+/// The channel has the default rate limit.
+/// </summary>
 public sealed class NotificationSimulationSpec
 {
     private const int Jobs = 30, Flapping = 2, StormSeconds = 600, CalmSeconds = 2100;
@@ -13,7 +20,8 @@ public sealed class NotificationSimulationSpec
 
     private static readonly HashSet<string> NoneUnderWay = [];
 
-    private readonly Dictionary<string, int> failingSince = [];
+    private readonly Dictionary<string, JobAlertFacts> jobs = [];
+    private readonly Dictionary<string, int> failingSince = [], silencedUntil = [];
     private readonly HashSet<string> firingAtReceiver = [];
     private AlertState state = new("test");
 
@@ -27,18 +35,20 @@ public sealed class NotificationSimulationSpec
     public void Every_lasting_problem_is_notified_in_time_and_the_last_message_is_true(string type, bool groups, int seed)
     {
         var random = new Random(seed);
-        var policy = new AlertPolicy([new("c", type, 60) { Groups = groups }], TimeSpan.FromSeconds(5), TimeSpan.FromDays(1), TimeSpan.Zero, 0);
+        var channel = new AlertChannel("c", type, 60) { Groups = groups, Repeat = TimeSpan.FromMinutes(seed % 3 == 0 ? 7 : 0) };
+        var policy = new AlertPolicy([channel], TimeSpan.FromSeconds(5), TimeSpan.FromDays(1), TimeSpan.Zero, 0);
         var upAt = 0;
         for (var second = 1; second <= StormSeconds + CalmSeconds; second++)
         {
             var now = Story.Noon.AddSeconds(second);
             if (second <= StormSeconds)
             {
-                var changes = Enumerable.Range(0, Jobs).Where(job => random.Next(job < Flapping ? 6 : 300) == 0).Select(job => Toggle($"j{job}", second));
-                state.Apply(Routing.Route(state, new AlertEntry { Alerts = [.. changes] }, policy, now));
+                for (var job = 0; job < Jobs; job++) Disturb($"j{job}", random.Next(job < Flapping ? 6 : 300) == 0, random, second);
                 if (random.Next(300) == 0) upAt = second + random.Next(120);
             }
 
+            state.Apply(Routing.Route(state, Evaluate(now), policy, now));
+            state.Apply(Reminders.Due(state, policy, now));
             state.Apply(NotificationQueue.Revise(state, policy, NoneUnderWay, now));
             var due = Dispatch.Due(state, policy, NoneUnderWay, now);
             state.Apply(due);
@@ -50,9 +60,11 @@ public sealed class NotificationSimulationSpec
             }
 
             if (random.Next(50) == 0) FailOver();
+
             // After an outage, the retry that was waiting goes first.
             var countsFrom = upAt == 0 ? 0 : upAt + 300;
-            Assert.Empty(failingSince.Where(job => second - Math.Max(job.Value, countsFrom) > Deadline).Select(job => job.Key).Except(firingAtReceiver));
+            var overdue = failingSince.Where(job => second - new[] { job.Value, countsFrom, silencedUntil.GetValueOrDefault(job.Key) }.Max() > Deadline);
+            Assert.Empty(overdue.Select(job => job.Key).Except(firingAtReceiver));
         }
 
         Assert.Equal(failingSince.Keys.Order(), firingAtReceiver.Order());
@@ -60,13 +72,43 @@ public sealed class NotificationSimulationSpec
         Assert.InRange(attempted, 1, 10 + (StormSeconds / 60));
     }
 
-    private Alert Toggle(string job, int second)
+    private void Disturb(string name, bool toggles, Random random, int second)
     {
-        var alert = new Alert(AlertKind.Failed, job, Story.Noon.AddSeconds(second), "exit code 1");
-        if (failingSince.TryAdd(job, second)) return alert;
-        failingSince.Remove(job);
-        return alert with { Kind = AlertKind.Recovered, Was = [AlertKind.Failed] };
+        var now = Story.Noon.AddSeconds(second);
+        var job = jobs.GetValueOrDefault(name) ?? new JobAlertFacts(Story.Definition("* * * * * *") with { Name = JobId.Of(name) }, now, now, []);
+        if (toggles && !job.IsPaused)
+        {
+            var fails = failingSince.TryAdd(name, second) || !failingSince.Remove(name);
+            var end = new LastOutcome(ExecutionId.Scheduled(job.Name, now), fails ? Outcome.Failed : Outcome.Succeeded, "", now);
+            job = job with { Last = [end, .. job.Last.Take(JobState.LastKept - 1)] };
+        }
+
+        jobs[name] = job;
+        switch (random.Next(1500))
+        {
+            case 0 or 1:
+                jobs[name] = job with { IsPaused = !job.IsPaused };
+                break;
+            case 2 or 3:
+                var alerts = new AlertOptions { KeepFiringFor = TimeSpan.FromSeconds(random.Next(3) * 45) };
+                jobs[name] = job with { UpdatedAt = now, Definition = job.Definition with { Alerts = alerts } };
+                break;
+            case 4:
+                jobs.Remove(name);
+                failingSince.Remove(name);
+                break;
+            case 5:
+                silencedUntil[name] = second + random.Next(1, 200);
+                state.Apply(new AlertEntry { Silences = [new Silence(name, now, Story.Noon.AddSeconds(silencedUntil[name]), "", "") { Jobs = [name] }] });
+                break;
+        }
     }
+
+    private AlertEntry Evaluate(DateTimeOffset now) => AlertEntry.Of(
+    [
+        .. jobs.Select(job => JobIncidents.Judge(job.Value, state.Watches.GetValueOrDefault(job.Key), Story.Noon, now)),
+        .. state.Watches.Values.Where(watch => !jobs.ContainsKey(watch.Key)).Select(watch => JobIncidents.Deleted(watch, now)),
+    ]);
 
     private void Receive(AlertMessage message)
     {

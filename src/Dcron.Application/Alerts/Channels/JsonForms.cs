@@ -48,7 +48,9 @@ internal static class JsonForms
             body.Add(Line($"{section.Headline} ({notification.Cluster})", "Large", "Bolder", section.IsBad ? "Attention" : "Good"));
             body.AddRange(section.Facts.Select(fact => Line($"{fact.Name}: {fact.Value}")));
             if (section.Output.Length > 0) body.Add(Line(section.Output, "Small", fontType: "Monospace"));
-            if (section.Link is { } url) body.Add(new { type = "ActionSet", actions = new[] { new { type = "Action.OpenUrl", title = "Open", url } } });
+            var actions = section.Facts.Where(fact => fact.Name == Notification.RunbookFact).Prepend((Name: "Open", Value: section.Link ?? ""))
+                .Where(link => link.Value.Length > 0).Select(link => new { type = "Action.OpenUrl", title = link.Name, url = link.Value }).ToList();
+            if (actions.Count > 0) body.Add(new { type = "ActionSet", actions });
         }
 
         var card = new { contentType = "application/vnd.microsoft.card.adaptive", content = new { type = "AdaptiveCard", version = "1.4", body } };

@@ -27,7 +27,9 @@ internal static class MailForm
 
     private static string Row((string Name, string Value) fact) =>
         $"""<tr valign="top"><td style="width:96px;padding:1px 12px 1px 0;white-space:nowrap;opacity:.75">{fact.Name}</td>"""
-        + $"<td>{HtmlEncode(fact.Value)}</td></tr>";
+        + (fact.Name == Notification.RunbookFact
+            ? $"""<td><a href="{HtmlEncode(fact.Value)}">{HtmlEncode(fact.Value)}</a></td></tr>"""
+            : $"<td>{HtmlEncode(fact.Value)}</td></tr>");
 
     private static string Output(string text) => text.Length == 0 ? ""
         : $"""<pre style="margin:8px 0 0;padding:10px;font-size:13px;white-space:pre-wrap;background:rgba(128,128,128,.15)">{HtmlEncode(text)}</pre>""";

@@ -6,6 +6,8 @@ namespace Dcron.Application.Alerts.Channels;
 /// <param name="Site">Where browsers reach the cluster; null: there are no links.</param>
 public sealed record Notification(AlertMessage Message, string Cluster, Uri? Site)
 {
+    internal const string RunbookFact = "Runbook";
+
     private readonly List<List<Alert>> reasons = AlertWords.ByReason(Message.Alerts);
 
     /// <summary>The time zone in which times are shown.</summary>
@@ -92,10 +94,15 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
             ("Time", $"{TimeZoneInfo.ConvertTime(first.At, Zone):ddd d MMM HH:mm:ss} {Zone.Id}"),
             ("Node", first.IsAboutJob ? Names(same.Select(alert => alert.Node).Where(node => node.Length > 0)) : ""),
             ("Downstream", Names(DownstreamOf(same))),
+            ("Description", Shared(alert => alert.Description)),
+            (RunbookFact, Shared(alert => alert.Runbook)),
             ("Output from", many && OutputOf(first).Length > 0 ? first.Subject : ""),
         ];
         var headline = AlertWords.Headline(first, same.Count);
         return new Section(headline, IsBad(first), [.. facts.Where(f => f.Value.Length > 0)], OutputOf(first), Link(first.Page));
+
+        // Under a heading for several jobs, one job's text would mislead.
+        string Shared(Func<Alert, string> value) => same.TrueForAll(alert => value(alert) == value(first)) ? value(first) : "";
     }
 
     private IEnumerable<Section> Rest(HashSet<List<Alert>> shown)

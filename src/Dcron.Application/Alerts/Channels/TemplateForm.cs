@@ -18,6 +18,8 @@ public static class TemplateForm
         ["Action"] = b => b.First.Kind == AlertKind.Recovered ? "resolve" : "trigger",
         ["Subject"] = b => b.First.Subject,
         ["Cause"] = b => b.First.Cause,
+        ["Description"] = b => b.First.Description,
+        ["Runbook"] = b => b.First.Runbook,
         ["Node"] = b => b.First.Node,
         ["Output"] = b => b.OutputOf(b.First),
         ["At"] = b => Instants.Text(b.First.At),

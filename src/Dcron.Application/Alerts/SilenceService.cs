@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using Dcron.Actors.Alerts;
+using Dcron.Application.Access;
+using Dcron.Application.Errors;
+using Dcron.Contracts.Errors;
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Identity;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Application.Alerts;
+
+/// <summary>Silences and acknowledgements. A caller who is limited to labels affects only the alerts of their own jobs.</summary>
+public sealed class SilenceService(CallerContext access, IAlertClient alerts)
+{
+    public async Task<ImmutableArray<Silence>> ListAsync(CancellationToken cancel) => (await ShowAsync(access.Demand(Right.See), cancel)).Silences;
+
+    /// <param name="asked">Its id and creation time are ignored.</param>
+    public async Task<Silence> AddAsync(Silence asked, CancellationToken cancel)
+    {
+        var id = RandomNumberGenerator.GetHexString(12, lowercase: true);
+        var change = new Change("silence.create", $"silence/{id}");
+        var caller = access.Demand(Right.Operate, change);
+        var note = access.Sign(new OperatorNote(asked.Reason, asked.By, asked.Until));
+        var silence = asked with { Id = id, CreatedAt = DateTimeOffset.FromUnixTimeMilliseconds(access.Now.ToUnixTimeMilliseconds()), By = note.By };
+        RefusalException.ThrowIfAny(silence.Problems());
+        if (caller.IsLimited && (!silence.Nodes.IsEmpty || silence.Labels.Any(label => caller.Labels.Any(own => own.Name == label.Name && own != label))))
+            throw access.Refuse(change, $"You may silence only jobs with the labels {string.Join(", ", caller.Labels)}.");
+        silence = silence with { Labels = [.. silence.Labels.Union(caller.Labels)] };
+
+        var detail = $"{silence.Describe()}; until {Instants.Text(silence.Until)}{(silence.Reason.Length > 0 ? "; " : "")}{silence.Reason}";
+        return await access.ChangeAsync(Right.Operate, change with { Command = detail }, async () =>
+            (await AskAsync(caller, new AddSilence(silence), cancel)).Silences.FirstOrDefault() ?? throw new RefusalException(
+                ProblemKind.ClusterRefused, $"There are already {Silence.MaxActive} silences. Delete some, or use one with a wildcard or a label."), cancel);
+    }
+
+    public Task<Silence> RemoveAsync(string id, CancellationToken cancel)
+    {
+        var change = new Change("silence.delete", $"silence/{Excerpt.Of(id)}");
+        var caller = access.Demand(Right.Operate, change);
+        return access.ChangeAsync(Right.Operate, change, async () =>
+            (await AskAsync(caller, new RemoveSilence(caller.Labels, Excerpt.Of(id)), cancel)).Silences.FirstOrDefault() ?? throw new RefusalException(
+                ProblemKind.SilenceNotFound, $"Silence '{Excerpt.Of(id)}' not found. It may have expired; 'dcron silence list' shows the current ones."), cancel);
+    }
+
+    /// <param name="note">Null: remove the acknowledgement.</param>
+    /// <returns>The firing alerts of that job or node.</returns>
+    public async Task<ImmutableArray<Alert>> AcknowledgeAsync(string subject, bool isNode, OperatorNote? note, CancellationToken cancel)
+    {
+        if (!isNode && !JobId.TryOf(subject, out _)) throw RefusalException.Invalid(new Problem("job", $"must be a job name: {JobId.Rule}", "backup"));
+        var change = new Change(note is null ? "alert.unacknowledge" : "alert.acknowledge", isNode ? $"node/{Excerpt.Of(subject)}" : $"job/{subject}", note?.Reason);
+        var caller = access.Demand(Right.Operate, change);
+        var given = note is null ? null : new Acknowledgement(access.Now, access.Sign(note).By, note.Reason);
+        var asked = new AcknowledgeAlerts(caller.Labels, Excerpt.Head(subject, Silence.MaxFilterLength), isNode, given);
+        var answer = await access.ChangeAsync(Right.Operate, change, () => AskAsync(caller, asked, cancel), cancel);
+        return caller.IsLimited ? [.. answer.Open.Select(AlertService.WithoutOthers)] : answer.Open;
+    }
+
+    private Task<AlertsShown> ShowAsync(Caller caller, CancellationToken cancel) => alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", Limit: 0), cancel);
+
+    // An earlier release would not answer at all, which looks like an outage.
+    private async Task<AlertsShown> AskAsync(Caller caller, AlertQuestion question, CancellationToken cancel) => (await ShowAsync(caller, cancel)).SupportsSilences
+        ? await alerts.AskAsync(question, cancel)
+        : throw new RefusalException(
+            ProblemKind.ClusterRefused, "The active scheduler runs a release without silences and acknowledgements. Upgrade the scheduler nodes first.");
+}

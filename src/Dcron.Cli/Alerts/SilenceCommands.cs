@@ -1,0 +1,109 @@
+using System.CommandLine;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Cli.Primitives;
+using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Cli.Alerts;
+
+/// <summary>The commands that hold back notifications: <c>dcron silence</c>, and <c>dcron alert ack</c>.</summary>
+internal static class SilenceCommands
+{
+    public static Command Build(GlobalOptions options) =>
+        Noun.Of("silence", "Holds back alert notifications for a limited time.", Create(options), List(options), Delete(options));
+
+    public static Verb Acknowledge(GlobalOptions options)
+    {
+        var job = new Argument<string?>("job") { Description = "Job name.", Arity = ArgumentArity.ZeroOrOne };
+        var node = new Option<string?>("--node") { Description = "Acknowledge the alerts of this node instead.", HelpName = "NAME" };
+        var (remove, reason) = (new Option<bool>("--remove") { Description = "Remove the acknowledgement." }, new ReasonOptions());
+        var verb = new Verb(
+            "ack",
+            "Acknowledges the firing alerts of a job or node, which stops their reminders. Exits with 1 if none is firing.",
+            "dcron alert ack payroll --reason 'restoring the database'",
+            options,
+            async (parsed, session, cancel) =>
+            {
+                var (jobName, nodeName, removes) = (parsed.GetValue(job), parsed.GetValue(node), parsed.GetValue(remove));
+                if (jobName is null == nodeName is null) throw Failure.WrongCall("Specify either a job name or --node NAME.");
+                var answer = await (removes
+                    ? session.Api.UnacknowledgeAlertsAsync(jobName, nodeName, cancel)
+                    : session.Api.AcknowledgeAlertsAsync(jobName, nodeName, reason.Read(parsed, session.Terminal), cancel));
+                if (answer.Count == 0) throw Failure.Refused($"No alert is firing for '{jobName ?? nodeName}'. Run 'dcron alert status' to list them.", []);
+                session.PrintAll(answer, answer.Select(alert => alert.Value.Kind), alerts =>
+                {
+                    foreach (var alert in alerts) session.Terminal.Out.WriteLine($"{(removes ? "unacknowledged" : "acknowledged")}: {alert.Title}");
+                });
+            })
+        { job, node, remove };
+        reason.AddTo(verb);
+        return verb;
+    }
+
+    private static Verb Create(GlobalOptions options)
+    {
+        var jobs = new Argument<string[]>("jobs") { Description = "Job names, in which * is a wildcard.", Arity = ArgumentArity.ZeroOrMore };
+        var labels = new Option<string[]>("--label") { Description = "Only jobs with this label. If repeated, all must match.", HelpName = "NAME=VALUE" };
+        var nodes = new Option<string[]>("--node") { Description = "Silence the alerts of this node instead of jobs. Can be repeated.", HelpName = "NAME" };
+        var kinds = new Option<string[]>("--kind") { Description = "Only this kind of alert, such as late. Can be repeated.", HelpName = "KIND" };
+        var until = new Option<string>("--until", "--for") { Description = "Expiry time, or a duration such as 2h.", HelpName = "TIME", Required = true };
+        var reason = new ReasonOptions();
+        var verb = new Verb(
+            "create",
+            "Holds back the notifications of matching alerts. Alerts that still fire when the silence expires are notified then.",
+            "dcron silence create 'backup-*' --until 2h --reason 'disk replacement'",
+            options,
+            async (parsed, session, cancel) =>
+            {
+                var (why, by) = reason.Read(parsed, session.Terminal);
+                var request = new SilenceRequest(TimeText.Read("--until", parsed.GetRequiredValue(until), session.Terminal, ahead: true)!, why, by)
+                {
+                    Jobs = parsed.GetValue(jobs),
+                    Labels = LabelOptions.Read(parsed.GetValue(labels) ?? [], "Create a silence for each value."),
+                    Nodes = parsed.GetValue(nodes),
+                    Kinds = parsed.GetValue(kinds),
+                };
+                var answer = await session.Api.CreateSilenceAsync(request, cancel);
+                var silence = answer.Value;
+                session.Say(answer, silence.Id, $"created silence {silence.Id} for {silence.Description} until {Instants.Text(silence.Until)}");
+            })
+        { jobs, labels, nodes, kinds, until };
+        reason.AddTo(verb);
+        return verb;
+    }
+
+    private static Verb List(GlobalOptions options) => new(
+        "list",
+        "Lists the active silences.",
+        "dcron silence list",
+        options,
+        async (_, session, cancel) =>
+        {
+            var answer = await session.Api.ListSilencesAsync(cancel);
+            session.PrintAll(answer, answer.Select(silence => silence.Value.Id), silences =>
+            {
+                var grid = new Grid("Id", "Until", "Matches", "By", "Reason");
+                foreach (var silence in silences) grid.Add(silence.Id, Instants.Text(silence.Until), silence.Description, silence.By, silence.Reason);
+                if (grid.Count == 0) session.Terminal.Note("No silences are active.");
+                else grid.Print(session.Terminal);
+            });
+        });
+
+    private static Verb Delete(GlobalOptions options)
+    {
+        var id = new Argument<string>("id") { Description = "Silence ID, as shown by 'dcron silence list'." };
+        return new Verb(
+            "delete",
+            "Ends a silence early.",
+            "dcron silence delete 3f9a1c7e52d0",
+            options,
+            async (parsed, session, cancel) =>
+            {
+                var answer = await session.Api.DeleteSilenceAsync(parsed.GetRequiredValue(id), cancel);
+                session.Say(answer, answer.Value.Id, $"deleted silence {answer.Value.Id}");
+            })
+        { id };
+    }
+}

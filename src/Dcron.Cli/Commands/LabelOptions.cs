@@ -1,0 +1,23 @@
+using Dcron.Contracts.Client;
+using Dcron.Core.Definitions;
+
+namespace Dcron.Cli.Commands;
+
+/// <summary>Reads a repeated <c>--label</c> of which all must match.</summary>
+internal static class LabelOptions
+{
+    /// <param name="remedy">For a label that is given twice.</param>
+    /// <exception cref="Failure">One is malformed or repeated.</exception>
+    public static Dictionary<string, string> Read(string[] texts, string remedy)
+    {
+        var labels = new Dictionary<string, string>();
+        foreach (var text in texts)
+        {
+            if (!JobLabel.TryParse(text, out var label)) throw Failure.WrongCall($"--label '{text}' must be NAME=VALUE, such as team=web.");
+            if (!labels.TryAdd(label.Name, label.Value))
+                throw Failure.WrongCall($"--label specifies '{label.Name}' twice, but a job has only one value per label. {remedy}");
+        }
+
+        return labels;
+    }
+}

@@ -1,0 +1,50 @@
+using System.Collections.Immutable;
+using Dcron.Core.Definitions;
+
+namespace Dcron.Core.Alerts;
+
+/// <summary>Someone is working on a firing alert. It stops reminders, and ends with the alert.</summary>
+public sealed record Acknowledgement(DateTimeOffset At, string By, string Reason);
+
+/// <summary>The answer's <see cref="AlertsShown.Open"/> has the affected alerts.</summary>
+/// <param name="Labels">Only alerts of jobs that had all of these.</param>
+/// <param name="Subject">The name of a job or a node.</param>
+/// <param name="Acknowledgement">Null: remove it.</param>
+public sealed record AcknowledgeAlerts(ImmutableArray<JobLabel> Labels, string Subject, bool IsNode, Acknowledgement? Acknowledgement) : AlertQuestion;
+
+/// <summary>The answer's <see cref="AlertsShown.Silences"/> has it, unless <see cref="Silence.MaxActive"/> is reached.</summary>
+public sealed record AddSilence(Silence Silence) : AlertQuestion;
+
+/// <summary>The answer's <see cref="AlertsShown.Silences"/> has it, if it existed.</summary>
+/// <param name="Labels">Only a silence that is limited to all of these.</param>
+public sealed record RemoveSilence(ImmutableArray<JobLabel> Labels, string Id) : AlertQuestion;
+
+/// <summary>The rules for acknowledgements and silences. Each gives the entry to store, and the answer.</summary>
+public static class AlertControls
+{
+    public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, AcknowledgeAlerts asked)
+    {
+        ImmutableArray<Watch> watches =
+        [
+            .. from watch in state.Watches.Values
+               where watch.Open.Any(Matches)
+               select watch with { Open = [.. watch.Open.Select(alert => Matches(alert) ? alert with { Acknowledged = asked.Acknowledgement } : alert)] },
+        ];
+        return (new AlertEntry { Watches = watches }, new AlertsShown { Open = [.. watches.SelectMany(watch => watch.Open).Where(Matches)] });
+
+        bool Matches(Alert alert) => alert.Subject == asked.Subject && alert.IsAboutJob != asked.IsNode && alert.Has(asked.Labels);
+    }
+
+    public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, AddSilence asked, DateTimeOffset now)
+    {
+        var expired = state.Silences.Values.Where(silence => silence.Until <= now).ToList();
+        ImmutableArray<Silence> added = state.Silences.Count - expired.Count < Silence.MaxActive ? [asked.Silence] : [];
+        return (new AlertEntry { Silences = added, Forgotten = [.. expired.Select(silence => silence.Key)] }, new AlertsShown { Silences = added });
+    }
+
+    public static (AlertEntry Entry, AlertsShown Answer) Decide(AlertState state, RemoveSilence asked, DateTimeOffset now)
+    {
+        var removed = state.ActiveSilences(asked.Labels, now).RemoveAll(silence => silence.Id != asked.Id);
+        return (new AlertEntry { Forgotten = [.. removed.Select(silence => silence.Key)] }, new AlertsShown { Silences = removed });
+    }
+}

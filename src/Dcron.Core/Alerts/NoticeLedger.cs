@@ -1,0 +1,91 @@
+using System.Collections.Immutable;
+
+namespace Dcron.Core.Alerts;
+
+/// <summary>A channel was notified of a firing alert, and has received no recovery since.</summary>
+/// <param name="At">When the latest notification or reminder was queued.</param>
+public sealed record Notice(string Channel, AlertKind Kind, DateTimeOffset At);
+
+/// <summary>Decides which channels get the alerts of one entry, and keeps <see cref="Watch.Notices"/> up to date.</summary>
+internal sealed class NoticeLedger
+{
+    private readonly AlertState state;
+    private readonly AlertPolicy policy;
+    private readonly DateTimeOffset now;
+    private readonly Dictionary<string, Watch> changed = [];
+    private readonly HashSet<(string Key, string Channel)> resolved = [];
+    private readonly HashSet<string> forgotten;
+
+    public NoticeLedger(AlertState state, AlertEntry found, AlertPolicy policy, DateTimeOffset now)
+    {
+        (this.state, this.policy, this.now, forgotten) = (state, policy, now, [.. found.Forgotten]);
+        foreach (var key in forgotten.Where(state.Watches.ContainsKey)) changed[key] = Inherit(state.Watches[key] with { Open = [] });
+        foreach (var watch in found.Watches) changed[watch.Key] = Inherit(watch);
+        forgotten.ExceptWith(found.Watches.Select(watch => watch.Key));
+    }
+
+    /// <summary>The watches to store with the entry.</summary>
+    public ImmutableArray<Watch> Watches =>
+    [
+        .. from watch in changed.Values
+           where !forgotten.Contains(watch.Key)
+           select watch with
+           {
+               Notices = watch.Notices!.Value.RemoveAll(notice =>
+                   watch.Open.IsEmpty || (resolved.Contains((watch.Key, notice.Channel)) && watch.Find(notice.Kind) is null)),
+           },
+    ];
+
+    private HashSet<(string Key, string Channel)> QueuedRecoveries => field ??=
+    [
+        .. from delivery in state.Deliveries.Values
+           where !delivery.IsOver
+           from alert in state.MessageOf(delivery).Alerts
+           where alert.Kind == AlertKind.Recovered
+           select (alert.WatchKey, delivery.Channel),
+    ];
+
+    /// <summary>Earlier releases kept no notices, and notified every matching channel at once.</summary>
+    public static ImmutableArray<Notice> NoticesOf(Watch watch, AlertPolicy policy) => watch.Notices
+        ?? [.. from alert in watch.Open from channel in policy.Channels where channel.Wants(alert) select new Notice(channel.Name, alert.Kind, alert.At)];
+
+    /// <summary>Whether the channel gets the alert, which is then recorded.</summary>
+    public bool Admits(Alert alert, AlertChannel channel)
+    {
+        var watch = changed.GetValueOrDefault(alert.WatchKey) ?? (state.Watches.TryGetValue(alert.WatchKey, out var stored) ? Inherit(stored) : null);
+        var isRecovery = alert.Kind == AlertKind.Recovered;
+        var admits = isRecovery && watch is not null ? Resolves(alert, watch, channel) : channel.Wants(alert) && !IsSilenced(alert, channel);
+        if (!admits || watch is null) return admits;
+
+        var others = watch.Notices!.Value.RemoveAll(notice => notice.Channel == channel.Name && alert.Troubles.Contains(notice.Kind));
+        changed[watch.Key] = watch with { Notices = isRecovery ? others : others.Add(new Notice(channel.Name, alert.Kind, now)) };
+        if (isRecovery) resolved.Add((watch.Key, channel.Name));
+        return true;
+    }
+
+    // Only the new alert can supersede a recovery that is still queued.
+    private bool IsSilenced(Alert alert, AlertChannel channel) =>
+        state.SilenceOf(alert, now) is not null
+        && !resolved.Contains((alert.WatchKey, channel.Name)) && !QueuedRecoveries.Contains((alert.WatchKey, channel.Name));
+
+    // A silence does not hold back a recovery, or a pager would keep its incident open.
+    private static bool Resolves(Alert recovery, Watch watch, AlertChannel channel)
+    {
+        var known = watch.Notices!.Value.Where(notice => notice.Channel == channel.Name).Select(notice => notice.Kind).ToList();
+        if (known.Count == 0 || !(channel.Wants(recovery) || known.Exists(recovery.Was.Contains))) return false;
+
+        // A pager would close the job's incident while the job still has another problem.
+        return !watch.Open.Any(open => !recovery.Was.Contains(open.Kind) && (channel.Wants(open) || known.Contains(open.Kind)));
+    }
+
+    // Jobs are evaluated on a copy of their watch, which notices and acknowledgements may have overtaken.
+    private Watch Inherit(Watch watch)
+    {
+        if (!state.Watches.TryGetValue(watch.Key, out var stored)) return watch with { Notices = [] };
+        return watch with
+        {
+            Notices = NoticesOf(stored, policy),
+            Open = [.. watch.Open.Select(open => stored.Find(open.Kind) is { } same && same.At == open.At ? open with { Acknowledged = same.Acknowledged } : open)],
+        };
+    }
+}

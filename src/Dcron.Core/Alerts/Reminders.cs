@@ -1,0 +1,39 @@
+namespace Dcron.Core.Alerts;
+
+/// <summary>
+/// Notifies channels of alerts that are already firing: as a reminder, or for the first time because a silence has ended or the channel is new.
+/// </summary>
+public static class Reminders
+{
+    public static AlertEntry Due(AlertState state, AlertPolicy policy, DateTimeOffset now)
+    {
+        var queued = state.Deliveries.Values.Where(delivery => !delivery.IsOver && !delivery.IsTest)
+            .SelectMany(delivery => delivery.Alerts, (delivery, id) => (delivery.Channel, state.Alerts[id].WatchKey)).ToHashSet();
+        var due = (
+            from watch in state.Watches.Values
+            from alert in watch.Open
+            where alert is { Acknowledged: null, ClearedAt: null } && state.SilenceOf(alert, now) is null
+            from channel in policy.Channels
+            let notice = NoticeLedger.NoticesOf(watch, policy).FirstOrDefault(notice => notice.Channel == channel.Name && notice.Kind == alert.Kind)
+            where notice is null || (channel.Repeat > TimeSpan.Zero && now - notice.At >= channel.Repeat && !queued.Contains((channel.Name, watch.Key)))
+            where channel.Wants(alert)
+            orderby alert.At, watch.Key
+            select (Channel: channel, Alert: alert, IsReminder: notice is not null)).ToList();
+        if (due.Count == 0) return new AlertEntry();
+
+        // The history has the alert with its output. One that it has dropped is entered again.
+        var (newId, history) = (state.NewIds(now), state.Alerts.Values.ToLookup(Identity));
+        var alerts = due.Select(one => one.Alert).DistinctBy(Identity)
+            .ToDictionary(Identity, alert => history[Identity(alert)].LastOrDefault() ?? alert with { Id = newId() });
+        var ledger = new NoticeLedger(state, new AlertEntry(), policy, now);
+        var routes = due.Where(one => ledger.Admits(one.Alert, one.Channel)).Select(one => (one.Channel, alerts[Identity(one.Alert)], one.IsReminder)).ToList();
+        return new AlertEntry
+        {
+            Alerts = [.. alerts.Values.Where(alert => !state.Alerts.ContainsKey(alert.Id))],
+            Deliveries = Routing.Enqueue(state, routes, newId, now),
+            Watches = ledger.Watches,
+        };
+    }
+
+    private static (string, AlertKind, DateTimeOffset) Identity(Alert alert) => (alert.Subject, alert.Kind, alert.At);
+}

@@ -1,0 +1,61 @@
+using System.Collections.Immutable;
+using System.IO.Enumeration;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Alerts;
+
+/// <summary>Holds back the notifications of matching alerts until it expires. The alerts still fire. Every filter that is given must match.</summary>
+public sealed record Silence(string Id, DateTimeOffset CreatedAt, DateTimeOffset Until, string By, string Reason)
+{
+    public const int MaxActive = 100, MaxFilters = 20, MaxFilterLength = 200;
+    public static readonly TimeSpan Longest = TimeSpan.FromDays(90);
+
+    /// <summary>Outage alerts are sent without the store, which holds the silences.</summary>
+    public static readonly ImmutableArray<AlertKind> SilenceableKinds = [.. AlertWords.Troubles.Except([AlertKind.NoScheduler, AlertKind.StoreTrouble])];
+
+    /// <summary>Names, in which <c>*</c> is a wildcard.</summary>
+    public ImmutableArray<string> Jobs { get; init; } = [];
+
+    public ImmutableArray<JobLabel> Labels { get; init; } = [];
+
+    /// <inheritdoc cref="Jobs"/>
+    public ImmutableArray<string> Nodes { get; init; } = [];
+
+    public ImmutableArray<AlertKind> Kinds { get; init; } = [];
+
+    /// <summary>Its key in <see cref="AlertEntry.Forgotten"/>.</summary>
+    internal string Key => "silence/" + Id;
+
+    public bool Covers(Alert alert, DateTimeOffset now) =>
+        now < Until && (Kinds.IsEmpty || Kinds.Contains(alert.Kind)) && (alert.IsAboutJob
+            ? Nodes.IsEmpty && Matches(Jobs, alert.Subject) && alert.Has(Labels)
+            : Jobs.IsEmpty && Labels.IsEmpty && Matches(Nodes, alert.Subject));
+
+    /// <summary>Whether it affects only jobs that have all of these labels.</summary>
+    public bool IsWithin(ImmutableArray<JobLabel> labels) => labels.All(Labels.Contains);
+
+    public string Describe()
+    {
+        (string Name, IEnumerable<string> Values)[] filters =
+            [("jobs", Jobs), ("labels", Labels.Select(label => label.ToString())), ("nodes", Nodes), ("kinds", Kinds.Select(AlertWords.Word))];
+        return string.Join("; ", filters.Where(filter => filter.Values.Any()).Select(filter => $"{filter.Name} {string.Join(", ", filter.Values)}"));
+    }
+
+    public IEnumerable<Problem> Problems()
+    {
+        if (Until - CreatedAt > Longest) yield return new Problem("until", $"must be within {Longest.TotalDays:0} days");
+        if (Jobs.IsEmpty && Labels.IsEmpty && Nodes.IsEmpty && Kinds.IsEmpty)
+            yield return new Problem("jobs", "is missing; specify jobs, labels, nodes or kinds. The job name * matches all jobs", "backup-*");
+        if (!Nodes.IsEmpty && !(Jobs.IsEmpty && Labels.IsEmpty))
+            yield return new Problem("nodes", "cannot be combined with jobs or labels; add a separate silence");
+        foreach (var (field, values) in new[] { ("jobs", Jobs), ("nodes", Nodes), ("labels", [.. Labels.Select(label => label.ToString())]) })
+        {
+            if (values.Length > MaxFilters || values.Any(value => value.Length is 0 or > MaxFilterLength || value.Any(char.IsControl)))
+                yield return new Problem(field, $"must have at most {MaxFilters} entries, each one line of 1 to {MaxFilterLength} characters");
+        }
+    }
+
+    private static bool Matches(ImmutableArray<string> patterns, string name) =>
+        patterns.IsEmpty || patterns.Any(pattern => FileSystemName.MatchesSimpleExpression(pattern, name));
+}

@@ -1,0 +1,125 @@
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Primitives;
+using Dcron.Core.Tests.Rules;
+using static Dcron.Core.Tests.Alerts.AlertStory;
+
+namespace Dcron.Core.Tests.Alerts;
+
+/// <summary>Thresholds, flap damping, reminders, and the ways in which an alert begins and ends for a channel.</summary>
+public sealed class AlertLifecycleSpec
+{
+    [Theory]
+    [InlineData(null, 0, "FSFS", "1 c: j failed", "2 c: j recovered", "3 c: j failed", "4 c: j recovered")]
+    [InlineData(3, 0, "FFSFFS")]
+    [InlineData(3, 0, "FFKFFS", "4 c: j failed", "6 c: j recovered")]
+    [InlineData(8, 0, "FFFFFFFFF", "8 c: j failed")]
+    [InlineData(null, 3, "FSFSFSSSS", "1 c: j failed", "9 c: j recovered")]
+    [InlineData(null, 3, "FS...F", "1 c: j failed", "5 c: j recovered", "6 c: j failed")]
+    [InlineData(2, 2, "FFSFS..F", "2 c: j failed", "7 c: j recovered")]
+    public void A_threshold_delays_the_alert_and_damping_its_recovery(int? afterFailures, int keepMinutes, string runs, params string[] sent)
+    {
+        var alerts = new AlertOptions { AfterFailures = afterFailures, KeepFiringFor = TimeSpan.FromMinutes(keepMinutes) };
+
+        Assert.Equal(sent, new AlertStory(Channel("c")).Edit(job => job with { Alerts = alerts }).Play(runs).Sent);
+    }
+
+    [Fact]
+    public void Each_channel_is_reminded_at_its_own_interval_and_the_history_lists_the_alert_once()
+    {
+        var story = new AlertStory(Channel("mail"), Channel("pager", repeat: 3)).Play("FFFFFFFS...");
+
+        Assert.Equal(
+            ["1 mail: j failed", "1 pager: j failed", "4 pager: Reminder: j failed", "7 pager: Reminder: j failed", "8 mail: j recovered", "8 pager: j recovered"],
+            story.Sent);
+        Assert.Equal(2, story.State.Alerts.Count);
+    }
+
+    [Fact]
+    public void Reminders_do_not_pile_up_in_quiet_hours()
+    {
+        var story = new AlertStory(Channel("c", repeat: 2) with { Quiet = QuietHours.Parse("12:02-12:10", "UTC") }).Play("F.........");
+
+        Assert.Equal(["1 c: j failed", "10 c: Reminder: j failed"], story.Sent);
+        Assert.Single(story.Messages[1].Alerts);
+    }
+
+    [Fact]
+    public void An_alert_fires_without_a_channel_and_reaches_a_new_one()
+    {
+        var story = new AlertStory().Play("FSF");
+        Assert.Single(story.State.Watches["j"].Open);
+
+        story.Policy = story.Policy with { Channels = [Channel("c")] };
+
+        Assert.Equal(["4 c: j failed", "6 c: j recovered"], story.Play(".FS").Sent);
+    }
+
+    [Fact]
+    public void An_alert_of_an_earlier_release_is_not_repeated_but_is_resolved()
+    {
+        var story = new AlertStory(Channel("c"));
+        story.Store(new AlertEntry { Watches = [new Watch("j", Story.Noon, [new Alert(AlertKind.Failed, "j", Story.Noon, "exit code 1")])] });
+
+        Assert.Equal(["3 c: j recovered"], story.Play(".FS").Sent);
+    }
+
+    [Fact]
+    public void A_channel_gets_the_recovery_of_a_job_that_no_longer_matches_it()
+    {
+        var story = new AlertStory(Channel("c") with { Labels = [new JobLabel("team", "a")] })
+            .Edit(job => job with { Labels = job.Labels.Add("team", "a") }).Play("F")
+            .Edit(job => job with { Labels = job.Labels.SetItem("team", "b") }).Play("SF");
+
+        Assert.Equal(["1 c: j failed", "2 c: j recovered"], story.Sent);
+    }
+
+    [Fact]
+    public void Deleting_a_failing_job_closes_its_alerts()
+    {
+        var story = new AlertStory(Channel("c")).Play("F");
+        story.Job = null;
+
+        Assert.Equal(["1 c: j failed", "2 c: The alerts of j were closed"], story.Play("..").Sent);
+        Assert.Equal((AlertKind.Recovered, "the job was deleted"), (story.Messages[1].Alerts[0].Kind, story.Messages[1].Alerts[0].Cause));
+    }
+
+    [Fact]
+    public void An_alert_carries_the_description_and_the_runbook()
+    {
+        var story = new AlertStory(Channel("c")).Edit(job => job with { Description = "Pays\nwages", Runbook = "https://example.org/pay" }).Play("F");
+
+        Assert.Equal(("Pays wages", "https://example.org/pay"), (story.Messages[0].Alerts[0].Description, story.Messages[0].Alerts[0].Runbook));
+    }
+
+    [Theory]
+    [InlineData(2, 4, 1000, false)]
+    [InlineData(2, 5, 301, false)]
+    [InlineData(2, 5, 303, true)]
+    [InlineData(3600, 99, 10_000, false)]
+    [InlineData(3600, 99, 10_801, true)]
+    public void A_run_is_too_long_by_default_at_three_times_the_record_and_five_minutes_more(int longest, int samples, int length, bool isTooLong) =>
+        Assert.Equal(isTooLong, DurationRecord.IsExceeded(DurationRecord.Of(TimeSpan.FromSeconds(longest), samples), TimeSpan.FromSeconds(length)));
+
+    [Fact]
+    public void A_hung_run_fires_until_it_has_ended_and_the_job_has_succeeded()
+    {
+        var story = new AlertStory(Channel("c"));
+        var hung = ExecutionId.Scheduled(JobId.Of("j"), Story.Noon);
+        story.Job = story.Job! with
+        {
+            DurationRecord = TimeSpan.FromSeconds(4),
+            Open = [hung],
+            Runs = [new RunTimes(hung, null, TimeSpan.Zero, TimeSpan.FromMinutes(6), Story.Noon)],
+        };
+        story.Play(".S");
+
+        // A new scheduler does not know yet that the attempt has started.
+        story.Job = story.Job with { Runs = [] };
+        story.Play("S");
+        story.Job = story.Job with { Open = [] };
+
+        Assert.Equal(["1 c: j is taking too long", "4 c: j is back to its expected duration"], story.Play("S").Sent);
+        Assert.Equal("it has been running for 6m; its longest successful run took 4s", story.Messages[0].Alerts[0].Cause);
+    }
+}

@@ -1,0 +1,95 @@
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Tests.Rules;
+
+namespace Dcron.Core.Tests.Alerts;
+
+/// <summary>One job, a clock in minutes, and what its channels receive.</summary>
+internal sealed class AlertStory(params AlertChannel[] channels)
+{
+    private static readonly HashSet<string> NoneUnderWay = [];
+
+    private int failures;
+
+    public AlertState State { get; private set; } = new("test");
+
+    public AlertPolicy Policy { get; set; } = new([.. channels], TimeSpan.Zero, TimeSpan.FromDays(1), TimeSpan.Zero, 0);
+
+    /// <summary>Null: it was deleted.</summary>
+    public JobAlertFacts? Job { get; set; } = new(Story.Definition("* * * * *"), Story.Noon, Story.Noon, []);
+
+    public DateTimeOffset Now { get; private set; } = Story.Noon;
+
+    public List<AlertMessage> Messages { get; } = [];
+
+    /// <summary>Each as <c>minute channel: title</c>.</summary>
+    public IEnumerable<string> Sent =>
+        Messages.Select(message => $"{(message.Delivery.ChangedAt - Story.Noon).TotalMinutes} {message.Delivery.Channel}: {message.Delivery.Title}");
+
+    public static AlertChannel Channel(string name, int repeat = 0) => new(name, "webhook", 3600) { Repeat = TimeSpan.FromMinutes(repeat) };
+
+    public AlertStory Edit(Func<JobDefinition, JobDefinition> edit)
+    {
+        Job = Job! with { Definition = edit(Job.Definition) };
+        return this;
+    }
+
+    /// <summary>One minute for each letter: a run that Failed, Succeeded or was Killed, or a dot for none.</summary>
+    public AlertStory Play(string minutes)
+    {
+        foreach (var letter in minutes)
+        {
+            Now = Now.AddMinutes(1);
+            if (letter != '.') End(letter switch { 'F' => Outcome.Failed, 'S' => Outcome.Succeeded, _ => Outcome.Cancelled });
+            Store(Routing.Route(State, Evaluate(), Policy, Now));
+            Assert.True(Evaluate().IsEmpty, "A new scheduler would notify again.");
+            Store(Reminders.Due(State, Policy, Now));
+            while (SendNext())
+            {
+            }
+        }
+
+        return this;
+    }
+
+    public AlertEntry Evaluate()
+    {
+        var watch = State.Watches.GetValueOrDefault("j");
+        return Job is not null ? JobIncidents.Judge(Job, watch, Story.Noon, Now) : watch is null ? new AlertEntry() : JobIncidents.Deleted(watch, Now);
+    }
+
+    /// <summary>Applies the entry, and then fails over.</summary>
+    public void Store(AlertEntry entry)
+    {
+        State.Apply(entry);
+        (var whole, State) = (State.Whole, new AlertState("test"));
+        State.Apply(whole);
+    }
+
+    private void End(Outcome outcome)
+    {
+        failures = FailureStreak.After(failures, outcome);
+        Job = Job! with
+        {
+            Last = [new LastOutcome(ExecutionId.Scheduled(Job.Name, Now), outcome, "exit code 1", Now), .. Job.Last.Take(JobState.LastKept - 1)],
+            ReachesThreshold = failures >= (Job.Definition.Alerts.AfterFailures ?? 1),
+        };
+    }
+
+    private bool SendNext()
+    {
+        Store(NotificationQueue.Revise(State, Policy, NoneUnderWay, Now));
+        var due = Dispatch.Due(State, Policy, NoneUnderWay, Now);
+        Store(due);
+        foreach (var delivery in due.Deliveries)
+        {
+            Messages.Add(State.MessageOf(delivery));
+            Store(Dispatch.Settle(State, delivery, new Receipt(DeliveryState.Delivered, ""), Policy, Now));
+        }
+
+        return !due.IsEmpty;
+    }
+}

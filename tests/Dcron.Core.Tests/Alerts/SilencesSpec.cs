@@ -1,0 +1,117 @@
+using System.Text.Json;
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Tests.Rules;
+using static Dcron.Core.Tests.Alerts.AlertStory;
+
+namespace Dcron.Core.Tests.Alerts;
+
+public sealed class SilencesSpec
+{
+    private static readonly Acknowledgement Ada = new(Story.Noon, "ada", "looking");
+
+    [Theory]
+    [InlineData("", "FFFFFS", "4 c: j failed", "6 c: j recovered")]
+    [InlineData("", "FFS...")]
+    [InlineData("F", "S", "1 c: j failed", "2 c: j recovered")]
+    [InlineData("F", ".....", "1 c: j failed", "5 c: Reminder: j failed")]
+    public void A_silence_holds_back_alerts_and_reminders_but_no_recovery_that_is_owed(string before, string during, params string[] sent)
+    {
+        var story = new AlertStory(Channel("c", repeat: 3)).Play(before);
+        story.Store(AlertControls.Decide(story.State, new AddSilence(For(story, minutes: 4)), story.Now).Entry);
+
+        Assert.Equal(sent, story.Play(during).Sent);
+    }
+
+    [Fact]
+    public void A_silenced_alert_is_listed_and_is_notified_when_the_silence_is_removed()
+    {
+        var story = new AlertStory(Channel("c"));
+        story.Store(AlertControls.Decide(story.State, new AddSilence(For(story, minutes: 60)), story.Now).Entry);
+        var shown = AlertsShown.Of(story.Play("F").State, story.Policy, new ShowAlerts([], "", "", 10), story.Now);
+        Assert.Equal((1, Story.Noon.AddHours(1)), (shown.Alerts.Length, shown.Open[0].SilencedUntil));
+
+        Assert.Empty(AlertControls.Decide(story.State, new RemoveSilence([new JobLabel("team", "web")], "s"), story.Now).Answer.Silences);
+        story.Store(AlertControls.Decide(story.State, new RemoveSilence([], "s"), story.Now).Entry);
+
+        Assert.Equal(["2 c: j failed"], story.Play("..").Sent);
+    }
+
+    [Fact]
+    public void An_acknowledgement_stops_reminders_and_ends_with_its_alert()
+    {
+        var story = new AlertStory(Channel("c", repeat: 2)).Play("F");
+        story.Store(AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, Ada)).Entry);
+
+        Assert.Equal(["1 c: j failed", "5 c: j recovered", "6 c: j failed", "8 c: Reminder: j failed"], story.Play("FFFSF..").Sent);
+    }
+
+    [Fact]
+    public void An_evaluation_that_began_before_an_acknowledgement_does_not_remove_it()
+    {
+        var story = new AlertStory(Channel("c")).Play("F");
+        var stale = new AlertEntry { Watches = [story.State.Watches["j"] with { Notices = null }] };
+        story.Store(AlertControls.Decide(story.State, new AcknowledgeAlerts([], "j", IsNode: false, Ada)).Entry);
+
+        story.Store(Routing.Route(story.State, stale, story.Policy, story.Now));
+
+        Assert.Equal(Ada, story.State.Watches["j"].Open[0].Acknowledged);
+        Assert.Single(story.Play(".").Sent);
+    }
+
+    [Theory]
+    [InlineData("j", true, "")]
+    [InlineData("j", false, "web")]
+    [InlineData("k", false, "")]
+    public void An_acknowledgement_needs_the_right_subject_and_labels(string subject, bool isNode, string team)
+    {
+        var asked = new AcknowledgeAlerts(team.Length == 0 ? [] : [new JobLabel("team", team)], subject, isNode, Ada);
+
+        Assert.True(AlertControls.Decide(new AlertStory().Play("F").State, asked).Entry.IsEmpty);
+    }
+
+    [Theory]
+    [InlineData(""" "jobs": ["*"] """, true, false)]
+    [InlineData(""" "jobs": ["x", "a*"], "labels": {"team": "web"} """, true, false)]
+    [InlineData(""" "jobs": ["a*"], "labels": {"team": "db"} """, false, false)]
+    [InlineData(""" "jobs": ["a*"], "kinds": ["late"] """, false, false)]
+    [InlineData(""" "nodes": ["a*"] """, false, true)]
+    [InlineData(""" "kinds": ["failed", "node-gone"] """, true, true)]
+    public void Every_filter_must_match(string filters, bool coversJob, bool coversNode)
+    {
+        var (silence, problems) = Read(filters);
+        var failed = new Alert(AlertKind.Failed, "app", Story.Noon, "");
+
+        Assert.Empty(problems);
+        Assert.Equal(coversJob, silence.Covers(failed with { Labels = failed.Labels.Add("team", "web") }, Story.Noon));
+        Assert.Equal(coversNode, silence.Covers(failed with { Kind = AlertKind.NodeGone }, Story.Noon));
+    }
+
+    [Theory]
+    [InlineData(""" "reason": "x" """, "specify jobs, labels, nodes or kinds")]
+    [InlineData(""" "job": "a" """, "did you mean 'jobs'?")]
+    [InlineData(""" "jobs": ["a"], "nodes": ["b"] """, "cannot be combined")]
+    [InlineData(""" "kinds": ["no-scheduler"] """, "must be among failed")]
+    public void A_wrong_request_is_refused_with_its_cause(string filters, string cause) => Assert.Contains(cause, string.Join('\n', Read(filters).Problems));
+
+    [Fact]
+    public void The_length_and_the_number_of_silences_are_limited()
+    {
+        var story = new AlertStory();
+        Assert.Single(For(story, minutes: 91 * 1440).Problems());
+        story.Store(new AlertEntry { Silences = [.. Enumerable.Range(0, Silence.MaxActive).Select(i => For(story, minutes: 1) with { Id = $"{i}" })] });
+
+        Assert.Empty(AlertControls.Decide(story.State, new AddSilence(For(story, minutes: 9)), story.Now).Answer.Silences);
+        story.Store(AlertControls.Decide(story.Play(".").State, new AddSilence(For(story, minutes: 9)), story.Now).Entry);
+        Assert.Equal("s", Assert.Single(story.State.Whole.Silences).Id);
+    }
+
+    private static Silence For(AlertStory story, int minutes) => new("s", story.Now, story.Now.AddMinutes(minutes), "", "") { Jobs = ["j"] };
+
+    private static (Silence Silence, List<string> Problems) Read(string filters)
+    {
+        using var json = JsonDocument.Parse($$"""{ {{filters}}, "until": "{{Story.Noon.AddHours(1):O}}" }""");
+        var silence = SilenceDocument.Read(json.RootElement, out var problems) with { CreatedAt = Story.Noon };
+        return (silence, [.. problems.Concat(silence.Problems()).Select(problem => problem.ToString())]);
+    }
+}
