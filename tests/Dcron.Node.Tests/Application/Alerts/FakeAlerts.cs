@@ -20,13 +20,25 @@ internal sealed class FakeAlerts : IAlertClient
         {
             Watches = [.. failed.Select(alert => new Watch(alert.Subject, alert.At, [alert]))],
             Alerts = [failed[0] with { Downstream = ["db-job"] }, failed[1]],
+            Silences = [new Silence("3f9a1c7e52d0", FakeClient.Now, FakeClient.Now.AddHours(2), "ada", "migration") { Jobs = ["legacy-*"] }],
         };
         book.Apply(Routing.Route(book, found, Policy, FakeClient.Now));
     }
 
-    public Task<AlertsShown> AskAsync(AlertQuestion question, CancellationToken cancel) => Task.FromResult(question is TestAlert test
-        ? AlertsShown.Of(Policy) with { Deliveries = [.. Routing.Test(book, test, Policy, FakeClient.Now).Deliveries.Select(Tried)] }
-        : AlertsShown.Of(book, Policy, (ShowAlerts)question, FakeClient.Now));
+    public Task<AlertsShown> AskAsync(AlertQuestion question, CancellationToken cancel) => Task.FromResult(question switch
+    {
+        TestAlert test => AlertsShown.Of(Policy) with { Deliveries = [.. Routing.Test(book, test, Policy, FakeClient.Now).Deliveries.Select(Tried)] },
+        AcknowledgeAlerts asked => Store(AlertControls.Decide(book, asked)),
+        AddSilence asked => Store(AlertControls.Decide(book, asked, FakeClient.Now)),
+        RemoveSilence asked => Store(AlertControls.Decide(book, asked, FakeClient.Now)),
+        _ => AlertsShown.Of(book, Policy, (ShowAlerts)question, FakeClient.Now),
+    });
+
+    private AlertsShown Store((AlertEntry Entry, AlertsShown Answer) decision)
+    {
+        book.Apply(decision.Entry);
+        return decision.Answer;
+    }
 
     private Delivery Tried(Delivery test) => Dispatch.Settle(
         book, test, test.Channel == "broken" ? new(DeliveryState.Sending, "HTTP 503") : new(DeliveryState.Delivered, "HTTP 200"), Policy, FakeClient.Now)
