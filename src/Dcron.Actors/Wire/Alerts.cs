@@ -37,10 +37,10 @@ internal static partial class WireMapper
         Key = watch.Key,
         Seen = Millis(watch.Seen),
         Open = { watch.Open.Select(alert => alert.ToProto()) },
-        Notices = watch.Notices is not { } notices
-            ? null
-            : new() { Items = { notices.Select(notice => new Proto.AlertNotice { Channel = notice.Channel, Kind = (int)notice.Kind, At = Millis(notice.At) }) } },
+        Notices = watch.Notices is { } notices ? new() { Items = { notices.Select(notice => ToProto(notice)) } } : null,
     };
+
+    private static Proto.AlertNotice ToProto(Notice notice) => new() { Channel = notice.Channel, Kind = (int)notice.Kind, At = Millis(notice.At) };
 
     public static Proto.AlertSilence ToProto(this Silence silence) => new()
     {
@@ -55,7 +55,8 @@ internal static partial class WireMapper
         Kinds = { silence.Kinds.Select(kind => (int)kind) },
     };
 
-    private static Silence ToCore(Proto.AlertSilence silence) => new(silence.Id, Instant(silence.CreatedAt), Instant(silence.Until), silence.By, silence.Reason)
+    public static Silence ToCore(this Proto.AlertSilence silence) =>
+        new(silence.Id, Instant(silence.CreatedAt), Instant(silence.Until), silence.By, silence.Reason)
     {
         Jobs = [.. silence.Jobs],
         Labels = silence.Labels.Read(label => label.ToCore()),

@@ -77,4 +77,5 @@ internal static partial class WireMapper
     private static ImmutableArray<TrustedNode> List(RepeatedField<Proto.TrustedNode?> items) => items.Read(ToCore);
     private static ImmutableArray<UndeliveredEnd> List(RepeatedField<Proto.Untold?> items) => items.Read(ToCore);
     private static ImmutableArray<Watch> List(RepeatedField<Proto.AlertWatch?> items) => items.Read(ToCore);
+    private static ImmutableArray<Silence> List(RepeatedField<Proto.AlertSilence?> items) => items.Read(ToCore);
 }

@@ -1,4 +1,4 @@
-using Dcron.Contracts.Client;
+using Dcron.Cli.Primitives;
 using Dcron.Core.Definitions;
 
 namespace Dcron.Cli.Commands;

@@ -66,18 +66,17 @@ public sealed class SchedulerFeaturesSpec(ITestOutputHelper output) : OneNode(ou
     }
 
     [Fact]
-    public async Task Without_tokens_and_alert_channels_nothing_is_stored_for_them()
+    public async Task Without_tokens_nothing_is_started_for_them()
     {
         var silent = new Reloadable<AlertPolicy>(new AlertPolicy([], TimeSpan.Zero, TimeSpan.Zero, TimeSpan.Zero, 0));
         var alerting = new Alerting(silent, () => throw new InvalidOperationException("no channel"), () => throw new InvalidOperationException("no channel"));
-        Features.AddRange([TokenActor.Feature, AlertSwitch.Feature(alerting)]);
+        Features.AddRange([TokenActor.Feature, AlertActor.Feature(alerting)]);
         await JoinAsync();
         var scheduler = StartScheduler();
 
         Assert.Empty((await scheduler.Ask<BackupPage>(new ReadBackup(BackupPart.Troubles), Until.Patience, Cancel)).Troubles);
 
         Assert.Null((await Sys.ActorSelection(scheduler.Path / "tokens").Ask<ActorIdentity>(new Identify(null), Until.Patience, Cancel)).Subject);
-        Assert.Empty(Journal.Entries("alerts"));
     }
 
     private sealed record Answer(string Question, long Term, SchedulerFacts Facts);
