@@ -61,7 +61,11 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
         return true;
     }
 
-    protected override void Enter() => Write(new AlertEntry { Floor = book.Floor ?? since }, () => Timer.At(Clock.Now()));
+    protected override void Enter() => Write(new AlertEntry { Floor = book.Floor ?? since }, () =>
+    {
+        for (var index = 0; index < partitions.Partitions; index++) partitions.PublishAll(index, book.Watches);
+        Timer.At(Clock.Now());
+    });
 
     protected override bool Take(object message)
     {
@@ -70,7 +74,7 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
             case Wake: OnWake(); break;
             case JobsToEvaluate m: Hear(m); break;
             case StallsEvaluated m: stalls = m.Report; break;
-            case PartitionUp m: forLookout.Add(() => evaluator.Rescan(m.Index)); break;
+            case PartitionUp m: OnPartitionUp(m.Index); break;
             case Looked m: Raise(m); break;
             case Tried m: Settle(m); break;
             case ShowAlerts m: Sender.Tell(AnswerLimit.Fit(AlertsShown.Of(book, Policy, m, Clock.Now()))); break;
@@ -85,6 +89,12 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
         }
 
         return true;
+    }
+
+    private void OnPartitionUp(int index)
+    {
+        partitions.PublishAll(index, book.Watches);
+        forLookout.Add(() => evaluator.Rescan(index));
     }
 
     private void OnWake()
@@ -190,6 +200,7 @@ internal sealed class AlertActor(long term, DateTimeOffset since, PartitionAlert
         Persist(entry, _ =>
         {
             book.Apply(entry);
+            partitions.Publish(entry, book.Watches);
             meters.Note(book);
             if (LastSequenceNr % SnapshotEvery == 0) SaveState(book.Whole);
             then();

@@ -15,7 +15,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
 {
     private const int NewsInLook = 250, TurnsInLook = 2000, ReadsAtOnce = 8;
 
-    private static readonly TimeSpan NodesEvery = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan NodesEvery = TimeSpan.FromSeconds(2), DurationsEvery = TimeSpan.FromSeconds(10);
 
     // An alert without its output is better than none.
     private static readonly TimeSpan HistoryWithin = TimeSpan.FromSeconds(8);
@@ -39,6 +39,7 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
     private HashSet<JobId> shellJobs = [];
     private DateTimeOffset startsKnownAt;
     private DateTimeOffset nodesAt;
+    private DateTimeOffset durationsAt;
 
     public bool IsBehind => urgent.Count >= NewsInLook;
 
@@ -88,6 +89,11 @@ internal sealed class AlertEvaluator(PartitionAlertFacts partitions, Alerting al
             unscanned.Remove(index);
             startsKnownAt = clock.Now() + LedgersWithin;
         }
+
+        // A hung run causes no event.
+        if (!clock.Now().Reaches(durationsAt, DurationsEvery)) return;
+        foreach (var job in await partitions.OverlongAsync(cancel)) Note(job, null);
+        durationsAt = clock.Now() + DurationsEvery;
     }
 
     private async Task<List<AlertEntry>> JudgeJobsAsync(

@@ -45,6 +45,38 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
         }
     }
 
+    /// <summary>The jobs with an attempt that has run far longer than they ever have.</summary>
+    public async Task<IEnumerable<JobId>> OverlongAsync(CancellationToken cancel)
+    {
+        var parts = await Task.WhenAll(Enumerable.Range(0, partitions.Count).Select(index => AskAsync(index, Overlong, cancel)));
+        return parts.SelectMany(part => part);
+
+        static List<JobId> Overlong(Partition partition, DateTimeOffset now) =>
+        [
+            .. from started in partition.Started
+               where now - started.Value > DurationRecord.Margin
+               let job = partition.Jobs.Find(started.Key.Execution.Job)
+               where job is { Deleted: false } && DurationRecord.IsExceeded(RecordOf(job, partition), now - started.Value)
+               select job.Name,
+        ];
+    }
+
+    /// <summary>Passes a stored change of the firing alerts to the partitions of its jobs.</summary>
+    public void Publish(AlertEntry entry, ImmutableDictionary<string, Watch> watches)
+    {
+        var changed = entry.Watches.Where(watch => watch.IsOfJob).Select(watch => JobId.Of(watch.Key));
+        foreach (var part in changed.GroupBy(job => job.PartitionOf(partitions.Count))) partitions[part.Key].Tell(new FiringAlerts(watches, [.. part]));
+    }
+
+    public void PublishAll(int index, ImmutableDictionary<string, Watch> watches) => partitions[index].Tell(new FiringAlerts(watches, null));
+
+    // A crontab line whose node is not connected may have ended long ago.
+    private static TimeSpan? RecordOf(JobState job, Partition partition) =>
+        job.Definition.Expect.RunsAtMost is not null
+        || (job.Definition.IsLocal && job.Open.Any(open => !partition.Crontabs.HasDeclared(open.Attempts[0].Id.Node)))
+            ? null
+            : DurationRecord.Of(job.Counters.Durations);
+
     private static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
     {
         IsPaused = job.Pause is not null,
@@ -55,7 +87,8 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             ? Unreported.FirstDue(job.Definition, job.Cursor, job.UpdatedAt)
             : null,
         Downstream = Downstream(job.Name, partition),
-        Runs = job.Definition.Expect == Expectations.None || partition.Quarantine.FaultOf(job.Name) is not null
+        DurationRecord = RecordOf(job, partition),
+        Runs = (job.Definition.Expect == Expectations.None && RecordOf(job, partition) is null) || partition.Quarantine.FaultOf(job.Name) is not null
             ? []
             : [.. JobViews.OpenOf(job, partition, now).Where(open => !job.IsOrphan(open.Id)).Select(open => RunTimes.Of(open, job.Definition, now))],
     };

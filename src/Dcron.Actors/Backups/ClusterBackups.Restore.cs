@@ -46,12 +46,6 @@ public sealed partial class ClusterBackups
         if (underWay.Count > 0) notes.Add($"In progress at the time of the backup, and not restarted or retried: {NameList.Some(underWay)}.");
         if (tokens.Count > 0) notes.Add("Tokens revoked since the backup are valid again: check 'dcron token list'.");
         if (channels.Count > 0) notes.AddRange(await CheckChannelsAsync(channels, cancel));
-        if (contents.OpenAlerts > 0 && channels.Count == 0 && (await AskAsync<AlertsShown>(new ShowAlerts([], "", "", Limit: 1), cancel)).Channels.IsEmpty)
-        {
-            notes.Add($"The backup's firing alerts ({contents.OpenAlerts}) are not restored, because this cluster has no notification channels.");
-            contents = contents with { OpenAlerts = 0 };
-        }
-
         if (then is not null) notes.Add("All jobs are paused; run 'dcron cluster resume' to resume them.");
         if (!wish.DryRun) notes.AddRange(await WriteAsync(backup, wish, mark, then, cancel));
         return new Restored(contents, notes);

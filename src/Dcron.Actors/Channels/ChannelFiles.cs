@@ -1,9 +1,7 @@
 using System.Collections.Immutable;
-using System.Runtime.Serialization;
 using Dcron.Actors.Wire;
 using Dcron.Core.Channels;
 using Dcron.Runners.Platform;
-using Google.Protobuf;
 using Microsoft.Extensions.Logging;
 
 namespace Dcron.Actors.Channels;
@@ -73,8 +71,7 @@ public sealed class ChannelFiles(string dataDir, Func<string> keyDir, ILogger lo
         {
             return use();
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException
-            or InvalidProtocolBufferException or SerializationException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException || WireType.IsMalformed(e))
         {
             // Once, because the scheduler repeats its updates.
             lock (logged)

@@ -51,6 +51,12 @@ internal sealed partial class ExecutorActor
         timer.At(Instants.Earliest(next, NextDecision, clock.Now() + running.NextDeadline));
     }
 
+    private void NoteArmed(ArmedAttempt attempt)
+    {
+        meters.Armed(attempt);
+        traces?.Armed(attempt, clock.GetUtcNow());
+    }
+
     private void NoteRuns(ArmedAttempt attempt, DateTimeOffset at)
     {
         meters.Started(attempt, at);

@@ -188,7 +188,7 @@ internal sealed partial class ExecutorActor : UntypedActor
     {
         switch (order)
         {
-            case Order.Arm x: if (ledger.Arm(x.Attempt)) traces?.Armed(x.Attempt, clock.GetUtcNow()); break;
+            case Order.Arm x: if (ledger.Arm(x.Attempt)) NoteArmed(x.Attempt); break;
             case Order.Disarm x: Add(ledger.Disarm(x.Attempt, x.Revocation)); break;
             case Order.Acknowledge x: reports.Acknowledged(x.Attempt); break;
             case Order.Kill x: End(x.Attempt, Outcome.Cancelled, x.Reason); break;

@@ -40,6 +40,14 @@ internal sealed class ExecutorMeters : IDisposable
         meter.CreateObservableGauge("dcron.scheduler.term", () => standing.Term, unit: null, "Highest scheduler term that this node has seen.");
     }
 
+    /// <summary>Prometheus sees no increase in a series that begins at 1.</summary>
+    public void Armed(ArmedAttempt attempt)
+    {
+        var job = new KeyValuePair<string, object?>("job_name", attempt.Id.Execution.Job.Value);
+        succeeded.Add(0, job);
+        failed.Add(0, job);
+    }
+
     public void Started(ArmedAttempt attempt, DateTimeOffset at) => lateness.Record(Math.Max(0, (at - attempt.ToStartAt).TotalSeconds));
 
     public void Ended(ArmedAttempt attempt, AttemptResult result)

@@ -195,14 +195,32 @@ internal static partial class WireMapper
         stored > 0 ? stored : FailureStreak.Of(last, recent);
 
     // Nothing counted is left out: most of a hundred thousand jobs may never have run.
-    public static Proto.Tally? ToProto(this Counters counters) => counters == Counters.None ? null : Plain(counters);
+    public static Proto.Tally? ToProto(this Counters counters)
+    {
+        if (counters == Counters.None) return null;
+        var (last, longest, samples) = counters.Durations;
+        var proto = new Proto.Tally
+        {
+            Succeeded = counters.Succeeded,
+            Failed = counters.Failed,
+            LongestDuration = (long)longest.TotalMilliseconds,
+            DurationSamples = samples,
+        };
+        if (counters.LastSuccess is { } success) proto.LastSuccess = Millis(success);
+        if (counters.LastFailure is { } failure) proto.LastFailure = Millis(failure);
+        if (last is { } length) proto.LastDuration = (long)length.TotalMilliseconds;
+        return proto;
+    }
 
-    private static partial Proto.Tally Plain(Counters model);
-
-    public static Counters ToCore(this Proto.Tally? counters) => counters is null
+    public static Counters ToCore(this Proto.Tally? tally) => tally is null
         ? Counters.None
-        : new Counters(counters.Succeeded, counters.Failed, Instant(counters.HasLastSuccess, counters.LastSuccess),
-        Instant(counters.HasLastFailure, counters.LastFailure));
+        : new Counters(tally.Succeeded, tally.Failed, Instant(tally.HasLastSuccess, tally.LastSuccess), Instant(tally.HasLastFailure, tally.LastFailure))
+        {
+            Durations = new Durations(
+                tally.HasLastDuration ? TimeSpan.FromMilliseconds(tally.LastDuration) : null,
+                TimeSpan.FromMilliseconds(tally.LongestDuration),
+                tally.DurationSamples),
+        };
 
     public static Proto.LastOutcome ToProto(this LastOutcome last, JobId job) =>
         new() { Execution = last.Execution.ToProto(job), Outcome = Word(last.Outcome), Reason = last.Reason, At = Millis(last.At) };

@@ -37,6 +37,7 @@ internal static partial class WireMapper
             Followers = { view.Followers.Write(f => f.Value) },
             Waiting = { view.Waiting.Write(ToProto) },
             Backfill = view.Backfill?.ToProto(),
+            Alerts = { view.Alerts.Write(alert => new Proto.JobAlert { Kind = alert.Kind, At = Millis(alert.At), Cause = alert.Cause }) },
             Recent = view.Recent.Packed,
             ConsecutiveFailures = WriteFailures(view.ConsecutiveFailures, view.Last, view.Recent),
         };
@@ -66,6 +67,7 @@ internal static partial class WireMapper
             Followers = view.Followers.Read(f => Job(f)),
             Waiting = view.Waiting.Read(ToCore),
             Backfill = view.Backfill?.ToCore(),
+            Alerts = view.Alerts.Read(alert => new JobAlert(alert.Kind, Instant(alert.At), alert.Cause)),
             Recent = recent,
             ConsecutiveFailures = ReadFailures(view.ConsecutiveFailures, last, recent),
             Fault = view.HasFault ? view.Fault : null,

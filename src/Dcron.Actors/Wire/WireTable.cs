@@ -5,7 +5,10 @@ using Google.Protobuf;
 namespace Dcron.Actors.Wire;
 
 /// <summary>One type that may cross a node or enter the journal: its name there, and how it is written and read.</summary>
-internal sealed record WireType(string Manifest, Type Type, Func<object, byte[]> Write, Func<byte[], object> Read);
+internal sealed record WireType(string Manifest, Type Type, Func<object, byte[]> Write, Func<byte[], object> Read)
+{
+    public static bool IsMalformed(Exception e) => e is Google.Protobuf.InvalidProtocolBufferException or System.Runtime.Serialization.SerializationException;
+}
 
 /// <summary>
 /// Every type that may cross a node or enter the journal. What is not here is refused. A manifest is never changed, and never used again
@@ -168,8 +171,8 @@ internal static class WireTable
         Row("alr", WireMapper.ToProto, Proto.RecordAlerts.Parser, WireMapper.ToCore),
         Row("als", WireMapper.ToProto, Proto.AlertsShown.Parser, WireMapper.ToCore),
         Row("alk", WireMapper.ToProto, Proto.AcknowledgeAlerts.Parser, WireMapper.ToCore),
-        Row("alsa", WireMapper.ToProto, Proto.AddSilence.Parser, WireMapper.ToCore),
-        Row("alsr", WireMapper.ToProto, Proto.RemoveSilence.Parser, WireMapper.ToCore),
+        Row("sia", WireMapper.ToProto, Proto.AddSilence.Parser, WireMapper.ToCore),
+        Row("sir", WireMapper.ToProto, Proto.RemoveSilence.Parser, WireMapper.ToCore),
 
         // Managed channels.
         Row("che", WireMapper.ToProto, Proto.ChannelEntry.Parser, WireMapper.ToCore),

@@ -1,5 +1,8 @@
+using Dcron.Actors.Client;
+using Dcron.Actors.Projection;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
+using Dcron.Application.Alerts;
 using Dcron.Core.Identity;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
@@ -10,16 +13,27 @@ namespace Dcron.Api.Metrics;
 public static class MetricsEndpoint
 {
     // By name, since the executor's meter is a thing of its own.
-    public static readonly string[] Meters =
+    private static readonly string[] Meters =
         ["Dcron.*", "otel.sdk.*", "Akka.Persistence.Etcd", "System.Runtime", "Microsoft.AspNetCore.Hosting", "Microsoft.AspNetCore.Server.Kestrel"];
 
     public static IServiceCollection AddDcronMetrics(this IServiceCollection services, string node)
     {
         services.AddOpenTelemetry()
             .ConfigureResource(resource => resource.Clear().AddService("dcron", serviceInstanceId: node))
-            .WithMetrics(metrics => metrics.AddMeter(Meters).AddPrometheusExporter());
+            .WithMetrics(metrics => metrics.AddDcronMeters().AddPrometheusExporter());
         return services;
     }
+
+    public static MeterProviderBuilder AddDcronMeters(this MeterProviderBuilder metrics) => metrics.AddMeter(Meters)
+        .AddView(instrument => instrument.Meter.Name == JobMeters.Name ? new MetricStreamConfiguration { CardinalityLimit = JobMeters.MaxJobs } : null);
+
+    /// <summary>For a node that has the job projection.</summary>
+    public static IServiceCollection AddJobMetrics(this IServiceCollection services) => services.AddHostedService(provider =>
+    {
+        var jobs = provider.GetRequiredKeyedService<IJobProjection>(Unguarded.Key);
+        var clock = provider.GetRequiredService<TimeProvider>();
+        return new JobMeters(jobs, () => new JobWarner(provider.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), jobs, jobs, clock));
+    });
 
     public static WebApplication MapDcronMetrics(this WebApplication app)
     {

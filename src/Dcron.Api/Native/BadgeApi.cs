@@ -22,7 +22,7 @@ internal static class BadgeApi
     public static void Map(IEndpointRouteBuilder api)
     {
         api.MapGet("/badge", ShowAsync).Needs(Right.See)
-            .Describe("showBadge", "Returns a status badge that shows how many jobs are failing, based on their latest runs.")
+            .Describe("showBadge", "Returns a status badge that shows how many jobs are failing.")
             .Takes(NightApi.Label)
             .Answers(200, "Badge", type: Svg);
         api.MapGet("/badge:public", ShowPublicAsync).Open()
@@ -32,7 +32,7 @@ internal static class BadgeApi
             .Answers(200, "Badge", type: Svg);
     }
 
-    private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client, IJobProjection jobs, TimeProvider clock)
+    private static async Task<IResult> ShowAsync(HttpContext http, IDcronClient client, IJobProjection jobs, JobWarner warner)
     {
         var query = new QueryReader(http.Request, "label");
         var label = NightApi.ReadLabel(query);
@@ -42,7 +42,7 @@ internal static class BadgeApi
         if (picture.StaleSince is not null) return Draw(label, "no scheduler", "#a04a00");
         if (await TryShowClusterAsync(client, http.RequestAborted) is not { } cluster) return Draw(label, "no scheduler", "#a04a00");
         if (cluster.Stalls is { IsEmpty: false }) return Draw(label, "stalled", "#c81e1e");
-        var health = JobsHealth.Of(picture.Jobs.Where(job => label?.IsOn(job.Definition) != false), cluster.Members, clock.GetUtcNow());
+        var health = JobsHealth.Of(picture.Jobs.Where(job => label?.IsOn(job.Definition) != false), warner.BlockersOf(cluster.Members));
         return health switch
         {
             { Failing: [{ Fate: Fate.Unknown }, ..] } => Draw(label, $"{health.Failing.Length:N0} of {health.Total:N0} unreported", "#a04a00"),
@@ -65,14 +65,14 @@ internal static class BadgeApi
     }
 
     // An image in somebody else's page cannot show a token.
-    private static async Task<IResult> ShowPublicAsync(HttpContext http, ApiSettings settings, CallerViews sights, TimeProvider clock)
+    private static async Task<IResult> ShowPublicAsync(HttpContext http, ApiSettings settings, CallerViews sights)
     {
         var query = new QueryReader(http.Request, "label");
         var label = NightApi.ReadLabel(query);
         if (query.Refusal is { } refusal) return refusal;
         if (label is not { } asked || !settings.PublicBadges.Contains(asked.ToString())) return Draw(null, "not public", Grey);
         var sight = sights.Of(Caller.Anybody with { Role = Role.Viewer, Labels = [asked] });
-        return await ShowAsync(http, sight.Client, sight.Jobs, clock);
+        return await ShowAsync(http, sight.Client, sight.Jobs, sight.Warner);
     }
 
     private static IResult Draw(JobLabel? label, string state, string colour)

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using Dcron.Actors.Alerts;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Api.Description;
@@ -54,7 +55,8 @@ internal static class NightApi
     }
 
     private static async Task<IResult> ShowAsync(
-        HttpContext http, IDcronClient client, IJobProjection jobs, AuditReader audit, CallerContext access, ApiSettings settings, TimeProvider clock)
+        HttpContext http, IDcronClient client, IJobProjection jobs, AuditReader audit, CallerContext access, ApiSettings settings, TimeProvider clock,
+        IAlertClient alerts)
     {
         var query = new QueryReader(http.Request, "when", "timezone", "label", "owner", "format");
         var (label, format, name) = (ReadLabel(query), query.Word("format", Formats), query.Text("timezone") ?? "UTC");
@@ -66,7 +68,7 @@ internal static class NightApi
 
         var question = new NightQuestion(window!) { Label = label, Owner = query.Text("owner") is { Length: > 0 } owner ? owner : null };
         var cancel = http.RequestAborted;
-        var reader = new NightReader(client, audit.ListOfJobAsync, clock) { IsLimited = access.Caller is { IsLimited: true } };
+        var reader = new NightReader(client, audit.ListOfJobAsync, clock) { IsLimited = access.Caller is { IsLimited: true }, Alerts = alerts };
         var report = await reader.ReadAsync(question, await jobs.FreshAsync(cancel), cancel);
         return format switch
         {

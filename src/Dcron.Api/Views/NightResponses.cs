@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Dcron.Application.Night;
 using Dcron.Contracts.Responses;
+using Dcron.Core.Alerts;
 using Dcron.Core.Night;
 
 namespace Dcron.Api.Views;
@@ -10,7 +11,10 @@ internal static class NightResponses
 {
     public static NightResponse ToResponse(this NightReport report) => new(
         report.Question.Window.From, report.Question.Window.To, NightText.Subject(report), report.IsQuiet, report.IsComplete, ToResponse(report.Counts),
-        report.Notes, [.. report.Groups.Select(ToResponse)]);
+        report.Notes, [.. report.Groups.Select(ToResponse)])
+    {
+        Alerts = [.. report.Alerts.Select(alert => new NightAlertResponse(alert.Kind.Word(), alert.Jobs.Names(), alert.Cause, alert.IsFiring))],
+    };
 
     public static RerunResponse ToResponse(this Rerun rerun) =>
         new(rerun.DueTime.ToString(), rerun.Execution?.ToString(), rerun.Refusal) { Queued = rerun.IsQueued };

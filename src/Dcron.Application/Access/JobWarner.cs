@@ -58,9 +58,18 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
     }
 
     /// <summary>To be asked once for a whole list.</summary>
-    public async Task<JobBlockers> ReadBlockersAsync(CancellationToken cancel)
+    public async Task<JobBlockers> ReadBlockersAsync(CancellationToken cancel) => BlockersOf(await NodesAsync(cancel));
+
+    /// <summary>For a caller that cannot wait: it uses the nodes that were read last, and reads them again for the next call.</summary>
+    public JobBlockers LatestBlockers()
     {
-        var (known, picture) = (await NodesAsync(cancel), all.Current);
+        _ = NodesAsync(CancellationToken.None);
+        return BlockersOf(nodes.All);
+    }
+
+    public JobBlockers BlockersOf(ImmutableArray<NodeView> known)
+    {
+        var picture = all.Current;
         return new JobBlockers(known, parent => picture.Find(parent) is not null, clock.GetUtcNow());
     }
 

@@ -58,7 +58,7 @@ public sealed class AlertService(CallerContext access, IAlertClient keeper, Time
     private static string WhyNone(TestAlert test, List<string> channels) => test switch
     {
         _ when channels.Count == 0 =>
-            "No notification channels are configured. Configure one on the scheduler nodes, for example with dcron.alerts.webhook.url.",
+            "No notification channels are configured. Add one with 'dcron channel set' or on the Alerts page.",
         { Channel.Length: > 0 } when !channels.Contains(test.Channel) =>
             $"Unknown channel '{Excerpt.Of(test.Channel)}'. Configured channels: {string.Join(", ", channels)}.",
         { Job.Length: > 0 } =>

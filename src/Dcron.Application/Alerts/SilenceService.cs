@@ -41,7 +41,7 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts)
         var caller = access.Demand(Right.Operate, change);
         return access.ChangeAsync(Right.Operate, change, async () =>
             (await AskAsync(caller, new RemoveSilence(caller.Labels, Excerpt.Of(id)), cancel)).Silences.FirstOrDefault() ?? throw new RefusalException(
-                ProblemKind.SilenceNotFound, $"Silence '{Excerpt.Of(id)}' not found. It may have expired; 'dcron silence list' shows the current ones."), cancel);
+                ProblemKind.SilenceNotFound, $"Silence '{Excerpt.Of(id)}' not found. It may have expired; see 'dcron silence list'."), cancel);
     }
 
     /// <param name="note">Null: remove the acknowledgement.</param>
@@ -49,7 +49,8 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts)
     public async Task<ImmutableArray<Alert>> AcknowledgeAsync(string subject, bool isNode, OperatorNote? note, CancellationToken cancel)
     {
         if (!isNode && !JobId.TryOf(subject, out _)) throw RefusalException.Invalid(new Problem("job", $"must be a job name: {JobId.Rule}", "backup"));
-        var change = new Change(note is null ? "alert.unacknowledge" : "alert.acknowledge", isNode ? $"node/{Excerpt.Of(subject)}" : $"job/{subject}", note?.Reason);
+        var thing = isNode ? $"node/{Excerpt.Of(subject)}" : $"job/{subject}";
+        var change = new Change(note is null ? "alert.unacknowledge" : "alert.acknowledge", thing, note?.Reason);
         var caller = access.Demand(Right.Operate, change);
         var given = note is null ? null : new Acknowledgement(access.Now, access.Sign(note).By, note.Reason);
         var asked = new AcknowledgeAlerts(caller.Labels, Excerpt.Head(subject, Silence.MaxFilterLength), isNode, given);
@@ -60,8 +61,9 @@ public sealed class SilenceService(CallerContext access, IAlertClient alerts)
     private Task<AlertsShown> ShowAsync(Caller caller, CancellationToken cancel) => alerts.AskAsync(new ShowAlerts(caller.Labels, "", "", Limit: 0), cancel);
 
     // An earlier release would not answer at all, which looks like an outage.
-    private async Task<AlertsShown> AskAsync(Caller caller, AlertQuestion question, CancellationToken cancel) => (await ShowAsync(caller, cancel)).SupportsSilences
-        ? await alerts.AskAsync(question, cancel)
-        : throw new RefusalException(
-            ProblemKind.ClusterRefused, "The active scheduler runs a release without silences and acknowledgements. Upgrade the scheduler nodes first.");
+    private async Task<AlertsShown> AskAsync(Caller caller, AlertQuestion question, CancellationToken cancel) =>
+        (await ShowAsync(caller, cancel)).SupportsSilences
+            ? await alerts.AskAsync(question, cancel)
+            : throw new RefusalException(
+                ProblemKind.ClusterRefused, "The active scheduler runs a release without silences and acknowledgements. Upgrade the scheduler nodes first.");
 }

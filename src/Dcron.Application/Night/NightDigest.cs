@@ -1,4 +1,5 @@
 using System.Text.Encodings.Web;
+using Dcron.Actors.Alerts;
 using Dcron.Actors.Audit;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
@@ -17,7 +18,7 @@ public sealed record NightDigest(string Subject, string Text, string Html, bool 
     /// <param name="audit">Null: authors of edits are not named.</param>
     /// <param name="site">Where browsers reach the cluster; null: the letter has no links.</param>
     public static async Task<NightDigest> WriteAsync(
-        IDcronClient client, IAudit? audit, NightQuestion question, Uri? site, TimeProvider clock, CancellationToken cancel)
+        IDcronClient client, IAudit? audit, IAlertClient? alerts, NightQuestion question, Uri? site, TimeProvider clock, CancellationToken cancel)
     {
         var jobs = new List<JobView>();
         for (var more = true; more;)
@@ -30,7 +31,7 @@ public sealed record NightDigest(string Subject, string Text, string Html, bool 
         AuditOfJob? edits = audit is null
             ? null
             : (job, cursor, limit, stop) => audit.ListAsync(new AuditQuery { Thing = AuditObserver.JobPrefix + job.Value }, cursor, limit, stop);
-        var reader = new NightReader(client, edits, clock) { Patience = TimeSpan.FromMinutes(2), Masks = true };
+        var reader = new NightReader(client, edits, clock) { Patience = TimeSpan.FromMinutes(2), Masks = true, Alerts = alerts };
         var report = await reader.ReadAsync(question, JobReadModel.Of(jobs, 0, complete: true, staleSince: null), cancel);
         return new NightDigest(NightText.Subject(report), NightText.Of(report, site), NightHtml.Of(report, site), report.IsQuiet);
     }

@@ -26,6 +26,7 @@ public static class NightHtml
             <h1 style="margin:4px 0 6px;font-size:22px">{report.Verdict}</h1>
             {Number(counts.Due, "due", "#ffffff")}{string.Concat(numbers)}
             </div>
+            {string.Concat(report.Alerts.Select(alert => Line(Named(alert.Sentence), $"color:{Colours(Fate.Failed).Text}")))}
             {string.Concat(report.Notes.Select(note => Line(Named(note), Quiet)))}
             {string.Join('\n', report.Groups.Select(group => Group(group, question.Window, link)))}
             {(link is null ? "" : $"<p style=\"text-align:center\"><a href=\"{Safe(link)}\" style=\"color:#2a4fd0\">Open this report in Dcron</a></p>")}

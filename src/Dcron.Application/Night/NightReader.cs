@@ -1,5 +1,7 @@
+using Dcron.Actors.Alerts;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
+using Dcron.Core.Alerts;
 using Dcron.Core.Connectors;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
@@ -29,6 +31,9 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
     /// <summary>The caller has a label scope, so causes must not name the jobs outside it.</summary>
     public bool IsLimited { get; init; }
 
+    /// <summary>For SLA alerts that have resolved. Null: only firing alerts are reported.</summary>
+    public IAlertClient? Alerts { get; init; }
+
     public async Task<NightReport> ReadAsync(NightQuestion question, JobReadModel jobs, CancellationToken cancel)
     {
         var chains = new JobChains(jobs.Find);
@@ -46,11 +51,16 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
         shown = shown.ConvertAll(group => IsShown(group.Root) ? group : group with { Comparison = null });
 
         var quarantined = asked.Where(job => job.Fault is not null).Select(job => job.Definition.Name).ToList();
-        var notes = Notes(tally, quarantined, groups.Count - shown.Count).ToList();
+        var alerts = ReportedAlert.Of(asked, await ReadBreachesAsync(question.Window, cancel), groups, question.Window);
+        var notes = Notes(tally, quarantined, groups.Count - shown.Count + Math.Max(0, alerts.Count - NightReport.MaxGroups)).ToList();
         if (asked.Count == 0 && question.Scope.Length > 0) notes.Add("No job has this label or owner.");
+
+        // A run that is still open has its own card, so its alerts are not further problems.
+        var open = groups.Where(group => group.Root.Fate == Fate.Open).SelectMany(group => group.Jobs).ToHashSet();
         return new NightReport(question, tally.Counts, tally.Steps, [.. shown], [.. notes], tally.Unread.Count == 0 && quarantined.Count == 0)
         {
-            Causes = groups.Count(group => group.NeedsLook),
+            Causes = groups.Count(group => group.NeedsLook) + alerts.Count(alert => !alert.Jobs.All(open.Contains)),
+            Alerts = [.. alerts.Take(NightReport.MaxGroups).Select(alert => IsLimited ? alert with { Cause = chains.Redact(alert.Cause) } : alert)],
         };
 
         Task<NightGroup> ExplainUnlessSkippedAsync(NightGroup group) =>
@@ -84,6 +94,24 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
                 OtherBlockers = group.OtherBlockers,
             };
         return new ExecutionCause(own, await ExplainAsync(group, fates, chains, cancel));
+    }
+
+    private async Task<List<Alert>> ReadBreachesAsync(NightWindow window, CancellationToken cancel)
+    {
+        List<Alert> found = [];
+        if (Alerts is null) return found;
+        foreach (var kind in AlertWords.Troubles.Where(kind => kind.IsSlaBreach()))
+        {
+            for (var before = ""; ;)
+            {
+                var page = await Alerts.AskAsync(new ShowAlerts([], "", before, AlertsShown.MaxShown) { Search = kind.Word() }, cancel);
+                found.AddRange(page.Alerts.Where(alert => alert.Kind == kind));
+                if (page is not { More: true, Alerts: [.., var oldest] } || oldest.At < window.From) break;
+                before = oldest.Id;
+            }
+        }
+
+        return found;
     }
 
     private static IEnumerable<string> Notes(NightTally tally, List<JobId> quarantined, int unlisted)

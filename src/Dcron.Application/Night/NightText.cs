@@ -5,7 +5,8 @@ namespace Dcron.Application.Night;
 /// <summary>The report as plain text, for a terminal and for mail.</summary>
 public static class NightText
 {
-    public static string Subject(NightReport report) => $"{Heading(report.Question)}: {report.Counts}";
+    public static string Subject(NightReport report) =>
+        $"{Heading(report.Question)}: {report.Counts}" + report.Alerts.Length switch { 0 => "", 1 => ", 1 alert", var many => $", {many} alerts" };
 
     public static string Heading(NightQuestion question) =>
         OutputLines.Plain(question.Window.Title + (question.Scope.Length > 0 ? $" ({question.Scope})" : "")).ReplaceLineEndings(" ");
@@ -13,7 +14,7 @@ public static class NightText
     public static string Of(NightReport report, Uri? site)
     {
         var window = report.Question.Window;
-        List<string> lines = [Subject(report), $"{window.Span}. {report.Verdict}.", .. report.Notes];
+        List<string> lines = [Subject(report), $"{window.Span}. {report.Verdict}.", .. report.Alerts.Select(alert => alert.Sentence), .. report.Notes];
         foreach (var group in report.Groups)
             lines.AddRange(["", group.Sentence(), .. Details(group, window).Where(line => line.Length > 0).Select(line => "  " + line)]);
         if (report.Groups.FirstOrDefault(group => !group.Reruns.IsEmpty) is { } first)

@@ -111,7 +111,7 @@ internal static class AlertCommands
         foreach (var one in status.Channels) channels.Add(one.Name, one.Type, one.Gets);
         foreach (var one in status.Open) open.Add(Instants.Text(one.At), one.Title + StateOf(one), one.Cause);
         if (channels.Count > 0) channels.Print(terminal);
-        else terminal.Out.WriteLine("No notification channels are configured. Set one on the scheduler nodes, for example dcron.alerts.webhook.url.");
+        else terminal.Out.WriteLine("No notification channels are configured. Add one with 'dcron channel set' or on the Alerts page.");
         terminal.Out.WriteLine();
         if (open.Count == 0) terminal.Out.WriteLine("No alerts are firing.");
         else open.Print(terminal);

@@ -12,7 +12,18 @@ public sealed record NightResponse(
     [Description("False if some jobs are not counted; `notes` lists them.")] bool Complete,
     NightCountsResponse Counts,
     [Description("Notes on anything omitted from the counts or groups.")] IReadOnlyList<string> Notes,
-    [Description("At most 50 groups. Those that need attention come first.")] IReadOnlyList<NightGroupResponse> Groups);
+    [Description("At most 50 groups. Those that need attention come first.")] IReadOnlyList<NightGroupResponse> Groups)
+{
+    [OmitEmpty, Description("Alerts that `groups` does not show: SLA alerts from the window, and earlier alerts that are still firing. At most 50.")]
+    public IReadOnlyList<NightAlertResponse> Alerts { get; init; } = [];
+}
+
+[Description("Alerts of one kind with the same cause.")]
+public sealed record NightAlertResponse(
+    [Description("As in an alert, such as `overdue`.")] string Kind,
+    IReadOnlyList<string> Jobs,
+    string Cause,
+    [Description("False if the alerts have resolved.")] bool Firing);
 
 [Description("Due times by outcome. `due` is the sum of the other counts.")]
 public sealed record NightCountsResponse(

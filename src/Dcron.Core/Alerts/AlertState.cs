@@ -31,8 +31,14 @@ public sealed class AlertState(string origin)
     /// <summary>Some may have expired.</summary>
     internal ImmutableDictionary<string, Silence> Silences { get; private set; } = ImmutableDictionary<string, Silence>.Empty;
 
-    public AlertEntry Whole =>
-        new() { Watches = [.. Watches.Values], Alerts = [.. alerts.Values], Deliveries = [.. deliveries.Values], Silences = [.. Silences.Values], Floor = Floor };
+    public AlertEntry Whole => new()
+    {
+        Watches = [.. Watches.Values],
+        Alerts = [.. alerts.Values],
+        Deliveries = [.. deliveries.Values],
+        Silences = [.. Silences.Values],
+        Floor = Floor,
+    };
 
     public AlertMessage MessageOf(Delivery delivery) => new(delivery, [.. delivery.Alerts.Select(id => alerts[id])]);
 

@@ -12,18 +12,30 @@ public static class AlertWords
     /// <summary>Those that can begin and end.</summary>
     public static readonly ImmutableArray<AlertKind> Troubles = [.. Enum.GetValues<AlertKind>().Except([AlertKind.Recovered, AlertKind.Test])];
 
+    private static readonly Dictionary<string, AlertKind> ByWord = Troubles.ToDictionary(Word);
+
     /// <summary>Such as <c>too-long</c>.</summary>
     public static string Word(this AlertKind kind) => JsonNamingPolicy.KebabCaseLower.ConvertName(kind.ToString());
+
+    /// <summary>The inverse of <see cref="Word(AlertKind)"/>. A kind of a later release counts as a failure.</summary>
+    public static AlertKind KindOf(string word) => ByWord.GetValueOrDefault(word, AlertKind.Failed);
+
+    /// <summary>Whether it is about the timing of runs, and not their outcome.</summary>
+    public static bool IsSlaBreach(this AlertKind kind) => kind is AlertKind.Overdue or AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort;
 
     public static string Word(this DeliveryState state) => state.ToString().ToLowerInvariant();
 
     public static string Headline(Alert alert) => Headline(alert, 1);
 
     /// <summary>Of so many jobs or nodes, to which happened what happened to this one.</summary>
-    public static string Headline(Alert alert, int count)
+    public static string Headline(Alert alert, int count) =>
+        Headline(alert, count == 1 ? alert.Subject : $"{count} {(alert.Troubles[0] is AlertKind.NodeGone or AlertKind.Stalled ? "nodes" : "jobs")}", count > 1);
+
+    /// <param name="subject">The words for the jobs or nodes.</param>
+    public static string Headline(Alert alert, string subject, bool isPlural)
     {
-        var (job, node) = count == 1 ? (alert.Subject, "Node " + alert.Subject) : ($"{count} jobs", $"{count} nodes");
-        var (are, were, have, their) = count == 1 ? ("is", "was", "has", "its") : ("are", "were", "have", "their");
+        var (job, node) = (subject, isPlural ? subject : "Node " + subject);
+        var (are, were, have, their) = isPlural ? ("are", "were", "have", "their") : ("is", "was", "has", "its");
         if (alert.IsClosed) return $"The alerts of {job} were closed";
         return (alert.Troubles[0], Over: alert.Kind == AlertKind.Recovered) switch
         {

@@ -1,3 +1,5 @@
+using Dcron.Core.Jobs;
+
 namespace Dcron.Core.Alerts;
 
 /// <summary>The default limit for a job without <c>expect.runsAtMost</c>: far longer than it has ever needed to succeed.</summary>
@@ -9,9 +11,8 @@ public static class DurationRecord
     private const int Factor = 3, LeastSamples = 5;
     private const string Comparison = "its longest successful run took";
 
-    /// <param name="samples">The number of successes that <paramref name="longest"/> is the maximum of.</param>
     /// <returns>Null: too few runs are known.</returns>
-    public static TimeSpan? Of(TimeSpan longest, long samples) => samples < LeastSamples ? null : longest;
+    public static TimeSpan? Of(Durations durations) => durations.Samples < LeastSamples ? null : durations.Longest;
 
     public static bool IsExceeded(TimeSpan? record, TimeSpan? length) => length > Factor * record && length > record + Margin;
 

@@ -85,7 +85,10 @@ internal sealed class NoticeLedger
         return watch with
         {
             Notices = NoticesOf(stored, policy),
-            Open = [.. watch.Open.Select(open => stored.Find(open.Kind) is { } same && same.At == open.At ? open with { Acknowledged = same.Acknowledged } : open)],
+            Open =
+            [
+                .. watch.Open.Select(open => stored.Find(open.Kind) is { } same && same.At == open.At ? open with { Acknowledged = same.Acknowledged } : open),
+            ],
         };
     }
 }

@@ -9,7 +9,8 @@ namespace Dcron.Core.Alerts;
 public static class SilenceDocument
 {
     private const string UntilExample = "2026-11-24T18:00:00Z";
-    private static readonly TextRule Filter = new(4 * Silence.MaxFilterLength, "backup-*"), Note = new(4 * OperatorNote.LongestReason, "migration", Empty: true);
+    private static readonly TextRule Filter = new(4 * Silence.MaxFilterLength, "backup-*");
+    private static readonly TextRule Note = new(4 * OperatorNote.LongestReason, "migration", Empty: true);
 
     /// <returns>A silence without an id and a creation time. It is not to be used if there are problems.</returns>
     public static Silence Read(JsonElement root, out IReadOnlyList<Problem> problems)

@@ -123,20 +123,6 @@ public sealed partial record JobState
     }
 }
 
-/// <summary>How the attempts of a job have ended since it was created. Cancelled and skipped ones count as neither.</summary>
-/// <param name="Failed">Failed, timed out or lost.</param>
-public sealed record Counters(long Succeeded, long Failed, DateTimeOffset? LastSuccess, DateTimeOffset? LastFailure)
-{
-    public static readonly Counters None = new(0, 0, null, null);
-
-    public Counters Add(AttemptResult result) => result.Outcome switch
-    {
-        Outcome.Succeeded => this with { Succeeded = Succeeded + 1, LastSuccess = result.FinishedAt },
-        Outcome.Failed or Outcome.TimedOut or Outcome.Lost => this with { Failed = Failed + 1, LastFailure = result.FinishedAt },
-        _ => this,
-    };
-}
-
 public sealed record LastOutcome(ExecutionId Execution, Outcome Outcome, string Reason, DateTimeOffset At);
 
 /// <summary>An execution with at least one attempt that has not ended.</summary>

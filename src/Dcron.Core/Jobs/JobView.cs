@@ -31,6 +31,9 @@ public sealed record JobView(
     /// <inheritdoc cref="JobState.ConsecutiveFailures"/>
     public int ConsecutiveFailures { get; init; }
 
+    /// <summary>Its firing alerts.</summary>
+    public ImmutableArray<JobAlert> Alerts { get; init; } = [];
+
     /// <summary>The next due times that calendars exclude, before the last of <see cref="Next"/>, at most a few.</summary>
     public ImmutableArray<ExcludedDue> NextExcluded { get; init; } = [];
 

@@ -14,8 +14,11 @@ public sealed record NightReport(
 {
     public const int MaxGroups = 50;
 
-    /// <summary>Groups that need a look, those that are not listed included.</summary>
+    /// <summary>Groups that need attention and other alerts, including those that are not listed.</summary>
     public int Causes { get; init; }
+
+    /// <summary>At most <see cref="MaxGroups"/>.</summary>
+    public ImmutableArray<ReportedAlert> Alerts { get; init; } = [];
 
     public bool IsQuiet => IsComplete && Causes == 0;
 

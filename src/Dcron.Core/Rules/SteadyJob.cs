@@ -23,6 +23,7 @@ public sealed class SteadyJob
     private DateTimeOffset lastSuccess;
     private RecentOutcomes recent;
     private JobRate rate;
+    private Durations durations;
     private long succeeded;
     private JobState? state;
 
@@ -30,6 +31,8 @@ public sealed class SteadyJob
     {
         (Before, state) = (job with { Open = [] }, job);
         (cursor, recent, rate, NextDue, firstDue) = (job.Cursor, job.Recent, job.Rate, job.NextDue, job.Open[0].Due);
+        durations = job.Counters.Durations;
+
         // With room for those that are planned before the first has ended.
         armed = new Queue<SteadyFire>(job.Open.Length + 2);
         foreach (var open in job.Open) armed.Enqueue(SteadyFire.Of(open.Attempts[0]));
@@ -92,7 +95,7 @@ public sealed class SteadyJob
         armed.Dequeue();
         if (Before.Definition.Overlap != OverlapPolicy.Allow) fire = fire with { StartAt = Math.Max(fire.StartAt, TurnAt.UtcTicks) };
         last[succeeded++ % last.Length] = (due, now);
-        (lastSuccess, recent, state) = (result.FinishedAt, recent.With(Outcome.Succeeded), null);
+        (lastSuccess, durations, recent, state) = (result.FinishedAt, durations.Add(result), recent.With(Outcome.Succeeded), null);
         return new SteadyEnd(job, Before.Revision, fire, result, now);
     }
 
@@ -155,7 +158,9 @@ public sealed class SteadyJob
             Recent = recent,
             Last = LastOutcomes(),
             StartedThrough = succeeded > 0 && Latest.Due > Before.StartedThrough ? Latest.Due : Before.StartedThrough,
-            Counters = succeeded > 0 ? Before.Counters with { Succeeded = Before.Counters.Succeeded + succeeded, LastSuccess = lastSuccess } : Before.Counters,
+            Counters = succeeded > 0
+                ? Before.Counters with { Succeeded = Before.Counters.Succeeded + succeeded, LastSuccess = lastSuccess, Durations = durations }
+                : Before.Counters,
         };
     }
 

@@ -18,7 +18,7 @@ using Dcron.Node.Configuration;
 
 namespace Dcron.Node.Hosting;
 
-/// <summary>Puts alerts into a node. Without a channel or a heartbeat they stay idle, until one is added.</summary>
+/// <summary>Adds alerts to a node.</summary>
 internal static class AlertHosting
 {
     /// <summary>To be added after the actor system, which has to start first.</summary>
@@ -65,7 +65,8 @@ internal static class AlertHosting
             Cluster = services.GetRequiredService<DcronSettings>().ClusterName,
             Site = site,
             WriteLetter = (question, cancel) => NightDigest.WriteAsync(
-                ClientOf(services), services.GetService<IAudit>() is { IsOn: true } audit ? audit : null, question, site, clock, cancel),
+                ClientOf(services), services.GetService<IAudit>() is { IsOn: true } audit ? audit : null, services.GetRequiredService<IAlertClient>(),
+                question, site, clock, cancel),
         };
     }
 

@@ -82,6 +82,7 @@ internal static partial class NodeHost
                 services.GetRequiredService<ActorSystem>(), services.GetRequiredService<IReadOnlyActorRegistry>().Get<SchedulerProxy>(),
                 config.ActorSettings.ClientTimeout))
             .AddDcronMetrics(config.Name)
+            .AddJobMetrics()
             .AddDcronBackups()
             .AddDcronSignIn(config.SignIn, config.Trust?.Identity.Cluster ?? "local")
             .AddDcronUi(Path.Combine(config.DataDir, "keys"));

@@ -41,7 +41,7 @@ internal sealed class OtlpExport(NodeConfig config, TelemetrySettings settings) 
         Lines.Loggers = Start<ILoggerFactory>("logs", settings.Logs, log, (builder, aim) =>
             builder.WithLogging(logs => logs.AddOtlpExporter(aim), options => options.IncludeFormattedMessage = true));
         Start<MeterProvider>("metrics", settings.Metrics, log, (builder, aim) =>
-            builder.WithMetrics(metrics => metrics.AddMeter(MetricsEndpoint.Meters).AddOtlpExporter(aim)));
+            builder.WithMetrics(metrics => metrics.AddDcronMeters().AddOtlpExporter(aim)));
         // What is not sampled never becomes a span.
         Start<TracerProvider>("traces", settings.Traces, log, (builder, aim) =>
             builder.WithTracing(traces => traces.AddSource(ExecutionTraces.Name).SetSampler(new AlwaysOnSampler()).AddOtlpExporter(aim)));

@@ -1,3 +1,4 @@
+using Dcron.Actors.Alerts;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
@@ -49,6 +50,9 @@ public sealed partial class NightPage
     private IJobProjection Projection { get; set; } = null!;
 
     [Inject]
+    private IAlertClient Alerts { get; set; } = null!;
+
+    [Inject]
     private AuditReader Audit { get; set; } = null!;
 
     [Inject]
@@ -93,7 +97,7 @@ public sealed partial class NightPage
         try
         {
             var jobs = await Projection.FreshAsync(CancellationToken.None);
-            var reader = new NightReader(Client, Audit.ListOfJobAsync, Clock) { IsLimited = CallerContext.Caller is { IsLimited: true } };
+            var reader = new NightReader(Client, Audit.ListOfJobAsync, Clock) { IsLimited = CallerContext.Caller is { IsLimited: true }, Alerts = Alerts };
             var found = await reader.ReadAsync(wanted, jobs, CancellationToken.None);
             if (read != reads) return;
             (report, problem) = (found, null);

@@ -66,7 +66,7 @@ public sealed partial class WallPage
         var isLabel = JobLabel.TryParse(AskedLabel ?? "", out var label);
         var jobs = Projection.Current.Jobs.Where(job => AskedLabel is null || (isLabel && label.IsOn(job.Definition))).ToList();
         var attempts = jobs.SelectMany(job => job.Open).SelectMany(open => open.Attempts).Where(attempt => attempt.State == AttemptState.Running);
-        (health, lookedAt) = (JobsHealth.Of(jobs, Cluster.Current?.Members ?? [], now), now);
+        (health, lookedAt) = (JobsHealth.Of(jobs, Cluster.BlockersOf(Projection.Current, now)), now);
         running = [.. attempts.OrderBy(attempt => attempt.Since).Select(attempt => (attempt.Id.Execution.Job, attempt.Since))];
         next = [.. jobs.Where(job => !job.Next.IsEmpty).OrderBy(job => job.Next[0]).Take(MaxLines).Select(job => (job.Definition.Name, job.Next[0]))];
         return Task.CompletedTask;

@@ -7,8 +7,10 @@ using Dcron.Application.Errors;
 using Dcron.Application.Events;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
+using Dcron.Core.Night;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;
+using Dcron.Ui.Parts;
 
 namespace Dcron.Ui.Now;
 
@@ -35,6 +37,9 @@ internal sealed class NowWatch(IJobProjection jobs, ClusterWatch cluster, IDcron
 
     /// <summary>Jobs that are on and cannot run.</summary>
     public StuckJobs Stuck { get; private set; } = StuckJobs.None;
+
+    /// <summary>Jobs with a firing SLA alert, the latest first.</summary>
+    public ImmutableArray<FailingJob> Breaches { get; private set; } = [];
 
     /// <summary>The last hour and the next, by the minute; null: not read yet.</summary>
     public TimelineView? Minutes { get; private set; }
@@ -71,8 +76,11 @@ internal sealed class NowWatch(IJobProjection jobs, ClusterWatch cluster, IDcron
         }
     }
 
-    private void Look(JobReadModel picture) =>
+    private void Look(JobReadModel picture)
+    {
         (Jobs, Stuck) = (NowView.Of(picture, Clock.GetUtcNow()), StuckJobs.Of(picture.Jobs, cluster.BlockersOf(picture, Clock.GetUtcNow())));
+        Breaches = [.. picture.Jobs.Select(JobWords.SlaProblem).OfType<FailingJob>().OrderByDescending(job => job.At)];
+    }
 
     private async Task FollowHistoryAsync(CancellationToken ended)
     {

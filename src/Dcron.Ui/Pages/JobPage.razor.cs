@@ -1,9 +1,11 @@
+using System.Collections.Immutable;
 using System.Globalization;
 using Dcron.Actors.Client;
 using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Application.Audit;
 using Dcron.Core.Jobs;
+using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 using Dcron.Ui.Jobs;
 using Dcron.Ui.Live;
@@ -28,6 +30,7 @@ public sealed partial class JobPage
 
     private JobView? job;
     private string? hindrance;
+    private ImmutableArray<JobId> pausedUpstream = [];
     private bool looked;
     private string known = "";
     private DateTimeOffset changedAt;
@@ -121,6 +124,7 @@ public sealed partial class JobPage
     private void NoteChange()
     {
         hindrance = job is null ? null : Cluster.BlockersOf(Jobs.Current, Clock.GetUtcNow()).Why(job);
+        pausedUpstream = job is null ? [] : PausedUpstream.Of(job, Jobs.Current.Find);
         if (Known != known) (known, changedAt, recorded) = (Known, Clock.GetUtcNow(), false);
         else recorded |= Clock.GetUtcNow() - changedAt > RecordWithin;
     }

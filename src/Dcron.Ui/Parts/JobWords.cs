@@ -1,5 +1,7 @@
+using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
+using Dcron.Core.Night;
 using Dcron.Core.Rules;
 using Dcron.Core.Schedules;
 
@@ -8,26 +10,28 @@ namespace Dcron.Ui.Parts;
 /// <summary>What is said of a job's state.</summary>
 internal static class JobWords
 {
+    /// <summary>The style and the words of a job's status badge.</summary>
     /// <param name="hindrance">Why it cannot run; null: it can.</param>
-    public static string Kind(JobView job, string? hindrance = null) => job.State switch
-    {
-        "quarantined" => "bad",
-        "running" => "run",
-        "paused" => "stopped",
-        _ when hindrance is not null => "warn",
-        "idle" => "skip",
-        _ => Failed(job) ? "warn" : "ok",
-    };
+    public static (string Kind, string Words) Status(JobView job, string? hindrance = null, bool isUpstreamPaused = false) =>
+        (job.State, JobsHealth.ProblemOf(job, null)) switch
+        {
+            ("quarantined", _) => ("bad", "Quarantined"),
+            ("paused", null) => ("stopped", "Paused"),
+            ("paused", _) => ("bad", "Paused automatically"),
+            ("running", null) => ("run", "Running"),
+            ("running", { } problem) => ("bad", $"Running; failing: {problem.What}"),
+            _ when hindrance is not null => ("warn", Hindered(hindrance)),
+            (_, { } problem) => ("bad", $"Failing: {problem.What}"),
+            _ when isUpstreamPaused => ("stopped", "Upstream job paused"),
+            ("idle", _) => ("skip", "Idle"),
+            _ => Failed(job) ? ("warn", "Scheduled, last run did not succeed") : ("ok", "Scheduled"),
+        };
 
-    public static string State(JobView job, string? hindrance = null) => job.State switch
-    {
-        "quarantined" => "Quarantined",
-        "running" => "Running",
-        "paused" => "Paused",
-        _ when hindrance is not null => Hindered(hindrance),
-        "idle" => "Idle",
-        _ => Failed(job) ? "Scheduled, last run did not succeed" : "Scheduled",
-    };
+    /// <summary>The job's problem, if an SLA alert is part of it. The outcome of the last run does not show those.</summary>
+    public static FailingJob? SlaProblem(JobView job) =>
+        job.Alerts.Any(alert => AlertWords.KindOf(alert.Kind).IsSlaBreach()) && job.Pause is null
+            ? JobsHealth.ProblemOf(job with { Alerts = job.Alerts.RemoveAll(alert => !AlertWords.KindOf(alert.Kind).IsSlaBreach()) }, null)
+            : null;
 
     public static string Hindered(string hindrance) => Unreported.IsReason(hindrance) ? "Unreported" : "Cannot run";
 

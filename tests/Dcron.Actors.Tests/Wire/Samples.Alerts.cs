@@ -1,5 +1,6 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Tests.Wire;
 
@@ -30,6 +31,23 @@ internal static partial class Samples
         IsTest = true,
     };
 
+    private static Alert Acknowledged => Alerted with
+    {
+        Description = "Copies the database",
+        Runbook = "https://wiki.example.org/backup",
+        IsClosed = true,
+        Acknowledged = new Acknowledgement(At, "ada", "looking"),
+        ClearedAt = Noon,
+    };
+
+    private static Silence Silenced => new("3f9a1c7e52d0", At, Noon, "ada", "migration")
+    {
+        Jobs = ["backup-*"],
+        Labels = [new JobLabel("team", "web")],
+        Nodes = ["node-1"],
+        Kinds = [AlertKind.Failed, AlertKind.Stalled],
+    };
+
     private static (string, object)[] OfAlerts() =>
     [
         ("ale", new AlertEntry { Watches = [new("backup", At, [Alerted])], Forgotten = ["node/a"], Alerts = [Alerted], Deliveries = [Mailed], Floor = Noon }),
@@ -40,6 +58,23 @@ internal static partial class Samples
         ("als", new AlertsShown
         {
             Channels = [new("m", "email", "all")], Open = [Alerted], OpenCount = 7, Alerts = [Alerted], More = true, Deliveries = [Mailed],
+        }),
+        ("ale.silenced", new AlertEntry
+        {
+            Watches = [new("backup", At, [Acknowledged]) { Notices = [new Notice("mail", AlertKind.Stalled, At)] }],
+            Deliveries = [Mailed with { IsReminder = true, RetryAt = At }],
+            Silences = [Silenced],
+        }),
+        ("alq.search", new ShowAlerts([], "", "", 20) { Search = "disk" }),
+        ("als.silenced", new AlertsShown { Open = [Acknowledged with { SilencedUntil = Noon }], Silences = [Silenced], SupportsSilences = true }),
+        ("alk", new AcknowledgeAlerts([new JobLabel("team", "web")], "node-1", true, new Acknowledgement(At, "ada", "looking"))),
+        ("alk.removed", new AcknowledgeAlerts([], "backup", false, null)),
+        ("sia", new AddSilence(Silenced)),
+        ("sir", new RemoveSilence([new JobLabel("team", "web")], Silenced.Id)),
+        ("vj.alerts", View with
+        {
+            Alerts = [new JobAlert("too-long", At, "slow")],
+            Counters = new Counters(9, 0, Noon, null) { Durations = new Durations(TimeSpan.Zero, TimeSpan.FromMilliseconds(1234), 7) },
         }),
         ("jd.expect", Plain with
         {

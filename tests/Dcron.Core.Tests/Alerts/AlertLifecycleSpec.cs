@@ -25,12 +25,26 @@ public sealed class AlertLifecycleSpec
     }
 
     [Fact]
+    public void A_job_that_flaps_faster_than_the_group_wait_is_notified_once_and_resolved_when_it_settles()
+    {
+        var story = new AlertStory(AlertStory.Channel("mail"));
+        story.Policy = story.Policy with { GroupWait = TimeSpan.FromMinutes(3) };
+
+        story.Play(string.Concat(Enumerable.Repeat("FS", 20)) + "SSSS");
+
+        Assert.Equal(["19 mail: j failed", "43 mail: j recovered"], story.Sent);
+    }
+
+    [Fact]
     public void Each_channel_is_reminded_at_its_own_interval_and_the_history_lists_the_alert_once()
     {
         var story = new AlertStory(Channel("mail"), Channel("pager", repeat: 3)).Play("FFFFFFFS...");
 
         Assert.Equal(
-            ["1 mail: j failed", "1 pager: j failed", "4 pager: Reminder: j failed", "7 pager: Reminder: j failed", "8 mail: j recovered", "8 pager: j recovered"],
+            [
+                "1 mail: j failed", "1 pager: j failed", "4 pager: Reminder: j failed", "7 pager: Reminder: j failed",
+                "8 mail: j recovered", "8 pager: j recovered",
+            ],
             story.Sent);
         Assert.Equal(2, story.State.Alerts.Count);
     }
@@ -99,7 +113,7 @@ public sealed class AlertLifecycleSpec
     [InlineData(3600, 99, 10_000, false)]
     [InlineData(3600, 99, 10_801, true)]
     public void A_run_is_too_long_by_default_at_three_times_the_record_and_five_minutes_more(int longest, int samples, int length, bool isTooLong) =>
-        Assert.Equal(isTooLong, DurationRecord.IsExceeded(DurationRecord.Of(TimeSpan.FromSeconds(longest), samples), TimeSpan.FromSeconds(length)));
+        Assert.Equal(isTooLong, DurationRecord.IsExceeded(DurationRecord.Of(new(null, TimeSpan.FromSeconds(longest), samples)), TimeSpan.FromSeconds(length)));
 
     [Fact]
     public void A_hung_run_fires_until_it_has_ended_and_the_job_has_succeeded()

@@ -59,7 +59,7 @@ public sealed class WatchedViewsSpec
     {
         NodeView[] nodes = [Nodes[0], Nodes[1] with { Drain = new Drain("b", "", "", Now) }];
 
-        var health = JobsHealth.Of([Job("other", "@hourly"), Line(node, once)], nodes, Now.AddMinutes(minutes));
+        var health = JobsHealth.Of([Job("other", "@hourly"), Line(node, once)], new JobBlockers(nodes, _ => true, Now.AddMinutes(minutes)));
 
         Assert.Equal(expected, health.Failing.Select(job => $"{job.What}: {job.Reason}").SingleOrDefault());
     }

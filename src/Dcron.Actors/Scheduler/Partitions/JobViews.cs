@@ -28,6 +28,7 @@ internal static class JobViews
             Counters = job.Counters,
             Recent = job.Recent,
             ConsecutiveFailures = job.ConsecutiveFailures,
+            Alerts = partition.Alerts.Of(job),
             NextExcluded = excluded,
             CooldownUntil = job.CooldownUntil,
             Fault = fault,

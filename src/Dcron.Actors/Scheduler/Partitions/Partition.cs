@@ -97,6 +97,8 @@ internal sealed class Partition(DcronSettings settings, ILoggingAdapter log, int
     public ImmutableDictionary<JobId, ImmutableArray<JobId>> Parents =>
         Jobs.All.Where(j => !j.Deleted && !j.Parents.IsEmpty).ToImmutableDictionary(j => j.Name, j => j.Parents);
 
+    public FiringAlerts Alerts { get; set; } = FiringAlerts.None;
+
     public Quarantine Quarantine { get; } = new(log);
 
     public UncertainNodes UncertainNodes { get; } = new();

@@ -9,7 +9,7 @@ namespace Dcron.Actors.Scheduler.Partitions;
 /// <param name="Traces">Null: no execution is traced.</param>
 /// <param name="Rollback">The latest known store rollback.</param>
 /// <param name="StartsPaused">The term begins with a pause of all jobs.</param>
-/// <param name="ReportsSetbacks">Whether a feature accepts <see cref="JobsToEvaluate"/>, which a reload can change.</param>
+/// <param name="ReportsSetbacks">Whether a feature accepts <see cref="JobsToEvaluate"/>.</param>
 internal sealed record PartitionOptions(
     FormatGate? Formats = null, ExecutionTraces? Traces = null, StoreRollback? Rollback = null, bool StartsPaused = false,
     Func<bool>? ReportsSetbacks = null)

@@ -32,6 +32,7 @@ internal sealed partial class PartitionRound
             case SlotsGranted m: Take(m); break;
             case LimitsChanged m: Take(m); break;
             case FollowPauses m: Take(m); break;
+            case FiringAlerts m: m.ApplyTo(partition); break;
             // Answered at the end of the round, so that it sees nothing that is not durable.
             case PartitionQuery m: replies.Add(self => m.Asker.Tell(AnswerLimit.For(m.Asker, m.Answer(partition, now), partition.Log), self)); break;
             default: return false;

@@ -95,7 +95,8 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
             ("Node", first.IsAboutJob ? Names(same.Select(alert => alert.Node).Where(node => node.Length > 0)) : ""),
             ("Downstream", Names(DownstreamOf(same))),
             ("Description", Shared(alert => alert.Description)),
-            (RunbookFact, Shared(alert => alert.Runbook)),
+            // A shortened link would lead nowhere.
+            (RunbookFact, first.Runbook.Length <= MaxFact ? Shared(alert => alert.Runbook) : ""),
             ("Output from", many && OutputOf(first).Length > 0 ? first.Subject : ""),
         ];
         var headline = AlertWords.Headline(first, same.Count);

@@ -105,7 +105,7 @@ internal static class RouteRows
         new(Operators, "POST /api/alerts/acknowledge", """{"job": "JOB"}"""),
         new(Operators, "POST /api/alerts/unacknowledge", """{"job": "JOB"}"""),
         new(Viewers, "GET /api/silences"),
-        new(Operators, "POST /api/silences", $$"""{"jobs": ["JOB"], "until": "{{TimeProvider.System.GetUtcNow().AddDays(1):O}}"}"""),
+        new(Operators, "POST /api/silences", $$"""{"jobs": ["legacy-*"], "until": "{{TimeProvider.System.GetUtcNow().AddDays(1):O}}"}"""),
         new(Operators, "DELETE /api/silences/{id}"),
         new(ViewersOfAll, "GET /metrics"),
         new(Viewers, "GET /debug/vars"),

@@ -1,6 +1,9 @@
 using System.Text.Json;
 using Dcron.Application.Access;
 using Dcron.Application.Alerts;
+using Dcron.Application.Errors;
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
 using Dcron.Core.Identity;
 using Dcron.Node.Tests.Api;
 using Dcron.Node.Tests.Cli;
@@ -45,5 +48,25 @@ public sealed class AlertsApiSpec : ApiSpec
 
         Assert.Equal(("web-job", 1, ""), (Assert.Single(shown.Alerts).Subject, shown.OpenCount, Assert.Single(shown.Deliveries).Title));
         Assert.DoesNotContain("db-", JsonSerializer.Serialize(shown));
+    }
+
+    [Fact]
+    public async Task A_caller_with_a_label_scope_silences_and_acknowledges_only_their_own_jobs()
+    {
+        using var access = new CallerContext(new AccessSettings(Required: true), Host.Client.Tokens.Copy, Host.Client.Tokens.Clock);
+        access.Enter(new Caller(CallerKind.Person, "web", Role.Operator, [new("team", "web")]), "127.0.0.1", "ui");
+        var alerts = new FakeAlerts();
+        var service = new SilenceService(access, alerts);
+        var everything = new Silence("", default, access.Now.AddHours(1), "", "") { Jobs = ["*"] };
+
+        await service.AddAsync(everything, default);
+        await Assert.ThrowsAsync<RefusalException>(() => service.AddAsync(everything with { Labels = [new("team", "db")] }, default));
+        await Assert.ThrowsAsync<RefusalException>(() => service.RemoveAsync("3f9a1c7e52d0", default));
+        Assert.Empty(await service.AcknowledgeAsync("db-job", isNode: false, new OperatorNote("", ""), default));
+        Assert.Single(await service.AcknowledgeAsync("web-job", isNode: false, new OperatorNote("", ""), default));
+
+        var open = (await alerts.AskAsync(new ShowAlerts([], "", "", 0), default)).Open;
+        Assert.Equal(
+            [("db-job", false, false), ("web-job", true, true)], open.Select(a => (a.Subject, a.SilencedUntil is not null, a.Acknowledged is not null)));
     }
 }

@@ -31,7 +31,7 @@ public sealed class AlertsPageSpec(UiCluster ui)
         await ui.Mail.ReadAsync(Owner, "wages-pay did not run");
 
         await using var page = await ui.OpenAsync("alerts", node: ui.Cluster.Nodes[2]);
-        await Assertions.Expect(page.Named(AriaRole.Region, "Deliveries")).ToContainTextAsync("the mail server returned 550");
+        await Assertions.Expect(page.Named(AriaRole.Region, "Deliveries")).ToContainTextAsync("rejected for gone@example.org (550 mailbox unavailable)");
         await page.Named(AriaRole.Button, "Send now: morning").ClickAsync();
         await ui.Mail.ReadAsync("lead@example.org", "team=wages");
         await Assertions.Expect(page.Named(AriaRole.Region, "Notification channels")).ToContainTextAsync("accepted by the mail server");

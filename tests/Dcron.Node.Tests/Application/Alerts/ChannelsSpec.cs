@@ -39,6 +39,19 @@ public sealed class ChannelsSpec : IDisposable
         Assert.Equal(("d1", "application/json", "Bearer x"), (headers["X-Dcron-Delivery"], headers["Content-Type"], headers["Authorization"]));
     }
 
+    [Theory]
+    [InlineData(100, true)]
+    [InlineData(20, false)]
+    public void A_message_has_the_description_and_the_whole_runbook_link_or_none(int maxFact, bool hasRunbook)
+    {
+        var alert = Failed with { Description = "Loads orders", Runbook = "https://wiki.example.org/load" };
+
+        var text = new Notification(new AlertMessage(new Delivery("d1", "hook", "", FakeClient.Now), [alert]), "prod", null) { MaxFact = maxFact }.Text;
+
+        Assert.Contains("Description: Loads orders", text);
+        Assert.Equal((hasRunbook, hasRunbook), (text.Contains("Runbook"), text.Contains(alert.Runbook)));
+    }
+
     [Fact]
     public void A_webhook_body_keeps_its_members_and_their_order()
     {

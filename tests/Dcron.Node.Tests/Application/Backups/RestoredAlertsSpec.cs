@@ -16,7 +16,7 @@ public sealed class RestoredAlertsSpec
     [InlineData(true, false)]
     [InlineData(false, true)]
     [InlineData(false, false)]
-    public async Task A_restore_and_its_dry_run_count_firing_alerts_only_if_there_is_a_channel(bool hasChannel, bool dryRun)
+    public async Task A_restore_and_its_dry_run_count_firing_alerts_with_or_without_a_channel(bool hasChannel, bool dryRun)
     {
         var cancel = TestContext.Current.CancellationToken;
         using var system = ActorSystem.Create("restore");
@@ -26,9 +26,7 @@ public sealed class RestoredAlertsSpec
 
         var restored = await backups.RestoreAsync(await backups.CreateAsync(cancel), new RestoreRequest(CatchUp: false, Paused: false, dryRun), cancel);
 
-        Assert.Equal(hasChannel ? 1 : 0, restored.Contents.OpenAlerts);
-        Assert.Equal(
-            !hasChannel, restored.Notes.Contains("The backup's firing alerts (1) are not restored, because this cluster has no notification channels."));
+        Assert.Equal(1, restored.Contents.OpenAlerts);
     }
 
     private sealed class SchedulerWithOneAlert(bool hasChannel) : UntypedActor

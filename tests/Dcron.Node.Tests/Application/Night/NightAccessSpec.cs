@@ -92,7 +92,7 @@ public sealed class NightAccessSpec(AskingCluster cluster)
     {
         Assert.True(NightWindow.TryParse("1h", TimeProvider.System.GetUtcNow(), TimeZoneInfo.Utc, out var window, out _));
         var (client, audit) = (cluster.Services.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), cluster.Services.GetRequiredService<IAudit>());
-        return NightDigest.WriteAsync(client, audit, new NightQuestion(window) { Label = new("team", "payroll") }, null, TimeProvider.System, default);
+        return NightDigest.WriteAsync(client, audit, null, new NightQuestion(window) { Label = new("team", "payroll") }, null, TimeProvider.System, default);
     }
 
     private async Task RunAsync(string token, string command, string key, string until)

@@ -24,6 +24,7 @@ internal static partial class MetricsPage
         ("Executors", ["ExecutorMeters.cs"]),
         ("Scheduler nodes", ["OutcomeMeters.cs", "JournalMeters.cs", "WatchdogMeters.cs"]),
         ("The active scheduler", ["SlotMeters.cs", "StallMeters.cs"]),
+        ("API nodes", ["JobMeters.cs"]),
         ("Alerting", ["AlertMeters.cs"]),
         ("Nodes with a certificate", ["CertificateMeter.cs"]),
         ("Scheduler nodes on etcd", ["EtcdMetrics.cs"]),

@@ -12,7 +12,8 @@ public sealed class RolesInPagesSpec(ClosedCluster cluster)
     private static readonly Dictionary<string, (string Says, (string Words, Right Right)[] Offers)> Pages = new()
     {
         ["/"] = ("failed since yesterday", [("Audit", Right.Administer), ("Tokens", Right.OwnTokens)]),
-        ["/alerts"] = ("No channels configured", []),
+        ["/alerts"] = ("No channels configured", [("New silence", Right.Operate), ("Channels", Right.SeeAll)]),
+        ["/alerts/channels"] = ("Notification channels", []),
         ["/audit"] = ("token.create", []),
         ["/changes"] = ("Undo skips anything", []),
         ["/calendars"] = ("Days and time windows", [("New calendar", Right.EditAll)]),

@@ -15,9 +15,9 @@ public sealed class JobWordsSpec
     [InlineData(Outcome.Succeeded, "ok")]
     [InlineData(Outcome.Skipped, "ok")]
     [InlineData(Outcome.Cancelled, "ok")]
-    [InlineData(Outcome.Failed, "warn")]
-    [InlineData(Outcome.TimedOut, "warn")]
-    [InlineData(Outcome.Lost, "warn")]
+    [InlineData(Outcome.Failed, "bad")]
+    [InlineData(Outcome.TimedOut, "bad")]
+    [InlineData(Outcome.Lost, "bad")]
     public void Warns_of_a_job_whose_last_run_failed_and_of_no_other(Outcome last, string kind)
     {
         var name = JobId.Of("a");
@@ -25,7 +25,7 @@ public sealed class JobWordsSpec
             new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [Noon.AddDays(1)], [],
             [new LastOutcome(ExecutionId.Scheduled(name, Noon), last, "", Noon)]);
 
-        Assert.Equal(kind, JobWords.Kind(job));
+        Assert.Equal(kind, JobWords.Status(job).Kind);
     }
 
     [Fact]
@@ -34,7 +34,9 @@ public sealed class JobWordsSpec
         var name = JobId.Of("a");
         var job = new JobView(new JobDefinition { Name = name, Schedule = ScheduleParser.Parse("@daily", null, name), Work = new NoopWork() }, 1, Noon, Noon, null, Noon, [Noon.AddDays(1)], [], []);
 
-        Assert.Equal(("warn", "Cannot run"), (JobWords.Kind(job, "none of 3 executors has gpu=a100"), JobWords.State(job, "none of 3 executors has gpu=a100")));
-        Assert.Equal(("ok", "Scheduled"), (JobWords.Kind(job), JobWords.State(job)));
+        Assert.Equal(("warn", "Cannot run"), JobWords.Status(job, "none of 3 executors has gpu=a100"));
+        Assert.Equal(("ok", "Scheduled"), JobWords.Status(job));
+        Assert.Equal(("stopped", "Upstream job paused"), JobWords.Status(job, isUpstreamPaused: true));
+        Assert.Equal(("bad", "Failing: missed deadline"), JobWords.Status(job with { Alerts = [new JobAlert("overdue", Noon, "")] }));
     }
 }

@@ -1,0 +1,28 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Akka.Event;
+using Dcron.Core.Alerts;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Scheduler.Partitions;
+
+/// <summary>From the alerts feature to a partition, so that job views carry their alerts. The partition does not store it.</summary>
+/// <param name="Changed">Null: any job may have changed.</param>
+internal sealed record FiringAlerts(ImmutableDictionary<string, Watch> Watches, IReadOnlyList<JobId>? Changed)
+    : INoSerializationVerificationNeeded, IDeadLetterSuppression
+{
+    public static readonly FiringAlerts None = new(ImmutableDictionary<string, Watch>.Empty, []);
+
+    public ImmutableArray<JobAlert> Of(JobState job) => Watches.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch
+        ? [.. watch.Open.Where(alert => alert.At >= job.CreatedAt).Select(alert => new JobAlert(alert.Kind.Word(), alert.At, alert.Cause))]
+        : [];
+
+    public void ApplyTo(Partition partition)
+    {
+        var before = partition.Alerts;
+        partition.Alerts = this;
+        foreach (var name in Changed ?? Watches.Values.Concat(before.Watches.Values).Where(watch => watch.IsOfJob).Select(watch => JobId.Of(watch.Key)))
+            if (partition.Jobs.Find(name) is { Deleted: false } job && !Of(job).SequenceEqual(before.Of(job)))
+                partition.Feed.Note(name);
+    }
+}

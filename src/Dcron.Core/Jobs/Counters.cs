@@ -1,0 +1,36 @@
+using Dcron.Core.Executions;
+
+namespace Dcron.Core.Jobs;
+
+/// <summary>How the attempts of a job have ended since it was created. Cancelled and skipped ones count as neither.</summary>
+/// <param name="Failed">Failed, timed out or lost.</param>
+public sealed record Counters(long Succeeded, long Failed, DateTimeOffset? LastSuccess, DateTimeOffset? LastFailure)
+{
+    public static readonly Counters None = new(0, 0, null, null);
+
+    public Durations Durations { get; init; }
+
+    public Counters Add(AttemptResult result) => result.Outcome switch
+    {
+        Outcome.Succeeded => this with { Succeeded = Succeeded + 1, LastSuccess = result.FinishedAt, Durations = Durations.Add(result) },
+        Outcome.Failed or Outcome.TimedOut or Outcome.Lost =>
+            this with { Failed = Failed + 1, LastFailure = result.FinishedAt, Durations = Durations.Add(result) },
+        _ => this,
+    };
+}
+
+/// <summary>How long the attempts of a job took.</summary>
+/// <param name="Last">Of the latest one that succeeded, failed or timed out; null: none is known.</param>
+/// <param name="Longest">Among the successes.</param>
+/// <param name="Samples">The successes that were measured. Release 0.2.0 counted successes without their duration.</param>
+public readonly record struct Durations(TimeSpan? Last, TimeSpan Longest, long Samples)
+{
+    public Durations Add(AttemptResult result)
+    {
+        if (result.StartedAt is not { } started || result.Outcome == Outcome.Lost) return this;
+
+        // The journal keeps milliseconds, and a replay must give the same state.
+        var length = TimeSpan.FromMilliseconds(Math.Max(0, result.FinishedAt.ToUnixTimeMilliseconds() - started.ToUnixTimeMilliseconds()));
+        return result.Outcome == Outcome.Succeeded ? new(length, length > Longest ? length : Longest, Samples + 1) : this with { Last = length };
+    }
+}

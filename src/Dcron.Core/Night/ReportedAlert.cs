@@ -1,0 +1,43 @@
+using System.Collections.Immutable;
+using Dcron.Core.Alerts;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Core.Night;
+
+/// <summary>Alerts of one kind and cause that the outcomes in a run report do not show, such as a missed deadline of a run that succeeded.</summary>
+/// <param name="IsFiring">False: they have resolved since.</param>
+public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, string Cause, bool IsFiring)
+{
+    /// <summary>With job names in backticks, as in <see cref="NightWords"/>.</summary>
+    public string Sentence => $"{(IsFiring ? "Firing" : "Resolved")}: "
+        + $"{AlertWords.Headline(new Alert(Kind, "", default, ""), NightWords.Names(Jobs), isPlural: Jobs.Length > 1)} "
+        + $"({StoredReason.Display(Cause).Replace('`', '\'')}).";
+
+    /// <param name="history">Alerts of any jobs and times, the latest first.</param>
+    /// <param name="groups">Their failures and skips are not repeated.</param>
+    public static List<ReportedAlert> Of(IEnumerable<JobView> jobs, IEnumerable<Alert> history, IEnumerable<NightGroup> groups, NightWindow window)
+    {
+        var explained = groups.Where(group => group.NeedsLook).SelectMany(group => group.Roots.Concat(group.Downstream))
+            .Where(due => due.IsBad).Select(due => due.Job).ToHashSet();
+        var breaches = history.Where(alert => alert.Kind.IsSlaBreach() && alert.At >= window.From && alert.At < window.To).ToLookup(alert => alert.Subject);
+        List<Alert> firing = [], resolved = [];
+        foreach (var job in jobs.Where(job => !JobsHealth.IsPausedOnPurpose(job)))
+        {
+            var name = job.Definition.Name;
+            var open = job.Alerts.Where(alert => alert.At < window.To).Select(a => new Alert(AlertWords.KindOf(a.Kind), name.Value, a.At, a.Cause)).ToList();
+
+            // A job that failed has usually missed its deadline too, which is no second problem.
+            bool IsNews(Alert alert) => !explained.Contains(name) || alert.Kind is AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort;
+            firing.AddRange(open.Where(IsNews));
+            resolved.AddRange(breaches[name.Value].Where(alert => alert.At >= job.CreatedAt && IsNews(alert))
+                .ExceptBy(open.Select(alert => alert.Kind), alert => alert.Kind));
+        }
+
+        return [.. Group(firing, isFiring: true), .. Group(resolved, isFiring: false)];
+    }
+
+    private static IEnumerable<ReportedAlert> Group(List<Alert> alerts, bool isFiring) =>
+        from ofKind in alerts.GroupBy(alert => alert.Kind).OrderBy(ofKind => ofKind.Key)
+        from same in AlertWords.ByReason(ofKind)
+        select new ReportedAlert(ofKind.Key, [.. same.Select(alert => JobId.Of(alert.Subject))], same[0].Cause, isFiring);
+}

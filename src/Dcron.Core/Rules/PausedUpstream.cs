@@ -1,0 +1,30 @@
+using System.Collections.Immutable;
+using Dcron.Core.Jobs;
+using Dcron.Core.Schedules;
+
+namespace Dcron.Core.Rules;
+
+/// <summary>Finds the pauses that keep a dependent job from being triggered.</summary>
+public static class PausedUpstream
+{
+    /// <param name="find">Null: the job is not visible, and is assumed to run.</param>
+    /// <returns>Empty: scheduled runs still reach the job.</returns>
+    public static ImmutableArray<JobId> Of(JobView job, Func<JobId, JobView?> find)
+    {
+        Dictionary<JobId, ImmutableArray<JobId>> known = [];
+        return Behind(job);
+
+        ImmutableArray<JobId> Behind(JobView step)
+        {
+            if (step.Definition.Schedule is not AfterSchedule after) return [];
+            var parents = after.Jobs.Select(At).ToList();
+            return after.Join == AfterJoin.Any && parents.Exists(paused => paused.IsEmpty) ? [] : [.. parents.SelectMany(paused => paused).Distinct()];
+        }
+
+        ImmutableArray<JobId> At(JobId name)
+        {
+            if (known.TryAdd(name, []) && find(name) is { } step) known[name] = step.Pause is null ? Behind(step) : [name];
+            return known[name];
+        }
+    }
+}

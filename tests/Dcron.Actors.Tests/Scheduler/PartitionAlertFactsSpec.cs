@@ -1,0 +1,67 @@
+using System.Collections.Immutable;
+using Akka.Actor;
+using Dcron.Actors.Alerts;
+using Dcron.Actors.Protocol;
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Tests.Scheduler;
+
+/// <summary>What the alerts feature reads from a partition, and what it gives back.</summary>
+public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : PartitionTest(output)
+{
+    private static readonly JobId Name = JobId.Of("a");
+
+    private static CancellationToken Cancel => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(5, false, true)]
+    [InlineData(4, false, false)]
+    [InlineData(5, true, false)]
+    public async Task A_hung_run_is_found_without_an_SLA_by_durations_from_an_earlier_term(int successes, bool hasOwnLimit, bool fires)
+    {
+        var partition = await StartAsync();
+        Ready(partition);
+        var expect = hasOwnLimit ? new Expectations { RunsAtMost = new RunLength(TimeSpan.FromHours(1)) } : Expectations.None;
+        await PutAsync(partition, Job("a", "@manually") with { Expect = expect });
+        for (var i = 0; i < successes; i++)
+            Report(partition, new Report.Finished(await RunAsync(partition, $"m{i}"), new AttemptResult(Outcome.Succeeded, 0, "", Noon.AddSeconds(-20), Noon)));
+        await FindAsync(partition, "a");
+        partition = await TakeOverAsync(partition);
+        Ready(partition);
+        Report(partition, new Report.Started(await RunAsync(partition, "hung"), Noon));
+        var facts = new PartitionAlertFacts([partition], Until.Patience);
+
+        await AdvanceToAsync(partition, Noon.AddSeconds(320));
+        Assert.Empty(await facts.OverlongAsync(Cancel));
+        await AdvanceToAsync(partition, Noon.AddSeconds(332));
+
+        Assert.Equal(fires ? [Name] : [], await facts.OverlongAsync(Cancel));
+        var found = JobIncidents.Judge((await facts.ReadAsync([Name], Cancel))[Name], null, Noon, Clock.GetUtcNow());
+        Assert.Equal(fires ? ["it has been running for 5m30s; its longest successful run took 20s"] : [], found.Alerts.Select(alert => alert.Cause));
+    }
+
+    [Fact]
+    public async Task A_job_view_carries_its_firing_alerts_but_not_those_of_an_earlier_job_with_its_name()
+    {
+        var partition = await StartAsync();
+        await PutAsync(partition, Job("a", "@manually"));
+        var facts = new PartitionAlertFacts([partition], Until.Patience);
+        var watch = new Watch("a", Noon, [new Alert(AlertKind.Failed, "a", Noon.AddDays(-1), "old"), new Alert(AlertKind.TooLong, "a", Noon, "slow")]);
+        var watches = ImmutableDictionary<string, Watch>.Empty.Add("a", watch).Add("node/n1", new Watch("node/n1", Noon, []));
+
+        facts.PublishAll(0, watches);
+        Assert.Equal([new JobAlert("too-long", Noon, "slow")], (await FindAsync(partition, "a"))!.Alerts);
+
+        watch = watch with { Open = [] };
+        facts.Publish(new AlertEntry { Watches = [watch] }, watches.SetItem("a", watch));
+        Assert.Empty((await FindAsync(partition, "a"))!.Alerts);
+    }
+
+    private async Task<AttemptId> RunAsync(IActorRef partition, string suffix) =>
+        new((await ReplyAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(Name, suffix))).Execution, "n1", 1);
+}

@@ -1,0 +1,166 @@
+using Dcron.Node.Tests.Application.Night;
+using Dcron.Node.Tests.Cli;
+using Dcron.Node.Tests.EndToEnd;
+using Dcron.Node.Tests.Ui;
+using Microsoft.Playwright;
+using MimeKit;
+using static Microsoft.Playwright.Assertions;
+
+namespace Dcron.Node.Tests.Application.Alerts;
+
+/// <summary>One bad night on three nodes, with the default grouping and rate limit, as the on-call engineer sees it.</summary>
+[Collection(ClustersCollection.Name)]
+public sealed class IncidentSpec(SharedPostgres postgres, ITestOutputHelper output) : IAsyncDisposable
+{
+    private const string OnCall = "oncall@example.org";
+    private const int Exports = 300;
+
+    private readonly MailServer mail = new();
+    private ThreeNodes cluster = null!;
+    private TestNode worker = null!;
+
+    private string Repaired => Path.Combine(cluster.Directory, "repaired");
+
+    [Fact]
+    public async Task Each_problem_arrives_with_its_cause_no_view_is_green_and_the_mail_leads_to_the_repair()
+    {
+        cluster = await ThreeNodes.StartAsync(await postgres.CreateDatabaseAsync(), $"{mail.Settings}\ndcron.alerts.email.to = [\"{OnCall}\"]");
+        var scheduler = await cluster.SchedulerAsync();
+        worker = cluster.Nodes.Last(node => node != scheduler);
+        await FillTheDiskAsync();
+        var flap = Path.Combine(cluster.Directory, "flap");
+        await PutAsync("flaky-sync", $"rm '{flap}' 2>/dev/null || {{ touch '{flap}'; echo 'ERROR: connection reset'; exit 1; }}", "@every 2s");
+        await ReadAsync("flaky-sync", "connection reset");
+        Assert.Contains("Cause: exit code 1: cp: ", (await ReadAsync("export-0", "No space left on device")).TextBody);
+
+        await PutAsync("reindex", $"while [ -d '{cluster.Directory}' ]; do sleep 0.5; done", "@every 1h", new { runsAtMost = "5s" });
+        (await worker.Http.PostAsync("/api/jobs/reindex/run", null)).EnsureSuccessStatusCode();
+        await scheduler.KillAsync();
+        await ReadAsync("reindex", "expected at most 5s");
+        await BreakTheDiamondAsync();
+        await ReadAsync("sales-orders", "relation orders does not exist");
+        var broken = await ReadAsync("sales-rates", "KeyError: 'CHF'");
+        await ReadAsync(scheduler.Name, $"Node {scheduler.Name} is down", isJob: false);
+        await AssertTheFullDiskIsOneCauseAsync();
+
+        await using var browser = await UiBrowser.StartAsync();
+        await using var page = await browser.OpenAsync(worker.Http.BaseAddress!.ToString(), () => worker.Log);
+        await AssertNothingIsGreenAsync(page);
+        await AcknowledgeAndSilenceAsync(page);
+        await RepairAsync(page, broken);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (cluster is not null) await cluster.DisposeAsync();
+        await mail.DisposeAsync();
+    }
+
+    private async Task FillTheDiskAsync()
+    {
+        foreach (var some in Enumerable.Range(0, Exports).Chunk(20))
+        {
+            await Task.WhenAll(some.Select(i =>
+            {
+                var file = File.CreateSymbolicLink(Path.Combine(cluster.Directory, $"export-{i}.csv"), "/dev/full");
+                return PutOnceAsync($"export-{i}", $"cp /etc/passwd '{file.FullName}'");
+            }));
+        }
+    }
+
+    private async Task BreakTheDiamondAsync()
+    {
+        await PutAsync("sales-extract", "true", "@manually");
+        foreach (var (branch, error) in new[] { ("orders", "ERROR: relation orders does not exist"), ("rates", "KeyError: 'CHF'") })
+            await PutAsync($"sales-{branch}", $"test -e '{Repaired}' || {{ echo \"{error}\"; exit 1; }}", null, after: ["sales-extract"]);
+        await PutAsync("sales-load", "true", null, after: ["sales-orders", "sales-rates"]);
+        await PutOnceAsync("sales-extract", "true");
+    }
+
+    private async Task AssertTheFullDiskIsOneCauseAsync()
+    {
+        var firing = await worker.GetAsync("/api/alerts/status");
+        Assert.InRange(firing.GetProperty("openCount").GetInt32(), Exports + 5, Exports + 6);
+        Assert.All(Enumerable.Range(0, Exports), i => Assert.Matches($@"export-{i}\b", Mailbox()));
+        Assert.All(mail.Taken, one => Assert.InRange(one.TextBody!.Split("Cause: exit code 1: cp: ").Length - 1, 0, 1));
+    }
+
+    private async Task AssertNothingIsGreenAsync(UiPage page)
+    {
+        Assert.Matches(@"30[45] of 306 failing", await worker.Http.GetStringAsync("/api/badge"));
+        Assert.Matches("""dcron_job_healthy\{[^}]*"reindex"\} 0""", await worker.Http.GetStringAsync("/metrics"));
+        Assert.Matches("status +(degraded|unhealthy)", (await CliRun.OfAsync(["status"], endpointVariable: worker.Http.BaseAddress!.ToString())).Out);
+        (string Address, string Name, string Says)[] views =
+        [
+            ("wall", "wall", "jobs are failing"), ("", "overview", "Taking too long"), ("night?when=1h", "report", "reindex is taking too long"),
+            ("jobs?q=reindex", "jobs", "Taking too long"), ("alerts", "alerts", "sales-rates failed"), ("jobs/reindex", "job", "failing: taking too long"),
+        ];
+        foreach (var (address, name, says) in views)
+        {
+            await page.GoAsync(address);
+            await page.UntilSaysAsync(says);
+            await Expect(page.Page.Locator(".wall.ok, .page-head .badge.ok")).ToHaveCountAsync(0);
+            await page.AssertEveryLookAsync("incident-" + name);
+        }
+    }
+
+    private static async Task AcknowledgeAndSilenceAsync(UiPage page)
+    {
+        await page.Named(AriaRole.Button, "Acknowledge: reindex").ClickAsync();
+        await page.UntilSaysAsync("Acknowledged");
+        await page.Named(AriaRole.Button, "Silence: reindex").ClickAsync();
+        await Expect(page.Page.GetByLabel("Jobs", new PageGetByLabelOptions { Exact = true })).ToHaveValueAsync("reindex");
+        await page.AssertEveryLookAsync("incident-silence");
+        await page.Named(AriaRole.Button, "Create silence").ClickAsync();
+        await page.UntilSaysAsync("Silenced until");
+    }
+
+    private async Task RepairAsync(UiPage page, MimeMessage broken)
+    {
+        await File.WriteAllTextAsync(Repaired, "");
+        var tab = await page.Page.Context.NewPageAsync();
+        await tab.SetContentAsync(broken.HtmlBody!);
+        await tab.ScreenshotAsync(new PageScreenshotOptions { Path = Path.Combine(UiCluster.Screenshots, "incident-mail.png"), FullPage = true });
+        await page.GoAsync((await tab.Locator("a[href*='/executions/sales-rates']").First.GetAttributeAsync("href"))!);
+        await Expect(page.Page.Locator(".chain-step")).ToContainTextAsync(["extract succeeded", "orders failed", "rates failed", "load did not run"]);
+        await page.AssertEveryLookAsync("incident-diamond");
+
+        await page.Named(AriaRole.Button, "Rerun failed steps").ClickAsync();
+        await page.Named(AriaRole.Button, "Yes, run all 2").ClickAsync();
+
+        await Expect(page.Page.Locator(".chain-step.ok")).ToHaveCountAsync(4);
+        await Until.TrueAsync("the workflow is healthy", async () => (await worker.Http.GetStringAsync("/api/badge?label=team%3Dsales")).Contains("4 ok"));
+    }
+
+    /// <summary>The first mail with this text. It was sent within a minute of the problem, which is the promise of the default rate limit.</summary>
+    private async Task<MimeMessage> ReadAsync(string subject, string cause, bool isJob = true)
+    {
+        MimeMessage? Find() => mail.Taken.FirstOrDefault(one => one.TextBody!.Contains(cause, StringComparison.Ordinal));
+        await Until.TrueAsync($"a mail says '{cause}'", TimeSpan.FromSeconds(180), () => Find() is not null, Mailbox);
+        var alerts = (await worker.GetAsync(isJob ? $"/api/alerts?job={subject}" : "/api/alerts")).GetProperty("items").EnumerateArray();
+        var began = alerts.Where(alert => $"{alert.GetProperty("title")}".Contains(subject)).Min(alert => alert.GetProperty("at").GetDateTimeOffset());
+        var delay = Find()!.Date - began;
+        output.WriteLine($"{subject}: {delay.TotalSeconds:0} s");
+        Assert.True(delay <= TimeSpan.FromMinutes(1), $"The mail about {subject} was sent after {delay}.");
+        return Find()!;
+    }
+
+    private string Mailbox() => string.Join('\n', mail.Taken.Select(one => one.TextBody));
+
+    private Task<string> PutOnceAsync(string name, string command) => DueSoon.PutAsync(async schedule =>
+    {
+        await PutAsync(name, command, schedule);
+        return await worker.GetAsync($"/api/jobs/{name}");
+    });
+
+    // All jobs run on one node that survives, so that the kill loses none of them.
+    private Task PutAsync(string name, string command, string? schedule, object? expect = null, string[]? after = null) => worker.PutJobAsync(name, new
+    {
+        schedule,
+        expect,
+        after = after is null ? null : new { jobs = after },
+        labels = new { team = name.Split('-')[0] },
+        target = new { tags = new { node = worker.Name } },
+        work = new { kind = "shell", command },
+    });
+}
