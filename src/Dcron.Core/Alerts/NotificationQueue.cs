@@ -57,13 +57,14 @@ public sealed class NotificationQueue
         var recovered = AlertsOf(waiting).Where(IsRecovery).Select(SubjectOf).ToHashSet();
         queue = queue.ConvertAll(delivery =>
             delivery.IsReminder ? delivery with { Alerts = delivery.Alerts.RemoveAll(id => recovered.Contains(SubjectOf(state.Alerts[id]))) } : delivery);
-        queue = Summarize(Keeping(queue, current), Dispatch.Capacity(line, channel, now), now);
+        queue = Summarize(Aged(Keeping(queue, current), waiting), Dispatch.Capacity(line, channel, now), now);
         var before = waiting.ToDictionary(delivery => delivery.Id);
         return
         [
             .. untrue.Select(delivery => delivery with { State = DeliveryState.Failed, Detail = Superseded, ChangedAt = now }),
             .. waiting.ExceptBy(queue.Select(delivery => delivery.Id), delivery => delivery.Id).Select(delivery => delivery.Withdraw()),
-            .. queue.Where(delivery => before.GetValueOrDefault(delivery.Id)?.Alerts.SequenceEqual(delivery.Alerts) != true)
+            .. queue.Where(delivery => !before.TryGetValue(delivery.Id, out var old) || old.CreatedAt != delivery.CreatedAt
+                    || !old.Alerts.SequenceEqual(delivery.Alerts))
                 .Select(delivery => AlertWords.WithTitle(delivery, [.. AlertsOf([delivery])])),
         ];
     }
@@ -127,6 +128,12 @@ public sealed class NotificationQueue
 
         bool Merges(Delivery delivery) => !ResolvesSingly || state.HasTrigger(delivery);
     }
+
+    // A job that flaps faster than the group wait keeps superseding its own notification. With a new age each time, none would ever leave.
+    private static List<Delivery> Aged(List<Delivery> queue, List<Delivery> waiting) =>
+        queue is [var first, .. var rest] && waiting is [var oldest, ..] && oldest.CreatedAt < first.CreatedAt
+            ? [first with { CreatedAt = oldest.CreatedAt }, .. rest]
+            : queue;
 
     private static List<Delivery> Keeping(List<Delivery> queue, HashSet<string> alerts) =>
         [.. queue.Select(delivery => delivery with { Alerts = delivery.Alerts.RemoveAll(id => !alerts.Contains(id)) }).Where(kept => !kept.Alerts.IsEmpty)];
