@@ -48,7 +48,7 @@ public sealed partial class AlertSender(AlertSettings settings, HttpSender http,
         var notification = new Notification(message, Cluster, Site) { Zone = settings.Zones[channel.Name] };
         if (!settings.Targets.TryGetValue(channel.Name, out var target))
         {
-            var mail = notification with { MaxSections = MailSections };
+            var mail = notification with { MaxSections = MailSections, MaxNames = Routing.MaxInMessage };
             return MailAsync(channel, message.Delivery, (mail.Subject, mail.Text, MailForm.Html(mail)), cancel);
         }
 

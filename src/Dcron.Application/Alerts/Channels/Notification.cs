@@ -8,6 +8,8 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
 {
     internal const string RunbookFact = "Runbook";
 
+    private const int ShortList = 30, ShortListLength = 800;
+
     private readonly List<List<Alert>> reasons = AlertWords.ByReason(Message.Alerts);
 
     /// <summary>The time zone in which times are shown.</summary>
@@ -17,7 +19,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
     public int MaxSections { get; init; } = 6;
 
     /// <summary>The number of jobs or nodes that one fact names.</summary>
-    public int MaxNames { get; init; } = 30;
+    public int MaxNames { get; init; } = ShortList;
 
     /// <summary>The length of one fact, in characters.</summary>
     public int MaxFact { get; init; } = int.MaxValue;
@@ -81,15 +83,19 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
     private string Names(IEnumerable<string> all)
     {
         var names = all.Distinct().ToList();
-        return Excerpt.Head(string.Join(", ", names.Take(MaxNames)), 800) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
+        var listed = Excerpt.Head(string.Join(", ", names.Take(MaxNames)), MaxNames <= ShortList ? ShortListLength : int.MaxValue);
+        return listed + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
     }
 
     private Section SectionOf(List<Alert> same)
     {
         var (first, many) = (same[0], same.Count > 1);
+
+        // A long list must not push the cause off the screen.
+        var (affected, isLong) = (many ? Names(same.Select(alert => alert.Subject)) : "", Math.Min(same.Count, MaxNames) > ShortList);
         (string Name, string Value)[] facts =
         [
-            ("Affected", many ? Names(same.Select(alert => alert.Subject)) : ""),
+            ("Affected", isLong ? "" : affected),
             (first.Kind == AlertKind.Recovered ? "Resolved" : "Cause", StoredReason.Display(first.Cause)),
             ("Time", $"{TimeZoneInfo.ConvertTime(first.At, Zone):ddd d MMM HH:mm:ss} {Zone.Id}"),
             ("Node", first.IsAboutJob ? Names(same.Select(alert => alert.Node).Where(node => node.Length > 0)) : ""),
@@ -97,6 +103,7 @@ public sealed record Notification(AlertMessage Message, string Cluster, Uri? Sit
             ("Description", Shared(alert => alert.Description)),
             // A shortened link would lead nowhere.
             (RunbookFact, first.Runbook.Length <= MaxFact ? Shared(alert => alert.Runbook) : ""),
+            ("Affected", isLong ? affected : ""),
             ("Output from", many && OutputOf(first).Length > 0 ? first.Subject : ""),
         ];
         var headline = AlertWords.Headline(first, same.Count);
