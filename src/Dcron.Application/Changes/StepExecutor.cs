@@ -44,8 +44,8 @@ internal sealed class StepExecutor(GuardedClient client, TimeProvider clock, boo
     private async Task<StepResult> RestoreAsync(ChangeStep.Job step)
     {
         var deleted = await client.FindDeletedAsync(step.Name, Never);
-        // Another job of this name may have been deleted since.
-        if (deleted is not null && !deleted.Definitions[0].Document.SequenceEqual(EarlierDefinition.Of(0, default, step.After!).Document)) return Changed;
+        // The trash may hold a later job of this name. The job is then created from the recorded definition, without its earlier revisions.
+        if (deleted is not null && !deleted.Definitions[0].Document.SequenceEqual(EarlierDefinition.Of(0, default, step.After!).Document)) deleted = null;
         var pause = deleted is null ? step.Paused : deleted.Pause;
         return await SendAsync(new JobCommand.Put(step.After!) { Expected = JobVersion.Absent, Paused = pause, Restores = deleted });
     }

@@ -72,7 +72,8 @@ public sealed class UndoApiSpec : ApiSpec
 
         foreach (var state in states)
         {
-            Assert.Equal(0, (await RunAsync("change undo --yes")).ExitCode);
+            var undo = await RunAsync("change undo --yes");
+            Assert.True(undo.ExitCode == 0, undo.Out + undo.Error);
             Assert.Equal(state, Everything());
         }
 
