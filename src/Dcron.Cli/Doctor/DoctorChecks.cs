@@ -48,8 +48,8 @@ internal sealed class DoctorChecks(DcronApiClient api, TimeProvider clock)
 
         foreach (var finding in work) yield return finding;
         if (SkipsJobs) yield break;
-        foreach (var finding in await TryAsync("channels", () => ChannelFindings.ReadAsync(api, cancel))) yield return finding;
         foreach (var finding in await TryAsync("jobs", () => JobsAsync(nodes, cancel))) yield return finding;
+        foreach (var finding in await TryAsync("channels", () => ChannelFindings.ReadAsync(api, cancel))) yield return finding;
     }
 
     private async Task<IEnumerable<Finding>> JobsAsync(List<NodeResponse> nodes, CancellationToken cancel)

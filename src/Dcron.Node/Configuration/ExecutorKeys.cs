@@ -86,7 +86,8 @@ internal static class ExecutorKeys
     private static Problem Wrong(Setting setting, string found, string expected, string example) =>
         new(setting.Path, $"'{found}' ({setting.Origin}) is invalid: expected {expected}", example);
 
-    private static bool IsScheme(string scheme) => scheme is "http" or "https" or "*" || ConnectorKind.All.Any(kind => kind.Schemes.Contains(scheme));
+    private static bool IsScheme(string scheme) =>
+        scheme is "http" or "https" or "smtp" or "*" || ConnectorKind.All.Any(kind => kind.Schemes.Contains(scheme));
 
     private static Config Of(string value) => ConfigurationFactory.ParseString($"v = {value}");
 }

@@ -163,7 +163,7 @@ public sealed class ChannelsApiSpec : ApiSpec
     private static string FieldsOf(Answer answer)
     {
         answer.AssertProblem(400, "invalid-document");
-        return string.Join(' ', answer.Json.GetProperty("errors").EnumerateArray().Select(error => error.GetProperty("field").GetString()).Order());
+        return string.Join(' ', answer.Json.GetProperty("errors").EnumerateObject().Select(error => error.Name).Order());
     }
 
     private async Task<Answer> PutAsync(string name, string document)
