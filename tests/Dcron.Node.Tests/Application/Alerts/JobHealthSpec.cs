@@ -78,7 +78,7 @@ public sealed class JobHealthSpec : IAsyncDisposable
         node.Restart();
         await node.UntilReadyAsync();
 
-        Assert.Contains("restoring", await DcronAsync("alert status"));
+        Assert.Contains("restoring", await DcronAsync("alert status -o json"));
         Assert.DoesNotContain(hook.Taken, body => body.Contains("backup-db"));
         await DcronAsync($"silence delete {(await DcronAsync("silence list -o name")).Trim()}");
         await ReceivedAsync("backup-db failed");
