@@ -133,6 +133,16 @@ public sealed record AlertEntry
 
     public bool IsEmpty => Watches.IsEmpty && Forgotten.IsEmpty && Alerts.IsEmpty && Deliveries.IsEmpty && Silences.IsEmpty && Floor is null;
 
+    /// <summary>Replaces its alerts with ones that have their output. Their firing copies get the cause and the node, but no output.</summary>
+    public AlertEntry WithExplained(ImmutableArray<Alert> explained)
+    {
+        var found = explained.ToLookup(alert => (alert.WatchKey, alert.Kind, alert.At));
+        Alert Explain(Alert open) => found[(open.WatchKey, open.Kind, open.At)].LastOrDefault() is { } same
+            ? (open with { Cause = same.Cause, Node = same.Node }).Shortened()
+            : open;
+        return this with { Alerts = explained, Watches = [.. Watches.Select(watch => watch with { Open = [.. watch.Open.Select(Explain)] })] };
+    }
+
     public static AlertEntry Of(IReadOnlyCollection<AlertEntry> parts) => new()
     {
         Watches = [.. parts.SelectMany(part => part.Watches)],

@@ -76,8 +76,8 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
         AlertKind.Lost => "lost",
         AlertKind.NoNode or AlertKind.Skipped => "did not run",
         AlertKind.Overdue => "missed deadline",
-        AlertKind.Late => "late",
-        AlertKind.TooLong => "taking too long",
+        AlertKind.Late => "missed start time",
+        AlertKind.TooLong => "exceeded max duration",
         AlertKind.TooShort => "finished too quickly",
         _ => "failed",
     };

@@ -93,8 +93,8 @@ public sealed class IncidentSpec(SharedPostgres postgres, ITestOutputHelper outp
         Assert.Matches("status +(degraded|unhealthy)", (await CliRun.OfAsync(["status"], endpointVariable: worker.Http.BaseAddress!.ToString())).Out);
         (string Address, string Name, string Says)[] views =
         [
-            ("wall", "wall", "jobs are failing"), ("", "overview", "Taking too long"), ("night?when=1h", "report", "reindex is taking too long"),
-            ("jobs?q=reindex", "jobs", "Taking too long"), ("alerts", "alerts", "sales-rates failed"), ("jobs/reindex", "job", "failing: taking too long"),
+            ("wall", "wall", "KeyError: 'CHF'"), ("", "overview", "Exceeded max duration"), ("night?when=1h", "report", "reindex is taking too long"),
+            ("jobs?q=reindex", "jobs", "Exceeded max duration"), ("alerts", "alerts", "No space left"), ("jobs/reindex", "job", "Running; failing"),
         ];
         foreach (var (address, name, says) in views)
         {
