@@ -27,7 +27,8 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
     {
         if (job.Crontab is not null) return jobs.Current.Find(job.Name) is { } watched ? (await ReadStoredAsync(cancel))(watched) : [];
         var parents = job.Schedule is AfterSchedule after ? await Task.WhenAll(after.Jobs.Select(parent => client.FindJobAsync(parent, cancel))) : [];
-        var warnings = JobWarnings.Of(job.Demand, job.Schedule, await NodesAsync(cancel), Exists);
+        var known = await NodesAsync(cancel);
+        var warnings = JobWarnings.Of(job.Demand, job.Schedule, known, Exists).AddRange(JobWarnings.OfOldExecutors(job, known));
         return [.. warnings, .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.Warnings(job.Work)];
 
         // Only the stored job's parents count, so that a preview cannot probe for the names of hidden jobs.
@@ -48,12 +49,13 @@ public sealed class JobWarner(IDcronClient client, IJobProjection jobs, [FromKey
     /// <summary>All warnings of stored jobs; to be asked once for a whole list.</summary>
     public async Task<Func<JobView, ImmutableArray<string>>> ReadStoredAsync(CancellationToken cancel)
     {
-        var (warn, availability) = (await ReadAsync(cancel), new NodeAvailability(await NodesAsync(cancel), clock.GetUtcNow()));
+        var (warn, known) = (await ReadAsync(cancel), await NodesAsync(cancel));
+        var availability = new NodeAvailability(known, clock.GetUtcNow());
         return view =>
         {
             var job = view.Definition;
             var warnings = job.Crontab is null ? warn(job.Demand, job.Schedule) : JobWarnings.OfWatched(view, availability);
-            return [.. warnings, .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.Warnings(job.Work)];
+            return [.. warnings, .. JobWarnings.OfOldExecutors(job, known), .. WarnIfPassed(job.Name, job.Schedule), .. SecretReferences.Warnings(job.Work)];
         };
     }
 

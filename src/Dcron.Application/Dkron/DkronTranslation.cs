@@ -34,7 +34,7 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         var definition = (stored?.Definition ?? new JobDefinition { Name = name, Schedule = schedule, Work = work.Work }) with
         {
             Schedule = schedule,
-            Work = work.Work,
+            Work = WithNativeFields(work.Work, stored?.Definition.Work),
             Timeout = work.Timeout,
             Target = shown is not null && DkronJob.Same(shown.Tags, sent.Tags) ? stored!.Definition.Target : DkronTags.Read(sent.Tags, knownTag),
             Retry = shown?.Retries == sent.Retries ? stored!.Definition.Retry : Retry(sent.Retries),
@@ -61,6 +61,18 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
         if (sent.ParentJob.Length > 0 && !JobId.TryOf(sent.ParentJob, out _)) throw new DkronRefusal(NoParent, 404);
         return sent.ParentJob == sent.Name ? throw Invalid("the job can not have itself as parent") : name;
     }
+
+    // Dkron's executor_config cannot express these, so an edit of the command must not reset them.
+    private static WorkSpec WithNativeFields(WorkSpec sent, WorkSpec? stored) => (sent, stored) is (ShellWork shell, ShellWork kept)
+        ? shell with
+        {
+            OutputEncoding = kept.OutputEncoding,
+            MarkStderr = kept.MarkStderr,
+            Pam = kept.Pam,
+            SuccessExitCodes = kept.SuccessExitCodes,
+            NoRetryExitCodes = kept.NoRetryExitCodes,
+        }
+        : sent;
 
     private static bool SameSchedule(DkronJob sent, DkronJob? shown) =>
         shown is not null && shown.Schedule == sent.Schedule && shown.TimeZone == sent.TimeZone && shown.ParentJob == sent.ParentJob;

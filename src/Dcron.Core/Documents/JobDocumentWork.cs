@@ -82,6 +82,7 @@ internal static class JobDocumentWork
 
         var list = work.Texts("arguments", 1000, Argument, """["/usr/bin/backup", "--verbose"]""") ?? [];
         if (list is ["", ..]) work.Wrong("arguments[0]", "must name a program", "/usr/bin/backup");
+        var (success, noRetry) = JobDocumentExitCodes.Read(work);
         return new ShellWork
         {
             Command = ReadCommand(work),
@@ -96,6 +97,8 @@ internal static class JobDocumentWork
             OutputEncoding = ReadEncoding(work),
             MarkStderr = work.Flag("markStderr") ?? false,
             Pam = work.Flag("pam") ?? false,
+            SuccessExitCodes = success,
+            NoRetryExitCodes = noRetry,
         };
     }
 
@@ -112,6 +115,7 @@ internal static class JobDocumentWork
         Text(writer, "outputEncoding", shell.OutputEncoding);
         if (shell.MarkStderr) writer.WriteBoolean("markStderr", true);
         if (shell.Pam) writer.WriteBoolean("pam", true);
+        JobDocumentExitCodes.Write(writer, shell);
     }
 
     // A shell takes the CR of a line end for a part of the last word. One at the end is left by a script that reads commands from a file of Windows.

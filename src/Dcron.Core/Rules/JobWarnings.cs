@@ -1,13 +1,15 @@
 using System.Collections.Immutable;
+using Dcron.Core.Definitions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 using Dcron.Core.Schedules;
+using Dcron.Core.Work;
 
 namespace Dcron.Core.Rules;
 
 /// <summary>
 /// What keeps a job from doing as it says, though nothing is wrong with its document: the same for API, pages, command line and doctor. Each warning
-/// begins with the member of the document that it is about, <c>target:</c>, <c>after:</c> or <c>schedule:</c>, by which programs tell what it is.
+/// begins with the member of the document that it is about, such as <c>target:</c> or <c>schedule:</c>, by which programs tell what it is.
 /// </summary>
 public static class JobWarnings
 {
@@ -25,6 +27,16 @@ public static class JobWarnings
 
     /// <summary>The warnings that depend on the schedule alone. Such a job runs, but perhaps not when its author meant.</summary>
     public static ImmutableArray<string> OfSchedule(Schedule schedule) => [.. ScheduleWarnings.Of(schedule).Select(warning => $"schedule: {warning}")];
+
+    /// <summary>The storage format keeps members of release 0.2.0 away from new fields, but not its linked executors, which drop them.</summary>
+    public static ImmutableArray<string> OfOldExecutors(JobDefinition job, IEnumerable<NodeView> nodes)
+    {
+        if (job.Work is not ShellWork { SuccessExitCodes.IsEmpty: false }) return [];
+
+        var old = nodes.Where(n => n is { IsLinked: true, Version: "0.2.0" } && Targeting.Matches(job.Demand, n.Name, n.Tags)).Select(n => n.Name).ToList();
+        return old.Count == 0 ? []
+            : [$"work.successExitCodes: executors of release 0.2.0 report these exit codes as failures; upgrade {NameList.Some([.. old])}"];
+    }
 
     /// <summary>Why no node can run what has this target; null: one can.</summary>
     public static string? WhyNobody(Target target, IEnumerable<NodeView> nodes)

@@ -3,6 +3,7 @@ using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
+using Dcron.Core.Work;
 
 namespace Dcron.Core.Rules;
 
@@ -160,7 +161,7 @@ public static class Results
         var open = job.Find(id.Execution)!;
         if (!MayStart(job, open)) return false;
         var definition = job.Definition;
-        var retry = result.Outcome is Outcome.Failed or Outcome.TimedOut ? definition.Retry.DelayAfter(id) : null;
+        var retry = IsRetryable(definition.Work, result) ? definition.Retry.DelayAfter(id) : null;
         var rerun = result.Outcome == Outcome.Lost && definition.OnLost == OnLost.Rerun
             && id.Number < Math.Max(definition.Retry.Attempts, MaxReruns) && !IsExcludedDoubt(job, open);
         // It did not start. The delay lets the node's new lines reach the scheduler.
@@ -183,6 +184,14 @@ public static class Results
         if (node is null) decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, next, null));
         return true;
     }
+
+    // After a timeout the exit code only says how the command reacted to the signal.
+    // A linked executor of release 0.2.0 reports a success code as a failure. That work is done, and must not be repeated.
+    private static bool IsRetryable(WorkSpec work, AttemptResult result) => (result, work) switch
+    {
+        ({ Outcome: Outcome.Failed, ExitCode: { } code }, ShellWork shell) => !shell.NoRetryExitCodes.Contains(code) && !shell.SuccessExitCodes.Contains(code),
+        _ => result.Outcome is Outcome.Failed or Outcome.TimedOut,
+    };
 
     private static NodeInfo? NodeForRetry(
         JobState job, PlanningContext context, OpenExecution open, AttemptId next, IReadOnlyCollection<string> taken, bool elsewhere)

@@ -69,6 +69,14 @@ public sealed record ShellWork : WorkSpec
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, Format = 3)]
     public bool Pam { get; init; }
 
+    /// <summary>Exit codes that count as success. 0 always does.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, Format = 3)]
+    public ImmutableArray<int> SuccessExitCodes { get; init; } = [];
+
+    /// <summary>Exit codes of failures that a retry cannot fix.</summary>
+    [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true, Format = 3)]
+    public ImmutableArray<int> NoRetryExitCodes { get; init; } = [];
+
     public bool Equals(ShellWork? other) => JobFields.All.AreEqual(this, other);
 
     public override int GetHashCode() => HashCode.Combine(Command, Arguments.Length, User);

@@ -53,6 +53,9 @@ public sealed record Launch(
     /// <inheritdoc cref="ShellWork.MarkStderr"/>
     public bool MarkStderr { get; init; }
 
+    /// <inheritdoc cref="ShellWork.SuccessExitCodes"/>
+    public ImmutableArray<int> SuccessExitCodes { get; init; } = [];
+
     /// <summary>Null: the program is started directly.</summary>
     internal PamRequest? Pam { get; init; }
 
@@ -89,7 +92,7 @@ public sealed record Launch(
         if (work.MemoryLimit is not null && !unix.HasProc)
             throw new CannotStartException($"node {run.Node} cannot limit memory, which only nodes on Linux can; leave out 'memoryLimit' or target another node");
         launch = launch with { Stdin = work.Stdin is "" ? null : work.Stdin, MemoryLimit = work.MemoryLimit, OutputEncoding = EncodingOf(work, run.Node) };
-        launch = launch with { MarkStderr = work.MarkStderr, Unix = unix };
+        launch = launch with { MarkStderr = work.MarkStderr, SuccessExitCodes = work.SuccessExitCodes, Unix = unix };
         if (OperatingSystem.IsWindows() && work.OutputEncoding is null) launch = launch with { CodePage = ConsoleText.CodePage };
         RefuseNul(launch);
         return Confined(launch, account, run.Rules.Limits, isLikeCron, run.Node);

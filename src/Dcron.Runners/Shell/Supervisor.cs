@@ -227,6 +227,8 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         if (exit.StartFailure is { } why) return RunEnd.Failed($"not started: {why}");
         if (stopped is not null) return RunEnd.Failed($"{(exit.Code is 0 ? "ended" : exit.Reason)} {stopped}", exit.Code);
         if (exit.Code is 0) return RunEnd.Succeeded(0);
+        // A wrapper that fails before the command starts exits with codes that a job may list.
+        if (exit.Code is { } code && launch.SuccessExitCodes.Contains(code) && RunAs.Failure(exit, output) is null) return RunEnd.Succeeded(code);
         return launch.RunAsUser is { } user && RunAs.Failure(exit, output) is { } failure
             ? RunEnd.Failed($"not started as '{user}': {failure}")
             : RunEnd.Failed(exit.Reason, exit.Code);

@@ -41,6 +41,8 @@ internal static class GenJob
                 OutputEncoding = rest.Item4,
                 MarkStderr = shell is null,
                 Pam = directory is null,
+                SuccessExitCodes = [.. arguments.Select(argument => argument.Length)],
+                NoRetryExitCodes = command is null ? [] : [2, 3010],
             });
 
     private static readonly Gen<WorkSpec> Http =

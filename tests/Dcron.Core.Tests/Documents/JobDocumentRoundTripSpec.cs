@@ -45,6 +45,8 @@ public sealed class JobDocumentRoundTripSpec
             MemoryLimit = memory,
             OutputEncoding = encoding,
             Pam = folder is null,
+            SuccessExitCodes = user is null ? [] : [24, 0],
+            NoRetryExitCodes = stdin is null ? [] : [2],
         };
 
     private static readonly Gen<WorkSpec> Http =

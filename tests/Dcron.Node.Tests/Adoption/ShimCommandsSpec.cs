@@ -51,6 +51,7 @@ public sealed class ShimCommandsSpec : IAsyncDisposable
         var node = await machine.StartAsync();
 
         Assert.Equal((Outcome.Failed, 3, ""), await node.Start("code", "exit 3").ResultAsync());
+        Assert.Equal((Outcome.Succeeded, 3, ""), await node.Start(RunOf("listed", new ShellWork { Command = "exit 3", SuccessExitCodes = [3] })).ResultAsync());
         var signalled = await node.Start("signal", "kill -TERM $$").EndAsync();
         Assert.Equal((Outcome.Failed, null, "killed by SIGTERM"), (signalled.Outcome, signalled.ExitCode, signalled.Reason));
         // Only the shim's attempt to start it can tell.

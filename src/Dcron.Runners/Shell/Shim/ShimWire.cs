@@ -107,6 +107,7 @@ internal static class ShimWire
         if (launch.MemoryLimit is { } limit) proto.MemoryLimit = limit;
         if (launch.OutputEncoding is not UTF8Encoding) proto.OutputEncoding = launch.OutputEncoding.WebName;
         if (launch.Pam is { } pam) proto.Pam = ToProto(pam);
+        if (!launch.SuccessExitCodes.IsEmpty) proto.SuccessExitCodes.AddRange(launch.SuccessExitCodes);
         return proto;
     }
 
@@ -119,6 +120,7 @@ internal static class ShimWire
             MemoryLimit = proto.HasMemoryLimit ? proto.MemoryLimit : null,
             OutputEncoding = proto.HasOutputEncoding ? TextEncodings.Find(proto.OutputEncoding)! : Encoding.UTF8,
             MarkStderr = proto.MarkStderr,
+            SuccessExitCodes = [.. proto.SuccessExitCodes],
             Pam = proto.Pam is { } pam ? ToPamRequest(pam) : null,
         };
 

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Nodes;
+using Dcron.Core.Work;
 
 namespace Dcron.Node.Tests.Api.Dkron;
 
@@ -33,6 +34,19 @@ public sealed class DkronNativeFieldsSpec : DkronSpec
         Assert.Equal(400, refused.Status);
         Assert.Contains("cooldown requires the overlap policy", refused.Text, StringComparison.Ordinal);
         Assert.Equal(("ops", OverlapPolicy.Skip, 600d), (Stored("sync").Owner.Name, Stored("sync").Overlap, Stored("sync").Cooldown.TotalSeconds));
+    }
+
+    [Fact]
+    public async Task Keeps_the_native_options_of_a_command_that_is_edited()
+    {
+        var work = new ShellWork { Command = "old", SuccessExitCodes = [24], NoRetryExitCodes = [2], MarkStderr = true, Pam = true, OutputEncoding = "gbk" };
+        KeepNative("mirror", job => job with { Work = work });
+        var sent = JsonNode.Parse((await GetAsync("/v1/jobs/mirror")).Text)!;
+        sent["executor_config"]!["command"] = "new";
+
+        await CreateAsync(sent.ToJsonString());
+
+        Assert.Equal(work with { Command = "new" }, (ShellWork)Stored("mirror").Work with { Environment = work.Environment });
     }
 
     private async Task<string> EditedAsync(string name, string field, string value)
