@@ -189,10 +189,10 @@ internal static partial class WireMapper
 
     // Written only where the kept outcomes do not show it, so data of earlier releases is read the same way.
     private static int WriteFailures(int failures, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
-        failures > 0 && failures != FailureStreak.Of(last, recent) ? failures : 0;
+        failures == FailureStreak.Of(last, recent) ? 0 : failures == 0 ? -1 : failures;
 
     private static int ReadFailures(int stored, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
-        stored > 0 ? stored : FailureStreak.Of(last, recent);
+        stored == 0 ? FailureStreak.Of(last, recent) : Math.Max(stored, 0);
 
     // Nothing counted is left out: most of a hundred thousand jobs may never have run.
     public static Proto.Tally? ToProto(this Counters counters)

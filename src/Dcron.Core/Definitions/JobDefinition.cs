@@ -70,6 +70,10 @@ public sealed partial record JobDefinition
     [JobField(Secrecy.Public, OnEdit.Keep, FastPath = true)]
     public OnLost OnLost { get; init; } = OnLost.Mark;
 
+    /// <summary>The job pauses itself after this many consecutive failed executions; 0: never.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, AltersRuns = false, Format = 3)]
+    public int PauseAfterFailures { get; init; }
+
     /// <summary>No due time before this instant counts.</summary>
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, AltersRuns = false)]
     public DateTimeOffset? StartsAt { get; init; }

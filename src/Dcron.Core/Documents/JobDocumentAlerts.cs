@@ -32,6 +32,14 @@ internal static class JobDocumentAlerts
         return read;
     }
 
+    public static void CheckThreshold(JobDocumentObject document, JobDefinition job)
+    {
+        if (job.PauseAfterFailures == 0 || job.Alerts.AfterFailures is not { } threshold || threshold <= job.PauseAfterFailures) return;
+
+        document.Wrong("pauseAfterFailures",
+            $"is less than alerts.afterFailures ({threshold}), so the job would pause without an alert; raise it, or lower alerts.afterFailures");
+    }
+
     public static void Write(Utf8JsonWriter writer, AlertOptions alerts)
     {
         if (alerts == AlertOptions.None) return;

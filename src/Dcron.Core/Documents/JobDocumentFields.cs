@@ -14,7 +14,7 @@ internal static class JobDocumentFields
     public static readonly ImmutableArray<string> Members =
     [
         "name", "description", "labels", "owner", "runbook", "schedule", "after", "timezone", "calendars", "onExcluded", "ignoreBlackouts", "jitter",
-        "jitterPerNode", "work", "inputs", "target", "overlap", "cooldown", "misfire", "retry", "timeout", "killGrace", "onLost",
+        "jitterPerNode", "work", "inputs", "target", "overlap", "cooldown", "misfire", "retry", "timeout", "killGrace", "onLost", "pauseAfterFailures",
         "startsAt", "expiresAt", "ephemeral", "history", "copyOutput", "priority", "expect", "alerts", "foreign", "crontab",
     ];
 
@@ -55,6 +55,7 @@ internal static class JobDocumentFields
             Timeout = document.Duration("timeout", Second, 30 * Day, "10m"),
             KillGrace = document.Duration("killGrace", TimeSpan.Zero, Day, "10s") ?? JobDefinition.DefaultKillGrace,
             OnLost = document.Word("onLost", JobDocumentWords.OnLost) ?? OnLost.Mark,
+            PauseAfterFailures = document.Whole("pauseAfterFailures", 1, JobDocumentAlerts.MaxFailures, 3) ?? 0,
             StartsAt = starts,
             ExpiresAt = expires,
             Ephemeral = document.Flag("ephemeral") ?? false,
@@ -72,6 +73,7 @@ internal static class JobDocumentFields
             Crontab = crontab,
         };
         CheckCooldown(document, definition, schedule);
+        JobDocumentAlerts.CheckThreshold(document, definition);
         return name is null || schedule is null || work is null ? null : definition;
     }
 
@@ -100,6 +102,7 @@ internal static class JobDocumentFields
         if (job.Timeout is { } timeout) writer.WriteString("timeout", DurationText.Format(timeout));
         Duration(writer, "killGrace", job.KillGrace, JobDefinition.DefaultKillGrace);
         if (job.OnLost != OnLost.Mark) writer.WriteString("onLost", JobDocumentWords.OnLost.Of(job.OnLost));
+        if (job.PauseAfterFailures > 0) writer.WriteNumber("pauseAfterFailures", job.PauseAfterFailures);
         if (job.StartsAt is { } starts) writer.WriteString("startsAt", Instants.ExactText(starts));
         if (job.ExpiresAt is { } expires) writer.WriteString("expiresAt", Instants.ExactText(expires));
         if (job.Ephemeral) writer.WriteBoolean("ephemeral", true);

@@ -5,10 +5,12 @@ namespace Dcron.Core.Jobs;
 /// <summary>Counts the executions that failed, timed out or were lost since the last success. Skips and kills change nothing.</summary>
 public static class FailureStreak
 {
+    public static bool Counts(Outcome outcome) => outcome is Outcome.Failed or Outcome.TimedOut or Outcome.Lost;
+
     public static int After(int failures, Outcome outcome) => outcome switch
     {
         Outcome.Succeeded => 0,
-        Outcome.Failed or Outcome.TimedOut or Outcome.Lost => failures == int.MaxValue ? failures : failures + 1,
+        _ when Counts(outcome) && failures < int.MaxValue => failures + 1,
         _ => failures,
     };
 

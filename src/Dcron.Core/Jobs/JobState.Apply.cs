@@ -18,7 +18,7 @@ public sealed partial record JobState
             JobEvent.CalendarsChanged x => state.Withdraw(state.Pause is null ? state.BackTo(x.At) : Instants.Earlier(state.Cursor, state.BackTo(x.At)), x.At) with { UpdatedAt = x.At },
             JobEvent.Deleted x => state.Withdraw(state.BackTo(x.At), x.At) with { Deleted = true, Pause = null },
             JobEvent.Paused x => ApplyPaused(state, x),
-            JobEvent.Resumed => state with { Pause = null, Rate = JobRate.None },
+            JobEvent.Resumed => ApplyResumed(state),
             JobEvent.ExecutionPlanned x => ApplyPlanned(state, x),
             JobEvent.AttemptPlanned x => state.Change(x.Execution, o => o with { Attempts = WithAttempt(o.Attempts, Armed(x.Execution, x.Attempt, x.At)) }).NotePlace(x.Attempt),
             JobEvent.AttemptMoved x => state.Change(x.From.Execution, o => Moved(o, x)).NotePlace(x.To),
@@ -85,6 +85,14 @@ public sealed partial record JobState
         var pause = new Pause(state.Pause?.At ?? e.At, e.Reason) { By = e.By, Until = e.Until, Rule = e.Rule, ByAdministrator = e.ByAdministrator };
         return state.Pause is null ? state.Withdraw(Instants.Earlier(state.Cursor, state.BackTo(e.At)), e.At) with { Pause = pause } : state with { Pause = pause };
     }
+
+    // Not only after the guard's own pause, which an operator may have replaced. The end of a rule's pause says nothing about this job.
+    private static JobState ApplyResumed(JobState state) => state with
+    {
+        Pause = null,
+        Rate = JobRate.None,
+        ConsecutiveFailures = state is { Definition.PauseAfterFailures: > 0, Pause.Rule: null } ? 0 : state.ConsecutiveFailures,
+    };
 
     private static JobState ApplyPlanned(JobState state, JobEvent.ExecutionPlanned e)
     {

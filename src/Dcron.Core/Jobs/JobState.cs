@@ -49,6 +49,7 @@ public sealed partial record JobState
     public RecentOutcomes Recent { get; init; } = RecentOutcomes.None;
 
     /// <summary>Executions that failed, timed out or were lost, after their last retry, since the last success.</summary>
+    /// <remarks>Resuming a job with <see cref="JobDefinition.PauseAfterFailures"/> also resets it.</remarks>
     public int ConsecutiveFailures { get; init; }
 
     public Counters Counters { get; init; } = Counters.None;

@@ -82,7 +82,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         if (entry.Outcome == "Pending" && job.Pause is { } pause && entry.Due > pause.At)
         {
             var reason = "paused" + (pause.By.Length > 0 ? $" by {pause.By}" : "") + (pause.Reason.Length > 0 ? $": {pause.Reason}" : "");
-            return new DueFate(job.Definition.Name, pause.By == Runaway.By ? Fate.NeverRan : Fate.LeftOut, entry with { Reason = reason });
+            return new DueFate(job.Definition.Name, pause.IsAutomatic ? Fate.NeverRan : Fate.LeftOut, entry with { Reason = reason });
         }
 
         var fate = entry.Outcome switch

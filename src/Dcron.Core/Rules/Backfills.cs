@@ -68,7 +68,7 @@ public static class Backfills
     // What is armed for later does not keep it waiting: where executors decide, it goes in line with that.
     private static bool IsItsTurn(JobState job, PlanningContext context)
     {
-        if (job.Definition.Overlap == OverlapPolicy.Allow) return true;
+        if (job.Definition.Overlap == OverlapPolicy.Allow) return FailureGuard.Awaited(job, waiting: null) is null;
         foreach (var open in job.Open)
             if (open.Due <= context.Now || !OverlapRules.AtExecutor(job.Definition)) return false;
         return true;

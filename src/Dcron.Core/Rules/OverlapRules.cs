@@ -17,8 +17,9 @@ public static class OverlapRules
     public const int MaxWaiting = 1000;
 
     /// <summary>Whether executors decide for this job. Where a retry is to go to another node, no single one can.</summary>
+    /// <remarks>An executor would also start the next execution right after the failure that pauses the job.</remarks>
     public static bool AtExecutor(JobDefinition job) =>
-        job is { Overlap: not OverlapPolicy.Allow, Target.Nodes: 1 } and not { Retry: { OtherNode: true, Attempts: > 1 } };
+        job is { Overlap: not OverlapPolicy.Allow, Target.Nodes: 1, PauseAfterFailures: 0 } and not { Retry: { OtherNode: true, Attempts: > 1 } };
 
     /// <summary>By what policy an executor decides for the attempts of an execution.</summary>
     public static OverlapPolicy PolicyAtExecutor(JobDefinition job, OpenExecution open) =>
@@ -29,6 +30,8 @@ public static class OverlapRules
     {
         // A manual run may yet start a cooldown, and an executor forgets the attempts that have ended.
         if (job.Definition.Cooldown > TimeSpan.Zero) return true;
+        // An armed attempt starts by its node's clock, even if the job should have been paused meanwhile.
+        if (job.Definition.PauseAfterFailures > 0) return true;
         if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty) return false;
         return Line(job, context) is null || IsFull(job);
     }
@@ -65,6 +68,7 @@ public static class OverlapRules
     /// <summary>Nodes for a new execution: as many as the target says or as there are; null: it has to wait for its turn.</summary>
     internal static IReadOnlyList<NodeInfo>? Choose(JobState job, PlanningContext context, ExecutionId id, bool forced)
     {
+        if (!forced && FailureGuard.Awaited(job, waiting: null) is not null) return null;
         if (job.Definition.Overlap == OverlapPolicy.Allow || job.Open.IsEmpty) return Placement.Choose(job, context, id);
         if (Line(job, context) is { } node) return [node];
         return forced ? Placement.Choose(job, context, id) : null;
@@ -73,7 +77,7 @@ public static class OverlapRules
     /// <summary>Where an attempt of an execution that exists may go now.</summary>
     internal static Place PlaceOf(JobState job, PlanningContext context, OpenExecution open, AttemptId attempt)
     {
-        if (job.Definition.Overlap == OverlapPolicy.Allow) return Place.Anywhere;
+        if (job.Definition.Overlap == OverlapPolicy.Allow) return new Place(null, FailureGuard.Awaited(job, open));
         // Who waits in line on a node would hold a slot for nothing.
         var atExecutor = AtExecutor(job.Definition) && !context.Slots.IsLimited(job.Definition);
         var live = Live(job, attempt, open, others: !atExecutor);
@@ -91,7 +95,9 @@ public static class OverlapRules
     /// <summary>For people: why an attempt that is not over has not started though its time has come; null where it has nothing to do with overlap.</summary>
     public static string? WhyItWaits(JobState job, OpenExecution open, OpenAttempt attempt, DateTimeOffset now)
     {
-        if (job.Definition.Overlap == OverlapPolicy.Allow || open.Forced || attempt.IsOver) return null;
+        if (open.Forced || attempt.IsOver) return null;
+        if (job.Definition.Overlap == OverlapPolicy.Allow)
+            return FailureGuard.Awaited(job, open) is { } awaited ? $"pauseAfterFailures: waiting for {awaited.Id}, whose failure could pause the job" : null;
         if (attempt.Phase != AttemptPhase.Unplaced && attempt.StartAt > now) return null;
         var before = job.Open.Where(o => o.Id != open.Id && (IsBefore(o, open) || o.Forced)).MinBy(o => o.Due);
         return before is null ? null : $"overlap: waiting for {before.Id} to finish";

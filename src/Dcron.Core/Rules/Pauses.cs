@@ -90,7 +90,8 @@ public static class Pauses
     {
         // What is due by now is not stopped by a pause that comes after it.
         if (decision.Job.Pause is null) Planning.PlanOnlyDue(decision);
-        if (decision.State is { Deleted: false }) Hold(decision, paused);
+        // That planning may have made a guard pause the job, and a rule must not replace the job's own pause.
+        if (decision.State is { Deleted: false } job && (paused.Rule is null || job.Pause is not { Rule: null })) Hold(decision, paused);
     }
 
     internal static void Hold(Decision decision, JobEvent.Paused paused)

@@ -96,7 +96,8 @@ public static class PendingPlacement
     /// <param name="asked">When it last asked for a slot; null: it has not.</param>
     public static DateTimeOffset? TurnAt(JobDefinition job, ImmutableArray<LastOutcome> last, DateTimeOffset? asked, DateTimeOffset startAt)
     {
-        DateTimeOffset? ended = job.Overlap == OverlapPolicy.Allow ? null : last.FirstOrDefault(l => l.Outcome != Outcome.Skipped)?.At;
+        var neverWaits = job is { Overlap: OverlapPolicy.Allow, PauseAfterFailures: 0 };
+        DateTimeOffset? ended = neverWaits ? null : last.FirstOrDefault(l => l.Outcome != Outcome.Skipped)?.At;
         var turn = Instants.Latest(asked, ended);
         return turn > startAt ? turn : null;
     }

@@ -83,6 +83,8 @@ public static class Planning
     internal static bool PlanOne(Decision decision, DateTimeOffset due, Trigger trigger)
     {
         var job = decision.Job;
+        // Placing the previous catch-up may have ended an execution, and with it paused the job.
+        if (job.Pause is not null) return false;
         if (due > decision.Now && decision.Context.IsTooEarlyFor(job.Definition.Demand, due)) return false;
         if (due > decision.Now && OverlapRules.DecidedWhenDue(job, decision.Context)) return false;
         if (OverlapRules.WhyCoolingDown(job, due) is { } cooldown) return SkipOne(decision, due, cooldown, unintended: false);

@@ -277,6 +277,7 @@ public static class Results
         var orphan = decision.Job.IsOrphan(open);
         var followers = decision.Context.FollowersOf(id.Job);
         decision.Emit(new JobEvent.ExecutionEnded(id.Job, decision.Now, id, outcome, reason) { Followers = followers, IsOrphan = orphan });
+        if (!orphan) FailureGuard.PauseIfReached(decision, id, outcome);
         if (!orphan && outcome == Outcome.Succeeded && decision.State is { Deleted: false, Definition.Ephemeral: true } job && !Backfills.IsUnderWay(job))
             JobDecisions.Remove(decision);
     }

@@ -10,7 +10,7 @@ namespace Dcron.Core.Rules;
 public static class Runaway
 {
     /// <summary>Who such a pause is by.</summary>
-    public const string By = "runaway guard";
+    public const string By = Definitions.Pause.ByRunawayGuard;
 
     /// <summary>Pauses the job if it is a runaway.</summary>
     internal static void Guard(Decision decision)

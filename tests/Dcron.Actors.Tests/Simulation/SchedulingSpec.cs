@@ -83,6 +83,19 @@ public sealed class SchedulingSpec
             : Definition(name, variant) with { Overlap = OverlapPolicy.Skip, Cooldown = TimeSpan.FromSeconds(2 + variant % 5) };
     }
 
+    /// <summary>The same with failure limits that edits add, change and remove.</summary>
+    [Fact]
+    public void Keeps_its_promises_with_pause_after_failures()
+    {
+        var pauses = new ConcurrentBag<int>();
+        RunMany(Scenarios, 200, scenario => pauses.Add(Run(scenario, followers: scenario.Length % 10 == 0, Guarded).CheckFailureGuard()));
+
+        Assert.True(pauses.Sum() >= 100, $"Too few cases: {pauses.Sum()} pauses.");
+
+        static JobDefinition Guarded(string name, int variant) =>
+            Definition(name, variant) with { PauseAfterFailures = variant % 7 == 3 ? 0 : 1 + variant / 5 % 3 };
+    }
+
     private static void RunMany(Gen<Step[]> scenarios, int count, Action<Step[]> run) =>
         Parallel.For(1, count + 1, number =>
         {

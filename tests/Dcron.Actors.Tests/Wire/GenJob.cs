@@ -132,6 +132,7 @@ internal static class GenJob
                 JitterPerNode = job.Priority % 2 == 0,
                 Cooldown = stop.Item1 ?? TimeSpan.Zero,
                 Runbook = job.Owner.Name,
+                PauseAfterFailures = job.Target.Nodes ?? 0,
                 Alerts = new AlertOptions { AfterFailures = job.Target.Nodes, KeepFiringFor = history.Item2 },
             });
 }

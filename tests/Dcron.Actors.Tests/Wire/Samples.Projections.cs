@@ -18,5 +18,6 @@ internal static partial class Samples
         ("vj.recent", View with { Recent = RecentOutcomes.Of([Outcome.Skipped, .. Enumerable.Repeat(Outcome.Failed, 30)]), ConsecutiveFailures = 19 }),
         ("js.failures", Busy with { ConsecutiveFailures = 70 }),
         ("vj.failures", View with { ConsecutiveFailures = 70 }),
+        ("js.resumed", Busy with { Recent = RecentOutcomes.Of(Enumerable.Repeat(Outcome.Failed, 6)), ConsecutiveFailures = 0 }),
     ];
 }

@@ -32,12 +32,23 @@ public sealed class JobDocumentAlertsSpec
     [InlineData("""{"alerts":{"afterFailures":1001}}""", "alerts.afterFailures", "from 1 to 1000")]
     [InlineData("""{"alerts":{"keepFiringFor":"25h"}}""", "alerts.keepFiringFor", "at most")]
     [InlineData("""{"alerts":{"afterFailure":2}}""", "alerts.afterFailure", "did you mean 'afterFailures'")]
+    [InlineData("""{"pauseAfterFailures":0}""", "pauseAfterFailures", "from 1 to 1000")]
+    [InlineData("""{"pauseAfterFailures":1001}""", "pauseAfterFailures", "from 1 to 1000")]
+    [InlineData("""{"pauseAfterFailures":2,"alerts":{"afterFailures":3}}""", "pauseAfterFailures", "would pause without an alert")]
     public void Refuses(string members, string field, string message)
     {
         Assert.False(JobDocument.TryRead(Document(members), null, out _, out var problems));
 
         Assert.Equal(field, Assert.Single(problems).Field);
         Assert.Contains(message, problems[0].Message);
+    }
+
+    [Fact]
+    public void Accepts_an_alert_at_the_failure_that_pauses_the_job()
+    {
+        Assert.True(JobDocument.TryRead(Document("""{"pauseAfterFailures":3,"alerts":{"afterFailures":3}}"""), null, out var job, out _));
+
+        Assert.Equal("pauseAfterFailures", JobFormats.Format3Feature(job));
     }
 
     [Fact]

@@ -114,6 +114,7 @@ public sealed class JobDocumentRoundTripSpec
                 : new Expectations { StartsWithin = timeout },
             Runbook = flags.Item1 ? "https://wiki.example.org/a?b=c#d" : "",
             Alerts = new AlertOptions { AfterFailures = nodes, KeepFiringFor = nodes is 2 ? null : grace },
+            PauseAfterFailures = flags.Item1 ? 1000 : 0,
             Retry = retry,
             Timeout = timeout,
             KillGrace = grace,

@@ -2,6 +2,7 @@ using Akka.Actor;
 using Akka.Event;
 using Dcron.Actors.Telemetry;
 using Dcron.Core.Access;
+using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 using Dcron.Core.Executor;
 using Dcron.Core.Jobs;
@@ -244,7 +245,8 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     private void Warn(JobEvent e)
     {
-        if (e is JobEvent.Paused { By: Runaway.By } x) partition.Log.Warning("Job {0} was paused by the {1}: {2}", x.Job, Runaway.By, x.Reason);
+        if (e is JobEvent.Paused { By: Pause.ByRunawayGuard or Pause.ByFailureGuard } x)
+            partition.Log.Warning("Job {0} was paused by the {1}: {2}", x.Job, x.By, x.Reason);
     }
 
     private void Forget(JobEvent e)

@@ -22,7 +22,7 @@ public sealed class DocumentSchemaSpec : ApiSpec
         "inputs", "work.body", "work.user", "work.password", "work.token", "work.mechanism", "work.topic", "work.durable", "work.autoDelete", "work.exclusive",
         "work.credentials", "work.nkeySeed", "work.tlsHandshakeFirst", "work.routingKey", "cooldown", "runbook", "alerts.keepFiringFor",
         "expect.doneBy", "expect.timezone", "expect.startsWithin", "expect.runsAtMost", "expect.runsAtLeast",
-        "work.successExitCodes", "work.noRetryExitCodes",
+        "work.successExitCodes", "work.noRetryExitCodes", "pauseAfterFailures",
     ];
 
     private SchemaValues Schemas => new(Host.Contract.Document);

@@ -1,0 +1,229 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+using Dcron.Core.Schedules;
+using Dcron.Core.Tests.Crontabs;
+using Dcron.Core.Work;
+using static Dcron.Core.Primitives.Outcome;
+
+namespace Dcron.Core.Tests.Rules;
+
+public sealed class FailureGuardSpec
+{
+    private static readonly JobId J = JobId.Of("j");
+
+    [Theory]
+    [InlineData(true, Failed, TimedOut, Lost)]
+    [InlineData(true, Failed, Skipped, Failed, Cancelled, Failed)]
+    [InlineData(false, Failed, Failed)]
+    [InlineData(false, Failed, Failed, Succeeded, Failed, Failed)]
+    public void Pauses_after_consecutive_failures(bool isPaused, params Outcome[] outcomes)
+    {
+        var story = Story.Of(Guarded(3));
+
+        foreach (var outcome in outcomes) Next(story, outcome);
+
+        Assert.Equal(isPaused ? Pause.ByFailureGuard : null, story.Job.Pause?.By);
+    }
+
+    [Fact]
+    public void The_pause_is_in_the_decision_of_the_last_retry_and_says_why()
+    {
+        var story = Story.Of(Guarded(1) with { Retry = RetryPolicy.None with { Attempts = 2 } });
+        Next(story, Failed);
+        var decision = new Decision(story.Job, story.PlanningContext);
+        Assert.Null(story.Job.Pause);
+
+        Results.Finish(decision, story.First(10) with { Number = 2 }, new(Failed, 1, "exit code 1", story.Now, story.Now));
+
+        Assert.Equal(["AttemptFinished", "ExecutionEnded", "Paused"], decision.Events.Select(e => e.GetType().Name));
+        Assert.True(decision.State!.Pause is { IsAutomatic: true, Until: null });
+        Assert.Equal("execution j.20260302T120010Z failed (pauseAfterFailures is 1); fix the cause, then resume the job", decision.State.Pause.Reason);
+    }
+
+    [Theory]
+    [InlineData(OverlapPolicy.Allow)]
+    [InlineData(OverlapPolicy.Skip)]
+    [InlineData(OverlapPolicy.Queue)]
+    [InlineData(OverlapPolicy.Replace)]
+    public void No_executor_holds_an_attempt_that_could_start_after_the_last_failure(OverlapPolicy overlap)
+    {
+        var story = Story.Of(Guarded(1) with { Overlap = overlap });
+        Assert.Empty(story.Job.Open);
+        Assert.Equal(Story.Noon.AddSeconds(10), story.WakeAt);
+
+        foreach (var second in new[] { 10, 19, 20, 30 }) Assert.Equal([story.First(10)], Armed(story.At(second).Plan()));
+        story.Finishes(story.First(10), Failed);
+
+        Assert.Empty(story.At(100).Plan().Job.Open);
+        Assert.NotNull(story.Job.Pause);
+    }
+
+    [Fact]
+    public void As_many_overlap_as_failures_remain_and_the_others_wait_with_a_reason()
+    {
+        var story = Story.Of(Guarded(2));
+        foreach (var second in new[] { 10, 20, 30, 40 }) story.At(second).Plan();
+        var third = story.Job.Open[2];
+
+        Assert.Equal([story.First(10), story.First(20)], Armed(story));
+        Assert.Contains("waiting for j.20260302T120010Z", OverlapRules.WhyItWaits(story.Job, third, third.Attempts[0], story.Now));
+        story.Finishes(story.First(10), Failed);
+        Assert.Equal([story.First(20)], Armed(story));
+        story.At(41).Finishes(story.First(20), Succeeded);
+        Assert.Equal([story.First(30), story.First(40)], Armed(story));
+        Assert.Equal(story.Now, PendingPlacement.TurnAt(story.Job.Definition, story.Job.Last, asked: null, third.Due));
+    }
+
+    [Fact]
+    public void Resuming_starts_the_count_anew_even_after_an_operator_replaced_the_pause()
+    {
+        var story = Story.Of(Guarded(2));
+        for (var round = 0; round < 3; round++)
+        {
+            Next(story, Failed);
+            Assert.Null(story.Job.Pause);
+            Next(story, Failed);
+            Assert.StartsWith("2 consecutive executions failed", story.Job.Pause?.Reason);
+
+            if (round == 1) story.Pause();
+            story.Resume();
+        }
+    }
+
+    [Fact]
+    public void Resuming_keeps_the_count_of_other_jobs()
+    {
+        var story = Story.Of(Guarded(0));
+        Next(story, Failed);
+        story.Pause();
+        story.Resume();
+
+        Assert.Equal(1, story.Job.ConsecutiveFailures);
+    }
+
+    [Theory]
+    [InlineData(null, "ada")]
+    [InlineData(60, Pause.ByFailureGuard)]
+    public void Replaces_only_a_pause_that_would_end_by_itself(int? seconds, string author)
+    {
+        var story = Story.Of(Guarded(1)).At(10).Plan();
+        story.Starts(story.First(10));
+        story.Ask(new JobCommand.Pause(J, "") { By = "ada", Until = seconds is { } s ? Story.Noon.AddSeconds(s) : null });
+
+        story.Finishes(story.First(10), Failed);
+
+        Assert.Equal(author, story.At(100).Plan().Job.Pause?.By);
+    }
+
+    [Fact]
+    public void The_end_of_a_cluster_pause_neither_resets_the_count_nor_resumes_the_job()
+    {
+        var all = new PauseRules(1, [new PauseRule(null, "maintenance", "ada", Story.Noon, null)]);
+        var story = Story.Of(Guarded(2));
+        Next(story, Failed);
+        story.Follow(all);
+        story.Follow(PauseRules.None);
+
+        story.At(20).Plan().Starts(story.First(20));
+        story.Follow(all);
+        story.Finishes(story.First(20), Failed);
+        story.Follow(PauseRules.None);
+
+        Assert.Equal(Pause.ByFailureGuard, story.Job.Pause?.By);
+    }
+
+    [Fact]
+    public void Manual_runs_count_and_do_not_resume_the_job()
+    {
+        var story = Story.Of(Guarded(1));
+        story.Run("one");
+        story.Ask(new JobCommand.Run(J, "forced") { Force = true });
+        story.Run("waits");
+        Assert.Equal(["one", "forced"], Armed(story).Select(id => id.Execution.Suffix));
+
+        story.Finishes(Armed(story)[0], Failed);
+        var pause = story.Job.Pause;
+        story.Finishes(Armed(story)[0], Failed);
+        story.Finishes(Armed(story).Single(), Succeeded);
+
+        Assert.Equal((Pause.ByFailureGuard, pause, 0), (pause?.By, story.Job.Pause, story.Job.ConsecutiveFailures));
+    }
+
+    [Fact]
+    public void A_parallel_backfill_stops_at_the_limit_and_continues_after_the_resume()
+    {
+        var story = Story.Of(Guarded(2));
+        DateTimeOffset[] due = [.. Enumerable.Range(-6, 5).Select(i => Story.Noon.AddSeconds(10 * i))];
+        story.Ask(new JobCommand.Backfill(J, "b1", story.Job.Revision, due[0], due[^1], [.. due], MaxParallel: 5));
+
+        while (Armed(story) is [var attempt, ..]) story.Finishes(attempt, Failed);
+        Assert.Equal((2, 3), (story.Planned.Count(), story.Job.Backfill!.Left.Length));
+        story.Resume();
+        while (Armed(story) is [var attempt, ..]) story.Finishes(attempt, Succeeded);
+
+        Assert.Equal((2, 3), (story.Job.Backfill.Failed, story.Job.Backfill.Succeeded));
+    }
+
+    [Fact]
+    public void A_catch_up_and_a_burst_of_upstream_runs_stop_at_the_limit()
+    {
+        var late = Story.Of(Guarded(2) with { Misfire = new MisfirePolicy(CatchUp.All, TimeSpan.FromHours(1)) }).At(600).Plan();
+        var follower = Story.Of(Story.After(AfterOn.Success, AfterJoin.All, "a") with { PauseAfterFailures = 2 }).At(600);
+        for (var i = 1; i <= 5; i++) follower.Hears("a", i, number: i);
+
+        foreach (var story in new[] { late, follower })
+        {
+            while (Armed(story) is [var attempt, ..]) story.Finishes(attempt, Failed);
+
+            Assert.Equal(2, story.Job.Counters.Failed);
+            Assert.All(story.Ends.Skip(2), end => Assert.Equal((Cancelled, "the job was paused before it started"), (end.Outcome, end.Reason)));
+            Assert.Equal(story.Planned.Count(), story.Ends.Count());
+        }
+    }
+
+    [Fact]
+    public void Adding_the_limit_revokes_what_is_armed_ahead_and_applies_at_the_next_failure()
+    {
+        var story = Story.Of(Guarded(0));
+        for (var i = 0; i < 3; i++) Next(story, Failed);
+
+        story.Put(Guarded(2));
+        story.DisarmsAll();
+        Assert.True(story.Job is { Open.IsEmpty: true, Pause: null });
+        Next(story, Failed);
+
+        Assert.StartsWith("4 consecutive executions failed", story.Job.Pause?.Reason);
+    }
+
+    [Fact]
+    public void A_node_cannot_declare_it_or_exit_codes_for_a_crontab_line()
+    {
+        var line = Assert.Single(new EditedCrontab(EditedCrontab.OfSystem).Read("0 3 * * * root backup\n").Lines).Declared;
+        var work = (ShellWork)line.Work;
+
+        var admitted = WatchedJobs.Admit(line with { PauseAfterFailures = 1, Work = work with { SuccessExitCodes = [1] } }, line.Crontab!.Nodes[0]);
+
+        Assert.True(admitted is { PauseAfterFailures: 0, Work: ShellWork { SuccessExitCodes.IsEmpty: true } });
+    }
+
+    [Theory]
+    [InlineData(Pause.ByFailureGuard, null, true)]
+    [InlineData(Runaway.By, null, true)]
+    [InlineData(Runaway.By, "rule", false)]
+    [InlineData("ada", null, false)]
+    public void Only_the_pauses_of_the_guards_are_automatic(string by, string? rule, bool isAutomatic) =>
+        Assert.Equal(isAutomatic, new Pause(Story.Noon, "") { By = by, Rule = rule }.IsAutomatic);
+
+    private static JobDefinition Guarded(int failures) => Story.Definition("*/10 * * * * *") with { PauseAfterFailures = failures };
+
+    private static void Next(Story story, Outcome outcome)
+    {
+        var due = Story.Seconds(story.Now) + 10;
+        story.At(due).Plan().Finishes(story.First(due), outcome);
+    }
+
+    private static List<AttemptId> Armed(Story story) =>
+        [.. story.Job.Open.SelectMany(open => open.Attempts).Where(attempt => attempt.Phase == AttemptPhase.Armed).Select(attempt => attempt.Id)];
+}
