@@ -11,6 +11,9 @@ public enum FieldKind
     /// <summary>Several texts, with commas between them.</summary>
     Items,
 
+    /// <summary>Several numbers, with commas or spaces between them.</summary>
+    Numbers,
+
     /// <summary>A map, one <c>name=value</c> on each line.</summary>
     Pairs,
 }
@@ -110,7 +113,10 @@ public sealed partial class DraftField
                 Draft.Set(Path, text.Split([',', '\n'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
                 break;
             case FieldKind.Pairs:
-                Draft.Set(Path, [.. text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries).Select(Pair)]);
+                Draft.SetPairs(Path, text);
+                break;
+            case FieldKind.Numbers:
+                Draft.SetNumbers(Path, text.Split([',', ' '], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries));
                 break;
             default:
                 Draft.Set(Path, text);
@@ -123,11 +129,8 @@ public sealed partial class DraftField
 
     private string Read() => Kind switch
     {
-        FieldKind.Items => string.Join(", ", Draft.Items(Path)),
-        FieldKind.Pairs => string.Join('\n', Draft.Pairs(Path).Select(p => $"{p.Key}={p.Value}")),
+        FieldKind.Items or FieldKind.Numbers => string.Join(", ", Draft.Items(Path)),
+        FieldKind.Pairs => Draft.PairText(Path),
         _ => Draft.Text(Path),
     };
-
-    private static KeyValuePair<string, string> Pair(string line) =>
-        line.IndexOf('=', StringComparison.Ordinal) is >= 0 and var end ? new(line[..end].TrimEnd(), line[(end + 1)..].TrimStart()) : new(line, "");
 }

@@ -108,24 +108,20 @@ public sealed class JobDraft
     public IReadOnlyList<KeyValuePair<string, string>> Pairs(string path) =>
         Find(path) is JsonObject map ? [.. map.Select(m => KeyValuePair.Create(m.Key, TextOf(m.Value)))] : [];
 
+    public string PairText(string path) => PairLines.Write(Find(path));
+
     public void Set(string path, string text) => Put(path, text.Length == 0 ? null : JsonValue.Create(text));
 
     /// <summary>As a number where it is one, written as numbers are; else as the text that it is, for the rules to refuse.</summary>
-    public void SetNumber(string path, string text) =>
-        Put(path, text.Length == 0 ? null
-            : double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && number.ToString(CultureInfo.InvariantCulture) == text ? JsonNode.Parse(text)
-            : JsonValue.Create(text));
+    public void SetNumber(string path, string text) => Put(path, text.Length == 0 ? null : NumberOrText(text));
+
+    public void SetNumbers(string path, IReadOnlyList<string> items) => Put(path, items.Count == 0 ? null : new JsonArray([.. items.Select(NumberOrText)]));
 
     public void Set(string path, bool flag) => Put(path, flag ? JsonValue.Create(true) : null);
 
     public void Set(string path, IReadOnlyList<string> items) => Put(path, items.Count == 0 ? null : new JsonArray([.. items.Select(i => (JsonNode)JsonValue.Create(i))]));
 
-    public void Set(string path, IReadOnlyList<KeyValuePair<string, string>> pairs)
-    {
-        var map = new JsonObject();
-        foreach (var (name, value) in pairs) map[name] = value;
-        Put(path, map.Count == 0 ? null : map);
-    }
+    public void SetPairs(string path, string lines) => Put(path, PairLines.Read(lines, Find(path)) is { Count: > 0 } map ? map : null);
 
     /// <summary>Several members of the document at once; null removes one.</summary>
     public void Take(JsonObject members)
@@ -207,6 +203,10 @@ public sealed class JobDraft
     public static string TextOf(JsonNode? node) =>
         node is JsonValue value && value.GetValueKind() == JsonValueKind.String ? value.GetValue<string>() : node?.ToJsonString(JsonText) ?? "";
 
+    private static JsonNode NumberOrText(string text) =>
+        double.TryParse(text, NumberStyles.Float, CultureInfo.InvariantCulture, out var number) && double.IsFinite(number)
+        && number.ToString(CultureInfo.InvariantCulture) == text ? JsonNode.Parse(text)! : JsonValue.Create(text);
+
     private JsonNode? Find(string path)
     {
         JsonNode? at = document;
@@ -273,8 +273,9 @@ public sealed class JobDraft
         Problems = [];
         if (Unreadable is not null) return;
         JobDocument.TryRead(Element(), fixedName, out var definition, out var problems);
-        (Definition, Problems) = (definition, problems);
-        if (isTaken is not null && JobId.TryOf(Text("name"), out var name) && isTaken(name)) Problems = [new Problem("name", "is already used by another job"), .. problems];
+        Problems = [.. problems, .. PairLines.MissingValues(Find)];
+        if (Problems.Count == 0) Definition = definition;
+        if (isTaken is not null && JobId.TryOf(Text("name"), out var name) && isTaken(name)) Problems = [new Problem("name", "is already used by another job"), .. Problems];
     }
 
     private JsonElement Element() => JsonElement.Parse(document.ToJsonString(JsonText));

@@ -34,6 +34,40 @@ public sealed class EditorPageSpec(UiCluster ui)
     }
 
     [Fact]
+    public async Task Sets_the_owner_the_failure_handling_and_the_alert_options()
+    {
+        (string Label, string Text)[] fields =
+        [
+            ("Name", "on-call"), ("Schedule", "@manually"), ("Command", "rsync -a /srv/ backup:/srv/"), ("Owner", "Ops"), ("Owner email", "ops@example.org"),
+            ("Success exit codes", "23, 24"), ("No-retry exit codes", "1"), ("Pause after failures", "2"), ("Keep firing for", "10m"),
+            ("Runbook URL", "https://wiki.example.org/mirror"),
+        ];
+        await using var page = await ui.OpenAsync("new");
+        foreach (var (label, text) in fields) await Field(page, label).FillAsync(text);
+
+        await Field(page, "Labels").FillAsync("team ops");
+        await Field(page, "Alert after failures").FillAsync("3");
+        await page.Named(AriaRole.Button, "Create job").ClickAsync();
+        await Assertions.Expect(page.Page.GetByText("Job not saved")).ToBeVisibleAsync();
+        await Assertions.Expect(page.Page.GetByText("Has no value for 'team ops'").First).ToBeVisibleAsync();
+        await Assertions.Expect(page.Page.GetByText("would pause without an alert").First).ToBeVisibleAsync();
+        await page.AssertEveryLookAsync("editor-refused");
+
+        await Field(page, "Labels").FillAsync("team: ops");
+        await Field(page, "Alert after failures").FillAsync("2");
+        await page.Named(AriaRole.Button, "Create job").ClickAsync();
+        await page.UntilAtAsync("jobs/on-call");
+
+        var job = await JobAsync("on-call");
+        Assert.Equal("""{"team":"ops"}""", job.GetProperty("labels").GetRawText());
+        Assert.Equal("""{"name":"Ops","email":"ops@example.org"}""", job.GetProperty("owner").GetRawText());
+        Assert.Equal("""{"afterFailures":2,"keepFiringFor":"10m"}""", job.GetProperty("alerts").GetRawText());
+        Assert.Equal("[23,24]", job.GetProperty("work").GetProperty("successExitCodes").GetRawText());
+        await page.GoAsync("jobs/on-call/edit");
+        foreach (var (label, text) in fields) await Assertions.Expect(Field(page, label)).ToHaveValueAsync(text);
+    }
+
+    [Fact]
     public async Task Creates_a_job_from_yaml_which_the_form_follows()
     {
         await using var page = await ui.OpenAsync("new");
