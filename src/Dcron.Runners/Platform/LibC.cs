@@ -154,6 +154,13 @@ public static unsafe partial class LibC
         return poll(asked, 1, 0) == 1 && (asked[1] & hungUp) != 0;
     }
 
+    /// <summary>Whether this pipe has data or has ended, so that the next read does not wait.</summary>
+    public static bool IsReadable(int pipe)
+    {
+        var asked = stackalloc int[] { pipe, 1 }; // POLLIN in events
+        return poll(asked, 1, 0) == 1;
+    }
+
     /// <summary>The id of some child that has ended and was not reaped yet; 0: there is none. On macOS it may be one that is suspended.</summary>
     public static int AnyEnded() => BitConverter.ToInt32(Peek(idType: 0, 0, stackalloc byte[256])[Unix.Current.PidOffset..]);
 

@@ -19,12 +19,16 @@ internal sealed class OutputPipe
     private readonly Lock gate = new();
     private readonly TimeProvider clock;
     private readonly OutputFiles? files;
+    private readonly PipeBacklog? own;
+    private readonly PipeBacklog? ahead;
     private EncodedOutput? output;
 
     /// <param name="files">Where the output also goes. Reading waits for them.</param>
-    public OutputPipe(Stream from, EncodedOutput output, OutputFiles? files, TimeProvider clock)
+    /// <param name="own">The backlog of this pipe, if another one waits for it.</param>
+    /// <param name="ahead">The backlog of another pipe, which goes into the output first.</param>
+    public OutputPipe(Stream from, EncodedOutput output, OutputFiles? files, TimeProvider clock, PipeBacklog? own = null, PipeBacklog? ahead = null)
     {
-        (this.output, this.files, this.clock) = (output, files, clock);
+        (this.output, this.files, this.clock, this.own, this.ahead) = (output, files, clock, own, ahead);
         Closed = ReadAsync(from);
     }
 
@@ -57,11 +61,24 @@ internal sealed class OutputPipe
 
     private async Task KeepAsync(Stream from)
     {
-        var buffer = new byte[Small];
-        while (await from.ReadAsync(buffer) is var count and > 0 && Keep(buffer.AsSpan(0, count)))
+        var (buffer, count) = (new byte[Small], 0);
+        try
         {
-            if (count == buffer.Length && count < Large) buffer = new byte[Large];
-            if (files is not null) await files.RoomAsync();
+            while ((count = await from.ReadAsync(buffer.AsMemory(0, own?.NextRead(count, buffer.Length) ?? buffer.Length))) > 0)
+            {
+                if (ahead is not null) await ahead.ClearedAsync();
+                if (!Keep(buffer.AsSpan(0, count))) return;
+                if (files is not null) await files.RoomAsync();
+                if (count < buffer.Length || count == Large) continue;
+
+                buffer = new byte[Large];
+                // Reads of a pipe that is never empty do not wait, so the constructor would not return: no other pipe read, no timeout.
+                await Task.Yield();
+            }
+        }
+        finally
+        {
+            own?.Close();
         }
     }
 

@@ -122,7 +122,7 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
     {
         var launch = command.Launch;
         using var ended = new CancellationTokenSource();
-        var pipes = child.Output.Select((stream, i) => new OutputPipe(stream, OutputOf(launch, isStderr: i > 0), output.Files, clock)).ToList();
+        var pipes = StartReading(child, launch);
         OutputClosed = pipes is [var only] ? only.Closed : Task.WhenAll(pipes.Select(pipe => pipe.Closed));
         var watching = WatchMemoryAsync(child, launch.MemoryLimit, clock, ended.Token);
         var feeding = child.Input is { } input ? FeedAsync(input, launch.Stdin!, ended.Token) : Task.CompletedTask;
@@ -135,6 +135,14 @@ internal sealed class Supervisor(Command command, OutputBuffer output, TimeProvi
         await feeding;
         // What ended well just before it was to be killed has ended well.
         return await watching is { } overuse && exit.Code is not 0 ? RunEnd.Failed(overuse, exit.Code) : End(exit, stopped, launch, output);
+    }
+
+    private List<OutputPipe> StartReading(ChildProcess child, Launch launch)
+    {
+        var backlog = child.Output.Count > 1 && !OperatingSystem.IsWindows() ? new PipeBacklog(child.Output[0]) : null;
+        List<OutputPipe> pipes = [new(child.Output[0], OutputOf(launch, isStderr: false), output.Files, clock, own: backlog)];
+        if (child.Output is [_, var stderr]) pipes.Add(new(stderr, OutputOf(launch, isStderr: true), output.Files, clock, ahead: backlog));
+        return pipes;
     }
 
     private EncodedOutput OutputOf(Launch launch, bool isStderr) =>

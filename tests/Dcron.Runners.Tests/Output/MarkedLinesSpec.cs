@@ -20,6 +20,34 @@ public sealed class MarkedLinesSpec
         Assert.Equal(["", "one two", "stderr: bad", "stderr: worse"], run.Output.ToText().Split('\n').Order(StringComparer.Ordinal));
     }
 
+    [Theory]
+    [InlineData(3000)]
+    [InlineData(200_000)]
+    public async Task The_last_error_stays_behind_the_output_that_was_written_before_it(int lines)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the order is kept only on Unix");
+        // Which reader runs first is up to the machine, so one run would show little.
+        for (var i = 0; i < 25; i++)
+        {
+            var run = Runs.Of(new ShellWork { Command = $"seq {lines}; echo 'fatal: boom' >&2", MarkStderr = true });
+
+            await Runs.EndOf(new ShellRunner(), run);
+
+            Assert.EndsWith($"\n{lines}\nstderr: fatal: boom\n", run.Output.ToText(), StringComparison.Ordinal);
+        }
+    }
+
+    [Theory]
+    [InlineData("yes & seq 100000 >&2; kill $!")]
+    [InlineData("echo one; seq 100000 >&2")]
+    [InlineData("exec >&-; seq 100000 >&2")]
+    public async Task Standard_error_is_read_whether_standard_output_is_endless_idle_or_closed(string command)
+    {
+        var run = Runs.Of(new ShellWork { Command = command, MarkStderr = true });
+
+        Assert.Equal(0, (await Runs.EndOf(new ShellRunner(), run)).ExitCode);
+    }
+
     [Fact]
     public void Hides_a_secret_of_several_short_lines()
     {
