@@ -30,7 +30,7 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
     }
 
     /// <summary>Such a job is neither healthy nor failing, whatever happened before the pause.</summary>
-    public static bool IsPausedOnPurpose(JobView job) => job is { Fault: null, Pause.By: not Runaway.By };
+    public static bool IsPausedOnPurpose(JobView job) => job is { Fault: null, Pause.IsAutomatic: false };
 
     /// <param name="blocker">As from <see cref="JobBlockers.Why"/>.</param>
     /// <returns>Null: the job is healthy, or was paused on purpose.</returns>

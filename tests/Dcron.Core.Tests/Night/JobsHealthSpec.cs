@@ -42,7 +42,8 @@ public sealed class JobsHealthSpec
 
     [Theory]
     [InlineData("ada", 1, 0)]
-    [InlineData(Runaway.By, 0, 1)]
+    [InlineData(Pause.ByRunawayGuard, 0, 1)]
+    [InlineData(Pause.ByFailureGuard, 0, 1)]
     public void Only_a_pause_by_a_user_hides_a_problem(string by, int paused, int failing)
     {
         var health = JobsHealth.Of([Job("a", "failed", Outcome.Failed) with { Pause = new Pause(Due, "why") { By = by } }], JobBlockers.None);
