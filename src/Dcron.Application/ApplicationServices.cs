@@ -34,6 +34,7 @@ public static class ApplicationServices
         .AddScoped<ChangeRecorder>()
         .AddSingleton<RepairQueue>()
         .AddScoped<NightRepair>()
+        .AddScoped<MarkService>()
         .AddScoped<ChangeService>()
         .AddScoped<UndoService>()
         .AddScoped<NodeService>()

@@ -43,9 +43,17 @@ public sealed partial class DcronClient : IDcronClient
     }
 
     public Task<JobReply> SendAsync(JobCommand command, CancellationToken cancel) =>
-        command is JobCommand.Put put && WhyHeldBack("job", put.Job.Value, JobFormats.Format3Feature(put.Definition)) is { } reason
+        WhyHeldBack(command) is { } reason
             ? Task.FromResult<JobReply>(new JobReply.Refused(reason))
             : ChangeAsync<JobReply>(command.Caller is { } caller ? new OnBehalf(caller, command) : command, cancel);
+
+    private string? WhyHeldBack(JobCommand command) => command switch
+    {
+        JobCommand.Put put => WhyHeldBack("job", put.Job.Value, JobFormats.Format3Feature(put.Definition)),
+        JobCommand.MarkSucceeded when FormatGate.HoldersAmong(peers.MemberRoles(), StoreFormat.V3) is { Count: > 0 } holders =>
+            FormatGate.ExplainMarkRefusal(holders),
+        _ => null,
+    };
 
     // The scheduler checks this too, unless it is of release 0.2.0: that one would drop the fields that it does not know, and accept the rest.
     private string? WhyHeldBack(string kind, string name, string? feature) =>

@@ -183,6 +183,8 @@ internal sealed partial class SchedulerActor : UntypedPersistentActor
             // From clients, about jobs.
             case JobCommand.Put m: Put(m, Sender, mayWait: true); break;
             case JobCommand.Delete m: Overtake(m, Sender); break;
+            case JobCommand.MarkSucceeded m when options.Formats is { } gate: AwaitFormat(m, gate); break;
+            case MarkAtGate m: Mark(m); break;
             case JobCommand m: Route(m.Job, new Asked(m, Sender)); break;
             case FindJob m: Route(m.Job, new PartitionQuery(m.AnswerIn, Sender)); break;
             case AskOpen m: Route(m.Id.Job, new PartitionQuery(m.AnswerIn, Sender)); break;

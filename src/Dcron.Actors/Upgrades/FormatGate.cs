@@ -62,14 +62,16 @@ public sealed class FormatGate(IFormatMark mark, Func<IEnumerable<IReadOnlySet<s
     /// <param name="kind"><c>job</c> or <c>calendar</c>.</param>
     internal string ExplainRefusal(string kind, string name, string feature) => ExplainRefusal(kind, name, feature, HoldersOf(StoreFormat.V3));
 
-    internal static string ExplainRefusal(string kind, string name, string feature, IReadOnlyList<string> holders)
-    {
-        var remedy = holders.Count > 0
-            ? $"That format is held back by {NameList.Some([.. holders.Order(StringComparer.Ordinal)])}. "
-                + $"Upgrade all nodes and turn dcron.cluster.keep-way-back off. Saving the {kind} then rules out a rollback to 0.2.0"
-            : "The store could not be upgraded to it. Check the active scheduler's log, and try again";
-        return $"{kind} '{name}' uses {feature}, which needs storage format 3. {remedy}";
-    }
+    internal static string ExplainRefusal(string kind, string name, string feature, IReadOnlyList<string> holders) =>
+        $"{kind} '{name}' uses {feature}, which needs storage format 3. {Remedy($"Saving the {kind}", holders)}";
+
+    internal static string ExplainMarkRefusal(IReadOnlyList<string> holders) =>
+        $"marking a run as succeeded needs storage format 3. {Remedy("The first mark", holders)}";
+
+    private static string Remedy(string action, IReadOnlyList<string> holders) => holders.Count > 0
+        ? $"That format is held back by {NameList.Some([.. holders.Order(StringComparer.Ordinal)])}. "
+            + $"Upgrade all nodes and turn dcron.cluster.keep-way-back off. {action} then rules out a rollback to 0.2.0"
+        : "The store could not be upgraded to it. Check the active scheduler's log, and try again";
 
     /// <summary>The format of the store, the releases to which a rollback is possible, and the nodes that hold back newer formats.</summary>
     public async Task<string> DescribeAsync(CancellationToken cancel)

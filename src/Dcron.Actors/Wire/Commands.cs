@@ -53,6 +53,27 @@ internal static partial class WireMapper
         new(Job(command.Job), command.Suffix) { Force = command.Force, Overrides = OrNone(command.Overrides), By = command.By,
             InPlaceOf = command.InPlaceOf?.ToCore() };
 
+    public static Proto.MarkSucceeded ToProto(this JobCommand.MarkSucceeded mark)
+    {
+        var proto = new Proto.MarkSucceeded
+        {
+            InPlaceOf = mark.InPlaceOf.ToProto(),
+            Suffix = mark.Suffix,
+            Reason = mark.Reason,
+            By = mark.By,
+            BackfillId = mark.BackfillId,
+        };
+        if (mark.CheckedThrough is { } through) proto.CheckedThrough = Millis(through);
+        return proto;
+    }
+
+    public static JobCommand.MarkSucceeded ToCore(this Proto.MarkSucceeded mark) => new(mark.InPlaceOf.ToCore(), mark.Suffix, mark.Reason)
+    {
+        By = mark.By,
+        BackfillId = mark.BackfillId,
+        CheckedThrough = mark.HasCheckedThrough ? Instant(mark.CheckedThrough) : null,
+    };
+
     public static partial Proto.KillExecution ToProto(this JobCommand.Kill model);
     public static JobCommand.Kill ToCore(this Proto.KillExecution command) => new(command.Execution.ToCore(), command.Reason);
 

@@ -37,6 +37,7 @@ internal static partial class WireMapper
             case JobEvent.ParentEnded e: proto.ParentEnded = ParentEnded(e); break;
             case JobEvent.FollowerTold e: proto.FollowerTold = new() { Follower = e.Follower.Value, Number = e.Number }; break;
             case JobEvent.JoinSkipped e: proto.JoinSkipped = JoinSkipped(e); break;
+            case JobEvent.MarkedSucceeded e: proto.MarkedSucceeded = Marked(e); break;
             case JobEvent.BackfillBegan e: proto.BackfillChanged = new() { Began = e.Backfill.ToProto() }; break;
             case JobEvent.BackfillCancelled: proto.BackfillChanged = new(); break;
             case JobEvent.TallyRestarted: proto.TallyRestarted = new(); break;
@@ -68,6 +69,7 @@ internal static partial class WireMapper
             case Kind.ParentEnded: return ParentEnded(fact.ParentEnded, job, at);
             case Kind.FollowerTold: return new JobEvent.FollowerTold(job, at, Job(fact.FollowerTold.Follower), fact.FollowerTold.Number);
             case Kind.JoinSkipped: return JoinSkipped(fact.JoinSkipped, job, at);
+            case Kind.MarkedSucceeded: return Marked(job, at, fact.MarkedSucceeded);
             case Kind.BackfillChanged: return fact.BackfillChanged.ToCore(job, at);
             case Kind.TallyRestarted: return new JobEvent.TallyRestarted(job, at);
             default: throw Unknown("Job event", fact.KindCase);
@@ -147,6 +149,19 @@ internal static partial class WireMapper
 
     private static JobEvent.ExecutionEnded Ended(JobId job, DateTimeOffset at, Proto.ExecutionEnded e) =>
         new(job, at, e.Execution.ToCore(job), Word(e.Outcome), e.Reason) { Followers = e.Followers.Read(f => Job(f)), IsOrphan = e.IsOrphan };
+
+    private static Proto.MarkedSucceeded Marked(JobEvent.MarkedSucceeded e) => new()
+    {
+        Execution = e.Execution.ToProto(e.Job),
+        InPlaceOf = e.InPlaceOf,
+        By = e.By,
+        Reason = e.Reason,
+        BackfillId = e.BackfillId,
+        Followers = { e.Followers.Write(f => f.Value) },
+    };
+
+    private static JobEvent.MarkedSucceeded Marked(JobId job, DateTimeOffset at, Proto.MarkedSucceeded e) =>
+        new(job, at, e.Execution.ToCore(job), e.InPlaceOf, e.By, e.Reason) { BackfillId = e.BackfillId, Followers = e.Followers.Read(f => Job(f)) };
 
     private static partial Proto.ParentEnded ParentEnded(JobEvent.ParentEnded e);
     private static partial JobEvent.ParentEnded ParentEnded(Proto.ParentEnded e, JobId job, DateTimeOffset at);

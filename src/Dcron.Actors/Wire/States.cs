@@ -187,9 +187,10 @@ internal static partial class WireMapper
         return new(record.Tally.ToCore(), last, recent) { ConsecutiveFailures = ReadFailures(record.ConsecutiveFailures, last, recent) };
     }
 
-    // Written only where the kept outcomes do not show it, so data of earlier releases is read the same way.
+    // Written only where the kept outcomes do not show it, so data of earlier releases is read the same way. A mark or a resume resets the count
+    // without adding an outcome, which is written as -1.
     private static int WriteFailures(int failures, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
-        failures == FailureStreak.Of(last, recent) ? 0 : failures == 0 ? -1 : failures;
+        failures == FailureStreak.Of(last, recent) ? 0 : failures > 0 ? failures : -1;
 
     private static int ReadFailures(int stored, ImmutableArray<LastOutcome> last, RecentOutcomes recent) =>
         stored == 0 ? FailureStreak.Of(last, recent) : Math.Max(stored, 0);

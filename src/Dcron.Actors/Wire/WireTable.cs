@@ -80,6 +80,7 @@ internal static class WireTable
         Row("ch", WireMapper.ToProto, Proto.PauseJob.Parser, WireMapper.ToCore),
         Row("cr", WireMapper.ToProto, Proto.ResumeJob.Parser, WireMapper.ToCore),
         Row("cx", WireMapper.ToProto, Proto.RunJob.Parser, WireMapper.ToCore),
+        Row("cms", WireMapper.ToProto, Proto.MarkSucceeded.Parser, WireMapper.ToCore),
         Row("ck", WireMapper.ToProto, Proto.KillExecution.Parser, WireMapper.ToCore),
         Row("rk", WireMapper.ToProto, Proto.KillAccepted.Parser, WireMapper.ToCore),
         Row("cbf", WireMapper.ToProto, Proto.BackfillJob.Parser, WireMapper.ToCore),

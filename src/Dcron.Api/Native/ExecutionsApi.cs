@@ -76,6 +76,16 @@ internal static class ExecutionsApi
             .Answers(200, "OutputText", type: "text/plain")
             .Answers(200, "OutputEvents", type: "text/event-stream")
             .Refuses(ProblemKind.ExecutionNotFound, ProblemKind.AttemptNotFound);
+        api.MapPost("/executions/{id}/mark-succeeded", RunsApi.MarkAsync).Needs(Right.Operate)
+            .Describe("markSucceeded", """
+                Marks a failed or skipped due time as succeeded without running it, and lets its dependent jobs continue. The failed execution stays
+                in the history. The mark is a further execution with the outcome `Skipped` and `marked: true`. Rejected if the due time is running or
+                has succeeded. Returns once the mark is stored durably. The request is safe to repeat. Needs storage format 3.
+                """)
+            .Body("MarkRequest")
+            .Answers(200, "Marked")
+            .Refuses(ProblemKind.ExecutionNotFound, ProblemKind.Refused);
+
         api.MapPost("/executions/{id}/kill", RunsApi.KillAsync).Needs(Right.Operate)
             .Describe("killExecution", """
                 Kills an unfinished execution and all of its processes. Running attempts get SIGTERM, then SIGKILL after the job's `killGrace`.

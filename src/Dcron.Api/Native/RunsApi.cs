@@ -3,6 +3,7 @@ using Dcron.Actors.Projection;
 using Dcron.Actors.Protocol;
 using Dcron.Api.Http;
 using Dcron.Application.Jobs;
+using Dcron.Application.Night;
 using Dcron.Contracts.Errors;
 using Dcron.Contracts.Responses;
 using Dcron.Core.Documents;
@@ -65,6 +66,17 @@ internal static class RunsApi
             JobReply.NotFound => await NotOpenAsync(http, client, execution),
             _ => JobsApi.Refusal(reply),
         };
+    }
+
+    public static async Task<IResult> MarkAsync(HttpContext http, string id, MarkService marks)
+    {
+        if (PathNames.Refuse(id, out ExecutionId execution) is { } badId) return badId;
+        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
+
+        var (note, _) = await NoteBody.ReadAsync(http.Request, "reason", "by");
+        return await marks.MarkAsync(execution, note, http.RequestAborted) is { } mark
+            ? JsonAnswer.Of(new MarkedResponse(mark.DueTime.ToString(), mark.Execution.ToString(), mark.IsNew))
+            : ApiProblem.NotFound(execution);
     }
 
     private static async Task<IResult> NotOpenAsync(HttpContext http, IDcronClient client, ExecutionId id)

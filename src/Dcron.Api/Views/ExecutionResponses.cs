@@ -1,6 +1,7 @@
 using Dcron.Contracts.Responses;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
+using Dcron.Core.Jobs;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Api.Views;
@@ -11,7 +12,10 @@ internal static class ExecutionResponses
     public static ExecutionResponse ToResponse(this ExecutionView execution, bool withOutput) => new(
         execution.Id.ToString(), execution.Id.Job.Value, execution.Id.Due, Word(execution.Trigger), execution.Revision, execution.Outcome?.ToString(),
         execution.Reason, execution.InPlaceOf?.ToString(), execution.Request.By, execution.Request.Forced, execution.Request.Overrides.Masked().Environment,
-        execution.Request.Overrides.Arguments, [.. execution.Attempts.Select(attempt => ToResponse(attempt, withOutput))]);
+        execution.Request.Overrides.Arguments, [.. execution.Attempts.Select(attempt => ToResponse(attempt, withOutput))])
+    {
+        Marked = StoredReason.IsMark(execution.Outcome, execution.Reason),
+    };
 
     /// <summary>The shorter form within its job.</summary>
     public static OpenExecutionResponse ToOpenResponse(ExecutionView execution)
@@ -19,6 +23,11 @@ internal static class ExecutionResponses
         var full = execution.ToResponse(withOutput: false);
         return new(full.Id, full.Due, full.Trigger, full.By, full.Forced, full.Environment, full.Arguments, full.Attempts);
     }
+
+    /// <summary>A mark has the same outcome here as in the history.</summary>
+    public static LastOutcomeResponse ToResponse(this LastOutcome last) => StoredReason.IsMark(last.Outcome, last.Reason)
+        ? new(last.Execution.ToString(), nameof(Outcome.Skipped), last.Reason, last.At) { Marked = true }
+        : new(last.Execution.ToString(), last.Outcome.ToString(), last.Reason, last.At);
 
     public static AccountingEntryResponse ToResponse(this AccountingEntry entry) => new(
         entry.Due, entry.Suffix, entry.Outcome, entry.Reason, entry.Node, entry.Execution?.ToString(), entry.StartedAt, entry.Lateness?.InMilliseconds(),

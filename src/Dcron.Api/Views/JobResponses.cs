@@ -15,7 +15,7 @@ internal static class JobResponses
         job.Revision, job.CreatedAt, job.UpdatedAt, job.State, job.Fault, job.Pause?.ToResponse(), job.Next,
         [.. job.NextExcluded.Select(excluded => new ExcludedResponse(excluded.Due, excluded.Reason))],
         [.. job.Open.Select(ExecutionResponses.ToOpenResponse)],
-        [.. job.Last.Select(last => new LastOutcomeResponse(last.Execution.ToString(), last.Outcome.ToString(), last.Reason, last.At))],
+        [.. job.Last.Select(last => last.ToResponse())],
         [.. job.Recent.Select(outcome => outcome.ToString())],
         job.Followers.Names(), [.. job.Waiting.Select(ToResponse)], job.Backfill?.ToResponse(), warnings, accepted?.Change.Word(), accepted?.Unreached ?? [])
     {

@@ -20,7 +20,10 @@ internal static class NightResponses
         new(rerun.DueTime.ToString(), rerun.Execution?.ToString(), rerun.Refusal) { Queued = rerun.IsQueued };
 
     private static NightCountsResponse ToResponse(NightCounts counts) =>
-        new(counts.Due, counts[Fate.Ran], counts[Fate.Failed], counts[Fate.NeverRan], counts[Fate.Open], counts[Fate.LeftOut], counts[Fate.Unknown]);
+        new(counts.Due, counts[Fate.Ran], counts[Fate.Failed], counts[Fate.NeverRan], counts[Fate.Open], counts[Fate.LeftOut], counts[Fate.Unknown])
+        {
+            Marked = counts[Fate.Marked],
+        };
 
     private static NightGroupResponse ToResponse(NightGroup group) => new(
         JsonNamingPolicy.CamelCase.ConvertName(group.Root.Fate.ToString()), group.NeedsLook, group.Sentence(), group.Cause, group.Since,

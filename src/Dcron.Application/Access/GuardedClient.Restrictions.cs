@@ -16,7 +16,7 @@ public sealed partial class GuardedClient
                 rules.WhyNotPut(caller, put.Definition, (await FindJobAsync(put.Job, cancel))?.Definition),
             JobCommand.Pause or JobCommand.Resume when rules.ConcernPauses(caller) =>
                 rules.WhyNotChange(caller, (await FindJobAsync(command.Job, cancel))?.Pause),
-            JobCommand.Run when rules.ConcernPauses(caller) && await FindJobAsync(command.Job, cancel) is { } job =>
+            JobCommand.Run or JobCommand.MarkSucceeded when rules.ConcernPauses(caller) && await FindJobAsync(command.Job, cancel) is { } job =>
                 rules.WhyNotRun(caller, job, await whole.ListPausesAsync(cancel)),
             _ => null,
         };

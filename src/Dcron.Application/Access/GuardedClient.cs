@@ -178,6 +178,7 @@ public sealed partial class GuardedClient(
         },
         _ when caller.Kind == CallerKind.Anonymous => command,
         JobCommand.Run run => run with { Caller = caller, By = access.By(run.By) },
+        JobCommand.MarkSucceeded mark => mark with { Caller = caller, By = access.By(mark.By) },
         _ => command with { Caller = caller },
     };
 
@@ -225,6 +226,7 @@ public sealed partial class GuardedClient(
         JobCommand.Resume => "job.resume",
         JobCommand.Run => "job.run",
         JobCommand.Kill => "job.kill",
+        JobCommand.MarkSucceeded => "job.mark-succeeded",
         JobCommand.Backfill => "job.backfill",
         JobCommand.CancelBackfill => "job.cancel-backfill",
         JobCommand.RestartTally => "job.delete-history",

@@ -23,6 +23,7 @@ internal static class AuditWords
             run.Force ? "forced" : "", run.InPlaceOf is { } other ? $"in place of {other}" : "",
             Named("variables", run.Overrides.Environment.Keys), Named("arguments", run.Overrides.Arguments)),
         JobCommand.Kill kill => $"{kill.Execution}: {kill.Reason}",
+        JobCommand.MarkSucceeded mark => $"{mark.InPlaceOf}: {mark.Reason}",
         JobCommand.Backfill backfill => $"{backfill.Due.Length} due times from {Instants.Text(backfill.From)} to {Instants.Text(backfill.To)}",
         DrainNode drain => drain.Reason,
         _ => "",

@@ -81,6 +81,7 @@ public static class NightHtml
     private static (string Text, string Tint, string OnDark) Colours(Fate? fate) => fate switch
     {
         Fate.Ran => ("#106a31", "#e7f3eb", "#5ed28a"),
+        Fate.Marked => ("#0b645e", "#e4f2f1", "#5eead4"),
         Fate.Failed => ("#c81e1e", "#fbeaea", "#ff8585"),
         Fate.NeverRan => ("#a04a00", "#fbf0e3", "#f3b35a"),
         Fate.Open => ("#0369a1", "#e6f1f8", "#6cc3f5"),

@@ -145,7 +145,8 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
         var sameRun = known.Concat(group.Roots).Concat(group.OtherBlockers).Concat(group.Downstream).Where(due => due.Due == root.Due);
         var failed = root is { Fate: Fate.Failed, Entry.Execution: { } id } ? await client.FindExecutionAsync(id, cancel) : null;
         var latest = group.Roots.Max(one => one.Due);
-        var works = root.IsBad && job.Last is [{ Outcome: Outcome.Succeeded } last, ..] && last.Execution.Due > latest;
+        var works = root.IsBad && job.Last is [{ Outcome: Outcome.Succeeded } last, ..] && last.Execution.Due > latest
+            && !StoredReason.IsMark(last.Outcome, last.Reason);
         return group with
         {
             Cause = IsLimited ? chains.Redact(group.Cause) : group.Cause,
@@ -153,7 +154,8 @@ public sealed class NightReader(IDcronClient client, AuditOfJob? audit, TimeProv
             Comparison = failed is null ? null : await new LastGoodRun(client, audit, Masks).CompareAsync(job, failed, cancel),
             Since = works ? $"A later run of `{root.Job}` succeeded."
                 : failed?.Revision < job.Revision ? $"`{root.Job}` has since been edited; a new run uses revision {job.Revision}."
-                : group is { Root.Fate: Fate.Ran, NeedsLook: true } ? "If a dependent job does not start automatically, rerun it from its own page."
+                : group is { Root.Fate: Fate.Ran or Fate.Marked, NeedsLook: true }
+                    ? "If a dependent job does not start automatically, rerun it from its own page."
                 : "",
         };
     }

@@ -104,6 +104,7 @@ public sealed class NightRepair(IDcronClient client, RepairQueue queue, TimeProv
         null => "the job was not due at that time",
         { IsDownstream: true } => "it is waiting for an upstream job; rerun from that job",
         { Fate: Fate.Ran } => "it already succeeded",
+        { Fate: Fate.Marked } => "it was marked as succeeded",
         { IsLocal: true } => WatchedJobs.WhyNoRerun(job.Definition),
         { CanRunAgain: false } => $"it is {NightWords.State(due)}",
         _ when job.Pause is not null => "the job is paused; resume it first",

@@ -10,8 +10,8 @@ namespace Dcron.Cli.Executions;
 internal static class ExecutionCommands
 {
     public static Command Build(GlobalOptions options) => Noun.Of(
-        "execution", "Lists, inspects or kills executions.",
-        ExecutionList.Build(options), Show(options), Output(options), ExecutionKill.Build(options));
+        "execution", "Lists, inspects, kills or marks executions.",
+        ExecutionList.Build(options), Show(options), Output(options), ExecutionKill.Build(options), ExecutionMark.Build(options));
 
     private static Verb Show(GlobalOptions options)
     {

@@ -26,6 +26,10 @@ public sealed partial class DcronApiClient
     public Task<Response<KilledResponse>> KillExecutionAsync(string id, OperationReason? reason = null, CancellationToken cancel = default) =>
         PostAsync<KilledResponse>(PathOf("executions", id) + "/kill", BodyOf(reason), cancel);
 
+    /// <summary>Marks a failed or skipped due time as succeeded without running it, and lets its dependent jobs continue. Safe to repeat.</summary>
+    public Task<Response<MarkedResponse>> MarkSucceededAsync(string id, OperationReason reason, CancellationToken cancel = default) =>
+        PostAsync<MarkedResponse>(PathOf("executions", id) + "/mark-succeeded", BodyOf(reason), cancel);
+
     /// <summary>Server-sent events with an <see cref="OutputEvent"/> each. The caller disposes the response.</summary>
     public Task<HttpResponseMessage> OpenOutputAsync(string id, string node, int attempt, string? lastEventId = null, CancellationToken cancel = default) =>
         OpenStreamAsync(PathOf("executions", id) + "/output" + Query.Of(("follow", "true"), ("node", node), ("attempt", $"{attempt}")), lastEventId, cancel);

@@ -19,7 +19,11 @@ public sealed record ExecutionResponse(
     [OmitEmpty] bool Forced,
     [OmitEmpty, Schema("RunVariables")] IReadOnlyDictionary<string, string> Environment,
     [OmitEmpty, Description("The arguments of a manual run.")] IReadOnlyList<string> Arguments,
-    [Description("Sorted by node, then by attempt number.")] IReadOnlyList<AttemptResponse> Attempts);
+    [Description("Sorted by node, then by attempt number.")] IReadOnlyList<AttemptResponse> Attempts)
+{
+    [OmitEmpty, Description("True if no command ran because somebody marked the due time as succeeded. `reason` says who and why.")]
+    public bool Marked { get; init; }
+}
 
 public sealed record OpenExecutionResponse(
     string Id,
@@ -53,6 +57,12 @@ public sealed record AttemptResponse(
 
 /// <summary>The <c>data</c> of an event of an attempt's output. <c>Skipped</c> counts the bytes left out before it.</summary>
 public sealed record OutputEvent(long Offset, long Skipped, string Text);
+
+[Description("A due time that is marked as succeeded.")]
+public sealed record MarkedResponse(
+    [Description("The ID of the due time's first execution.")] string DueTime,
+    [Description("The execution that records the mark.")] string ExecutionId,
+    [Description("False if it was already marked. It then keeps its first reason.")] bool Changed);
 
 public sealed record KilledResponse(string ExecutionId, [Description("Nodes with attempts to stop.")] IReadOnlyList<string> Nodes)
 {

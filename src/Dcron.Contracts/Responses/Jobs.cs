@@ -44,7 +44,11 @@ public sealed record PausedResponse(
 
 public sealed record ExcludedResponse(DateTimeOffset Due, string Reason);
 
-public sealed record LastOutcomeResponse(string ExecutionId, [Schema("Outcome")] string Outcome, string Reason, DateTimeOffset At);
+public sealed record LastOutcomeResponse(string ExecutionId, [Schema("Outcome")] string Outcome, string Reason, DateTimeOffset At)
+{
+    [OmitEmpty, Description("True if no command ran because somebody marked the due time as succeeded. `reason` says who and why.")]
+    public bool Marked { get; init; }
+}
 
 public sealed record JoinResponse(
     DateTimeOffset Due,

@@ -33,11 +33,15 @@ public sealed record NightCountsResponse(
     [Description("Should have run, but did not start.")] long NeverRan,
     [Description("Running or waiting.")] long Open,
     [Description("Skipped by a pause or a calendar, or because there was nothing to do.")] long LeftOut,
-    [Description("Not in the history, or trimmed from it.")] long Unknown);
+    [Description("Not in the history, or trimmed from it.")] long Unknown)
+{
+    [Description("Marked as succeeded without running. Not included in `ran`.")]
+    public long Marked { get; init; }
+}
 
 [Description("All due times affected by one root cause.")]
 public sealed record NightGroupResponse(
-    [AllowedValues("ran", "failed", "neverRan", "open", "leftOut", "unknown"), Description("`ran`: a rerun succeeded.")] string Fate,
+    [AllowedValues("ran", "failed", "neverRan", "open", "leftOut", "marked", "unknown"), Description("`ran`: a rerun succeeded.")] string Fate,
     bool NeedsLook,
     string Summary,
     [Description("A line of output, or the recorded reason.")] string Cause,

@@ -11,7 +11,7 @@ public static class RequiredRights
     {
         JobCommand.Run { Overrides: var given } when given == given.OnlyInputs() => Right.Operate,
         JobCommand.Pause or JobCommand.Resume or JobCommand.Kill => Right.Operate,
-        JobCommand.Backfill or JobCommand.CancelBackfill => Right.Operate,
+        JobCommand.Backfill or JobCommand.CancelBackfill or JobCommand.MarkSucceeded => Right.Operate,
         _ => Right.Edit,
     };
 

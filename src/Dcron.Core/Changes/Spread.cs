@@ -78,7 +78,7 @@ public sealed record Spread(DateTimeOffset From, ImmutableArray<int> Before, Imm
 
     // From the time at which it was to start, so with any wait for a slot. A backfill ends days after its due time, and tells nothing.
     private static TimeSpan? UsualLength(JobView job) => job.Last
-        .Where(last => last.Outcome == Outcome.Succeeded)
+        .Where(last => last.Outcome == Outcome.Succeeded && !StoredReason.IsMark(last.Outcome, last.Reason))
         .Select(last => last.At - (last.Execution.Suffix is "" ? job.Definition.StartOf(last.Execution.Due) : last.Execution.Due))
         .Where(length => length >= TimeSpan.Zero && length < Forecast.Span).Order().ToList() is { Count: > 0 } known
         ? known[(known.Count - 1) / 2]

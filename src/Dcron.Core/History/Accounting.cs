@@ -36,8 +36,12 @@ public static class Accounting
         foreach (var open in job.Open.Where(o => o.Trigger != Trigger.Manual)) account.Add(Open(job, open, book, now));
         // What has run comes before what never started, and what was run again for the same due time before that.
         var ended = recorded.Executions.Where(e => e.Attempts.Any(a => a.Trigger != Trigger.Manual))
-            .OrderByDescending(e => e.Attempts.Max(a => a.Result.FinishedAt)).Select(e => Ended(e, book));
-        foreach (var entry in ended.OrderBy(e => e.Outcome == nameof(Outcome.Skipped))) account.Add(entry);
+            .OrderByDescending(e => e.Attempts.Max(a => a.Result.FinishedAt)).Select(e => Ended(e, book)).ToList();
+        // Only a later rerun overrides a mark: not the late result of a lost attempt, nor a node whose clock is ahead.
+        var marked = ended.Where(e => e.IsMark()).Select(e => e.Due).ToHashSet();
+        var ranked = ended.OrderBy(e => e.Outcome == nameof(Outcome.Skipped) && !e.IsMark())
+            .ThenByDescending(e => marked.Contains(e.Due) ? e.DecidedAt : null);
+        foreach (var entry in ranked) account.Add(entry);
         foreach (var skip in recorded.Skips) AddSkipped(account, job.Definition, skip, book.At(skip.At));
 
         var trimmed = recorded.TrimmedThrough ?? DateTimeOffset.MinValue;

@@ -30,4 +30,7 @@ public sealed record AccountingEntry(DateTimeOffset Due, string Outcome, string 
     public DateTimeOffset? ToStartAt { get; init; }
 
     public TimeSpan? Lateness => Dcron.Core.History.Lateness.Of(Due, ToStartAt, StartedAt);
+
+    /// <summary>Whether somebody marked the due time as succeeded.</summary>
+    public bool IsMark() => Outcome == nameof(Primitives.Outcome.Skipped) && StoredReason.IsMark(Primitives.Outcome.Skipped, Reason);
 }

@@ -31,7 +31,7 @@ public sealed record BackfillPlan(long Revision, ImmutableArray<DateTimeOffset> 
                 case "Pending": pending++; break;
                 case "Trimmed" or "Unknown": unknown++; break;
                 case nameof(Outcome.Skipped) when StoredReason.IsCooldown(found.Reason): break;
-                case nameof(Outcome.Skipped): missing.Add(due); break;
+                case nameof(Outcome.Skipped) when !found.IsMark(): missing.Add(due); break;
                 case null when due > now: pending++; break;
                 case null when due <= trimmed: unknown++; break;
                 // Its record may be on its way.

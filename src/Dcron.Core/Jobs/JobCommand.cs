@@ -69,6 +69,21 @@ public abstract record JobCommand(JobId Job)
         public string By { get; init; } = "";
     }
 
+    /// <summary>A rerun that starts no command: the due time was repaired elsewhere. The client checks that it failed, which only the history knows.</summary>
+    /// <param name="InPlaceOf">As in <see cref="Run.InPlaceOf"/>.</param>
+    /// <param name="Suffix">Of the execution that records the mark. The client makes it, so that a repeated request is the same mark.</param>
+    public sealed record MarkSucceeded(ExecutionId InPlaceOf, string Suffix, string Reason) : JobCommand(InPlaceOf.Job)
+    {
+        /// <summary>Who asks; empty: not known.</summary>
+        public string By { get; init; } = "";
+
+        /// <summary>The suffix under which dependent jobs know the failure, if a backfill ran it. Otherwise empty.</summary>
+        public string BackfillId { get; init; } = "";
+
+        /// <summary>The job's latest end when the client checked; null: it had none. A later end of the due time outdates that check.</summary>
+        public DateTimeOffset? CheckedThrough { get; init; }
+    }
+
     /// <summary>End an execution: what runs is stopped, what has not started never will. Also one of a job that has been deleted.</summary>
     /// <param name="Reason">As it will stand in the history.</param>
     public sealed record Kill(ExecutionId Execution, string Reason) : JobCommand(Execution.Job)

@@ -104,6 +104,19 @@ public abstract record JobEvent(JobId Job, DateTimeOffset At)
         public ImmutableArray<JobId> Followers { get; init; } = [];
     }
 
+    /// <summary>A due time counts as succeeded, although no command ran. Needs storage format 3.</summary>
+    /// <param name="Execution">Records the mark in the history.</param>
+    /// <param name="InPlaceOf">As in <see cref="OpenExecution.InPlaceOf"/>.</param>
+    /// <param name="Reason">As the history stores it.</param>
+    public sealed record MarkedSucceeded(JobId Job, DateTimeOffset At, ExecutionId Execution, string InPlaceOf, string By, string Reason) : JobEvent(Job, At)
+    {
+        /// <summary>As in <see cref="JobCommand.MarkSucceeded.BackfillId"/>.</summary>
+        public string BackfillId { get; init; } = "";
+
+        /// <summary>The dependent jobs to notify.</summary>
+        public ImmutableArray<JobId> Followers { get; init; } = [];
+    }
+
     /// <summary>An execution of a job that this one runs after has ended.</summary>
     /// <param name="Epoch">With <paramref name="Number"/>, which of the parent's ends it is; 0: of none, the parent has nothing to say of this due time.</param>
     public sealed record ParentEnded(JobId Job, DateTimeOffset At, ExecutionId Parent, Outcome Outcome, long Epoch, long Number) : JobEvent(Job, At)

@@ -32,6 +32,7 @@ public sealed partial record JobState
             JobEvent.ParentEnded x => ApplyParentEnded(state, x),
             JobEvent.FollowerTold x => ApplyFollowerTold(state, x),
             JobEvent.JoinSkipped x => ApplyJoinSkipped(state, x),
+            JobEvent.MarkedSucceeded x => ApplyMarked(state, x),
             JobEvent.BackfillBegan x => state with { Backfill = x.Backfill },
             JobEvent.BackfillCancelled x => state.CancelBackfill(x),
             JobEvent.TallyRestarted => state with { Counters = Counters.None },

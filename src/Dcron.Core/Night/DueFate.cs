@@ -23,6 +23,9 @@ public enum Fate
     /// <summary>A pause, a calendar or a cooldown left it out, or there was nothing to do.</summary>
     LeftOut,
 
+    /// <summary>Somebody repaired it outside Dcron, and marked it as succeeded.</summary>
+    Marked,
+
     /// <summary>The history has nothing of it, or no longer.</summary>
     Unknown,
 }
@@ -46,6 +49,9 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     /// <summary>What is downstream would run without what it depends on, and what is unknown may have run.</summary>
     public bool CanRunAgain => IsBad && !IsDownstream && !IsLocal;
 
+    /// <summary>It has ended without success, or was skipped for good.</summary>
+    public bool CanBeMarked => !IsLocal && (IsBad || Fate == Fate.LeftOut) && Entry.Outcome != "Pending";
+
     /// <summary>It belongs to a plain crontab line, whose due times only its node runs.</summary>
     public bool IsLocal { get; init; }
 
@@ -58,7 +64,8 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         foreach (var same in entries.GroupBy(entry => entry.Due))
         {
             if (same.FirstOrDefault(entry => entry.Suffix.Length == 0) is not { } own) continue;
-            var latest = own.Outcome == nameof(Outcome.Skipped) ? same.Where(entry => entry.StartedAt is not null).MaxBy(entry => entry.StartedAt) ?? own : own;
+            var ran = same.Where(entry => entry.StartedAt is not null || entry.IsMark());
+            var latest = own.Outcome == nameof(Outcome.Skipped) ? ran.MaxBy(entry => entry.StartedAt ?? entry.DecidedAt) ?? own : own;
             yield return Of(job, latest, now);
         }
     }
@@ -69,12 +76,18 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
     {
         var own = runs.Where(run => (run.InPlaceOf ?? run.Id).Suffix == suffix).ToList();
         if (own.Count == 0) return null;
+        // As in Accounting, only a later rerun overrides a mark.
+        var isMarked = own.Exists(IsMark);
         // An open rerun does not say whose place it takes.
         var latest = own.Concat(runs.Where(run => run is { Outcome: null, Trigger: Trigger.Backfill }))
-            .MaxBy(run => (run.Outcome is null, run.Outcome != Outcome.Skipped, run.Attempts.Max(attempt => attempt.Result?.FinishedAt)))!;
+            .MaxBy(run => (run.Outcome is null, run.Outcome != Outcome.Skipped || IsMark(run), TimeOf(run)))!;
         var node = RunComparison.Deciding(latest)?.Id.Node;
         var entry = new AccountingEntry(latest.Id.Due, latest.Outcome?.ToString() ?? "Open", latest.Reason, node is "" ? null : node, latest.Id);
         return Of(job, entry with { Suffix = suffix, StartedAt = latest.Attempts.Min(attempt => attempt.StartedAt) }, now);
+
+        static bool IsMark(ExecutionView run) => StoredReason.IsMark(run.Outcome, run.Reason);
+
+        DateTimeOffset? TimeOf(ExecutionView run) => isMarked ? run.Attempts.Min(one => one.PlannedAt) : run.Attempts.Max(one => one.Result?.FinishedAt);
     }
 
     private static DueFate Of(JobView job, AccountingEntry entry, DateTimeOffset now)
@@ -88,6 +101,7 @@ public sealed record DueFate(JobId Job, Fate Fate, AccountingEntry Entry)
         var fate = entry.Outcome switch
         {
             nameof(Outcome.Succeeded) => Fate.Ran,
+            nameof(Outcome.Skipped) when entry.IsMark() => Fate.Marked,
             nameof(Outcome.Failed) or nameof(Outcome.TimedOut) or nameof(Outcome.Lost) => Fate.Failed,
             nameof(Outcome.Cancelled) => entry.StartedAt is null ? Fate.NeverRan : Fate.Failed,
             nameof(Outcome.Skipped) => entry.Execution is null && StoredReason.IsIntendedSkip(entry.Reason) ? Fate.LeftOut : Fate.NeverRan,

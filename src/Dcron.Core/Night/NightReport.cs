@@ -79,7 +79,7 @@ public sealed record NightGroup(string Cause, ImmutableArray<DueFate> Roots, Imm
     /// <summary>The jobs that did not run as a result.</summary>
     public IEnumerable<JobId> BlockedJobs => Downstream.Concat(Blocked).Select(due => due.Job).Distinct();
 
-    public bool NeedsLook => Root.Fate is not (Fate.Ran or Fate.LeftOut) || !Downstream.IsEmpty;
+    public bool NeedsLook => Root.Fate is not (Fate.Ran or Fate.Marked or Fate.LeftOut) || !Downstream.IsEmpty;
 
     /// <summary>For the due time of <see cref="Root"/>.</summary>
     public WorkflowRun Workflow { get; init; } = WorkflowRun.None;

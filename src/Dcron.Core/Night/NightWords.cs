@@ -12,6 +12,7 @@ public static class NightWords
         Fate.NeverRan => "did not run",
         Fate.Open => "running or queued",
         Fate.LeftOut => "skipped",
+        Fate.Marked => "marked as succeeded",
         _ => "not recorded",
     };
 

@@ -39,12 +39,16 @@ public static class RootCauses
         Diagnosis Diagnose(DueFate root) => diagnose(root) ?? root.Fate switch
         {
             Fate.Ran or Fate.Open => new Diagnosis(root.Entry.StartedAt is null && !root.IsRerun ? root.Entry.Reason : "", chains.StandsAlone(root.Job)),
+            Fate.Marked => new Diagnosis(StoredReason.NoteOfMark(root.Entry.Reason), IsShared: true),
             _ => new Diagnosis(root.Entry.Reason, root.Entry.Outcome != nameof(Outcome.TimedOut) && !StoredReason.IsOverlap(root.Entry.Reason)),
         };
 
         (string, bool, string, JobId?) KeyOf(DueFate root)
         {
             var (text, isShared) = Diagnose(root);
+            // A mark's text is a person's own, so nothing in it is noise.
+            if (root.Fate == Fate.Marked) return (NightWords.State(root), false, text, null);
+
             // The shape ignores digits, which would blame web1 for the silence of web2.
             if (Unreported.IsReason(text) || StoredReason.IsUnrecorded(text)) return (NightWords.State(root), false, text, null);
             if (!shapes.TryGetValue((root.Job, text), out var shape))
@@ -53,7 +57,7 @@ public static class RootCauses
         }
     }
 
-    private static int Rank(NightGroup group) => group.Root.IsBad ? 0 : group.NeedsLook ? 1 : group.Root.Fate == Fate.Ran ? 2 : 3;
+    private static int Rank(NightGroup group) => group.Root.IsBad ? 0 : group.NeedsLook ? 1 : group.Root.Fate is Fate.Ran or Fate.Marked ? 2 : 3;
 
     // Down through the steps that were skipped, and from these up again to every failure that they wait for.
     private static NightGroup WithBlocked(NightGroup group, Dictionary<(JobId, DateTimeOffset), DueFate> known, JobChains chains)

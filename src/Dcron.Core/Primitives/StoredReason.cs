@@ -14,6 +14,7 @@ public static class StoredReason
     private const string DependencyPrefix = "after: ";
     private const string DeclinedPrefix = "declined: ";
     private const string DuplicatePrefix = "duplicate: ";
+    private const string MarkPrefix = "marked as succeeded";
     private const string NotStartedPrefix = "not started: ";
     private const string UnrecordedSuffix = " has no record of this due time; it may have run";
 
@@ -28,7 +29,7 @@ public static class StoredReason
 
     /// <summary>A reason as it is shown to people; not for JSON fields or piped output. Unknown text is returned unchanged.</summary>
     [return: NotNullIfNotNull(nameof(reason))]
-    public static string? Display(string? reason) => string.IsNullOrEmpty(reason) ? reason : Reword(reason, MaxDepth);
+    public static string? Display(string? reason) => string.IsNullOrEmpty(reason) || Starts(reason, MarkPrefix) ? reason : Reword(reason, MaxDepth);
 
     /// <summary>The due time was missed, and the misfire policy skipped it.</summary>
     public static bool IsMisfire(string reason) => Starts(reason, "misfire:");
@@ -39,6 +40,17 @@ public static class StoredReason
     public static string Declined(string node) => $"{DeclinedPrefix}the crontab line has changed on node {node}, or cannot be read there";
 
     public static string Duplicate(JobId imported) => $"{DuplicatePrefix}the job {imported} runs this line; delete that job to let the line run";
+
+    /// <param name="by">Empty: not known.</param>
+    public static string Mark(string by, string why) => $"{MarkPrefix}{(by.Length > 0 ? $" by {by}" : "")}: {why}";
+
+    /// <summary>Somebody marked the due time as succeeded. The history records that as skipped, and the job's last outcomes as succeeded.</summary>
+    public static bool IsMark(Outcome? outcome, string? reason) => outcome is Outcome.Skipped or Outcome.Succeeded && Starts(reason ?? "", MarkPrefix);
+
+    /// <summary>Why and by whom a due time was marked, such as <c>loaded manually (by ada)</c>.</summary>
+    internal static string NoteOfMark(string reason) => reason.Split(": ", 2) is [var head, var why] && Starts(head, MarkPrefix)
+        ? why + (head.Length > MarkPrefix.Length ? $" ({head[(MarkPrefix.Length + 1)..]})" : "")
+        : reason;
 
     internal static string Unrecorded(string node) => $"node {node}{UnrecordedSuffix}";
 

@@ -21,6 +21,7 @@ public static partial class JobDecisions
             JobCommand.Pause x => Pauses.Pause(decision, x),
             JobCommand.Resume => Pauses.Resume(decision),
             JobCommand.Run x => Run(decision, x, x.InPlaceOf?.Due ?? JobState.WholeSecond(context.Now)),
+            JobCommand.MarkSucceeded x => MarkSucceeded(decision, x),
             JobCommand.Backfill x => Backfills.Begin(decision, x),
             JobCommand.CancelBackfill => Backfills.Cancel(decision),
             JobCommand.RestartTally => RestartTally(decision),

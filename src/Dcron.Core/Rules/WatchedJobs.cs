@@ -45,6 +45,7 @@ public static class WatchedJobs
             (JobCommand.Delete, _) when present.Crontab!.Nodes.Any(hasDeclared) => WhyNoDelete(present),
             (JobCommand.Run { Overrides.IsEmpty: false }, _) => WhyNoOverrides(present),
             (JobCommand.Backfill or JobCommand.Run { InPlaceOf: not null }, _) => WhyNoRerun(present),
+            (JobCommand.MarkSucceeded, _) => WhyNoMark(present),
             _ => null,
         };
         return why is null ? null : new JobReply.Refused(why);
@@ -63,6 +64,9 @@ public static class WatchedJobs
     public static string? WhyNoRerun(JobDefinition job) => job.IsLocal
         ? $"job '{job.Name}' is planned by its node and cannot rerun a past due time; start a manual run, or add '# dcron: once' above {job.Crontab}"
         : null;
+
+    public static string? WhyNoMark(JobDefinition job) =>
+        job.IsLocal ? $"job '{job.Name}' is a plain crontab line ({job.Crontab}), whose results only its node records; start a manual run instead" : null;
 
     public static string? WhyNoDependents(JobDefinition job) =>
         job.IsLocal ? $"job '{job.Name}' is a plain crontab line ({job.Crontab}); dependent jobs require '# dcron: once' above the line" : null;

@@ -69,7 +69,9 @@ public sealed partial class JobWhy
     private string InWords(string sentence) => sentence.Replace($" To resume it, run 'dcron job resume {Job}'.", "", StringComparison.Ordinal);
 
     private static string NameOf(AccountingEntry entry) =>
-        Enum.TryParse<Outcome>(entry.Outcome, out var outcome) ? OutcomeWords.Name(outcome) : entry.Outcome is "Open" ? "Unfinished" : entry.Outcome;
+        Enum.TryParse<Outcome>(entry.Outcome, out var outcome) ? OutcomeWords.Name(outcome, entry.Reason)
+        : entry.Outcome is "Open" ? "Unfinished" : entry.Outcome;
 
-    private static string KindOf(AccountingEntry entry) => Enum.TryParse<Outcome>(entry.Outcome, out var outcome) ? OutcomeWords.Kind(outcome) : entry.Outcome is "Open" ? "run" : "skip";
+    private static string KindOf(AccountingEntry entry) =>
+        Enum.TryParse<Outcome>(entry.Outcome, out var outcome) ? OutcomeWords.Kind(outcome, entry.Reason) : entry.Outcome is "Open" ? "run" : "skip";
 }

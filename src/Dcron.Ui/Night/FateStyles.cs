@@ -9,6 +9,7 @@ internal static class FateStyles
     public static string Kind(Fate? fate) => fate switch
     {
         Fate.Ran => "ok",
+        Fate.Marked => "marked",
         Fate.Failed => "bad",
         Fate.NeverRan => "warn",
         Fate.Open => "run",
@@ -22,6 +23,7 @@ internal static class FateStyles
     public static string Icon(Fate? fate) => fate switch
     {
         Fate.Ran => Icons.Material.Rounded.Check,
+        Fate.Marked => Icons.Material.Rounded.HowToReg,
         Fate.Failed => Icons.Material.Rounded.Close,
         Fate.NeverRan => Icons.Material.Rounded.Remove,
         Fate.Open => Icons.Material.Rounded.PlayArrow,

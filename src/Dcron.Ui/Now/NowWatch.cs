@@ -117,7 +117,7 @@ internal sealed class NowWatch(IJobProjection jobs, ClusterWatch cluster, IDcron
         do
         {
             var page = await client.FindExecutionsAsync(badly, cursor, FailuresAtOnce, ended);
-            failures.AddRange(page.Items);
+            failures.AddRange(page.Items.Where(run => !StoredReason.IsMark(run.Outcome, run.Reason)));
             // A short page with more behind it has looked far for little: that is not worth the time of the store.
             cursor = page.Items.Length < FailuresAtOnce ? null : page.Next;
         }

@@ -14,6 +14,10 @@ internal static class OutcomeWords
         _ => "skip",
     };
 
+    public static string Kind(Outcome? outcome, string? reason) => StoredReason.IsMark(outcome, reason) ? "marked" : Kind(outcome);
+
+    public static string Name(Outcome? outcome, string? reason) => StoredReason.IsMark(outcome, reason) ? "Marked" : Name(outcome);
+
     public static string Name(Outcome? outcome) => outcome switch
     {
         null => "Running",

@@ -104,6 +104,40 @@ public sealed class JobFormatsSpec(ITestOutputHelper output) : OneNode(output)
         Assert.Equal(JobChange.Created, Assert.IsType<CalendarReply.Accepted>(await put).Change);
     }
 
+    [Fact]
+    public async Task A_mark_is_refused_while_a_member_holds_the_format_back()
+    {
+        var scheduler = await StartAsync("scheduler", "name:old");
+
+        var refused = Assert.IsType<JobReply.Refused>(await await SendMarkAsync(scheduler));
+
+        Assert.Contains("succeeded needs storage format 3. That format is held back by old.", refused.Reason, StringComparison.Ordinal);
+        Assert.Empty((await FindAsync(scheduler, "a"))!.Last);
+        Assert.False(mark.IsAsked);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_mark_is_stored_only_after_the_upgrade_of_the_store(bool isUpgraded)
+    {
+        var scheduler = await StartAsync("scheduler", "setting:formats-3=on");
+
+        var reply = await SendMarkAsync(scheduler);
+        Assert.Empty((await FindAsync(scheduler, "a"))!.Last);
+        if (isUpgraded) mark.Raised.SetResult();
+        else mark.Raised.SetException(new IOException("the disk is full"));
+
+        Assert.Equal(isUpgraded, await reply is JobReply.Accepted);
+        Assert.Equal(isUpgraded ? 1 : 0, (await FindAsync(scheduler, "a"))!.Last.Length);
+    }
+
+    private async Task<Task<JobReply>> SendMarkAsync(IActorRef scheduler)
+    {
+        await PutAsync(scheduler, Job(ConnectorKind.Nats, "subject", "s"));
+        return scheduler.Ask<JobReply>(new JobCommand.MarkSucceeded(ExecutionId.Parse("a.20200101T000000Z"), "s1", "repaired"), Patience);
+    }
+
     private static Task<CalendarReply> PutCalendarAsync(IActorRef scheduler, string start)
     {
         var window = new CalendarWindow(ScheduleParser.Parse(start, null, JobId.Of("c")), TimeSpan.FromHours(1));

@@ -44,6 +44,11 @@ internal static partial class Samples
         ("vj.cooldown", PausedView with { CooldownUntil = Noon }),
         ("cx.secret", new JobCommand.Run(Backup, "m1") { Overrides = Inherited with { SecretInputs = ["DCRON_INPUT_DAY"] } }),
         ("ch.extends", new JobCommand.Pause(Backup, "") { OnlyExtends = true }),
+        ("cms", new JobCommand.MarkSucceeded(Scheduled, "s1", "loaded manually")),
+        ("cms.checked", new JobCommand.MarkSucceeded(Manual, "s1", "loaded manually") { By = "ada", BackfillId = "b1", CheckedThrough = At }),
+        ("pe.marked", new PartitionEvents(
+            [new JobEvent.MarkedSucceeded(Backup, At, Manual, "m1", "ada", "marked as succeeded by ada: x") { BackfillId = "b1", Followers = [Café] }])),
+        ("js.marked", Fresh with { Recent = RecentOutcomes.Of([Outcome.Failed, Outcome.Failed]), ConsecutiveFailures = 0 }),
         ("pls.restored", new SetPause(null, "", "", null) { At = At, ByAdministrator = true }),
         ("nd.restored", new DrainNode("node-1", "", "") { At = At }),
         ("plr.administrator", PauseRules.None.With(new PauseRule(null, "", "", At, null) { ByAdministrator = true })),

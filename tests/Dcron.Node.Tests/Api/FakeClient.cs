@@ -314,6 +314,8 @@ internal sealed partial class FakeClient : IDcronClient
                 return new JobReply.Accepted(JobChange.Updated, known.Revision, []);
             case JobCommand.CancelBackfill:
                 return new JobReply.Refused("no backfill is under way");
+            case JobCommand.MarkSucceeded:
+                return new JobReply.Accepted(JobChange.Updated, known.Revision, []);
             case JobCommand.Run run:
                 var id = new ExecutionId(run.Job, Now, run.Suffix);
                 Executions.TryAdd(id, new ExecutionView(id, Trigger.Manual, known.Revision, []) { Outcome = Outcome.Succeeded });

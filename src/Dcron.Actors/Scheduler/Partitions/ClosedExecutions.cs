@@ -46,7 +46,16 @@ internal sealed class ClosedExecutions
     public void Note(JobState before, JobEvent e)
     {
         if (e is JobEvent.TallyRestarted) Forget(before.Name);
+        if (e is JobEvent.MarkedSucceeded mark) Add(OfMark(mark, before), mark.At);
         if (e is JobEvent.ExecutionEnded end && before.Find(end.Execution) is { } open) Add(WithEnds(before, open, end), end.At);
+    }
+
+    /// <summary>A mark is a rerun whose only attempt was skipped, so no count of successes or durations includes it.</summary>
+    public static OpenExecution OfMark(JobEvent.MarkedSucceeded mark, JobState job)
+    {
+        var result = new AttemptResult(Outcome.Skipped, null, mark.Reason, null, mark.At);
+        var attempt = new OpenAttempt(new AttemptId(mark.Execution, "", 1), default, mark.At, AttemptPhase.Ended, result) { PlannedAt = mark.At };
+        return new OpenExecution(mark.Execution, Trigger.Backfill, job.Revision, [attempt]) { By = mark.By, InPlaceOf = mark.InPlaceOf };
     }
 
     public void Add(OpenExecution ended, DateTimeOffset at)

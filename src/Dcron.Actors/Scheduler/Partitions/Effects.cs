@@ -67,6 +67,15 @@ internal static class Effects
                     Request = inputs is null ? null : new RunRequest(Forced: false, inputs.Masked()),
                 });
                 break;
+            case JobEvent.MarkedSucceeded x:
+                var mark = ClosedExecutions.OfMark(x, job);
+                var only = mark.Attempts[0];
+                partition.Outbox.Add(new AttemptRecord(only.Id, mark.Trigger, mark.Revision, only.Result!, "", 0, job.Definition.History)
+                {
+                    PlannedAt = x.At,
+                    Request = RunRequests.Of(mark),
+                });
+                break;
             // An executor persists only the attempts that it started. Its record of any other is lost if its process ends.
             case JobEvent.AttemptFinished { Result.StartedAt: null } x:
                 var open = job.Find(x.Attempt.Execution)!;
@@ -85,6 +94,7 @@ internal static class Effects
         var owed = e switch
         {
             JobEvent.ExecutionEnded { Followers.IsEmpty: false } or JobEvent.JoinSkipped { Followers.IsEmpty: false } => 1,
+            JobEvent.MarkedSucceeded { Followers.IsEmpty: false } => 1,
             JobEvent.DueTimesSkipped x => x.Told.Length,
             _ => 0,
         };
@@ -101,6 +111,7 @@ internal static class Effects
         JobEvent.Resumed x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
         JobEvent.AttemptFinished x => new Update.AttemptFinished(x.At, x.Attempt, x.Result.Outcome),
         JobEvent.JoinSkipped x => new Update.DueTimesSkipped(x.At, x.Job, x.Due, x.Reason),
+        JobEvent.MarkedSucceeded x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
         JobEvent.BackfillBegan x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
         JobEvent.BackfillCancelled x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),
         JobEvent.TallyRestarted x => new Update.JobChanged(x.At, x.Job, 0, JobChange.Updated),

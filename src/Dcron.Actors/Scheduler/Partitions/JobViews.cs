@@ -42,8 +42,11 @@ internal static class JobViews
         [.. job.Open.Select(o => Shorten(Of(job, o, partition, now)))];
 
     /// <summary>An execution of which every attempt has its result.</summary>
-    public static ExecutionView OfEnded(OpenExecution ended) =>
-        Shorten(Of(ended, a => new AttemptView(a.Id, AttemptState.Ended, a.StartAt, a.Result!.StartedAt, a.Result) { PlannedAt = a.PlannedAt }));
+    public static ExecutionView OfEnded(OpenExecution ended)
+    {
+        var view = Of(ended, a => new AttemptView(a.Id, AttemptState.Ended, a.StartAt, a.Result!.StartedAt, a.Result) { PlannedAt = a.PlannedAt });
+        return Shorten(view with { Request = RunRequests.Of(ended) ?? RunRequest.None });
+    }
 
     public static ExecutionView Of(JobState job, OpenExecution open, Partition partition, DateTimeOffset now) =>
         Of(open, attempt => Of(job, open, attempt, partition, now));

@@ -55,6 +55,7 @@ internal static class ClientRows
         Row(Operators, (c, run) => c.SendAsync(new JobCommand.Run(run.Job, "m1"), None), IsFound),
         Row(Operators, (c, run) => c.SendAsync(new JobCommand.Backfill(run.Job, "b1", Revision: 0, run.Due, run.Due, [run.Due], 1), None), IsFound),
         Row(Operators, (c, run) => c.SendAsync(new JobCommand.CancelBackfill(run.Job), None), IsFound),
+        Row(Operators, (c, run) => c.SendAsync(new JobCommand.MarkSucceeded(run with { Due = run.Due.AddYears(1) }, "s1", "repaired"), None), IsFound),
         Row(Operators, c => c.SendAsync(new JobCommand.Kill(ExecutionId.Parse("none.20261124T070000Z"), ""), None)),
         Row(Operators, c => c.PauseJobsAsync(new SetPause(Web, "", "", null), None)),
         Row(Operators, c => c.LiftPauseAsync(PauseRule.IdOf(Web), None)),

@@ -131,6 +131,7 @@ internal static class RouteRows
         new(Operators, "POST /api/jobs/{name}/run"),
         new(Operators, "POST /api/night:rerun", """{"dueTimes": ["none.20261124T070000Z"]}"""),
         new(Operators, "POST /api/executions/{id}/kill"),
+        new(Operators, "POST /api/executions/{id}/mark-succeeded", """{"reason": "repaired"}"""),
         new(Operators, "POST /api/jobs/{name}/pause"),
         new(Operators, "POST /api/jobs/{name}/resume"),
         new(Operators, "POST /api/jobs/{name}/backfill", """{"from": "2025-01-01T00:00:00Z", "to": "2025-01-02T00:00:00Z"}"""),

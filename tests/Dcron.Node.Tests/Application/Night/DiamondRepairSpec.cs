@@ -52,6 +52,42 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
     }
 
     [Fact]
+    public async Task One_branch_is_marked_from_its_execution_and_the_other_from_the_report()
+    {
+        var due = (await BreakAsync("fx", times: 1))[0];
+        await using var page = await ui.OpenAsync($"executions/fx-rates.{due}", width: 390, node: ui.Cluster.Nodes[1]);
+        var (mark, confirm) = (page.Named(AriaRole.Button, "Mark as succeeded"), page.Named(AriaRole.Button, "Mark and continue"));
+
+        await Expect(mark).ToBeInViewportAsync();
+        await mark.ClickAsync();
+        await Expect(confirm).ToBeDisabledAsync();
+        await page.Page.GetByLabel("Reason").FillAsync("entered <b>CHF</b> manually");
+        await page.UntilSaysAsync("1 other run still needs a repair");
+        await page.AssertEveryLookAsync("mark-dialog");
+        await confirm.ClickAsync();
+
+        await page.UntilSaysAsync("This run was marked as succeeded.");
+        await Expect(page.Page.Locator(".chain-step")).ToContainTextAsync(["extract succeeded", "orders failed", "rates marked as", "load did not run"]);
+        await page.AssertEveryLookAsync("execution-marked");
+
+        await page.MoveAsync("night?when=1h&label=team%3Dfx", "1 problem needs attention");
+        await mark.ClickAsync();
+        await page.Page.GetByLabel("Reason").FillAsync("no orders today");
+        await confirm.ClickAsync();
+
+        await page.UntilSaysAsync("Nothing needs attention");
+        await Expect(page.Page.Locator(".cause h2")).ToContainTextAsync(["no orders today", "entered <b>CHF</b> manually"]);
+        await UntilReportedAsync("4 scheduled, 2 succeeded, 0 failed, 0 did not run, 2 marked as succeeded");
+        await page.AssertEveryLookAsync("night-marked");
+        Assert.Equal(["load"], (await File.ReadAllLinesAsync(Ledger)).Select(line => line.Split(' ')[1]));
+
+        await page.MoveAsync($"executions/fx-rates.{due}", "This run was marked as succeeded.");
+        await page.Page.Locator(".repaired a").ClickAsync();
+        await Expect(page.Page.Locator(".badge.marked").First).ToHaveTextAsync("Marked");
+        await page.AssertEveryLookAsync("execution-mark");
+    }
+
+    [Fact]
     public async Task Several_due_times_run_through_the_workflow_in_order_after_the_page_is_closed()
     {
         var dueTimes = await BreakAsync("stock", times: 3);

@@ -1,0 +1,26 @@
+using Akka.Actor;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Actors.Upgrades;
+using Dcron.Core.Jobs;
+using Dcron.Core.Nodes;
+
+namespace Dcron.Actors.Scheduler;
+
+// Release 0.2.0 cannot read the event of a mark, so the store gets format 3 before a partition gets the command.
+internal sealed partial class SchedulerActor
+{
+    private void AwaitFormat(JobCommand.MarkSucceeded mark, FormatGate gate)
+    {
+        var asked = new Asked(mark, Sender);
+        _ = gate.PassAsync(StoreFormat.V3).PipeTo(Self, success: passed =>
+            new MarkAtGate(asked, passed ? null : FormatGate.ExplainMarkRefusal(gate.HoldersOf(StoreFormat.V3))));
+    }
+
+    private void Mark(MarkAtGate mark)
+    {
+        if (mark.Refusal is { } refusal) mark.Asked.Asker.Tell(new JobReply.Refused(refusal));
+        else Route(mark.Asked.Command.Job, mark.Asked);
+    }
+
+    private sealed record MarkAtGate(Asked Asked, string? Refusal) : INoSerializationVerificationNeeded;
+}

@@ -1,0 +1,59 @@
+using Dcron.Application.Access;
+using Dcron.Application.Errors;
+using Dcron.Core.Definitions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Night;
+using Dcron.Core.Primitives;
+using Dcron.Core.Rules;
+
+namespace Dcron.Application.Night;
+
+/// <param name="Execution">Records the mark in the history.</param>
+/// <param name="IsNew">False: the due time was already marked, and keeps its first reason.</param>
+public sealed record Mark(ExecutionId DueTime, ExecutionId Execution, bool IsNew);
+
+/// <summary>Marks a due time that was repaired outside Dcron as succeeded. It checks the present state of the due time first.</summary>
+public sealed class MarkService(GuardedClient client, TimeProvider clock)
+{
+    /// <param name="id">Any execution of the due time, or the ID that a skipped one would have had.</param>
+    /// <returns>Null: there is no such job, execution or due time.</returns>
+    /// <exception cref="RefusalException">With the cause.</exception>
+    public async Task<Mark?> MarkAsync(ExecutionId id, OperatorNote note, CancellationToken cancel)
+    {
+        Problem[] missing = string.IsNullOrWhiteSpace(note.Reason) ? [new Problem("reason", "is required", "loaded the file manually")] : [];
+        RefusalException.ThrowIfAny([.. missing, .. note.Problems(clock.GetUtcNow())]);
+        if (await client.FindToChangeAsync(id.Job, "job.mark-succeeded", cancel) is not { } job) return null;
+        if (WatchedJobs.WhyNoMark(job.Definition) is { } local) throw Refusal(local);
+
+        var place = (await client.FindExecutionAsync(id, cancel))?.InPlaceOf ?? id;
+        if (place.Due > clock.GetUtcNow()) throw Refusal($"{id} cannot be marked as succeeded because it is not due yet");
+        if (await new WorkflowReader(client, clock).FateAsync(job, place, cancel) is not { } due) return null;
+        if (due is { Fate: Fate.Marked, Entry.Execution: { } earlier }) return new Mark(due.Place, earlier, IsNew: false);
+        if (!due.CanBeMarked) throw Refusal($"{id} cannot be marked as succeeded because {WhyNot(due)}");
+
+        var failed = due.Entry.Execution ?? due.Place;
+        var run = due.IsRerun ? await client.FindExecutionAsync(failed, cancel) : null;
+        var mark = new JobCommand.MarkSucceeded(due.Place, $"s{StableHash.Of(failed.ToString()):x16}", note.Reason.Trim())
+        {
+            By = note.By,
+            BackfillId = run is { Trigger: Trigger.Backfill, InPlaceOf: null } ? failed.Suffix : "",
+            CheckedThrough = job.Last.Max(last => (DateTimeOffset?)last.At),
+        };
+        return await client.SendAsync(mark, cancel) switch
+        {
+            JobReply.Accepted accepted => new Mark(due.Place, due.Place with { Suffix = mark.Suffix }, accepted.Change != JobChange.None),
+            JobReply.NotFound => null,
+            var reply => throw RefusalException.Of(reply),
+        };
+    }
+
+    private static string WhyNot(DueFate due) => due.Fate switch
+    {
+        Fate.Ran => due.IsRerun ? $"its rerun {due.Entry.Execution} already succeeded" : "it already succeeded",
+        Fate.Open => $"{(due.IsRerun ? "its rerun" : "it")} is still running or queued; wait for it to finish, or kill it",
+        Fate.Unknown => "the history has no result for it",
+        _ => "the job is paused and may still run it; resume the job first",
+    };
+
+    private static RefusalException Refusal(string reason) => RefusalException.Of(new JobReply.Refused(reason));
+}

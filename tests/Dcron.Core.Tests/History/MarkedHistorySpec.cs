@@ -1,0 +1,59 @@
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.History;
+using Dcron.Core.Jobs;
+using Dcron.Core.Night;
+using Dcron.Core.Primitives;
+using Dcron.Core.Tests.Rules;
+
+namespace Dcron.Core.Tests.History;
+
+/// <summary>What the history says of a due time that was marked as succeeded ten minutes after it was due.</summary>
+public sealed class MarkedHistorySpec
+{
+    private static readonly DateTimeOffset Due = Story.Noon;
+    private static readonly DateTimeOffset Now = Due.AddMinutes(50);
+    private static readonly JobView Job = new(Story.Definition("0 * * * *"), 1, Due.AddDays(-1), Due.AddDays(-1), null, Now, [], [], []);
+
+    [Theory]
+    [InlineData(Outcome.Failed, 0, 1, Fate.Marked)]
+    [InlineData(Outcome.Skipped, 0, 0, Fate.Marked)]
+    [InlineData(Outcome.Failed, 0, 20, Fate.Marked)]
+    [InlineData(Outcome.Skipped, 20, 20, Fate.Marked)]
+    [InlineData(Outcome.Failed, 20, 21, Fate.Failed)]
+    [InlineData(Outcome.Succeeded, 20, 21, Fate.Ran)]
+    public void Only_a_rerun_that_began_after_the_mark_overrides_it(Outcome outcome, int planned, int finished, Fate fate)
+    {
+        var entries = Accounting.Of(Job, new RecordedRange([Run("r1", "", outcome, planned, finished), Mark("")], []), Due.AddSeconds(-1), Due, Now);
+        var manual = DueFate.OfRun(Job, "m1", [ExecutionViews.Of(Run("r1", "m1", outcome, planned, finished)), ExecutionViews.Of(Mark("m1"))], Now);
+
+        Assert.Equal((fate, fate), (Assert.Single(DueFate.Of(Job, entries, Now)).Fate, manual!.Fate));
+    }
+
+    [Fact]
+    public void A_backfill_does_not_run_it()
+    {
+        var plan = BackfillPlan.Of(Job, new RecordedRange([Run("", null, Outcome.Skipped, 0, 0), Mark("")], []), Due, Due, Now);
+
+        Assert.Equal((0, 1), (plan.Missing.Length, plan.Executed));
+    }
+
+    [Fact]
+    public void The_reason_is_shown_as_it_was_typed_and_a_failure_cannot_pass_for_a_mark()
+    {
+        var reason = StoredReason.Mark("", "overlap: 'a' was still open");
+
+        Assert.Equal("marked as succeeded: overlap: 'a' was still open", StoredReason.Display(reason));
+        Assert.False(StoredReason.IsMark(Outcome.Failed, reason));
+    }
+
+    private static RecordedExecution Mark(string place) => Run("s1", place, Outcome.Skipped, 10, 10, StoredReason.Mark("ada", "loaded manually"));
+
+    private static RecordedExecution Run(string suffix, string? place, Outcome outcome, int planned, int finished, string reason = "")
+    {
+        var id = new ExecutionId(Job.Definition.Name, Due, suffix);
+        var result = new AttemptResult(outcome, null, reason, outcome == Outcome.Skipped ? null : Due.AddMinutes(planned), Due.AddMinutes(finished));
+        var record = new AttemptRecord(new AttemptId(id, "", 1), place is null ? Trigger.Schedule : Trigger.Backfill, 1, result, "", 0, HistoryPolicy.Default);
+        return new RecordedExecution(id, [record with { PlannedAt = Due.AddMinutes(planned), Request = RunRequest.None with { InPlaceOf = place } }]);
+    }
+}

@@ -1,0 +1,176 @@
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Core.Tests.Rules;
+
+/// <summary>Marking a due time as succeeded.</summary>
+public sealed class MarksSpec
+{
+    private readonly Chain chain = Chain.OfFour();
+    private int marks;
+
+    [Theory]
+    [InlineData(Outcome.Failed)]
+    [InlineData(Outcome.TimedOut)]
+    [InlineData(Outcome.Lost)]
+    [InlineData(Outcome.Cancelled)]
+    [InlineData(Outcome.Skipped)]
+    public void Dependent_jobs_continue_and_no_command_starts(Outcome outcome)
+    {
+        chain.At(60).Ends("extract", outcome);
+        var before = chain.Find("extract");
+
+        Assert.Equal(JobChange.Updated, Change(Mark("extract", 60)));
+        chain.Ends("transform");
+        chain.Ends("load");
+
+        var after = chain.Find("extract");
+        Assert.Equal(chain.Id("report", 60), Assert.Single(chain.Find("report").Open).Id);
+        Assert.Empty(after.Open);
+        Assert.Equal((before.Counters, before.Recent, 0), (after.Counters, after.Recent, after.ConsecutiveFailures));
+        Assert.Equal("marked as succeeded by ada: loaded manually", after.Last[0].Reason);
+        Assert.Equal(before.Last[0], after.Last[1]);
+    }
+
+    [Fact]
+    public void A_join_waits_for_every_failed_branch()
+    {
+        chain.PutAfter("rates", "extract");
+        chain.PutAfter("join", "transform", "rates");
+        chain.At(60).Ends("extract");
+        chain.Ends("transform", Outcome.Failed);
+        chain.Ends("rates", Outcome.Failed);
+
+        Mark("rates", 60);
+        Assert.Empty(chain.Find("join").Open);
+        Mark("transform", 60);
+
+        Assert.Single(chain.FatesOf("join", 60), "runs");
+    }
+
+    [Fact]
+    public void A_marked_step_does_not_run_when_its_upstream_job_is_repaired_later()
+    {
+        chain.At(60).Ends("extract", Outcome.Failed);
+
+        Mark("transform", 60);
+        chain.RunAgain(chain.Id("extract", 60));
+        chain.Ends("extract");
+
+        Assert.DoesNotContain("runs", chain.FatesOf("transform", 60));
+        Assert.Single(chain.FatesOf("load", 60), "runs");
+    }
+
+    [Fact]
+    public void A_paused_job_stays_paused_and_a_paused_dependent_job_waits()
+    {
+        chain.At(60).Ends("extract", Outcome.Failed);
+        foreach (var job in new[] { "extract", "transform" }) chain.Ask(new JobCommand.Pause(JobId.Of(job), "broken"));
+
+        Assert.Equal(JobChange.Updated, Change(Mark("extract", 60)));
+        Assert.Empty(chain.Find("transform").Open);
+        chain.Ask(new JobCommand.Resume(JobId.Of("transform")));
+
+        Assert.NotNull(chain.Find("extract").Pause);
+        Assert.Single(chain.Find("transform").Open);
+    }
+
+    [Fact]
+    public void Dependent_jobs_get_the_inputs_of_a_marked_manual_run()
+    {
+        var day = new JobInput("day", InputKind.Text) { Default = "today" };
+        foreach (var job in new[] { "extract", "load" }) chain.Ask(new JobCommand.Put(chain.Find(job).Definition with { Inputs = [day] }));
+        var given = RunOverrides.None with { Environment = RunOverrides.None.Environment.Add(day.Variable, "monday") };
+        chain.Ask(new JobCommand.Run(JobId.Of("extract"), "m1") { Overrides = given });
+        chain.Ends("extract", Outcome.Failed);
+
+        Mark("extract", 0, "m1");
+        chain.Ends("transform");
+
+        Assert.Equal("monday", Assert.Single(chain.Find("load").Open).Overrides!.Environment[day.Variable]);
+    }
+
+    [Fact]
+    public void The_run_of_a_backfill_continues_under_its_own_suffix()
+    {
+        var due = chain.Id("extract", -60);
+        chain.Ask(new JobCommand.Backfill(due.Job, "b1", 1, due.Due, due.Due, [due.Due], 1));
+        chain.Ends("extract", Outcome.Failed);
+
+        chain.Ask(Command("extract", -60) with { BackfillId = "b1" });
+
+        Assert.Equal(chain.Id("transform", -60, "b1"), Assert.Single(chain.Find("transform").Open).Id);
+    }
+
+    [Fact]
+    public void A_repeated_request_changes_nothing()
+    {
+        chain.At(60).Ends("extract", Outcome.Failed);
+        var mark = Command("extract", 60);
+        chain.Ask(mark);
+        var events = chain.Events.Count;
+
+        Assert.Equal(JobChange.None, Change(chain.Ask(mark)));
+        Assert.Equal(events, chain.Events.Count);
+    }
+
+    [Fact]
+    public void Refuses_what_is_running_is_not_due_or_has_ended_since_the_client_checked()
+    {
+        chain.At(60);
+        Assert.Contains("still running or queued", Refusal(Mark("extract", 60)));
+        Assert.Contains("not due yet", Refusal(Mark("extract", 120)));
+
+        chain.Ends("extract", Outcome.Failed);
+        var outdated = Command("extract", 60);
+        chain.At(61).RunAgain(chain.Id("extract", 60));
+        Assert.Contains("still running or queued", Refusal(chain.Ask(outdated)));
+        chain.Ends("extract");
+
+        Assert.Contains("has just finished", Refusal(chain.Ask(outdated)));
+        Assert.Empty(chain.Events.OfType<JobEvent.MarkedSucceeded>());
+    }
+
+    [Fact]
+    public void Refuses_an_execution_that_is_waiting_to_retry()
+    {
+        var job = chain.Find("extract").Definition;
+        chain.Ask(new JobCommand.Put(job with { Retry = job.Retry with { Attempts = 2 } }));
+        chain.At(60).Ends("extract", Outcome.Failed);
+
+        Assert.Contains("still running or queued", Refusal(Mark("extract", 60)));
+    }
+
+    [Theory]
+    [InlineData(120, true)]
+    [InlineData(60, false)]
+    public void The_alert_resolves_unless_a_later_due_time_has_failed_too(int marked, bool resolves)
+    {
+        chain.At(60).Ends("extract", Outcome.Failed);
+        chain.At(120).Ends("extract", Outcome.Failed);
+        var firing = Assert.Single(Judge(null).Watches);
+
+        chain.At(130);
+        Mark("extract", marked);
+
+        Assert.Equal(resolves, Judge(firing).Alerts.Any(alert => alert.Kind == AlertKind.Recovered));
+    }
+
+    private AlertEntry Judge(Watch? known)
+    {
+        var job = chain.Find("extract");
+        return JobIncidents.Judge(new JobAlertFacts(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last), known, Story.Noon, chain.Now);
+    }
+
+    private JobReply Mark(string job, int due, string suffix = "") => chain.Ask(Command(job, due, suffix));
+
+    private JobCommand.MarkSucceeded Command(string job, int due, string suffix = "") =>
+        new(chain.Id(job, due, suffix), $"s{++marks}", "loaded manually") { By = "ada", CheckedThrough = chain.Now };
+
+    private static JobChange Change(JobReply reply) => Assert.IsType<JobReply.Accepted>(reply).Change;
+
+    private static string Refusal(JobReply reply) => Assert.IsType<JobReply.Refused>(reply).Reason;
+}
