@@ -52,6 +52,7 @@ internal sealed class CrontabImportVerb
         var (terminal, isDry, prunes) = (session.Terminal, parsed.GetValue(dryRun), parsed.GetValue(prune));
         var crontabs = Read(parsed, terminal);
         var importer = new Lazy<CrontabImporter>(() => new CrontabImporter(session.Api, crontabs, parsed.GetValue(adopt)));
+        if ((!isDry || prunes) && crontabs.Lines.Any(line => line.Parsed.FormerName is not null)) await importer.Value.KeepFormerNamesAsync(cancel);
         if (isDry) ImportReport.PrintPlan(session, crontabs, prunes ? await importer.Value.FindOrphansAsync(cancel) : null);
         crontabs.NoteWarnings();
         if (!parsed.GetValue(keepGoing)) crontabs.ThrowIfBad();

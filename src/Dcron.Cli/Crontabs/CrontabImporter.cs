@@ -29,6 +29,16 @@ internal sealed class CrontabImporter(DcronApiClient api, CrontabSet crontabs, b
     /// <summary>Imported jobs that this import cannot prune, with their own source if they have one.</summary>
     public IReadOnlyDictionary<JobId, string?> NotOwned => notOwned;
 
+    /// <summary>Lets each line that release 0.2.0 imported under another name update that job.</summary>
+    public async Task KeepFormerNamesAsync(CancellationToken cancel)
+    {
+        var existing = new HashSet<JobId>();
+        foreach (var some in crontabs.Lines.Select(line => line.Parsed.FormerName).OfType<JobId>().Chunk(ApiConnection.Parallelism))
+            foreach (var (name, job) in some.Zip(await Task.WhenAll(some.Select(name => FindAsync(name, cancel)))))
+                if (job is not null) existing.Add(name);
+        if (existing.Count > 0) crontabs.KeepNames(existing);
+    }
+
     /// <summary>Finds the jobs that these crontabs created and no longer have a line for.</summary>
     /// <exception cref="Failure">The caller sees masked values.</exception>
     public async Task<List<JobId>> FindOrphansAsync(CancellationToken cancel)

@@ -13,6 +13,7 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
 
     private readonly List<CrontabFile> files = [];
     private readonly List<CrontabSource> sources = [];
+    private readonly List<(string Name, string? Source, string Text, CrontabOptions Options)> inputs = [];
     private readonly List<(string File, string Reason)> skipped = [];
     private readonly List<string> unreadable = [];
     private readonly Dictionary<JobId, ImportLine> byName = [];
@@ -60,6 +61,14 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
             if (isDirectory) ReadDirectory(path, source);
             else ReadFile(path, source, how, () => InputFile.ReadText(path, terminal));
         }
+    }
+
+    /// <summary>Parses everything again, so that the lines of these existing jobs get their former names.</summary>
+    public void KeepNames(IReadOnlySet<JobId> existing)
+    {
+        files.Clear();
+        byName.Clear();
+        foreach (var (name, source, text, options) in inputs) Parse(name, source, text, options with { Exists = existing.Contains });
     }
 
     /// <exception cref="Failure">There are bad lines or unreadable files; each is listed.</exception>
@@ -140,7 +149,13 @@ internal sealed class CrontabSet(CrontabOptions how, ImmutableSortedDictionary<s
             return;
         }
 
-        var file = new CrontabFile(InputFile.NameOf(path), source?.Label);
+        inputs.Add((InputFile.NameOf(path), source?.Label, text, options));
+        Parse(InputFile.NameOf(path), source?.Label, text, options);
+    }
+
+    private void Parse(string name, string? source, string text, CrontabOptions options)
+    {
+        var file = new CrontabFile(name, source);
         file.Read(text, options, tags, byName, line => HasSeveral ? $"{file.Name}, line {line}" : $"line {line}");
         files.Add(file);
     }

@@ -9,7 +9,11 @@ namespace Dcron.Core.Crontabs;
 /// <param name="TimeZone">IANA zone of lines that no CRON_TZ or TZ precedes; null: UTC.</param>
 /// <param name="User">The account that the lines of a user crontab run as; null: the node's own.</param>
 /// <param name="MachineZone">That of the cron which has the file, where neither the file nor <paramref name="TimeZone"/> says another. Dcron's own exports are in UTC.</param>
-public sealed record CrontabOptions(bool? System = null, string Prefix = "", string? TimeZone = null, string? User = null, string? MachineZone = null);
+public sealed record CrontabOptions(bool? System = null, string Prefix = "", string? TimeZone = null, string? User = null, string? MachineZone = null)
+{
+    /// <summary>Whether a job exists. A line keeps its <see cref="CrontabJob.FormerName"/> if it does. Null: none exists.</summary>
+    public Func<JobId, bool>? Exists { get; init; }
+}
 
 /// <summary>What a crontab holds. Every line that is neither blank nor a comment became a job, set something for later ones, or has a note.</summary>
 /// <param name="Format">As it was read.</param>
@@ -31,6 +35,9 @@ public enum CrontabFormat
 /// <summary>A job, and the number of the line that made it.</summary>
 public sealed record CrontabJob(int Line, JobDefinition Definition)
 {
+    /// <summary>The name that release 0.2.0 gave the line, if that is not its name now. Look it up, or the line may be imported twice.</summary>
+    public JobId? FormerName { get; init; }
+
     public CrontabFlags Flags { get; init; }
 
     /// <summary>The file or an option specifies the time zone. False: the definition has the default zone.</summary>

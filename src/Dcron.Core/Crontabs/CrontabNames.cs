@@ -2,7 +2,8 @@ namespace Dcron.Core.Crontabs;
 
 /// <summary>
 /// Names for jobs that come from lines without one. The same line has the same name in every file, wherever it stands and whatever the
-/// variables above it say, so that importing an edited file again updates its jobs. These names must never change.
+/// variables above it say, so that importing an edited file again updates its jobs. These names must never change: where a better one
+/// was introduced, an existing job keeps the earlier one.
 /// </summary>
 internal static class CrontabNames
 {
@@ -14,10 +15,14 @@ internal static class CrontabNames
     private static readonly HashSet<string> ShellWords =
         ["if", "while", "cd", "test", "[", "[[", "command", "export", "set", "ulimit", "umask", "sleep", "true", ":"];
 
-    public static string Derive(string prefix, string schedule, string user, string command)
+    private static readonly HashSet<string> Shells = ["sh", "bash", "dash", "zsh", "ksh"];
+
+    /// <returns>The name, and the one that release 0.2.0 gave. That release named <c>bash -c 'rake db:clean'</c> after the shell.</returns>
+    public static (string Name, string Former) Derive(string prefix, string schedule, string user, string command)
     {
         var hash = StableHash.Of($"{schedule.ToLowerInvariant()}\n{user}\n{command.Trim()}") >> 32;
-        return $"{prefix}{Slug(command)}-{hash:x8}";
+        var slug = Slug(command);
+        return ($"{prefix}{(Shells.Contains(slug) ? WatchedSlugs.OfCommand(command) : slug)}-{hash:x8}", $"{prefix}{slug}-{hash:x8}");
     }
 
     /// <summary>The name of the first program of a command, as part of a job's name.</summary>

@@ -132,9 +132,8 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
         }
 
         var user = entry.User ?? options.User;
-        var name = pinned ?? NameOf(entry);
-        if (pinned is null) name = Unused(name);
-        else if (names.Contains(pinned))
+        var (name, former) = pinned is null ? UnusedNameOf(entry) : (pinned, pinned);
+        if (pinned is not null && names.Contains(pinned))
         {
             note(CrontabSeverity.Error, $"the name {pinned} is already used by an earlier line");
             return;
@@ -144,13 +143,21 @@ internal sealed partial class CrontabReading(CrontabOptions options, CrontabForm
         definition = directives.ApplyTo(definition, entry.Flags);
         if (documents.FirstProblem(definition) is { } problem)
             note(CrontabSeverity.Warning, $"the API rejects this job, so it cannot be edited or restored; later lines may have the same problem: {problem}");
-        names.Add(name);
+        names.UnionWith([name, former]);
         var hasZone = written || (variables.TimeZone ?? options.TimeZone) is not null;
-        jobs.Add(new CrontabJob(number, definition) { Flags = entry.Flags, HasTimeZone = hasZone });
+        JobId? formerName = former == name ? null : JobId.Of(former);
+        jobs.Add(new CrontabJob(number, definition) { Flags = entry.Flags, HasTimeZone = hasZone, FormerName = formerName });
+    }
+
+    private (string Name, string Former) UnusedNameOf(CrontabEntry entry)
+    {
+        var (name, former) = NameOf(entry);
+        var unused = Unused(former);
+        return name == former || options.Exists?.Invoke(JobId.Of(unused)) == true ? (unused, unused) : (Unused(name + unused[former.Length..]), unused);
     }
 
     // Names must never change. Release 0.2.0 knew no flags: it took them for part of the command, and so too a user name before them.
-    private string NameOf(CrontabEntry entry)
+    private (string Name, string Former) NameOf(CrontabEntry entry)
     {
         var wasOneCommand = entry.Flags != CrontabFlags.None || (isSystemByFlags && !CrontabFormats.BeginsWithAccount(entry.AfterSchedule));
         return entry.User is { } user && !wasOneCommand

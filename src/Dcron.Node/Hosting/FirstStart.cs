@@ -54,7 +54,11 @@ internal sealed class FirstStart(NodeConfig config, [FromKeyedServices(Unguarded
             return;
         }
 
-        var crontab = CrontabReader.Read(FileText.Decode(await File.ReadAllBytesAsync(file, cancel)), new CrontabOptions());
+        var (text, existing) = (FileText.Decode(await File.ReadAllBytesAsync(file, cancel)), new HashSet<JobId>());
+        // Release 0.2.0 may have begun this load, under other names.
+        foreach (var name in CrontabReader.Read(text, new CrontabOptions()).Jobs.Select(job => job.FormerName).OfType<JobId>())
+            if (await WhenSchedulerAnswersAsync(() => client.FindJobAsync(name, cancel), cancel) is not null) existing.Add(name);
+        var crontab = CrontabReader.Read(text, new CrontabOptions { Exists = existing.Contains });
         await File.WriteAllTextAsync(unfinished, $"Jobs of {file} are being loaded.\n", cancel);
         if (crontab.Format == CrontabFormat.System) log.LogInformation("{File} is a system crontab: each command runs as the user specified on its line", file);
         foreach (var note in crontab.Notes) log.LogWarning("{File}, {Note}", file, note.ToString());

@@ -66,7 +66,7 @@ public sealed partial class CrontabImport
         try
         {
             var letters = prefix.ToLowerInvariant().Where(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
-            var options = new CrontabOptions(system, new string([.. letters]));
+            var options = new CrontabOptions(system, new string([.. letters])) { Exists = name => Projection.Current.Find(name) is not null };
             var given = zone.Trim() is "" ? null : zone.Trim();
             // The viewer's zone is only a default for new jobs. It must not move existing ones.
             read = CrontabReader.Read(text, isZoneTyped ? options with { TimeZone = given } : options with { MachineZone = given });

@@ -1,4 +1,5 @@
 using Dcron.Core.Crontabs;
+using Dcron.Core.Primitives;
 
 namespace Dcron.Core.Tests.Schedules;
 
@@ -17,6 +18,20 @@ public sealed class CrontabNamesSpec
     [InlineData("@daily [ -d / ]", "job-01efd6ce")]
     [InlineData("@daily ünïcode", "n-code-785c7c72")]
     public void A_name_comes_from_the_line_alone(string line, string name) => Assert.Equal(name, Names(line).Single());
+
+    [Theory]
+    [InlineData("/bin/bash -l -c 'cd /app && RAILS_ENV=production bundle exec rake db:clean --silent'", "rake-db-clean", "bash")]
+    [InlineData("/bin/bash -l -c 'cd /app && bundle exec bin/rails runner -e production Report.send'", "rails-runner", "bash")]
+    [InlineData("sh /opt/backup.sh", "backup-sh", "sh")]
+    public void A_shell_is_named_after_what_it_runs_unless_its_job_exists_under_the_former_name(string command, string slug, string formerSlug)
+    {
+        // The hash is that of release 0.2.0.
+        var (twice, hash) = ($"@daily {command}\n@daily {command}\n", $"{StableHash.Of($"@daily\n\n{command}") >> 32:x8}");
+
+        Assert.Equal([$"{slug}-{hash}", $"{slug}-{hash}-2"], Names(twice));
+        Assert.Equal([$"{formerSlug}-{hash}", $"{formerSlug}-{hash}-2"], Names(twice, new CrontabOptions { Exists = _ => true }));
+        Assert.Equal([$"{formerSlug}-{hash}", $"{slug}-{hash}-2"], Names(twice, new CrontabOptions { Exists = job => job.Value == $"{formerSlug}-{hash}" }));
+    }
 
     [Fact]
     public void Importing_twice_names_the_same_jobs() => Assert.Equal(Names(Lines), Names(Lines));

@@ -41,6 +41,22 @@ public sealed class CrontabReimportSpec(AskingCluster cluster) : IDisposable
     }
 
     [Fact]
+    public async Task A_job_that_an_earlier_release_named_after_its_shell_is_neither_doubled_nor_pruned()
+    {
+        var (old, added) = ($"0 0 29 2 * /bin/bash -l -c 'rake db:clean' {word} old\n", $"0 0 29 2 * /bin/bash -l -c 'rake mail:send' {word} new\n");
+        var former = Dcron.Core.Crontabs.CrontabReader.Read(old, new()).Jobs[0].FormerName!.Value.Value;
+        Write($"# dcron: name={former}\n{old}");
+        await DoAsync(PathOf());
+        Write(old + added);
+
+        Assert.DoesNotContain("would delete", (await DoAsync($"{PathOf()} --prune --dry-run")).Out);
+        Assert.Equal("1 created, 0 updated, 1 unchanged, 0 deleted\n", (await DoAsync($"{PathOf()} --prune --yes")).Out);
+
+        Assert.StartsWith("bash-", await NameAsync("old"));
+        Assert.StartsWith("rake-mail-send-", await NameAsync("new"));
+    }
+
+    [Fact]
     public async Task Edits_and_the_pause_survive_an_import_from_the_command_line_and_the_web_UI()
     {
         Write("GONE=1\n" + Named("first"));

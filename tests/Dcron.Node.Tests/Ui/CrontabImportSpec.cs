@@ -6,6 +6,22 @@ namespace Dcron.Node.Tests.Ui;
 public sealed class CrontabImportSpec(UiCluster ui)
 {
     [Fact]
+    public async Task A_line_updates_the_job_that_an_earlier_release_named_after_its_shell()
+    {
+        const string Line = "0 3 29 2 * /bin/bash -l -c 'rake db:clean'";
+        var (node, former) = (ui.Cluster.Nodes[0], Dcron.Core.Crontabs.CrontabReader.Read(Line, new()).Jobs[0].FormerName!.Value.Value);
+        await node.PutJobAsync(former, new { schedule = "0 3 29 2 *", work = new { kind = "shell", command = "date" } });
+        await using var page = await ui.OpenAsync($"jobs/{former}");
+        await page.UntilSaysAsync("0 3 29 2 *");
+        await page.GoAsync("import");
+
+        await page.Named(AriaRole.Textbox, "Crontab (output of crontab -l)").FillAsync(Line);
+
+        await page.UntilSaysAsync("Updates the existing job");
+        (await node.Http.DeleteAsync($"/api/jobs/{former}")).EnsureSuccessStatusCode();
+    }
+
+    [Fact]
     public async Task The_time_zone_of_the_viewer_does_not_move_an_existing_job()
     {
         var node = ui.Cluster.Nodes[0];
