@@ -14,7 +14,8 @@ public sealed record QueuedRerun(ExecutionId Place, ExecutionId Execution, Func<
 
 /// <summary>
 /// Starts the reruns of a workflow one due time after another, oldest first. It belongs to this node, so it outlives the page or request and a
-/// scheduler failover, but not the process. A rerun that is dropped is logged, and its due time stays failed in the report.
+/// scheduler failover, but not the process. Reruns are logged when they are queued and when they are dropped. A dropped due time stays
+/// failed in the report, which offers it again.
 /// </summary>
 /// <param name="allJobs">A workflow must also wait for steps that the caller cannot see.</param>
 public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjection allJobs, TimeProvider clock, ILogger<RepairQueue> log) : IDisposable
@@ -69,6 +70,7 @@ public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjectio
             throw;
         }
 
+        LogQueued(results);
         lock (gate)
         {
             if (queued.Count > 0 && !isRunning) (isRunning, _) = (true, Task.Run(RunAsync, CancellationToken.None));
@@ -120,7 +122,8 @@ public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjectio
     private static List<QueuedRerun> Oldest(IEnumerable<QueuedRerun> reruns) => [.. reruns.GroupBy(rerun => rerun.Place.Due).MinBy(same => same.Key)!];
 
     private Rerun Enqueue(QueuedRerun rerun) =>
-        queued.Count >= MaxQueued ? new Rerun(rerun.Place, null, $"this node already has {MaxQueued:N0} queued reruns; try again later")
+        stopped.IsCancellationRequested ? new Rerun(rerun.Place, null, "this node is stopping; try again on another node")
+        : queued.Count >= MaxQueued ? new Rerun(rerun.Place, null, $"this node already has {MaxQueued:N0} queued reruns; try again later")
         : queued.TryAdd(rerun.Place, rerun) ? new Rerun(rerun.Place, rerun.Execution, null) { IsQueued = true }
         : new Rerun(rerun.Place, null, "it is already queued");
 
@@ -174,6 +177,17 @@ public sealed class RepairQueue([FromKeyedServices(Unguarded.Key)] IJobProjectio
                 isRunning = queued.Count > 0;
                 if (!isRunning) return;
             }
+        }
+    }
+
+    // After a crash, this is the only trace of the queue.
+    private void LogQueued(List<Rerun> results)
+    {
+        foreach (var job in results.Where(result => result.IsQueued).GroupBy(result => result.DueTime.Job, result => result.DueTime.Due))
+        {
+            log.LogInformation(
+                "Queued {Count} reruns of {Job}, due {First} to {Last}. If this node stops before they start, rerun them from the run report.",
+                job.Count(), job.Key, Instants.Text(job.Min()), Instants.Text(job.Max()));
         }
     }
 

@@ -77,7 +77,17 @@ public sealed class RepairQueueSpec
         else night.Queue.Dispose();
 
         Assert.False(night.Queue.Contains(PastNight.Id("head", 2)));
-        Assert.Equal([.. new[] { 2, 3 }.Select(hour => $"Cancelled the queued rerun of {PastNight.Id("head", hour)}: {reason}")], night.Logged);
+        Assert.Equal([.. new[] { 2, 3 }.Select(hour => $"Cancelled the queued rerun of {PastNight.Id("head", hour)}: {reason}")], night.Logged[1..]);
+    }
+
+    [Fact]
+    public async Task A_stopping_node_queues_nothing()
+    {
+        night.Queue.Dispose();
+
+        var results = await RepairAsync("head", 1, 2);
+
+        Assert.Equal([null, "this node is stopping; try again on another node"], results.Select(one => one.Refusal));
     }
 
     private Task<List<Rerun>> RepairAsync(string job, params int[] hours) => night.Repair.RunAsync(hours.Select(hour => PastNight.Id(job, hour)), "", default);
