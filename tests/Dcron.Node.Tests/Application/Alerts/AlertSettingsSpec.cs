@@ -65,6 +65,21 @@ public sealed class AlertSettingsSpec : IDisposable
     }
 
     [Theory]
+    [InlineData("", "Europe/Berlin")]
+    [InlineData("timezone = Asia/Tokyo", "Asia/Tokyo")]
+    public void An_email_shows_times_in_its_channels_zone_or_the_default(string own, string zone)
+    {
+        loading.WithFile("a.conf", $$"""
+            dcron.alerts.timezone = Europe/Berlin
+            dcron.alerts.smtp { host = "127.0.0.1", from = "dcron@example.org" }
+            dcron.alerts.channels.a { type = email, to = ["ops@example.org"]
+              {{own}} }
+            """);
+
+        Assert.Equal(zone, loading.Load().Alerts.Zones["a"].Id);
+    }
+
+    [Theory]
     [InlineData("repeat", "59s")]
     [InlineData("repeat", "on")]
     [InlineData("channels.a.repeat", "8d")]
