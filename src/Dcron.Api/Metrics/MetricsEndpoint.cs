@@ -32,7 +32,7 @@ public static class MetricsEndpoint
     {
         var jobs = provider.GetRequiredKeyedService<IJobProjection>(Unguarded.Key);
         var clock = provider.GetRequiredService<TimeProvider>();
-        return new JobMeters(jobs, () => new JobWarner(provider.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), jobs, jobs, clock));
+        return new JobMeters(jobs, () => new JobWarner(provider.GetRequiredKeyedService<IDcronClient>(Unguarded.Key), jobs, jobs, clock), clock);
     });
 
     public static WebApplication MapDcronMetrics(this WebApplication app)

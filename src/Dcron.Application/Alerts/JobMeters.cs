@@ -3,29 +3,32 @@ using Dcron.Actors.Projection;
 using Dcron.Application.Access;
 using Dcron.Core.Jobs;
 using Dcron.Core.Night;
-using Dcron.Core.Rules;
 
 namespace Dcron.Application.Alerts;
 
 /// <summary>The state of every job as gauges. They are read from an API node's projection, so a scrape never waits for the scheduler.</summary>
 /// <param name="createWarner">Called at the start, because its client needs a running actor system.</param>
-public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner) : IHostedService, IDisposable
+public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner, TimeProvider clock) : IHostedService, IDisposable
 {
     public const string Name = "Dcron.Jobs";
 
     /// <summary>The metrics library reserves memory for this many series of each gauge.</summary>
     public const int MaxJobs = 20_000;
 
+    // Reading the projection makes the scheduler build views of its most frequent jobs, which costs more than firing them.
+    private static readonly TimeSpan KeepFor = TimeSpan.FromSeconds(10);
+
     private readonly Meter meter = new(Name);
+    private volatile Sample? latest;
 
     public Task StartAsync(CancellationToken cancellationToken)
     {
         var warner = createWarner();
-        meter.CreateObservableGauge("dcron.job.healthy", () => Health(warner.LatestBlockers()), unit: null,
+        meter.CreateObservableGauge("dcron.job.healthy", () => Read(warner).Health, unit: null,
             "1 if the job is healthy and 0 if it is failing, by job_name. Absent while a user has paused it.");
-        meter.CreateObservableGauge("dcron.job.last_success.timestamp", () => Measure(job => job.Counters.LastSuccess?.ToUnixTimeSeconds()), "s",
+        meter.CreateObservableGauge("dcron.job.last_success.timestamp", () => Read(warner).LastSuccess, "s",
             "Unix time at which an attempt last succeeded, by job_name.");
-        meter.CreateObservableGauge("dcron.job.last_duration", () => Measure(job => job.Counters.Durations.Last?.TotalSeconds), "s",
+        meter.CreateObservableGauge("dcron.job.last_duration", () => Read(warner).LastDuration, "s",
             "Duration of the last attempt that succeeded, failed or timed out, by job_name.");
         return Task.CompletedTask;
     }
@@ -34,14 +37,27 @@ public sealed class JobMeters(IJobProjection jobs, Func<JobWarner> createWarner)
 
     public void Dispose() => meter.Dispose();
 
-    private IEnumerable<Measurement<double>> Health(JobBlockers blockers) =>
-        Measure(job => JobsHealth.IsPausedOnPurpose(job) ? null : JobsHealth.ProblemOf(job, blockers.Why(job)) is null ? 1 : 0);
+    private Sample Read(JobWarner warner)
+    {
+        if (latest is { } known && clock.GetElapsedTime(known.TakenAt) < KeepFor) return known;
 
-    // Without a scheduler the state is unknown, and an old value would read as healthy.
-    private IEnumerable<Measurement<double>> Measure(Func<JobView, double?> read) => jobs.Current is not { Complete: true, StaleSince: null } picture
-        ? []
-        : from job in picture.Jobs.Take(MaxJobs)
-          let value = read(job)
-          where value is not null
-          select new Measurement<double>(value.Value, new KeyValuePair<string, object?>("job_name", job.Definition.Name.Value));
+        // Without a scheduler the state is unknown, and an old value would read as healthy.
+        if (jobs.Current is not { Complete: true, StaleSince: null } picture) return new Sample(0, [], [], []);
+        var blockers = warner.LatestBlockers();
+        return latest = new Sample(
+            clock.GetTimestamp(),
+            Measure(job => JobsHealth.IsPausedOnPurpose(job) ? null : JobsHealth.ProblemOf(job, blockers.Why(job)) is null ? 1 : 0),
+            Measure(job => job.Counters.LastSuccess?.ToUnixTimeSeconds()),
+            Measure(job => job.Counters.Durations.Last?.TotalSeconds));
+
+        Measurement<double>[] Measure(Func<JobView, double?> read) =>
+        [
+            .. from job in picture.Jobs.Take(MaxJobs)
+               let value = read(job)
+               where value is not null
+               select new Measurement<double>(value.Value, new KeyValuePair<string, object?>("job_name", job.Definition.Name.Value)),
+        ];
+    }
+
+    private sealed record Sample(long TakenAt, Measurement<double>[] Health, Measurement<double>[] LastSuccess, Measurement<double>[] LastDuration);
 }
