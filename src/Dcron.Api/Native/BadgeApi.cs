@@ -5,6 +5,7 @@ using Dcron.Actors.Protocol;
 using Dcron.Api.Description;
 using Dcron.Api.Http;
 using Dcron.Application.Access;
+using Dcron.Core.Causes;
 using Dcron.Core.Definitions;
 using Dcron.Core.Documents;
 using Dcron.Core.Health;

@@ -1,3 +1,4 @@
+using Dcron.Core.Causes;
 using Dcron.Core.Night;
 
 namespace Dcron.Application.Night;

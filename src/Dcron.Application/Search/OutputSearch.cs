@@ -1,8 +1,8 @@
 using System.Collections.Immutable;
 using Dcron.Actors.Client;
+using Dcron.Core.Causes;
 using Dcron.Core.Executions;
 using Dcron.Core.History;
-using Dcron.Core.Night;
 
 namespace Dcron.Application.Search;
 

@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 using System.Text.Json;
-using Dcron.Core.Night;
+using Dcron.Core.Causes;
 
 namespace Dcron.Core.Alerts;
 

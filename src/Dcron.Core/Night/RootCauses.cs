@@ -1,3 +1,4 @@
+using Dcron.Core.Causes;
 using Dcron.Core.Executions;
 using Dcron.Core.Rules;
 

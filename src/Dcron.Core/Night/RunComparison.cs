@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Causes;
 using Dcron.Core.Executions;
 
 namespace Dcron.Core.Night;

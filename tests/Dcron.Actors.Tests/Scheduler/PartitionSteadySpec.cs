@@ -36,7 +36,7 @@ public sealed class PartitionSteadySpec(ITestOutputHelper output) : PartitionTes
 
         var after = (await FindAsync(await TakeOverAsync(partition), "j0"))!;
 
-        Assert.Equal(new Counters(1, 0, First, null), before.Counters);
+        Assert.Equal(new Counters(1, 0, First, null) { Durations = new(TimeSpan.Zero, TimeSpan.Zero, 1) }, before.Counters);
         Assert.Equal((before.Counters, before.Cursor, before.Last.Single()), (after.Counters, after.Cursor, after.Last.Single()));
         Assert.Equal(before.Open.Select(o => o.Id), after.Open.Select(o => o.Id));
     }

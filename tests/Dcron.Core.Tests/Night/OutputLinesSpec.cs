@@ -1,4 +1,4 @@
-using Dcron.Core.Night;
+using Dcron.Core.Causes;
 
 namespace Dcron.Core.Tests.Night;
 

@@ -1,6 +1,7 @@
+using Dcron.Core.Causes;
 using Dcron.Core.Executions;
-using Dcron.Core.Primitives;
 using Dcron.Core.Night;
+using Dcron.Core.Primitives;
 using Dcron.Core.Work;
 
 namespace Dcron.Core.Tests.Night;

@@ -14,7 +14,8 @@ public sealed class AlertSettingsSpec : IDisposable
     [Fact]
     public void Takes_what_the_manual_shows_and_prints_none_of_its_secrets()
     {
-        foreach (var (i, block) in Page.Of("docs/guides/alerts.md").Blocks.Where(block => block.Language == "hocon").Index())
+        string[] pages = ["docs/guides/notification-channels.md", "docs/guides/alerts.md"];
+        foreach (var (i, block) in pages.SelectMany(page => Page.Of(page).Blocks).Where(block => block.Language == "hocon").Index())
             loading.WithFile($"{i}.conf", block.Text);
 
         var config = loading.Load();

@@ -46,6 +46,6 @@ public sealed class ScopedRepairSpec(ClosedCluster cluster)
         await page.UntilSaysAsync("No notification channel is configured");
         await page.AssertEveryLookAsync("now-no-channel");
         await page.Named(AriaRole.Link, "Set up alerts").ClickAsync();
-        await page.UntilAtAsync("alerts");
+        await page.UntilAtAsync("alerts/channels");
     }
 }

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Dcron.Core.Night;
+namespace Dcron.Core.Causes;
 
 /// <summary>Reduces a cause to a key for grouping. In doubt it keeps a difference, because a wrong merge hides a failure and a wrong split does not.</summary>
 internal static partial class CauseShape

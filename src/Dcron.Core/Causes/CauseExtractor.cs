@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using Dcron.Core.Work;
 
-namespace Dcron.Core.Night;
+namespace Dcron.Core.Causes;
 
 /// <summary>Picks the line of a failed run's output that most likely states the cause: the last line of the highest rank.</summary>
 internal static partial class CauseExtractor

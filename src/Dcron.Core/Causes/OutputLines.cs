@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
 
-namespace Dcron.Core.Night;
+namespace Dcron.Core.Causes;
 
 /// <summary>What a run wrote, as lines that can be quoted and compared.</summary>
 public static partial class OutputLines
