@@ -11,11 +11,13 @@ internal sealed class Session(Terminal terminal, OutputForm form, Func<DcronApiC
     // Commands that ask no server need no good address of one.
     private DcronApiClient? api;
 
+    private object? connecting;
     private bool hasPrinted;
 
     public Terminal Terminal { get; } = terminal;
 
-    public DcronApiClient Api => api ??= connect();
+    /// <summary>Parallel requests must share one connection, because its key makes them one change for undo.</summary>
+    public DcronApiClient Api => LazyInitializer.EnsureInitialized(ref api, ref connecting, connect);
 
     /// <summary>What is printed is for people, and not for programs.</summary>
     public bool ForPeople { get; } = form == OutputForm.Table;

@@ -1,4 +1,7 @@
 using System.Text.Json;
+using Dcron.Cli.Commands;
+using Dcron.Cli.Output;
+using Dcron.Contracts.Client;
 using Dcron.Core.Documents;
 using Dcron.Core.Jobs;
 using Dcron.Node.Tests.Api;
@@ -130,6 +133,32 @@ public sealed class UndoApiSpec : ApiSpec
 
         (await AskAsync("POST /api/changes/latest/undo")).AssertProblem(409, "refused");
         Assert.Equal("undone: Create j\n", (await RunAsync($"change undo {id} --yes")).Out);
+    }
+
+    [Fact]
+    public void Parallel_requests_of_a_command_share_the_connection_that_groups_them()
+    {
+        const int Threads = 4;
+        using var together = new Barrier(Threads);
+        var connections = 0;
+        using var session = new Session(null!, OutputForm.Table, () =>
+        {
+            Interlocked.Increment(ref connections);
+            Thread.SpinWait(1_000_000);
+            return new DcronApiClient(Host.Http.BaseAddress!);
+        });
+        var threads = Enumerable.Range(0, Threads).Select(_ => new Thread(Connect)).ToList();
+
+        threads.ForEach(thread => thread.Start());
+        threads.ForEach(thread => thread.Join());
+
+        Assert.Equal(1, connections);
+
+        void Connect()
+        {
+            together.SignalAndWait();
+            GC.KeepAlive(session.Api);
+        }
     }
 
     private Task<CliRun> RunAsync(string line, string input = "") => CliRun.OfAsync(line.Split(' '), input, Host.Http.BaseAddress!.ToString());
