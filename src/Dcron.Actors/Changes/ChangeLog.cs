@@ -7,7 +7,7 @@ namespace Dcron.Actors.Changes;
 
 /// <summary>
 /// One API node's access to the change history. Updates are sent in order, and those that arrive during a write share the next one.
-/// A write that fails is repeated. If updates have to be discarded, the history is told that it has a gap.
+/// A write that fails is repeated. If updates have to be discarded, the history records a gap.
 /// </summary>
 public sealed class ChangeLog(IChangeStore store, TimeProvider clock, ILogger<ChangeLog> log) : IDisposable
 {
