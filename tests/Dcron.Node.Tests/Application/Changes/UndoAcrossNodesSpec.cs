@@ -36,10 +36,10 @@ public sealed class UndoAcrossNodesSpec(AskingCluster cluster)
     [Fact]
     public async Task A_caller_sees_and_undoes_only_within_their_role_and_labels()
     {
-        var (own, others) = (await cluster.TokenAsync("undo-red", Role.Editor, "red"), await cluster.TokenAsync("undo-blue", Role.Editor, "blue"));
-        var operators = await cluster.TokenAsync("undo-operator", Role.Operator, "red");
-        await cluster.DoAsync("PUT /api/jobs/undo-red", AskingCluster.Document("undo-red", "red"));
-        await DoAsync(own, "PUT /api/jobs/undo-red", AskingCluster.Document("undo-red", "red", " edited"));
+        var (own, others) = (await cluster.TokenAsync("undo-red", Role.Editor, "undo-red"), await cluster.TokenAsync("undo-blue", Role.Editor, "undo-blue"));
+        var operators = await cluster.TokenAsync("undo-operator", Role.Operator, "undo-red");
+        await cluster.DoAsync("PUT /api/jobs/undo-red", AskingCluster.Document("undo-red", "undo-red"));
+        await DoAsync(own, "PUT /api/jobs/undo-red", AskingCluster.Document("undo-red", "undo-red", " edited"));
         var id = Text(Assert.Single((await DoAsync(own, "GET /api/changes")).GetProperty("items").EnumerateArray()), "id");
 
         foreach (var token in new[] { others, operators })
@@ -53,7 +53,7 @@ public sealed class UndoAcrossNodesSpec(AskingCluster cluster)
         await DoAsync(operators, "POST /v1/jobs/undo-red/toggle");
         for (var i = 0; i < 2; i++) Assert.Equal("undone", Text(await DoAsync(operators, "POST /api/changes/latest/undo"), "state"));
 
-        await cluster.DoAsync("PUT /api/jobs/undo-red", AskingCluster.Document("undo-red", "blue", " edited"));
+        await cluster.DoAsync("PUT /api/jobs/undo-red", AskingCluster.Document("undo-red", "undo-blue", " edited"));
         Assert.Equal("not undone", Text(await DoAsync(own, $"POST /api/changes/{id}/undo"), "state"));
         Assert.Contains(" edited", (await cluster.DoAsync("GET /api/jobs/undo-red")).GetRawText());
         await cluster.DoAsync("DELETE /api/jobs/undo-red");
