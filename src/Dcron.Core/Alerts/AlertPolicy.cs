@@ -43,6 +43,9 @@ public sealed record AlertChannel(string Name, string Type, int PerHour)
     /// <summary>It gets the night's letter at these times, and no alerts.</summary>
     public Schedule? Letter { get; init; }
 
+    /// <summary>Its template describes one subject, by which a pager finds its incident. A summary therefore has the key of one job only.</summary>
+    internal bool IsPager => this is { Type: "http", Groups: false };
+
     public bool Wants(Alert alert) =>
         Letter is null && (Kinds.IsEmpty || alert.Troubles.Any(Kinds.Contains))
         && (alert.IsAboutJob ? Covers(alert) : !Kinds.IsEmpty || (Jobs.IsEmpty && Labels.IsEmpty && Owners.IsEmpty));

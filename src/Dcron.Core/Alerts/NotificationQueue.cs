@@ -8,16 +8,13 @@ namespace Dcron.Core.Alerts;
 /// </summary>
 public sealed class NotificationQueue
 {
-    private const string Superseded = "not retried: a later notification supersedes it";
+    internal const string Superseded = "not retried: a later notification supersedes it";
 
     private readonly AlertState state;
     private readonly AlertChannel channel;
     private readonly string to;
 
     private NotificationQueue(AlertState state, AlertChannel channel, string to) => (this.state, this.channel, this.to) = (state, channel, to);
-
-    // A template describes one subject, by which a pager finds its incident. A summary could therefore resolve only one of them.
-    private bool ResolvesSingly => channel is { Type: "http", Groups: false };
 
     /// <param name="underWay">Ids of the deliveries that are being attempted. Their queues stay as they are.</param>
     public static AlertEntry Revise(AlertState state, AlertPolicy policy, IReadOnlySet<string> underWay, DateTimeOffset now)
@@ -57,7 +54,8 @@ public sealed class NotificationQueue
         var recovered = AlertsOf(waiting).Where(IsRecovery).Select(SubjectOf).ToHashSet();
         queue = queue.ConvertAll(delivery =>
             delivery.IsReminder ? delivery with { Alerts = delivery.Alerts.RemoveAll(id => recovered.Contains(SubjectOf(state.Alerts[id]))) } : delivery);
-        queue = Summarize(Aged(Keeping(queue, current), waiting), Dispatch.Capacity(line, channel, now), now);
+        queue = Aged(Keeping(queue, current), waiting);
+        queue = Summarize(queue, IsBehind(queue, line, now) ? 1 : Dispatch.Capacity(line, channel, now));
         var before = waiting.ToDictionary(delivery => delivery.Id);
         return
         [
@@ -105,12 +103,19 @@ public sealed class NotificationQueue
         ];
     }
 
-    private List<Delivery> Summarize(List<Delivery> queue, int capacity, DateTimeOffset now)
+    /// <summary>The receiver is slow or was down, whatever the rate limit allows. A pager gets the time to catch up after an outage.</summary>
+    private bool IsBehind(List<Delivery> queue, List<Delivery> line, DateTimeOffset now)
     {
-        // The receiver is slow or was down, whatever the rate limit allows.
-        if (queue.Exists(delivery => Merges(delivery) && now - delivery.CreatedAt > Dispatch.LongestWait)) capacity = 1;
+        var limit = now - Dispatch.LongestWait;
+        var wasDown = line.Exists(delivery => delivery.State == DeliveryState.Sending || (delivery.Tries > 1 && delivery.ChangedAt >= limit)
+            || (delivery.Detail == Superseded && delivery.ChangedAt >= limit));
+        return !(channel.IsPager && wasDown) && queue.Exists(delivery => Merges(delivery) && delivery.CreatedAt < limit);
+    }
+
+    private List<Delivery> Summarize(List<Delivery> queue, int capacity)
+    {
         if (queue.Count <= capacity) return queue;
-        if (ResolvesSingly)
+        if (channel.IsPager)
         {
             var resolved = AlertsOf(queue).Where(IsRecovery).Select(SubjectOf).ToHashSet();
             queue = Keeping(queue, [.. AlertsOf(queue).Where(alert => IsRecovery(alert) || !resolved.Contains(SubjectOf(alert))).Select(alert => alert.Id)]);
@@ -125,9 +130,9 @@ public sealed class NotificationQueue
             Omitted = overflow.Sum(delivery => delivery.Omitted) + Math.Max(0, alerts.Length - Routing.MaxInMessage),
         };
         return [.. queue.Except(overflow), summary];
-
-        bool Merges(Delivery delivery) => !ResolvesSingly || state.HasTrigger(delivery);
     }
+
+    private bool Merges(Delivery delivery) => !channel.IsPager || state.HasTrigger(delivery);
 
     // A job that flaps faster than the group wait keeps superseding its own notification. With a new age each time, none would ever leave.
     private static List<Delivery> Aged(List<Delivery> queue, List<Delivery> waiting) =>

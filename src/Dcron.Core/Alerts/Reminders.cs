@@ -1,7 +1,8 @@
 namespace Dcron.Core.Alerts;
 
 /// <summary>
-/// Notifies channels of alerts that are already firing: as a reminder, or for the first time because a silence has ended or the channel is new.
+/// Notifies channels of alerts that are already firing: as a reminder, for the first time because a silence has ended or the channel is new,
+/// or as a <see cref="Redelivery"/>.
 /// </summary>
 public static class Reminders
 {
@@ -19,14 +20,17 @@ public static class Reminders
             where channel.Wants(alert)
             orderby alert.At, watch.Key
             select (Channel: channel, Alert: alert, IsReminder: notice is not null)).ToList();
-        if (due.Count == 0) return new AlertEntry();
+        var missed = Redelivery.Due(state, policy, now).ToList();
+        if (due.Count + missed.Count == 0) return new AlertEntry();
 
         // The history has the alert with its output. One that it has dropped is entered again.
         var (newId, history) = (state.NewIds(now), state.Alerts.Values.ToLookup(Identity));
         var alerts = due.Select(one => one.Alert).DistinctBy(Identity)
             .ToDictionary(Identity, alert => history[Identity(alert)].LastOrDefault() ?? alert with { Id = newId() });
         var ledger = new NoticeLedger(state, new AlertEntry(), policy, now);
-        var routes = due.Where(one => ledger.Admits(one.Alert, one.Channel)).Select(one => (one.Channel, alerts[Identity(one.Alert)], one.IsReminder)).ToList();
+        var notified = due.Where(one => ledger.Admits(one.Alert, one.Channel))
+            .SelectMany(one => Routing.RoutesOf(one.Channel, alerts[Identity(one.Alert)], one.IsReminder));
+        var routes = missed.Concat(notified).DistinctBy(route => (route.Channel.Name, route.To, route.Alert.Id)).ToList();
         return new AlertEntry
         {
             Alerts = [.. alerts.Values.Where(alert => !state.Alerts.ContainsKey(alert.Id))],

@@ -2,6 +2,9 @@ using System.Collections.Immutable;
 
 namespace Dcron.Core.Alerts;
 
+/// <param name="To">As in <see cref="Delivery.To"/>.</param>
+internal readonly record struct AlertRoute(AlertChannel Channel, string To, Alert Alert, bool IsReminder);
+
 /// <summary>Which message an alert goes into: for each receiver, the one that has not left yet.</summary>
 public static class Routing
 {
@@ -22,23 +25,26 @@ public static class Routing
         if (found.IsEmpty) return found;
         var (newId, ledger) = (book.NewIds(now), new NoticeLedger(book, found, policy, now));
         var raised = found.Alerts.Select(alert => alert with { Id = newId() }).ToList();
-        var routes = (from channel in policy.Channels from alert in raised where ledger.Admits(alert, channel) select (channel, alert, false)).ToList();
+        List<AlertRoute> routes =
+            [.. from channel in policy.Channels from alert in raised where ledger.Admits(alert, channel) from route in RoutesOf(channel, alert) select route];
         return found with { Watches = ledger.Watches, Alerts = [.. raised.Select(alert => alert.Shortened())], Deliveries = Enqueue(book, routes, newId, now) };
     }
 
+    internal static IEnumerable<AlertRoute> RoutesOf(AlertChannel channel, Alert alert, bool isReminder = false) =>
+        channel.Recipients(alert.Owner).Select(to => new AlertRoute(channel, to, alert, isReminder));
+
     /// <summary>The deliveries that are new or changed when these alerts join the queues of their channels.</summary>
-    internal static ImmutableArray<Delivery> Enqueue(
-        AlertState book, List<(AlertChannel Channel, Alert Alert, bool IsReminder)> routes, Func<string> newId, DateTimeOffset now)
+    internal static ImmutableArray<Delivery> Enqueue(AlertState book, List<AlertRoute> routes, Func<string> newId, DateTimeOffset now)
     {
         if (routes.Count == 0) return [];
         var known = book.Alerts.Values.UnionBy(routes.Select(route => route.Alert), alert => alert.Id).ToDictionary(alert => alert.Id);
         var pending = book.Deliveries.Values.Where(d => !d.IsOver && !d.IsTest).ToLookup(d => (d.Channel, d.To));
         List<Delivery> changed = [];
-        foreach (var receiver in from route in routes from to in route.Channel.Recipients(route.Alert.Owner) group route by (route.Channel, To: to))
+        foreach (var receiver in routes.GroupBy(route => (route.Channel, route.To)))
         {
             var (channel, to) = receiver.Key;
             var line = pending[(channel.Name, to)].ToList();
-            foreach (var (_, alert, isReminder) in receiver)
+            foreach (var (_, _, alert, isReminder) in receiver)
             {
                 if (!JoinsLast(line, alert, channel, known, now)) line.Add(new Delivery(newId(), channel.Name, to, now) { IsReminder = true });
                 line[^1] = With(line[^1], alert, known) with { ChangedAt = now, IsReminder = line[^1].IsReminder && isReminder };

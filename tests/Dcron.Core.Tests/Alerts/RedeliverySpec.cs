@@ -1,0 +1,109 @@
+using System.Collections.Immutable;
+using Dcron.Core.Alerts;
+using Dcron.Core.Definitions;
+using Dcron.Core.Tests.Rules;
+
+namespace Dcron.Core.Tests.Alerts;
+
+/// <summary>What a pager gets after it was down, has rejected notifications, or has closed a summary. The scheduler fails over every second.</summary>
+public sealed class RedeliverySpec
+{
+    private static readonly HashSet<string> NoneUnderWay = [];
+
+    private readonly List<string> received = [];
+    private AlertChannel pager = new("pager", "http", 3600) { Groups = false };
+    private AlertState state = new("test");
+    private Func<Delivery, DeliveryState> answer = _ => DeliveryState.Delivered;
+    private DateTimeOffset now = Story.Noon;
+
+    private AlertPolicy Policy => new([pager], TimeSpan.Zero, TimeSpan.FromDays(1), TimeSpan.Zero, 0);
+
+    [Fact]
+    public void Each_job_keeps_its_own_page_after_an_outage()
+    {
+        answer = _ => DeliveryState.Sending;
+        Fail("a", "b", "c", "d").Wait(300);
+        Recover("a").Wait(60);
+        answer = _ => DeliveryState.Delivered;
+
+        Wait(60);
+
+        Assert.Equal(["a failed", "b failed", "c failed", "d failed", "a recovered"], received);
+    }
+
+    [Fact]
+    public void Rejected_notifications_that_are_still_true_are_sent_once_the_receiver_works()
+    {
+        Fail("old", "again").Wait(5);
+        answer = _ => DeliveryState.Failed;
+        Recover("old").Recover("again").Wait(5).Fail("firing", "again", "silenced").Wait(60);
+        state.Apply(new AlertEntry { Silences = [new Silence("s", now, now.AddDays(1), "", "") { Jobs = ["silenced"] }] });
+        answer = _ => DeliveryState.Delivered;
+        Wait(60);
+        received.Clear();
+
+        SendTest().Wait(60).SendTest().Wait(60);
+
+        Assert.Equal(["Test alert", "Test alert", "again failed", "firing failed", "old recovered"], received.Order(StringComparer.Ordinal));
+    }
+
+    [Fact]
+    public void An_alert_that_is_always_rejected_is_tried_three_times()
+    {
+        answer = delivery => delivery.IsTest ? DeliveryState.Delivered : DeliveryState.Failed;
+        Fail("a").Wait(5);
+
+        for (var i = 0; i < 5; i++) SendTest().Wait(5);
+
+        Assert.Equal(3, state.Deliveries.Values.Count(delivery => !delivery.IsTest));
+    }
+
+    [Fact]
+    public void The_jobs_of_a_summary_are_paged_again_when_its_key_is_resolved()
+    {
+        pager = pager with { PerHour = 1 };
+        Fail("a", "b", "c", "d").Wait(5);
+        pager = pager with { PerHour = 3600 };
+
+        Recover("c").Wait(60).Recover("a").Wait(60);
+
+        Assert.Equal(["4 jobs failed", "c recovered"], received.Take(2));
+        Assert.Equal(["a recovered", "b failed", "d failed"], received.Skip(2).Order());
+    }
+
+    private RedeliverySpec Fail(params string[] jobs)
+    {
+        var alerts = jobs.Select(job => new Alert(AlertKind.Failed, job, now, "exit code 1")).ToList();
+        return Route(new AlertEntry { Alerts = [.. alerts], Watches = [.. alerts.Select(alert => new Watch(alert.Subject, now, [alert]))] });
+    }
+
+    private RedeliverySpec Recover(string job) =>
+        Route(new AlertEntry { Alerts = [new Alert(AlertKind.Recovered, job, now, "") { Was = [AlertKind.Failed] }], Watches = [new Watch(job, now, [])] });
+
+    private RedeliverySpec Route(AlertEntry found) => Store(Routing.Route(state, found, Policy, now));
+
+    private RedeliverySpec SendTest() =>
+        Store(Routing.Test(state, new TestAlert("", "", ImmutableSortedDictionary<string, string>.Empty, Owner.None), Policy, now));
+
+    private RedeliverySpec Store(AlertEntry entry)
+    {
+        state.Apply(entry);
+        return this;
+    }
+
+    private RedeliverySpec Wait(int seconds)
+    {
+        for (var end = now.AddSeconds(seconds); now < end; now = now.AddSeconds(1))
+        {
+            (var whole, state) = (state.Whole, new AlertState("test"));
+            Store(whole).Store(Reminders.Due(state, Policy, now)).Store(NotificationQueue.Revise(state, Policy, NoneUnderWay, now));
+            foreach (var tried in Dispatch.Due(state, Policy, NoneUnderWay, now).Deliveries)
+            {
+                if (answer(tried) == DeliveryState.Delivered) received.Add(tried.Title);
+                Store(Dispatch.Settle(state, tried, new Receipt(answer(tried), "HTTP"), Policy, now));
+            }
+        }
+
+        return this;
+    }
+}
