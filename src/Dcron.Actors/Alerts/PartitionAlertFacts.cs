@@ -37,8 +37,8 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
             var jobs = await AskAsync(index, (partition, _) => partition.Jobs.After(after, ScanAtOnce).ToList(), cancel);
             found.AddRange(
                 from job in jobs
-                where job.Definition.Expect != Expectations.None || job.Last.Any(end => end.At > since && Setback.Of(end) is not null)
-                    || OverlapStreak.Describe(job.Last) is not null
+                where job.Definition.Expect != Expectations.None || job.Pause is { IsAutomatic: true } || OverlapStreak.Describe(job.Last) is not null
+                    || job.Last.Any(end => Instants.Later(end.At, job.CreatedAt) > since && Setback.Of(end) is not null)
                 select job.Name);
             if (jobs.Count <= ScanAtOnce) return found;
             after = jobs[^1].Name;
@@ -80,6 +80,7 @@ internal sealed class PartitionAlertFacts(IReadOnlyList<IActorRef> partitions, T
     private static JobAlertFacts Of(JobState job, Partition partition, DateTimeOffset now) => new(job.Definition, job.CreatedAt, job.UpdatedAt, job.Last)
     {
         IsPaused = job.Pause is not null,
+        AutomaticPause = job.Pause is { IsAutomatic: true } ? job.Pause : null,
         ReachesThreshold = job.ConsecutiveFailures >= (job.Definition.Alerts.AfterFailures ?? 1),
         Open = [.. job.Open.Select(open => open.Id)],
         OpenDueTimes = [.. job.Open.Where(open => open.IsScheduled).Select(open => open.Due)],

@@ -73,20 +73,23 @@ internal static partial class WireMapper
     public static partial Proto.TestAlert ToProto(this TestAlert model);
     public static TestAlert ToCore(Proto.TestAlert test) => new(test.Channel, test.Job, test.Labels.Read(), new Owner(test.OwnerName, test.OwnerEmail));
 
-    [MapPropertyFromSource(nameof(Proto.Alert.Stalled))]
-    public static partial Proto.Alert ToProto(this Alert model);
+    public static Proto.Alert ToProto(this Alert alert)
+    {
+        var proto = Plain(alert);
+        if (alert.Troubles.Any(kind => kind > AlertKind.Test)) proto.ExactKinds.Add(alert.Was.Prepend(alert.Kind).Select(kind => (int)kind));
+        return proto;
+    }
 
-    private static bool IsStalled(Alert alert) => alert.Troubles.Contains(AlertKind.Stalled);
+    [UserMapping(Default = false), MapperIgnoreTarget(nameof(Proto.Alert.ExactKinds))]
+    private static partial Proto.Alert Plain(Alert model);
 
-    private static int NumberOf(AlertKind kind) => (int)(kind == AlertKind.Stalled ? AlertKind.Late : kind);
+    private static int NumberOf(AlertKind kind) => (int)(kind switch { AlertKind.Stalled => AlertKind.Late, AlertKind.Paused => AlertKind.Skipped, _ => kind });
 
-    private static AlertKind KindOf(int number, Proto.Alert alert) =>
-        alert.Stalled && number == (int)AlertKind.Late ? AlertKind.Stalled : Known((AlertKind)number);
-
-    private static Alert ToCore(Proto.Alert alert) => new(KindOf(alert.Kind, alert), alert.Subject, Instant(alert.At), alert.Cause)
+    private static Alert ToCore(Proto.Alert alert) => new(
+        Known((AlertKind)alert.ExactKinds.FirstOrDefault(alert.Kind)), alert.Subject, Instant(alert.At), alert.Cause)
     {
         Id = alert.Id,
-        Was = alert.Was.Read(kind => KindOf(kind, alert)),
+        Was = [.. (alert.ExactKinds.Count > 0 ? alert.ExactKinds.Skip(1) : alert.Was).Select(kind => Known((AlertKind)kind))],
         Labels = alert.Labels.Read(),
         Owner = new Owner(alert.OwnerName, alert.OwnerEmail),
         Execution = alert.Execution,

@@ -20,6 +20,7 @@ public enum AlertKind
     Recovered = 12,
     Test = 13,
     Stalled = 14,
+    Paused = 15,
 }
 
 /// <summary>The news that a trouble has begun, or is over.</summary>

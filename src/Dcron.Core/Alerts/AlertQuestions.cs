@@ -68,7 +68,7 @@ public sealed record AlertsShown
             Open =
             [
                 .. open.OrderByDescending(alert => alert.At).ThenBy(alert => alert.Subject, StringComparer.Ordinal).Take(MaxShown)
-                    .Select(alert => alert with { SilencedUntil = book.SilenceOf(alert, now)?.Until }),
+                    .Select(alert => alert with { Cause = AlertWords.CurrentCause(alert), SilencedUntil = book.SilenceOf(alert, now)?.Until }),
             ],
             Silences = book.ActiveSilences(asked.Labels, now),
             SupportsSilences = true,
@@ -88,7 +88,9 @@ public sealed record AlertsShown
 
         Delivery Show(Delivery delivery)
         {
-            string[] details = [delivery.Detail, delivery.IsOver ? "" : waits.GetValueOrDefault(delivery.Id, "queued behind an earlier message")];
+            var isFirstAttempt = delivery is { State: DeliveryState.Sending, Detail: "" };
+            string[] details =
+                [delivery.Detail, delivery.IsOver || isFirstAttempt ? "" : waits.GetValueOrDefault(delivery.Id, "queued behind an earlier message")];
             return delivery with { Alerts = [.. delivery.Alerts.Where(ids.Contains)], Detail = string.Join("; ", details.Where(text => text.Length > 0)) };
         }
     }

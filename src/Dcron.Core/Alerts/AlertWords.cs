@@ -43,6 +43,8 @@ public static class AlertWords
             (AlertKind.Lost, false) => $"{job} {were} lost",
             (AlertKind.NoNode, false) => $"{job} {have} no eligible node",
             (AlertKind.Skipped, false) => $"{job} did not run",
+            (AlertKind.Paused, false) => $"{job} {were} paused automatically",
+            (AlertKind.Paused, true) => $"{job} {were} resumed",
             (AlertKind.Overdue, false) => $"{job} missed {their} deadline",
             (AlertKind.Overdue, true) => $"{job} {have} now finished",
             (AlertKind.Late, false) => $"{job} {are} late",
@@ -106,8 +108,15 @@ public static class AlertWords
     /// <summary>The cause of a recovery. Unlike a breached SLA, it needs no fraction of a second.</summary>
     internal static string After(TimeSpan firing) => $"after {Rounded(firing.TotalSeconds < 1 ? firing : TimeSpan.FromSeconds((long)firing.TotalSeconds))}";
 
+    /// <summary>The cause of a firing alert as it is shown, which explains why a job that works again still has it.</summary>
+    public static string CurrentCause(Alert firing) => firing.ClearedAt is { } at
+        ? $"{firing.Cause}; this ended at {Instants.Text(at)}, and alerts.keepFiringFor delays the recovery"
+        : firing.Cause;
+
+    private static bool IsMark(Alert recovery) => StoredReason.IsMark(Outcome.Succeeded, recovery.Cause);
+
     // Times and counts differ from job to job where the reason is the same; an exit code does not.
-    private static string ReasonOf(Alert alert) => alert is { Kind: AlertKind.Recovered, IsClosed: false } || alert.Subject.Length == 0
+    private static string ReasonOf(Alert alert) => (alert is { Kind: AlertKind.Recovered, IsClosed: false } && !IsMark(alert)) || alert.Subject.Length == 0
         ? ""
         : OutputLines.Shape(string.Join(' ', alert.Cause.Split(' ').Where(word => word.Trim('\'', '"', '[', ']', ':', ',') != alert.Subject)));
 }

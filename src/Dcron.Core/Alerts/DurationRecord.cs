@@ -17,7 +17,7 @@ public static class DurationRecord
     public static bool IsExceeded(TimeSpan? record, TimeSpan? length) => length > Factor * record && length > record + Margin;
 
     internal static string Describe(TimeSpan record, TimeSpan length) =>
-        $"it has been running for {AlertWords.Rounded(length)}; {Comparison} {AlertWords.Rounded(record)}";
+        $"it was still running after {AlertWords.Rounded(length)}; {Comparison} {AlertWords.Rounded(record)}";
 
     internal static bool Raised(Alert alert) => alert.Kind == AlertKind.TooLong && alert.Cause.Contains(Comparison, StringComparison.Ordinal);
 }

@@ -118,7 +118,7 @@ public static class ExpectationRules
             : Usual(runs, run) is { } usual && run.Length < usual / 4 && run.Length < usual - Noise;
 
         string Took(RunTimes run, RunLength bound, string side) =>
-            $"it {(run.Outcome is null ? "has been running" : "ran")} for {Rounded(run.Length!.Value)}; "
+            $"it {(run.Outcome is null ? "was still running after" : "ran for")} {Rounded(run.Length!.Value)}; "
             + (bound.Fixed is null ? $"the typical duration is {Rounded(Usual(runs, run)!.Value)}" : $"expected {side} {bound}");
     }
 

@@ -13,6 +13,9 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
 
     public bool IsPaused { get; init; }
 
+    /// <summary>Null: it is not paused, or somebody meant it to be.</summary>
+    public Pause? AutomaticPause { get; init; }
+
     /// <summary>Of the unfinished executions that its schedule started.</summary>
     public ImmutableArray<DateTimeOffset> OpenDueTimes { get; init; } = [];
 
@@ -39,6 +42,10 @@ public sealed record JobAlertFacts(JobDefinition Definition, DateTimeOffset Crea
     public DateTimeOffset? FirstUnreported { get; init; }
 
     public JobId Name => Definition.Name;
+
+    /// <summary>The job was failing when it was deleted, and has no result since it came back from the trash.</summary>
+    public Setback? RestoredFailure =>
+        Last.FirstOrDefault(end => end.Outcome == Outcome.Succeeded || Setback.Of(end) is not null) is { } end && end.At < CreatedAt ? Setback.Of(end) : null;
 
     /// <summary>Its node has reported only a part of an outage, so <see cref="Last"/> may be outdated.</summary>
     public bool IsCatchingUp(DateTimeOffset now) => now - FirstUnreported > ReportWithin && !Last.Any(end => now - end.At <= ReportWithin);

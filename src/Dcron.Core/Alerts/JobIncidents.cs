@@ -33,8 +33,10 @@ public sealed class JobIncidents
         var troubles = new JobIncidents(job, known, now);
         troubles.Close(alert => alert.At < job.CreatedAt, JobDeleted);
         troubles.Close(alert => !ExpectationRules.Holds(job.Definition.Expect, alert.Kind) && !DurationRecord.Raised(alert), "its SLA was removed");
+        troubles.InheritFailure();
         if (!job.IsCatchingUp(now)) troubles.JudgeEnds(Instants.Later(known.Seen, floor));
         troubles.JudgeExpectations(Instants.Later(job.UpdatedAt, floor));
+        troubles.JudgePause();
         troubles.ResolveDamped();
         return troubles.watch == known ? new AlertEntry() : new AlertEntry { Watches = [troubles.watch], Alerts = [.. troubles.raised] };
     }
@@ -60,6 +62,21 @@ public sealed class JobIncidents
         if (OverlapStreak.Describe(job.Last) is not { } streak || job.Last[0].At <= seen || watch.Find(AlertKind.Skipped) is { ClearedAt: null }) return;
         Raise(AlertKind.Skipped, Instants.Later(job.Last[0].At, job.CreatedAt), streak, job.Last[0].Execution);
         watch = watch with { Seen = job.Last[0].At };
+    }
+
+    // A job from the trash brings its outcomes back, but its alerts were closed with the deletion.
+    private void InheritFailure()
+    {
+        if (job.Definition.IsLocal || watch.Seen >= job.CreatedAt || job.RestoredFailure is not { } setback || !Counts(setback)) return;
+        Raise(setback.Kind, job.CreatedAt, setback.Cause, setback.End.Execution);
+        watch = watch with { Seen = job.CreatedAt };
+    }
+
+    // Neither a manual success nor an operator's own pause lets the job run again.
+    private void JudgePause()
+    {
+        if (job.AutomaticPause is { } pause) Raise(AlertKind.Paused, Instants.Later(pause.At, job.CreatedAt), $"{pause.By}: {pause.Reason}", null);
+        else if (!job.IsPaused && watch.Find(AlertKind.Paused) is { } paused) Resolve([paused], now, null);
     }
 
     // The count of failures is known only for the latest one. An alert that is still firing needs no threshold.
@@ -136,7 +153,8 @@ public sealed class JobIncidents
     private void Resolve(List<Alert> over, DateTimeOffset at, ExecutionId? execution)
     {
         watch = watch with { Open = watch.Open.RemoveRange(over) };
-        raised.Add(About(AlertKind.Recovered, at, AlertWords.After(at - over[0].At), execution) with { Was = [.. over.Select(a => a.Kind)] });
+        var mark = job.Last.FirstOrDefault(end => end.Execution == execution && StoredReason.IsMark(end.Outcome, end.Reason));
+        raised.Add(About(AlertKind.Recovered, at, mark?.Reason ?? AlertWords.After(at - over[0].At), execution) with { Was = [.. over.Select(a => a.Kind)] });
     }
 
     private void Close(Func<Alert, bool> isObsolete, string why)

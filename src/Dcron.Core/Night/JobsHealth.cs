@@ -69,11 +69,13 @@ public sealed record JobsHealth(int Total, int Paused, ImmutableArray<FailingJob
     private static int Rank(AlertKind kind) =>
         kind switch { AlertKind.Failed or AlertKind.Lost => 0, AlertKind.TooLong => 1, AlertKind.NoNode or AlertKind.Skipped => 2, _ => 3 };
 
-    private static Fate FateOf(AlertKind kind) => kind is AlertKind.NoNode or AlertKind.Skipped or AlertKind.Late ? Fate.NeverRan : Fate.Failed;
+    private static Fate FateOf(AlertKind kind) =>
+        kind is AlertKind.NoNode or AlertKind.Skipped or AlertKind.Late or AlertKind.Paused ? Fate.NeverRan : Fate.Failed;
 
     private static string Describe(AlertKind kind) => kind switch
     {
         AlertKind.Lost => "lost",
+        AlertKind.Paused => "cannot run",
         AlertKind.NoNode or AlertKind.Skipped => "did not run",
         AlertKind.Overdue => "missed deadline",
         AlertKind.Late => "missed start time",

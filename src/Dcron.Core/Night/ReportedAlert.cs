@@ -27,7 +27,8 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
             var open = job.Alerts.Where(alert => alert.At < window.To).Select(a => new Alert(AlertWords.KindOf(a.Kind), name.Value, a.At, a.Cause)).ToList();
 
             // A job that failed has usually missed its deadline too, which is no second problem.
-            bool IsNews(Alert alert) => !explained.Contains(name) || alert.Kind is AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort;
+            bool IsNews(Alert alert) =>
+                !explained.Contains(name) || alert.Kind is AlertKind.Late or AlertKind.TooLong or AlertKind.TooShort or AlertKind.Paused;
             firing.AddRange(open.Where(IsNews));
             resolved.AddRange(breaches[name.Value].Where(alert => alert.At >= job.CreatedAt && IsNews(alert))
                 .ExceptBy(open.Select(alert => alert.Kind), alert => alert.Kind));

@@ -42,7 +42,7 @@ public sealed class PartitionAlertFactsSpec(ITestOutputHelper output) : Partitio
 
         Assert.Equal(fires ? [Name] : [], await facts.OverlongAsync(Cancel));
         var found = JobIncidents.Judge((await facts.ReadAsync([Name], Cancel))[Name], null, Noon, Clock.GetUtcNow());
-        Assert.Equal(fires ? ["it has been running for 5m30s; its longest successful run took 20s"] : [], found.Alerts.Select(alert => alert.Cause));
+        Assert.Equal(fires ? ["it was still running after 5m30s; its longest successful run took 20s"] : [], found.Alerts.Select(alert => alert.Cause));
     }
 
     [Fact]

@@ -22,7 +22,7 @@ public sealed class StallWireSpec
     }
 
     [Fact]
-    public void Stall_alerts_are_stored_with_kinds_that_release_0_2_0_reads()
+    public void Stall_and_pause_alerts_are_stored_with_kinds_that_release_0_2_0_reads()
     {
         var entry = new AlertEntry
         {
@@ -31,6 +31,8 @@ public sealed class StallWireSpec
                 new Alert(AlertKind.Stalled, "n1", At, "full"),
                 new Alert(AlertKind.Recovered, "n1", At, "after 1m") { Was = [AlertKind.Stalled] },
                 new Alert(AlertKind.Late, "backup", At, "late"),
+                new Alert(AlertKind.Paused, "backup", At, "failure guard"),
+                new Alert(AlertKind.Recovered, "backup", At, "deleted") { Was = [AlertKind.Paused, AlertKind.Skipped] },
             ],
         };
 

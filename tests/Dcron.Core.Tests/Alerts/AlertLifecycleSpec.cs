@@ -1,5 +1,6 @@
 using Dcron.Core.Alerts;
 using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
 using Dcron.Core.Primitives;
 using Dcron.Core.Tests.Rules;
 using static Dcron.Core.Tests.Alerts.AlertStory;
@@ -22,6 +23,60 @@ public sealed class AlertLifecycleSpec
         var alerts = new AlertOptions { AfterFailures = afterFailures, KeepFiringFor = TimeSpan.FromMinutes(keepMinutes) };
 
         Assert.Equal(sent, new AlertStory(Channel("c")).Edit(job => job with { Alerts = alerts }).Play(runs).Sent);
+    }
+
+    [Fact]
+    public void An_automatic_pause_fires_until_the_job_is_resumed_whatever_succeeds_meanwhile()
+    {
+        var story = new AlertStory(Channel("c")).Play("F");
+        story.Job = story.Job! with { IsPaused = true, AutomaticPause = new Pause(story.Now, "it failed") { By = Pause.ByFailureGuard } };
+        story.Play(".S");
+
+        // An operator's pause takes its place.
+        story.Job = story.Job with { AutomaticPause = null };
+        story.Play(".");
+        story.Job = story.Job with { IsPaused = false };
+
+        Assert.Equal(["1 c: j failed", "2 c: j was paused automatically", "5 c: j was resumed"], story.Play(".").Sent);
+        Assert.Equal("failure guard: it failed", story.Messages[1].Alerts[0].Cause);
+    }
+
+    [Theory]
+    [InlineData("SF", true)]
+    [InlineData("FK", true)]
+    [InlineData("FS", false)]
+    public void A_failing_job_fires_again_when_it_returns_from_the_trash(string runs, bool fires)
+    {
+        var story = new AlertStory(Channel("c")).Play(runs);
+        (var job, story.Job) = (story.Job!, null);
+        var before = story.Play(".").Messages.Count;
+
+        story.Job = job with { CreatedAt = story.Now };
+
+        Assert.Equal(fires ? ["4 c: j failed", "6 c: j recovered"] : [], story.Play("..S.").Sent.Skip(before));
+    }
+
+    [Fact]
+    public void The_recovery_of_a_marked_run_says_who_marked_it_and_why()
+    {
+        var story = new AlertStory(Channel("c")).Play("F");
+        var (failed, reason) = (story.Job!.Last[0], StoredReason.Mark("ada", "loaded manually"));
+        story.Job = story.Job with { Last = [new(failed.Execution with { Suffix = "s1" }, Outcome.Succeeded, reason, story.Now.AddSeconds(1)), failed] };
+
+        var recovery = Assert.Single(story.Play(".").Messages[1].Alerts);
+
+        Assert.Equal("marked as succeeded by ada: loaded manually", recovery.Cause);
+        Assert.Equal(2, AlertWords.ByReason([recovery, recovery with { Subject = "other", Cause = "after 1m" }]).Count);
+    }
+
+    [Fact]
+    public void A_damped_alert_says_why_it_still_fires()
+    {
+        var story = new AlertStory().Edit(job => job with { Alerts = new AlertOptions { KeepFiringFor = TimeSpan.FromMinutes(9) } }).Play("FS");
+
+        var shown = Assert.Single(AlertsShown.Of(story.State, story.Policy, new ShowAlerts([], "", "", 1), story.Now).Open);
+
+        Assert.Equal($"exit code 1; this ended at {Instants.Text(story.Now)}, and alerts.keepFiringFor delays the recovery", shown.Cause);
     }
 
     [Fact]
@@ -134,6 +189,6 @@ public sealed class AlertLifecycleSpec
         story.Job = story.Job with { Open = [] };
 
         Assert.Equal(["1 c: j is taking too long", "4 c: j is back to its expected duration"], story.Play("S").Sent);
-        Assert.Equal("it has been running for 6m; its longest successful run took 4s", story.Messages[0].Alerts[0].Cause);
+        Assert.Equal("it was still running after 6m; its longest successful run took 4s", story.Messages[0].Alerts[0].Cause);
     }
 }

@@ -14,7 +14,7 @@ internal sealed record FiringAlerts(ImmutableDictionary<string, Watch> Watches, 
     public static readonly FiringAlerts None = new(ImmutableDictionary<string, Watch>.Empty, []);
 
     public ImmutableArray<JobAlert> Of(JobState job) => Watches.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch
-        ? [.. watch.Open.Where(alert => alert.At >= job.CreatedAt).Select(alert => new JobAlert(alert.Kind.Word(), alert.At, alert.Cause))]
+        ? [.. from alert in watch.Open where alert.At >= job.CreatedAt select new JobAlert(alert.Kind.Word(), alert.At, AlertWords.CurrentCause(alert))]
         : [];
 
     public void ApplyTo(Partition partition)

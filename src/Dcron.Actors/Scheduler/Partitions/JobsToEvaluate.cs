@@ -23,7 +23,8 @@ internal sealed record JobsToEvaluate(List<(JobId Job, Setback? Setback)> Jobs) 
 
     private static bool NeedsEvaluation(JobEvent e) => e switch
     {
-        JobEvent.Put put => put.Definition.Expect != Expectations.None,
+        JobEvent.Put put => put.Definition.Expect != Expectations.None || put.Restored,
+        JobEvent.Paused paused => paused.By is Pause.ByFailureGuard or Pause.ByRunawayGuard,
         JobEvent.ExecutionEnded ended => OverlapStreak.Counts(ended.Outcome, ended.Reason),
         JobEvent.JoinSkipped skipped => OverlapStreak.Counts(Outcome.Skipped, skipped.Reason),
         _ => false,
