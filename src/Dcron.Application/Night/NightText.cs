@@ -19,10 +19,14 @@ public static class NightText
         foreach (var group in report.Groups)
             lines.AddRange(["", group.Sentence(), .. Details(group, window).Where(line => line.Length > 0).Select(line => "  " + line)]);
         if (report.Groups.FirstOrDefault(group => !group.Reruns.IsEmpty) is { } first)
-            lines.AddRange(["", $"To rerun: dcron night {window.Exact} --run-from {first.Reruns[0].Job}"]);
+            lines.AddRange(["", $"To rerun: dcron night {window.Exact} {string.Join(' ', Branches(first).Select(job => $"--run-from {job}"))}"]);
         if (site is not null) lines.AddRange(["", NightDigest.Link(site, report.Question)]);
         return OutputLines.Plain(string.Join('\n', lines)) + "\n";
     }
+
+    // A join continues only when all of its failed branches have run again.
+    private static IEnumerable<JobId> Branches(NightGroup group) =>
+        (group.Blocked.IsEmpty ? group.Reruns.Take(1) : group.Repairs).Select(due => due.Job).Distinct().Take(WorkflowRun.MaxSteps);
 
     private static IEnumerable<string> Details(NightGroup group, NightWindow window)
     {

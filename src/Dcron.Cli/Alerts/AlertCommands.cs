@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Dcron.Cli.Commands;
+using Dcron.Cli.Doctor;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Client;
@@ -18,10 +19,14 @@ internal static class AlertCommands
         "Shows the notification channels and the firing job and node alerts.",
         "dcron alert status",
         options,
-        async (_, session, cancel) => session.Print(
-            await session.Api.GetAlertStatusAsync(cancel),
-            status => status.Open.Select(alert => alert.Job ?? alert.Node ?? "").Distinct(),
-            status => PrintStatus(session.Terminal, status)));
+        async (_, session, cancel) =>
+        {
+            session.Print(
+                await session.Api.GetAlertStatusAsync(cancel),
+                status => status.Open.Select(alert => alert.Job ?? alert.Node ?? "").Distinct(),
+                status => PrintStatus(session.Terminal, status));
+            if (session.ForPeople) ChannelFindings.Note(session.Terminal, await ChannelFindings.ReadAsync(session.Api, cancel));
+        });
 
     private static Verb List(GlobalOptions options)
     {

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.IO.Enumeration;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
@@ -58,7 +59,8 @@ internal static class SilenceCommands
             async (parsed, session, cancel) =>
             {
                 var (why, by) = reason.Read(parsed, session.Terminal);
-                var request = new SilenceRequest(TimeText.Read("--until", parsed.GetRequiredValue(until), session.Terminal, ahead: true)!, why, by)
+                var given = parsed.GetResult(until)!.IdentifierToken!.Value;
+                var request = new SilenceRequest(TimeText.Read(given, parsed.GetRequiredValue(until), session.Terminal, ahead: true)!, why, by)
                 {
                     Jobs = parsed.GetValue(jobs),
                     Labels = LabelOptions.Read(parsed.GetValue(labels) ?? [], "Create a silence for each value."),
@@ -68,10 +70,31 @@ internal static class SilenceCommands
                 var answer = await session.Api.CreateSilenceAsync(request, cancel);
                 var silence = answer.Value;
                 session.Say(answer, silence.Id, $"created silence {silence.Id} for {silence.Description} until {Instants.Text(silence.Until)}");
+                foreach (var unmatched in await UnmatchedAsync(session.Api, silence, cancel))
+                    session.Terminal.Note($"Nothing matches {unmatched} now. If it is mistyped, run 'dcron silence delete {silence.Id}'.");
             })
         { jobs, labels, nodes, kinds, until };
         reason.AddTo(verb);
         return verb;
+    }
+
+    private static async Task<List<string>> UnmatchedAsync(DcronApiClient api, SilenceResponse silence, CancellationToken cancel)
+    {
+        List<string> unmatched = [];
+        foreach (var pattern in silence.Jobs)
+        {
+            var candidates = api.ListJobsAsync(new JobFilter(Search: pattern.Split('*').MaxBy(part => part.Length)), cancel: cancel);
+            if (!await candidates.AnyAsync(job => FileSystemName.MatchesSimpleExpression(pattern, job.Value.Name), cancel)) unmatched.Add($"job '{pattern}'");
+        }
+
+        foreach (var label in silence.Labels.Select(label => $"{label.Key}={label.Value}"))
+            if (await api.CountJobsAsync(new JobFilter(Label: label), cancel) == 0) unmatched.Add($"label '{label}'");
+        if (silence.Nodes.Count == 0) return unmatched;
+
+        // A node that is down is no longer a member, but has an alert.
+        var nodes = (await api.ListNodesAsync(cancel: cancel)).Select(node => node.Value.Name)
+            .Concat((await api.GetAlertStatusAsync(cancel)).Value.Open.Select(alert => alert.Node ?? "")).ToList();
+        return [.. silence.Nodes.Where(pattern => !nodes.Exists(node => FileSystemName.MatchesSimpleExpression(pattern, node))).Select(one => $"node '{one}'")];
     }
 
     private static Verb List(GlobalOptions options) => new(

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using Dcron.Cli.Commands;
+using Dcron.Cli.Doctor;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Client;
@@ -35,7 +36,7 @@ internal static class ChannelCommands
                 foreach (var one in channels) grid.Add(one.Name, one.Type, one.Source, one.Status, one.Receives);
                 if (grid.Count == 0) session.Terminal.Note("No channels found. Add one with 'dcron channel set NAME type=slack --ask url'.");
                 else grid.Print(session.Terminal);
-                foreach (var one in channels.Where(one => one.Status != "ok")) session.Terminal.Note($"{one.Name} cannot send: {one.Problem}.");
+                ChannelFindings.Note(session.Terminal, ChannelFindings.Of([.. channels]));
             });
         });
 

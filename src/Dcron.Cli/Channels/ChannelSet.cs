@@ -39,7 +39,10 @@ internal static class ChannelSet
                     .. PairOptions.Read(parsed, fromFile).Select(pair => (FieldOf(pair.Key), InputFile.ReadText(pair.Value, terminal).TrimEnd('\r', '\n'))),
                     .. (parsed.GetValue(ask) ?? []).Select(FieldOf).Select(field => (field, Ask(terminal, field))),
                 ];
-                var values = Apply(await StoredAsync(session, channel, cancel), given);
+                var stored = await StoredAsync(session, channel, cancel);
+                var values = Apply(stored, given);
+                if (stored.IsEmpty && !values.ContainsKey("type"))
+                    throw Failure.WrongCall($"There is no managed channel '{channel}'. To create it, add type=TYPE. Run 'dcron channel list' for the names.");
                 var answer = await session.Api.PutChannelAsync(channel, ChannelDocument.Write(values).GetRawText(), cancel);
                 session.Say(answer, channel, $"{(answer.Value.Change == "none" ? "unchanged" : answer.Value.Change)} {channel}");
                 ChannelCommands.NoteUnreached(terminal, answer.Value.Unreached);

@@ -1,3 +1,4 @@
+using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Client;
 using Dcron.Contracts.Responses;
@@ -22,6 +23,12 @@ internal static class ChannelFindings
         }
     }
 
+    /// <summary>For commands that list channels.</summary>
+    public static void Note(Terminal terminal, IEnumerable<Finding> findings)
+    {
+        foreach (var finding in findings.Where(finding => finding is { Status: not Finding.Good, IsAdvice: false })) terminal.Note(finding.Text);
+    }
+
     public static List<Finding> Of(List<ChannelResponse> channels)
     {
         var findings = channels.Select(ProblemOf).OfType<Finding>().ToList();
@@ -35,12 +42,12 @@ internal static class ChannelFindings
         return findings.Count > 0 ? findings : [Finding.Fine(Check, count == 1 ? "1 notification channel" : $"{count} notification channels")];
     }
 
-    private static Finding? ProblemOf(ChannelResponse channel) => channel switch
+    private static Finding? ProblemOf(ChannelResponse channel) => channel.Status switch
     {
-        { Status: not "ok" } => Finding.Doubtful(Check, $"{channel.Name} cannot send: {channel.Problem}", ""),
-        { LatestDelivery: { State: not "delivered" } latest } => Finding.Doubtful(
-            Check, $"the latest delivery to {channel.Name} failed{(latest.State == "failed" ? "" : " and is being retried")}: {latest.Detail}",
+        "ok" => null,
+        "failing" => Finding.Doubtful(
+            Check, $"{channel.Name} is failing, because {channel.Problem}",
             $"Correct the channel or its receiver, and run 'dcron channel test {channel.Name}'."),
-        _ => null,
+        _ => Finding.Doubtful(Check, $"{channel.Name} cannot send: {channel.Problem}", ""),
     };
 }

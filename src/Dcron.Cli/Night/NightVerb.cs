@@ -15,7 +15,11 @@ internal static class NightVerb
         var label = new Option<string?>("--label") { Description = "Only jobs that have this label.", HelpName = "NAME=VALUE" };
         var owner = new Option<string?>("--owner") { Description = "Only jobs whose owner has this name or e-mail address.", HelpName = "OWNER" };
         var zone = new Option<string?>("--timezone") { Description = "Time zone for the period and the report. Default: the local zone.", HelpName = "ZONE" };
-        var from = new Option<string?>("--run-from") { Description = "Rerun this job's failed or missed runs, then its dependent jobs.", HelpName = "JOB" };
+        var from = new Option<string[]>("--run-from")
+        {
+            Description = "Rerun this job's failed or missed runs, then its dependent jobs. Can be repeated.",
+            HelpName = "JOB",
+        };
         var consent = new Confirmation();
         return new Verb(
             "night",
@@ -29,8 +33,8 @@ internal static class NightVerb
                     throw Failure.WrongCall($"Unknown option '{unknown}'. Run 'dcron night --help' for usage.");
                 var filter = new NightFilter(
                     string.Join(' ', words), parsed.GetValue(zone) ?? LocalZone.Find(session.Terminal), parsed.GetValue(label), parsed.GetValue(owner));
-                if (parsed.GetValue(from) is not { } job) await ShowAsync(session, filter, cancel);
-                else await RunAsync(session, filter, job, question => consent.Get(parsed, session.Terminal, question, named: false), cancel);
+                if (parsed.GetValue(from) is not [_, ..] jobs) await ShowAsync(session, filter, cancel);
+                else await RunAsync(session, filter, jobs, question => consent.Get(parsed, session.Terminal, question, named: false), cancel);
             })
         { when, label, owner, zone, from, consent.Option };
     }
@@ -48,18 +52,18 @@ internal static class NightVerb
         session.Print(report, night => night.Groups.Where(group => group.NeedsLook).SelectMany(group => group.Jobs).Distinct(), _ => { });
     }
 
-    private static async Task RunAsync(Session session, NightFilter filter, string job, Action<string> ask, CancellationToken cancel)
+    private static async Task RunAsync(Session session, NightFilter filter, string[] jobs, Action<string> ask, CancellationToken cancel)
     {
         var groups = (await session.Api.GetNightAsync(filter, cancel)).Value.Groups;
-        var dueTimes = groups.SelectMany(group => group.Rerun).Where(due => due.Split('.')[0] == job).ToList();
-        if (dueTimes.Count == 0)
+        var dueTimes = groups.SelectMany(group => group.Rerun).Where(due => jobs.Contains(due.Split('.')[0])).ToList();
+        if (jobs.Except(dueTimes.Select(due => due.Split('.')[0])).FirstOrDefault() is { } job)
         {
             var causes = groups.Where(group => group.Downstream.Contains(job)).Select(group => group.Summary);
             throw Failure.Refused($"'{job}' is not the root cause of any failed or missed run in that period", [.. causes]);
         }
 
         var which = dueTimes.Count == 1 ? "one due time" : $"{dueTimes.Count} due times, oldest first and one at a time";
-        ask($"Rerun {job} for {which}, followed by its skipped dependent jobs?");
+        ask($"Rerun {string.Join(", ", jobs)} for {which}, followed by {(jobs.Length == 1 ? "its" : "their")} skipped dependent jobs?");
         var answer = await session.Api.RerunAsync(dueTimes, session.Terminal.Account, cancel);
         var begun = answer.Value.Items.Select(one => one.ExecutionId ?? "").Where(id => id.Length > 0).ToList();
         var queued = answer.Value.Items.Where(one => one.Queued).Select(one => one.ExecutionId).ToHashSet();

@@ -50,6 +50,8 @@ internal static class StatusVerb
             findings.Add(Finding.Doubtful("jobs", $"{blocked} blocked or unreported", "Run 'dcron job list --blocked' for the causes."));
         var firing = (await TryAsync("alerts", () => api.GetAlertStatusAsync(cancel), findings))?.Value.OpenCount;
         if (firing > 0) findings.Add(Finding.Doubtful("alerts", $"{firing} firing", "Run 'dcron alert status' to list them."));
+        var channels = await TryAsync("channels", () => ChannelFindings.ReadAsync(api, cancel), findings);
+        findings.AddRange(channels?.Where(finding => !finding.IsAdvice) ?? []);
         var queue = await TryAsync("queue", () => api.GetQueueAsync(MaxWaiting, cancel), findings);
         return new(api.Connection.Endpoint, findings, cluster, firing) { Waiting = queue?.Value.Items.Count ?? 0 };
     }

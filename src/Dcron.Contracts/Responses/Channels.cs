@@ -9,7 +9,8 @@ public sealed record ChannelResponse(
     string Name,
     [AllowedValues("webhook", "slack", "teams", "email", "http", "letter")] string Type,
     [AllowedValues("managed", "file"), Description("A channel from a configuration file is read-only.")] string Source,
-    [AllowedValues("ok", "broken", "overridden"), Description("Whether it can send. A channel in a file overrides a managed one of the same name.")]
+    [AllowedValues("ok", "failing", "broken", "overridden")]
+    [Description("`failing`: its latest delivery failed. `broken`: it cannot send. A channel in a file overrides a managed one of the same name.")]
     string Status,
     [OmitEmpty, Description("Why it cannot send, and what to do.")] string Problem,
     [Description("A description of the channel's filters.")] string Receives,

@@ -1,5 +1,7 @@
 using System.Collections.Immutable;
 using Dcron.Application.Alerts;
+using Dcron.Application.Alerts.Channels;
+using Dcron.Core.Alerts;
 using Dcron.Core.Channels;
 using Dcron.Node.Hocon;
 using Dcron.Runners.Policy;
@@ -39,10 +41,26 @@ internal sealed class ManagedChannelReader(Settings node, SmtpSettings? defaultS
             problem with { Field = MemberOf(problem.Field, section), Message = problem.Message.Replace($" ({Origin})", "") }));
         if (found.Count > 0) return read;
 
+        problems.AddRange(Mistakes(read.Policy.Channels[0], read.Targets.GetValueOrDefault(name)));
         if (read.Targets.GetValueOrDefault(name) is { } target) CheckAllowed("url", target.Url, problems);
         if (values.ContainsKey("smtp.host") && read.MailServers[name] is var smtp)
             CheckAllowed("smtp.host", new UriBuilder("smtp", smtp.Host, smtp.Port).Uri, problems);
         return read;
+    }
+
+    // Files may contain these, because released nodes start with them.
+    private static IEnumerable<Problem> Mistakes(AlertChannel channel, HttpTarget? target)
+    {
+        foreach (var (field, labels) in new[] { ("labels", channel.Labels), ("exceptLabels", channel.ExceptLabels) })
+        {
+            if (labels.Any(label => label.Value.Split(',').Skip(1).Any(rest => rest.Contains('='))))
+                yield return new Problem(field, "must have one label per entry; give each label separately, without commas");
+        }
+
+        if (channel.Labels.Distinct().CountBy(label => label.Name).Any(same => same.Value > 1))
+            yield return new Problem("labels", "has two values of one label, which no job can match; add a channel for each value");
+        if (target is not null && TemplateForm.GivesInvalidJson(target))
+            yield return new Problem("body", "does not give valid JSON; put text values in double quotes, or set another Content-Type header");
     }
 
     // A problem of the default mail server is shown at the field that would replace it.

@@ -24,8 +24,7 @@ public sealed class DoctorSpec
     [InlineData("", "warning +there is no notification channel, so nobody is notified.*dcron channel set")]
     [InlineData("""{"name":"morning","type":"letter","status":"ok"}""", "warning +there is no notification channel")]
     [InlineData("""{"name":"a","status":"ok","latestDelivery":{"state":"delivered"}}""", "ok +1 notification channel")]
-    [InlineData("""{"name":"a","status":"ok","latestDelivery":{"state":"failed","detail":"HTTP 404"}}""", "warning +the latest delivery to a failed: HTTP 404")]
-    [InlineData("""{"name":"a","status":"ok","latestDelivery":{"state":"sending","detail":"HTTP 503"}}""", "warning .* and is being retried: HTTP 503")]
+    [InlineData("""{"name":"a","status":"failing","problem":"of HTTP 404"}""", "warning +a is failing, because of HTTP 404. Correct")]
     [InlineData("""{"name":"a","status":"broken","problem":"its key is missing"}""", "warning +a cannot send: its key is missing")]
     public async Task Reports_on_notification_channels_without_failing(string channels, string expected)
     {

@@ -26,6 +26,7 @@ public sealed class StatusSpec
             "GET /api/cluster" => (200, $$"""{"scheduler":{"node":"n1"},"members":[{{Node}}],"stalls":[{{stalls}}],"pauses":[{{pauses}}]}"""),
             "GET /api/alerts/status" => (200, $$"""{"openCount":{{alerts}}}"""),
             "GET /api/queue?limit=100" => (200, """{"items":[{"position":1}]}"""),
+            "GET /api/channels" => (200, """{"items":[]}"""),
             "GET /api/jobs?blocked=true&limit=1" => (400, """{"detail":"An earlier release does not know this filter."}"""),
             _ => (500, "{}"),
         });

@@ -16,6 +16,7 @@ public enum ChannelStatus
     Ok,
     Broken,
     Overridden,
+    Failing,
 }
 
 /// <summary>A channel as callers see it.</summary>
@@ -60,7 +61,7 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
         return
         [
             .. from info in managed.Select(InfoOf).Concat(inFiles).OrderBy(info => info.Name, StringComparer.Ordinal)
-               select info.Status == ChannelStatus.Overridden ? info : info with { Latest = attempted[info.Name].MaxBy(delivery => delivery.ChangedAt) },
+               select info.Status == ChannelStatus.Overridden ? info : WithLatest(info, attempted[info.Name].MaxBy(delivery => delivery.ChangedAt)),
         ];
     }
 
@@ -102,6 +103,13 @@ public sealed class ChannelService(CallerContext access, IChannelClient client, 
         if (await FindAsync(name, cancel) is not { } stored) throw await IsInFileAsync(name, null, cancel) ? InFile(name) : NotFound(name);
         var was = $"was {ChannelRules.Describe(ChannelField.NoValues, stored.Settings)}";
         return (await SendAsync(change with { Command = was }, new ChannelCommand.Delete(name), cancel)).Unreached;
+    }
+
+    private static ChannelInfo WithLatest(ChannelInfo info, Delivery? latest)
+    {
+        if (info.Status != ChannelStatus.Ok || latest is null or { State: DeliveryState.Delivered }) return info with { Latest = latest };
+        var problem = $"its latest delivery {(latest.IsOver ? "failed" : "is being retried")}: {latest.Detail}";
+        return info with { Latest = latest, Status = ChannelStatus.Failing, Problem = problem };
     }
 
     private static RefusalException NotFound(string name) => new(ProblemKind.ChannelNotFound, $"Channel '{Excerpt.Of(name)}' does not exist.");

@@ -48,6 +48,7 @@ public sealed class IncidentSpec(SharedPostgres postgres, ITestOutputHelper outp
         await using var page = await browser.OpenAsync(worker.Http.BaseAddress!.ToString(), () => worker.Log);
         await AssertNothingIsGreenAsync(page);
         await AcknowledgeAndSilenceAsync(page);
+        await FindAnAlertAsync(page);
         await RepairAsync(page, broken);
     }
 
@@ -114,6 +115,20 @@ public sealed class IncidentSpec(SharedPostgres postgres, ITestOutputHelper outp
         await page.AssertEveryLookAsync("incident-silence");
         await page.Named(AriaRole.Button, "Create silence").ClickAsync();
         await page.UntilSaysAsync("Silenced until");
+    }
+
+    private static async Task FindAnAlertAsync(UiPage page)
+    {
+        await page.GoAsync("alerts");
+        var firing = page.Named(AriaRole.Region, "Firing");
+        await Expect(firing.Locator(".told > li")).ToHaveCountAsync(20);
+        await firing.GetByRole(AriaRole.Button, new() { Name = "Show all 100" }).ClickAsync();
+        await Expect(firing.Locator(".told > li")).ToHaveCountAsync(100);
+
+        // It is among the oldest, which the full list does not reach.
+        await page.Page.GetByLabel("Filter by job, node, kind or cause").FillAsync("export-0");
+        await Expect(firing.Locator(".told > li")).ToHaveCountAsync(1);
+        await Expect(firing).ToContainTextAsync("export-0 failed");
     }
 
     private async Task RepairAsync(UiPage page, MimeMessage broken)

@@ -25,14 +25,14 @@ public sealed class ChannelsApiSpec : ApiSpec
         const string Defaults = "dcron.alerts { per-hour = 7, repeat = 2h, timezone = Asia/Tokyo }\n";
         Channels.Reload(Defaults);
         await PutAsync("a", $$$"""
-            {"type": "http", "url": "{{{Url}}}", "headers": ["X-A: hush"], "secret": "hush", "method": "PUT", "body": "hush\n{{ .Title }}", "maxSize": "2kB",
+            {"type": "http", "url": "{{{Url}}}", "headers": ["Content-Type: hush"], "secret": "hush", "method": "PUT", "body": "hush\n{{ .Title }}",
              "jobs": ["pay*", "b"], "labels": ["a=b"], "exceptLabels": ["c=d"], "owners": ["ada"], "kinds": ["failed"], "quietHours": "22:00-07:00",
-             "group": false}
+             "group": false, "maxSize": "2kB"}
             """);
         using var loading = new Loading().Config("single.conf").WithFile("a.conf", Defaults + $$$"""
-            dcron.alerts.channels.a { type = http, url = "{{{Url}}}", headers = ["X-A: hush"], secret = hush, method = PUT, body = "hush\n{{ .Title }}"
+            dcron.alerts.channels.a { type = http, url = "{{{Url}}}", headers = ["Content-Type: hush"], secret = hush, method = PUT
               max-size = 2kB, jobs = ["pay*", b], labels = ["a=b"], except-labels = ["c=d"], owners = [ada], kinds = [failed], quiet-hours = "22:00-07:00"
-              group = off }
+              group = off, body = "hush\n{{ .Title }}" }
             """);
 
         Assert.Equal(Meaning(loading.Load().Alerts), Meaning(Effective));
@@ -55,6 +55,9 @@ public sealed class ChannelsApiSpec : ApiSpec
     [InlineData("""{"type": "email", "to": ["ops"]}""", "smtp.from smtp.host to")]
     [InlineData("""{"type": "email", "to": ["owner"], "smtp": {"host": "a b", "from": "a@example.org", "password": "hush"}}""", "smtp.host smtp.user")]
     [InlineData("""{"type": "email", "to": ["owner"], "smtp": {"caFile": "ca.pem"}}""", "smtp.caFile")]
+    [InlineData("""{"type": "slack", "url": "https://example.org", "labels": ["a=1,b=2"], "exceptLabels": ["a=1,b=2"]}""", "exceptLabels labels")]
+    [InlineData("""{"type": "slack", "url": "https://example.org", "labels": ["a=1", "a=2"], "exceptLabels": ["a=1", "a=2", "b=1,2"]}""", "labels")]
+    [InlineData("""{"type": "http", "url": "https://example.org", "body": "{\"hush\": {{ .Title }} }"}""", "body")]
     public async Task Names_every_invalid_field_and_no_credential(string document, string fields) =>
         Assert.Equal(fields, FieldsOf(await PutAsync("a", document)));
 
@@ -74,7 +77,7 @@ public sealed class ChannelsApiSpec : ApiSpec
     [Fact]
     public async Task Sends_no_stored_credential_to_another_destination()
     {
-        await PutAsync("a", $$"""{"type": "http", "url": "{{Url}}", "secret": "hush", "headers": ["X-A: hush"], "body": "hush"}""");
+        await PutAsync("a", $$"""{"type": "http", "url": "{{Url}}", "secret": "hush", "headers": ["X-A: hush"], "body": "\"hush\""}""");
         await PutAsync("m", Mail);
 
         Assert.Equal("body headers secret", FieldsOf(await PutAsync("a", """{"type": "http", "url": "https://b.example.org/"}""")));
@@ -157,6 +160,7 @@ public sealed class ChannelsApiSpec : ApiSpec
     [InlineData("set a https://example.org/hush?a=b", "Unknown key.")]
     [InlineData("set url=https://example.org/hush", "channel's name")]
     [InlineData("set a url=hush url=hush", "twice")]
+    [InlineData("set opz repeat=1h", "There is no managed channel 'opz'")]
     [InlineData("set a --ask url", "--from-file url=FILE")]
     public async Task The_CLI_refuses_a_wrong_call_without_quoting_it(string line, string says) => Assert.Contains(says, (await DcronAsync(line)).Error);
 

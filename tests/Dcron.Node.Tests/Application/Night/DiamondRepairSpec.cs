@@ -1,3 +1,4 @@
+using Dcron.Node.Tests.Cli;
 using Dcron.Node.Tests.Ui;
 using Microsoft.Playwright;
 using static Microsoft.Playwright.Assertions;
@@ -49,6 +50,21 @@ public sealed class DiamondRepairSpec(UiCluster ui) : IAsyncDisposable
         await Expect(page.Page.GetByLabel("Use the original due time")).ToBeCheckedAsync();
         await page.Page.GetByRole(AriaRole.Button, new PageGetByRoleOptions { Name = "Run", Exact = true }).ClickAsync();
         await page.UntilAtAsync($"executions/sales-rates.{due}.m*");
+    }
+
+    [Fact]
+    public async Task The_command_that_the_report_suggests_repairs_both_branches()
+    {
+        await BreakAsync("hint", times: 1);
+        var report = await CliRun.OfAsync(["night", "1h", "--label", "team=hint"], "", $"{Node.Http.BaseAddress}");
+        var suggested = report.Out.Split('\n').Single(line => line.StartsWith("To rerun: dcron night ", StringComparison.Ordinal));
+        await File.WriteAllTextAsync(Fixed, "");
+
+        var options = suggested.Split(' ').SkipWhile(word => word != "--run-from");
+        var rerun = await CliRun.OfAsync(["night", "1h", .. options, "--yes"], "", $"{Node.Http.BaseAddress}");
+
+        Assert.Equal(0, rerun.ExitCode);
+        await UntilReportedAsync("4 scheduled, 4 succeeded");
     }
 
     [Fact]
