@@ -21,6 +21,7 @@ internal static class AlertsApi
             .AnswersList("Alert");
         api.MapGet("/alerts/status", StatusAsync).Needs(Right.See)
             .Describe("showAlertStatus", "Returns the notification channels and the job and node alerts that are firing.")
+            .Takes(Parameter.OfText("job", "Only the alerts of this job.", "backup"))
             .Answers(200, "AlertStatus");
         api.MapGet("/alerts/deliveries", DeliveriesAsync).Needs(Right.SeeAll)
             .Describe("listDeliveries", "Lists recent notifications and email digests with their delivery status.")
@@ -46,8 +47,11 @@ internal static class AlertsApi
 
     private static async Task<IResult> StatusAsync(HttpContext http, AlertService service)
     {
-        if (QueryReader.RefuseAny(http.Request) is { } refusal) return refusal;
-        var shown = await service.ShowAsync(null, null, 0, http.RequestAborted);
+        var query = new QueryReader(http.Request, "job");
+        var job = query.Job("job");
+        if (query.Refusal is { } refusal) return refusal;
+
+        var shown = await service.ShowAsync(job, null, 0, http.RequestAborted);
         return JsonAnswer.Of(new AlertStatusResponse(
             [.. shown.Channels.Select(channel => new AlertChannelItem(channel.Name, channel.Type, channel.Gets))],
             [.. shown.Open.Select(alert => alert.ToResponse())],

@@ -18,8 +18,11 @@ public static class NightText
         List<string> lines = [Subject(report), $"{window.Span}. {report.Verdict}.", .. report.Alerts.Select(alert => alert.Sentence), .. report.Notes];
         foreach (var group in report.Groups)
             lines.AddRange(["", group.Sentence(), .. Details(group, window).Where(line => line.Length > 0).Select(line => "  " + line)]);
-        if (report.Groups.FirstOrDefault(group => !group.Reruns.IsEmpty) is { } first)
-            lines.AddRange(["", $"To rerun: dcron night {window.Exact} {string.Join(' ', Branches(first).Select(job => $"--run-from {job}"))}"]);
+        List<JobId> branches = [.. report.Groups.Where(group => !group.Reruns.IsEmpty).Take(1).SelectMany(Branches)];
+        if (branches.Count > 0)
+            lines.AddRange(["", $"To rerun: dcron night {window.Exact} {string.Join(' ', branches.Select(job => $"--run-from {job}"))}"]);
+        if (report.Groups.SelectMany(group => group.Reruns).Select(due => due.Job).Except(branches).Any())
+            lines.Add("Add --run-from for each other failed job.");
         if (site is not null) lines.AddRange(["", NightDigest.Link(site, report.Question)]);
         return OutputLines.Plain(string.Join('\n', lines)) + "\n";
     }

@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.IO.Enumeration;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
@@ -78,24 +77,9 @@ internal static class SilenceCommands
         return verb;
     }
 
-    private static async Task<List<string>> UnmatchedAsync(DcronApiClient api, SilenceResponse silence, CancellationToken cancel)
-    {
-        List<string> unmatched = [];
-        foreach (var pattern in silence.Jobs)
-        {
-            var candidates = api.ListJobsAsync(new JobFilter(Search: pattern.Split('*').MaxBy(part => part.Length)), cancel: cancel);
-            if (!await candidates.AnyAsync(job => FileSystemName.MatchesSimpleExpression(pattern, job.Value.Name), cancel)) unmatched.Add($"job '{pattern}'");
-        }
-
-        foreach (var label in silence.Labels.Select(label => $"{label.Key}={label.Value}"))
-            if (await api.CountJobsAsync(new JobFilter(Label: label), cancel) == 0) unmatched.Add($"label '{label}'");
-        if (silence.Nodes.Count == 0) return unmatched;
-
-        // A node that is down is no longer a member, but has an alert.
-        var nodes = (await api.ListNodesAsync(cancel: cancel)).Select(node => node.Value.Name)
-            .Concat((await api.GetAlertStatusAsync(cancel)).Value.Open.Select(alert => alert.Node ?? "")).ToList();
-        return [.. silence.Nodes.Where(pattern => !nodes.Exists(node => FileSystemName.MatchesSimpleExpression(pattern, node))).Select(one => $"node '{one}'")];
-    }
+    private static Task<List<string>> UnmatchedAsync(DcronApiClient api, SilenceResponse silence, CancellationToken cancel) => silence.Nodes.Count > 0
+        ? UnmatchedFilters.OfNodesAsync(api, silence.Nodes, cancel)
+        : UnmatchedFilters.OfJobsAsync(api, silence.Jobs, silence.Labels.Select(label => $"{label.Key}={label.Value}"), cancel);
 
     private static Verb List(GlobalOptions options) => new(
         "list",

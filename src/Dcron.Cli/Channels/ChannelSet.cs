@@ -1,10 +1,12 @@
 using System.Collections.Immutable;
 using System.CommandLine;
+using Dcron.Cli.Alerts;
 using Dcron.Cli.Commands;
 using Dcron.Cli.Login;
 using Dcron.Cli.Output;
 using Dcron.Cli.Primitives;
 using Dcron.Contracts.Client;
+using Dcron.Contracts.Responses;
 using Dcron.Core.Channels;
 using Dcron.Core.Documents;
 
@@ -39,13 +41,19 @@ internal static class ChannelSet
                     .. PairOptions.Read(parsed, fromFile).Select(pair => (FieldOf(pair.Key), InputFile.ReadText(pair.Value, terminal).TrimEnd('\r', '\n'))),
                     .. (parsed.GetValue(ask) ?? []).Select(FieldOf).Select(field => (field, Ask(terminal, field))),
                 ];
-                var stored = await StoredAsync(session, channel, cancel);
+                var before = (await session.Api.ListChannelsAsync(cancel)).Select(item => item.Value).FirstOrDefault(one => one.Name == channel);
+                var stored = SettingsOf(before);
                 var values = Apply(stored, given);
                 if (stored.IsEmpty && !values.ContainsKey("type"))
                     throw Failure.WrongCall($"There is no managed channel '{channel}'. To create it, add type=TYPE. Run 'dcron channel list' for the names.");
                 var answer = await session.Api.PutChannelAsync(channel, ChannelDocument.Write(values).GetRawText(), cancel);
                 session.Say(answer, channel, $"{(answer.Value.Change == "none" ? "unchanged" : answer.Value.Change)} {channel}");
                 ChannelCommands.NoteUnreached(terminal, answer.Value.Unreached);
+                if (before?.Status == "failing") terminal.Note($"Run 'dcron channel test {channel}'. If it succeeds, the rejected alerts are sent again.");
+                foreach (var unmatched in await UnmatchedFilters.OfJobsAsync(session.Api, Given("jobs"), Given("labels"), cancel))
+                    terminal.Note($"Nothing matches {unmatched} now. Check that it is not mistyped.");
+
+                IEnumerable<string> Given(string key) => given.Where(one => one.Field.Key == key && one.Value.Length > 0).Select(one => one.Value);
             })
         { name, pairs, ask, fromFile };
     }
@@ -62,12 +70,11 @@ internal static class ChannelSet
         ? HiddenLine.Ask(terminal, $"{field.Key}:").Trim()
         : throw Failure.WrongCall($"Cannot prompt without a terminal. Use --from-file {field.Key}=FILE.");
 
-    private static async Task<ImmutableSortedDictionary<string, string>> StoredAsync(Session session, string channel, CancellationToken cancel)
+    private static ImmutableSortedDictionary<string, string> SettingsOf(ChannelResponse? stored)
     {
-        var stored = (await session.Api.ListChannelsAsync(cancel)).Select(item => item.Value).FirstOrDefault(one => one.Name == channel);
         if (stored?.Settings is not { } document) return ChannelField.NoValues;
         var values = ChannelDocument.Read(document, out var problems);
-        return problems.Count == 0 ? values : throw Failure.Refused($"Channel '{channel}' has settings that this dcron does not know. Upgrade dcron.", []);
+        return problems.Count == 0 ? values : throw Failure.Refused($"Channel '{stored.Name}' has settings unknown to this dcron. Upgrade dcron.", []);
     }
 
     private static ImmutableSortedDictionary<string, string> Apply(
@@ -77,6 +84,9 @@ internal static class ChannelSet
         foreach (var same in given.GroupBy(one => one.Field, one => one.Value))
         {
             if (same.Count() > 1 && same.Key.Kind != ChannelFieldKind.List) throw Failure.WrongCall($"{same.Key.Key} is given twice, but takes one value.");
+            if (same.Key.Key is "kinds" or "jobs" && same.Any(value => value.Contains(',')))
+                throw Failure.WrongCall($"Repeat {same.Key.Key}= for each value, without commas.");
+
             values = values.SetItem(same.Key.Name, string.Join('\n', same));
         }
 

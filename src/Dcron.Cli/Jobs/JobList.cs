@@ -68,7 +68,7 @@ internal static class JobList
     private static string[] Row(JobResponse job, JobOutline outline) =>
     [
         outline.Name, Schedule(outline), outline.Timezone, State(job), job.Next is [var next, ..] ? next.Text() : "",
-        job.Last is [var last, ..] ? last.Outcome : "", string.Join("; ", job.Warnings), Source(outline),
+        job.Last is [var last, ..] ? last.Marked ? "Marked" : last.Outcome : "", string.Join("; ", job.Warnings), Source(outline),
     ];
 
     /// <summary>Empty: no watched crontab defines the job.</summary>

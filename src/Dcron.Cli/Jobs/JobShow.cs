@@ -27,8 +27,9 @@ internal static class JobShow
             {
                 var job = await session.Api.GetJobAsync(JobName.Checked(parsed.GetRequiredValue(name)), cancel);
                 string[] names = [new JobOutline(job.Json).Name];
+                var firing = session.ForPeople && !parsed.GetValue(document) ? await FiringAsync(session, names[0], cancel) : [];
                 if (parsed.GetValue(document)) session.Print(DocumentOf(job.Json), names, () => JsonOutput.Print(session.Terminal, DocumentOf(job.Json)));
-                else session.Print(job.Json, names, () => Print(session.Terminal, job.Value, job.Json));
+                else session.Print(job.Json, names, () => Print(session.Terminal, job.Value, job.Json, firing));
             })
         { name, document };
     }
@@ -43,7 +44,21 @@ internal static class JobShow
         json.WriteEndObject();
     });
 
-    private static void Print(Terminal terminal, JobResponse job, JsonElement json)
+    private static async Task<IReadOnlyList<AlertResponse>> FiringAsync(Session session, string job, CancellationToken cancel)
+    {
+        try
+        {
+            return (await session.Api.GetJobAlertStatusAsync(job, cancel)).Value.Open;
+        }
+        catch (Failure failure)
+        {
+            // Earlier releases have no such filter, or no alerts.
+            if (failure.Status is not (400 or 404)) session.Terminal.Note($"The job's alerts are not shown: {failure.Message}");
+            return [];
+        }
+    }
+
+    private static void Print(Terminal terminal, JobResponse job, JsonElement json, IReadOnlyList<AlertResponse> firing)
     {
         var facts = new Facts();
         // Not through DocumentOf: starting a JSON writer would slow down the command.
@@ -52,6 +67,7 @@ internal static class JobShow
 
         facts.Add("state", JobList.State(job));
         facts.Add("fault", job.Fault);
+        facts.Add("firing", string.Join('\n', firing.Select(alert => $"{alert.Kind} since {alert.At.Text()}: {StoredReason.Display(alert.Cause)}")));
         if (job.Paused is { } pause)
         {
             var withOthers = pause.Rule is { Length: > 0 } rule ? $" (by pause rule {rule}; see 'dcron cluster show')" : "";

@@ -69,7 +69,8 @@ internal static class NightVerb
         var queued = answer.Value.Items.Where(one => one.Queued).Select(one => one.ExecutionId).ToHashSet();
         session.Print(answer.Json, begun, () => begun.ForEach(id => session.Terminal.Out.WriteLine($"{id} accepted{(queued.Contains(id) ? ", queued" : "")}")));
         if (queued.Count > 0) session.Terminal.Note("A restart of the API node cancels the queued reruns. Run this command again to resume them.");
-        var refused = answer.Value.Items.Where(one => one.Refusal is not null).Select(one => $"{one.DueTime}: {one.Refusal}");
+        var refused = answer.Value.Items.Where(one => one.Refusal is not null).GroupBy(one => (one.DueTime.Split('.')[0], one.Refusal))
+            .Select(same => $"{same.First().DueTime}{(same.Count() > 1 ? $" and {same.Count() - 1} more" : "")}: {same.Key.Refusal}");
         if (begun.Count < dueTimes.Count) throw Failure.Refused($"{dueTimes.Count - begun.Count} of {dueTimes.Count} due times were not run", [.. refused]);
     }
 }

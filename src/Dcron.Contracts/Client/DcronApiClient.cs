@@ -51,6 +51,10 @@ public sealed partial class DcronApiClient(ApiConnection connection) : IDisposab
     public Task<Response<AlertStatusResponse>> GetAlertStatusAsync(CancellationToken cancel = default) =>
         GetAsync<AlertStatusResponse>("api/alerts/status", cancel);
 
+    /// <summary>The status with only the firing alerts of one job. Releases before 0.3.0 reject it.</summary>
+    public Task<Response<AlertStatusResponse>> GetJobAlertStatusAsync(string job, CancellationToken cancel = default) =>
+        GetAsync<AlertStatusResponse>("api/alerts/status" + Query.Of(("job", job)), cancel);
+
     public Task<IReadOnlyList<Response<AlertResponse>>> ListAlertsAsync(string? job = null, int? limit = null, CancellationToken cancel = default) =>
         ItemsAsync<AlertResponse>("api/alerts" + Query.Of(("job", job), ("limit", limit?.ToString())), cancel);
 

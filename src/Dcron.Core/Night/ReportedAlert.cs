@@ -10,8 +10,14 @@ public sealed record ReportedAlert(AlertKind Kind, ImmutableArray<JobId> Jobs, s
 {
     /// <summary>With job names in backticks, as in <see cref="NightWords"/>.</summary>
     public string Sentence => $"{(IsFiring ? "Firing" : "Resolved")}: "
-        + $"{AlertWords.Headline(new Alert(Kind, "", default, ""), NightWords.Names(Jobs), isPlural: Jobs.Length > 1)} "
-        + $"({StoredReason.Display(Cause).Replace('`', '\'')}).";
+        + $"{Headline} ({StoredReason.Display(Cause).Replace('`', '\'')}).";
+
+    private string Headline => (IsFiring, Kind) switch
+    {
+        (false, AlertKind.TooLong) => $"{NightWords.Names(Jobs)} took too long",
+        (false, AlertKind.Late) => $"{NightWords.Names(Jobs)} started late",
+        _ => AlertWords.Headline(new Alert(Kind, "", default, ""), NightWords.Names(Jobs), isPlural: Jobs.Length > 1),
+    };
 
     /// <param name="history">Alerts of any jobs and times, the latest first.</param>
     /// <param name="groups">Their failures and skips are not repeated.</param>

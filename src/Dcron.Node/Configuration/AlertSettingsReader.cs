@@ -99,6 +99,11 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
         zones[name] = TimeZones.Find(zone) ?? TimeZoneInfo.Utc;
         var quiet = QuietHours.Parse(keys.Text("quiet-hours"), zone);
         if (quiet is null && keys.Text("quiet-hours").Length > 0) keys.Wrong("quiet-hours", "two different times of day", "\"22:00-07:00\"");
+        if (type == "email") mailServers[name] = MailServerOf(keys.Section("smtp"));
+        else targets[name] = ReadTarget(type, keys);
+
+        // A grouped recovery would resolve the incident of its first job only.
+        var groups = targets.GetValueOrDefault(name) is { } target && TemplateForm.Resolves(target) ? "off" : "on";
         channels.Add(new AlertChannel(name, type, keys.Number("per-hour", 1, 1_000_000, PerHour))
         {
             To = type == "email" ? ReadTo(keys, Recipients) : [],
@@ -108,11 +113,9 @@ internal sealed class AlertSettingsReader(Settings settings, List<Problem> probl
             Owners = keys.List("owners"),
             Kinds = [.. AlertWords.Troubles.IntersectBy(keys.Each("kinds", Kinds), AlertWords.Word)],
             Quiet = quiet,
-            Groups = keys.Checked("group", Expected.OnOff, "on") is "on" or "true",
+            Groups = keys.Checked("group", Expected.OnOff, groups) is "on" or "true",
             Repeat = keys.Interval("repeat", LeastRepeat, repeat),
         });
-        if (type == "email") mailServers[name] = MailServerOf(keys.Section("smtp"));
-        else targets[name] = ReadTarget(type, keys);
         if (name != type || root.Under("channels").Names().Contains(name)) keys.Close();
     }
 

@@ -40,6 +40,9 @@ public static class TemplateForm
         return Encoding.UTF8.GetBytes(target.Body!.Fill(name => Values[name](notification), escape));
     }
 
+    /// <summary>Whether the template triggers and resolves incidents.</summary>
+    public static bool Resolves(HttpTarget target) => target.Body is { } body && body.Fill(name => name == "Action" ? name : "") != body.Fill(_ => "");
+
     /// <summary>The template is sent as JSON but does not give any, as when a value lacks its quotes.</summary>
     public static bool GivesInvalidJson(HttpTarget target)
     {

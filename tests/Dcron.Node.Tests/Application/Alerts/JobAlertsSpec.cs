@@ -53,6 +53,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
         await DcronAsync("run guarded --wait");
         await UntilFiringAsync("paused");
         Assert.Matches("status +degraded", await DcronAsync("status"));
+        Assert.Matches("firing +paused since .*: failure guard", await DcronAsync("job show guarded"));
         await DcronAsync("job resume guarded");
         await CauseAsync("guarded", "recovered");
         Assert.Contains("guarded was resumed", Assert.Single(hook.Taken, body => body.Contains("recovered", StringComparison.Ordinal)));

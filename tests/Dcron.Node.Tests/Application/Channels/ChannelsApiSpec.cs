@@ -61,6 +61,17 @@ public sealed class ChannelsApiSpec : ApiSpec
     public async Task Names_every_invalid_field_and_no_credential(string document, string fields) =>
         Assert.Equal(fields, FieldsOf(await PutAsync("a", document)));
 
+    [Theory]
+    [InlineData("Action", "", false)]
+    [InlineData("Action", ", \"group\": true", true)]
+    [InlineData("Text", "", true)]
+    public async Task A_template_that_resolves_incidents_is_not_grouped_unless_asked(string value, string more, bool groups)
+    {
+        await PutAsync("a", $$$"""{"type": "http", "url": "{{{Url}}}", "body": "\"{{ .{{{value}}} }}\""{{{more}}} }""");
+
+        Assert.Equal(groups, Effective.Policy.Find("a")!.Groups);
+    }
+
     [Fact]
     public async Task Keeps_an_omitted_credential_and_removes_an_empty_one()
     {
@@ -161,8 +172,11 @@ public sealed class ChannelsApiSpec : ApiSpec
     [InlineData("set url=https://example.org/hush", "channel's name")]
     [InlineData("set a url=hush url=hush", "twice")]
     [InlineData("set opz repeat=1h", "There is no managed channel 'opz'")]
+    [InlineData("set ops kinds=failed,overdue", "Repeat kinds= for each value")]
+    [InlineData("set ops jobs=mistyped", "Nothing matches job 'mistyped'")]
     [InlineData("set a --ask url", "--from-file url=FILE")]
-    public async Task The_CLI_refuses_a_wrong_call_without_quoting_it(string line, string says) => Assert.Contains(says, (await DcronAsync(line)).Error);
+    public async Task The_CLI_points_out_a_mistake_without_quoting_a_credential(string line, string says) =>
+        Assert.Contains(says, (await DcronAsync(line)).Error);
 
     private static string FieldsOf(Answer answer)
     {

@@ -115,7 +115,7 @@ public sealed class ManagedChannelsSpec(SharedPostgres postgres) : IAsyncDisposa
         Assert.False(Directory.Exists(Path.Combine(worker.Data, "channel-keys")));
         Assert.Equal("admin", (await first.JsonAsync("channel show hook")).GetProperty("updatedBy").GetString());
         // A node that has not confirmed would be named on standard error.
-        Assert.Equal(new CliRun(0, "updated hook\n", ""), await first.DcronAsync("channel set hook jobs=a"));
+        Assert.Equal(new CliRun(0, "updated hook\n", ""), await first.DcronAsync("channel set hook repeat=1h"));
     }
 
     [Fact]
