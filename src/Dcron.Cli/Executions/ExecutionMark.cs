@@ -24,7 +24,6 @@ internal static class ExecutionMark
                 var answer = await session.Api.MarkSucceededAsync(wanted, why, cancel);
                 var said = answer.Value.Changed ? $"marked {wanted} as succeeded" : $"{wanted} was already marked as succeeded";
                 session.Say(answer, answer.Value.ExecutionId, said);
-                if (session.ForPeople) session.Terminal.Note("A job that also depends on another failed run keeps waiting. Run 'dcron night' to check.");
             })
         { id, consent.Option };
         reason.AddTo(verb);

@@ -98,7 +98,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
         Assert.Contains("matches node 'nowhere'", await SilenceAsync("--node nowhere"));
         Assert.Contains("--for", (await CliRun.OfAsync(["silence", "create", "a", "--for", "soon"], "", $"{node.Http.BaseAddress}")).Error);
 
-        Task<string> SilenceAsync(string filters) => DcronAsync($"silence create {filters} --until {TimeProvider.System.GetUtcNow().AddHours(1):s}Z");
+        Task<string> SilenceAsync(string filters) => DcronAsync($"silence create {filters} --for 1h");
     }
 
     public async ValueTask DisposeAsync()
@@ -114,7 +114,7 @@ public sealed class JobAlertsSpec : IAsyncDisposable
 
     private async Task<string> DcronAsync(string line)
     {
-        var run = await CliRun.OfAsync(line.Split(' '), "", $"{node.Http.BaseAddress}");
+        var run = await CliRun.OfAsync(line.Split(' '), "", $"{node.Http.BaseAddress}", change: terminal => terminal with { Clock = TimeProvider.System });
         Assert.True(run.ExitCode == 0, $"{line}: {run.Out}{run.Error}");
         return run.Out + run.Error;
     }
