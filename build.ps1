@@ -89,7 +89,7 @@ function Takeover {
 # What is measured is what is shipped.
 function Bench {
     Publish
-    if ($Rest -contains 'peers') { dotnet publish bench/Dcron.Peers @how --output artifacts/Dcron.Peers; Assert-Done }
+    if ($Rest -like 'peers*') { dotnet publish bench/Dcron.Peers @how --output artifacts/Dcron.Peers; Assert-Done }
     $env:DCRON_PUBLISHED = 'artifacts'
     dotnet run --configuration Release --project bench/Dcron.Benchmarks -- @Rest
     exit $LASTEXITCODE

@@ -103,7 +103,7 @@ do_takeover() {
 # What is measured is what is shipped.
 do_bench() {
   do_publish
-  if [[ " $* " == *" peers "* ]]; then dotnet publish bench/Dcron.Peers "${publish_options[@]}" --output artifacts/Dcron.Peers; fi
+  if [[ " $* " == *" peers"* ]]; then dotnet publish bench/Dcron.Peers "${publish_options[@]}" --output artifacts/Dcron.Peers; fi
   DCRON_PUBLISHED=artifacts dotnet run --configuration Release --project bench/Dcron.Benchmarks -- "$@"
 }
 

@@ -1,5 +1,5 @@
 # Sourced by build.sh: installs what the system tests need and is missing. Quiet when nothing is.
-# Arguments: parts of test project names, or chaos, vm, platforms or cron-suite. Without any: all test projects and chaos.
+# Arguments: parts of test project names, or chaos, bench, vm, platforms or cron-suite. Without any: all test projects, chaos and bench.
 # Debian and what descends from it; elsewhere it says what to install.
 
 chosen=("$@")
@@ -37,6 +37,9 @@ missing_packages() {
     compgen -G "/usr/lib/*/libnsl.so.2" >/dev/null || echo libnsl2
     # The letters of the UI in its screenshots.
     compgen -G "/usr/share/fonts/opentype/inter/*" >/dev/null || echo fonts-inter
+  fi
+  if wanted bench; then
+    [[ -x /usr/sbin/nginx ]] || command -v nginx >/dev/null || echo nginx-light
   fi
   if wanted Dcron.Connectors.Tests; then
     [[ -x /usr/sbin/nats-server ]] || echo nats-server

@@ -10,11 +10,12 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
     private static string Help => $"""
         usage: ./build.sh bench [NAME...] [OPTION...]
 
-        Measures real nodes on loopback. The CPU and memory of a node include its shims. Without a name: all of these.
+        Measures real nodes on loopback. The CPU and memory of a node include its shims. Without a name: spread, burst and shell.
+        The name all stands for these:
 
         {Listed(onlyByName: false)}
 
-        Only by name, since they need more than .NET: PostgreSQL, Chromium or etcd (./build.sh deps)
+        Only by name, since they take long or need PostgreSQL, Node.js, Chromium or etcd (./build.sh deps)
 
         {Listed(onlyByName: true)}
 
@@ -61,6 +62,9 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
                 case "--short":
                     size = size with { Short = true };
                     break;
+                case "all":
+                    named.AddRange(Catalogue.All.Where(e => !e.OnlyByName));
+                    break;
                 case "--runs":
                     runs = Number(word, Value(), 1, 99);
                     break;
@@ -81,7 +85,7 @@ internal sealed record Call(IReadOnlyList<Scenario> Scenarios, IReadOnlyList<str
 
         // It runs beside the tests, where a node may get no processor for seconds.
         if (size.Short) settings.Insert(0, "akka.cluster.failure-detector.acceptable-heartbeat-pause=20s");
-        if (named.Count == 0) named.AddRange(Catalogue.All.Where(e => !e.OnlyByName));
+        if (named.Count == 0) named.AddRange(Catalogue.Default);
         foreach (var entry in named)
             if (sizes.Except(entry.Options.Split(' ')).FirstOrDefault() is { } unheeded) throw new BenchException($"{entry.Name} takes no {unheeded}");
         return new Call([.. named.Distinct().SelectMany(entry => entry.Make(size))], settings, runs, null);

@@ -7,6 +7,12 @@ internal static class Catalogue
 
     public static readonly IReadOnlyList<Entry> All =
     [
+        new("spread", "120,000 HTTP jobs, each due once a minute: lateness at nginx, CPU, bytes, memory, response times", $"{Timed} --store",
+            s => Calls(s, Spread(s), s.Timing(45, 60))),
+        new("burst", "20,000 HTTP jobs, all due in the first second of each minute", $"{Timed} --store",
+            s => Calls(s, Burst(s), s.Timing(60, 60))),
+        new("aged", "1,000 HTTP jobs, each due every second, once the history has a million runs and is being trimmed", $"{Timed} --store",
+            s => Calls(s, s.Jobs(20, 1000).Select(jobs => new Workload("aged", jobs, Period: 1, IsBurst: false)), s.Timing(1100, 300)), OnlyByName: true),
         new("fires", "1,000, 10,000 and 20,000 no-op jobs, each due every second: lateness, CPU, bytes, memory", $"{Timed} --store",
             s => s.Stores.SelectMany(store => s.Jobs(20, 1000, 10_000, 20_000).Select(jobs => new Fires(store, jobs, s.Timing(20, 30))))),
         new("rate", "ever more of them: the most of which 99 % start within 1 s and all are in the history", $"{Timed} --store",
@@ -30,7 +36,9 @@ internal static class Catalogue
             s => s.Jobs(20, 1000).Select(jobs => new Feed(jobs, s.Timing(20, 30)))),
         new("tls", "1,000 fires a second between two nodes: what certificates cost", Timed,
             s => s.Jobs(20, 1000).Select(jobs => new Tls(jobs, s.Timing(20, 30)))),
-        new("peers", "Quartz.NET, Hangfire and Dcron in turn: CPU a fire, the highest rate on PostgreSQL (--jobs: Dcron's steps)", Timed,
+        new("peers", "spread and burst on Quartz.NET, Graphile Worker and Dcron; with --store postgresql, also Quartz.NET on that", $"{Timed} --store",
+            s => Spread(s).Concat(Burst(s)).Select(work => new PeerCalls(work, s.Stores, s.Timing(work.IsBurst ? 60 : 45, 60))), OnlyByName: true),
+        new("peers-noop", "Quartz.NET, Hangfire and Dcron in turn: CPU a fire, the highest rate on PostgreSQL (--jobs: Dcron's steps)", Timed,
             s => [new Peers(s.Jobs(20, HighestRate.Steps), s.Timing(20, 15), s.Short)], OnlyByName: true),
         new("executors", "2,000 fires a second on 3, 10 and 100 executor processes, with three scheduler nodes", $"{Timed} --nodes",
             s => s.Jobs(20, 2000).Select(jobs => new Executors(s.Nodes(1, 3, 10, 100), jobs, s.Timing(16, 8))), OnlyByName: true),
@@ -46,8 +54,18 @@ internal static class Catalogue
             s => [new EtcdBounded(s.Events ?? (s.Short ? 200_000 : 10_000_000))], OnlyByName: true),
     ];
 
+    /// <summary>What runs when no scenario is named.</summary>
+    public static IEnumerable<Entry> Default => All.Where(entry => entry.Name is "spread" or "burst" or "shell");
+
+    private static IEnumerable<Workload> Spread(Size s) => s.Jobs(20, 120_000).Select(jobs => new Workload("spread", jobs, s.Short ? 1 : 60, IsBurst: false));
+
+    private static IEnumerable<Workload> Burst(Size s) => s.Jobs(20, 20_000).Select(jobs => new Workload("burst", jobs, s.Short ? 1 : 60, IsBurst: true));
+
+    private static IEnumerable<Scenario> Calls(Size s, IEnumerable<Workload> workloads, Timing timing) =>
+        from store in s.Stores from work in workloads select new HttpCalls(work, store, timing);
+
     /// <param name="Options">Those of <see cref="Size"/> that it heeds.</param>
-    /// <param name="OnlyByName">It needs more than .NET.</param>
+    /// <param name="OnlyByName">It takes long, or needs more than .NET and nginx.</param>
     internal sealed record Entry(string Name, string What, string Options, Func<Size, IEnumerable<Scenario>> Make, bool OnlyByName = false);
 }
 

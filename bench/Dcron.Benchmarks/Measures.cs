@@ -105,6 +105,8 @@ internal readonly record struct Spent(double CpuSeconds, double Written)
         return new(all.Sum(one => one.CpuSeconds), all.Sum(one => one.Written));
     }
 
+    public static Spent operator +(Spent a, Spent b) => new(a.CpuSeconds + b.CpuSeconds, a.Written + b.Written);
+
     /// <summary>For each of so many fires.</summary>
     public Spent Since(Spent before, long fires) => new((CpuSeconds - before.CpuSeconds) / fires, (Written - before.Written) / fires);
 }

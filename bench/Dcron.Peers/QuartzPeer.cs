@@ -5,11 +5,11 @@ namespace Dcron.Peers;
 /// <summary>Quartz.NET in memory, or clustered on PostgreSQL, with the settings that were fastest on two cores. Its batches follow the threads.</summary>
 internal sealed class QuartzPeer(IScheduler scheduler) : IPeer
 {
-    public static async Task<QuartzPeer> StartAsync(string? database)
+    public static async Task<QuartzPeer> StartAsync(string? database, int threads)
     {
         var scheduler = await QuartzSchedulerBuilder.Create(quartz =>
         {
-            quartz.UseDefaultThreadPool(database is null ? 20 : 200);
+            quartz.UseDefaultThreadPool(threads);
             if (database is null) return;
             quartz.ConfigureScheduler(options => options.GenerateInstanceId = true);
             quartz.UsePersistentStore(store =>
@@ -34,6 +34,33 @@ internal sealed class QuartzPeer(IScheduler scheduler) : IPeer
                 IJobDetail (name) => JobBuilder.Create<Noop>().WithIdentity(name).Build(),
                 IReadOnlyCollection<ITrigger> (name) =>
                     [TriggerBuilder.Create(scheduler.TimeProvider).WithIdentity(name).WithCronSchedule("* * * * * ?").Build()]));
+        }
+    }
+
+    public async Task AddCallsAsync(int period, IEnumerable<(int Second, string Url)> calls)
+    {
+        var zone = TimeZoneInfo.FindSystemTimeZoneById("Europe/Berlin");
+        foreach (var some in calls.Index().Chunk(500))
+        {
+            await scheduler.ScheduleJobs(some.ToDictionary(
+                IJobDetail (call) => JobBuilder.Create<Call>().WithIdentity($"call-{call.Index}").UsingJobData("url", call.Item.Url).Build(),
+                IReadOnlyCollection<ITrigger> (call) =>
+                [
+                    TriggerBuilder.Create(scheduler.TimeProvider).WithIdentity($"call-{call.Index}")
+                        .WithCronSchedule($"{call.Item.Second}{(period < 60 ? $"/{period}" : "")} * * * * ?", cron => cron.InTimeZone(zone)).Build(),
+                ]));
+        }
+    }
+
+    [DisallowConcurrentExecution]
+    public sealed class Call : IJob
+    {
+        private static readonly HttpClient Http = new() { Timeout = TimeSpan.FromSeconds(30) };
+
+        public async ValueTask Execute(IJobExecutionContext context, CancellationToken cancellationToken = default)
+        {
+            using var response = await Http.GetAsync(context.JobDetail.JobDataMap.GetString("url"), cancellationToken);
+            context.Result = await response.Content.ReadAsStringAsync(cancellationToken);
         }
     }
 

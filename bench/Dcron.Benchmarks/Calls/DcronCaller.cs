@@ -1,0 +1,61 @@
+namespace Dcron.Benchmarks;
+
+/// <summary>One node with all roles, as <c>dcrond init</c> sets it up, with an alert channel.</summary>
+internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
+{
+    private StoreUnderTest? store;
+
+    public string Name => $"Dcron on {kind}";
+
+    public int ProcessId => node.RunningId;
+
+    public Spent Spent => Spent.By(ProcessId) + store!.Spent;
+
+    public async Task StartAsync(Workload work, string receiverUrl)
+    {
+        store = await StoreUnderTest.StartAsync(kind);
+        string[] settings = [.. store.Settings, $"dcron.alerts.webhook.url={receiverUrl}/alerts"];
+        await node.InitAsync(settings);
+        await node.StartAsync(settings);
+        await node.UntilAsync("the token is accepted", TimeSpan.FromMinutes(1), async () => (await node.Http.GetAsync("metrics")).IsSuccessStatusCode);
+        await Jobs.ApplyAsync(node, Enumerable.Range(0, work.Jobs).Select(job => (Workload.JobName(job), Document(job))));
+
+        string Document(int job) => $$"""
+            {"schedule": "{{work.CronSeconds(job)}} * * * * *", "timezone": "Europe/Berlin", "labels": {"team": "team-{{job % 20}}"}, "timeout": "30s",
+             "overlap": "skip", "work": {"kind": "http", "url": "{{receiverUrl}}{{Workload.PathOf(job)}}"} }
+            """.ReplaceLineEndings("");
+    }
+
+    public async Task ObserveAsync(Window window, long fires, Report report)
+    {
+        var before = await Metrics.ReadAsync(node);
+        await window.EndsAsync();
+        var after = await Metrics.ReadAsync(node);
+        report.Add($"{Name}: allocated per fire", after.RateSince(before, "dotnet_gc_heap_total_allocated_bytes_total") * window.Seconds / fires, "B");
+        report.Add($"{Name}: garbage collection pauses", after.RateSince(before, "dotnet_gc_pause_time_seconds_total") * 100, "%");
+    }
+
+    public async Task QueryAsync(Report report)
+    {
+        var now = TimeProvider.System.GetUtcNow();
+        (string View, string Path)[] views =
+        [
+            ("timeline", $"api/timeline?from={now.AddHours(-1):s}Z&to={now.AddHours(1):s}Z&step=1m"), ("run report", "api/night?when=1h"),
+            ("job list", "api/jobs?limit=100"), ("execution list", "api/executions?limit=100"),
+            ("a job's executions", $"api/jobs/{Workload.JobName(0)}/executions?limit=100"),
+        ];
+        foreach (var (view, path) in views)
+        {
+            var since = TimeProvider.System.GetTimestamp();
+            using var answer = await node.Http.GetAsync(path);
+            var took = answer.IsSuccessStatusCode ? TimeProvider.System.GetElapsedTime(since).TotalMilliseconds : double.PositiveInfinity;
+            report.Add($"{Name}: {view}", took, "ms", below: 1000);
+        }
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await node.KillAsync();
+        if (store is not null) await store.DisposeAsync();
+    }
+}

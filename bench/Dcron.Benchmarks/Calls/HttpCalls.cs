@@ -1,0 +1,32 @@
+namespace Dcron.Benchmarks;
+
+/// <summary>What HTTP jobs cost a node, and how late their requests arrive.</summary>
+internal sealed class HttpCalls(Workload work, Store store, Timing timing) : Scenario
+{
+    public override string Title => $"{work.Name}: {work} on {store}, measured for {timing.Seconds} s";
+
+    protected override Task RunAsync(NodeUnderTest node, Report report) => CallCost.MeasureAsync(new DcronCaller(node, store), work, timing, report);
+}
+
+/// <summary>The same for Quartz.NET, Graphile Worker and Dcron, one after the other.</summary>
+internal sealed class PeerCalls(Workload work, IReadOnlyList<Store> stores, Timing timing) : Scenario
+{
+    public override string Title => $"peers, {work.Name}: {work}, measured for {timing.Seconds} s each";
+
+    protected override async Task RunAsync(NodeUnderTest node, Report report)
+    {
+        var quartz = await MeasureAsync(new PeerCaller("Quartz in memory", PeerProcess.DotNet("quartz-calls", durable: false)));
+        var graphile = await MeasureAsync(new PeerCaller("Graphile Worker", await PeerProcess.GraphileAsync()));
+        if (stores.Contains(Store.PostgreSQL)) await MeasureAsync(new PeerCaller("Quartz on PostgreSQL", PeerProcess.DotNet("quartz-calls", durable: true)));
+        foreach (var store in stores)
+        {
+            await using var own = node.Another();
+            var dcron = await MeasureAsync(new DcronCaller(own, store));
+            report.Add($"CPU, Dcron on {store} to Quartz in memory", dcron.Cpu / quartz.Cpu, "x", below: 1.5);
+            report.Add($"p99, Dcron on {store} to Quartz in memory", dcron.P99 / quartz.P99, "x", below: 1);
+            report.Add($"CPU, Dcron on {store} to Graphile Worker", dcron.Cpu / graphile.Cpu, "x", below: 0.5);
+        }
+
+        Task<CallCost> MeasureAsync(ICaller caller) => CallCost.MeasureAsync(caller, work, timing, report);
+    }
+}

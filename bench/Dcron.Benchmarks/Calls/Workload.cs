@@ -1,0 +1,24 @@
+namespace Dcron.Benchmarks;
+
+/// <summary>HTTP jobs that are each due once per period. Every fiftieth gets an error.</summary>
+/// <param name="Period">In seconds; a divisor of 60.</param>
+/// <param name="IsBurst">All are due in the first second of the period. Otherwise they are spread evenly.</param>
+internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
+{
+    public static string JobName(int job) => $"call-{job:000000}";
+
+    public static string PathOf(int job) => $"/{(job % 50 == 49 ? "error" : "ok")}/{job}";
+
+    /// <summary>The second of the period in which the job is due.</summary>
+    public int SecondOf(int job) => IsBurst ? 0 : job % Period;
+
+    /// <summary>The latest due time of the job at or before this Unix second.</summary>
+    public long DueOf(int job, long second) => second - ((second - SecondOf(job)) % Period);
+
+    public long CountIn(Window window) => Enumerable.Range(0, Jobs).Sum(job => (DueOf(job, window.To - 1) - DueOf(job, window.From - 1)) / Period);
+
+    /// <summary>The seconds field of a cron expression.</summary>
+    public string CronSeconds(int job) => Period == 60 ? $"{SecondOf(job)}" : $"{SecondOf(job)}/{Period}";
+
+    public override string ToString() => $"{Jobs:#,0} HTTP jobs, due {(IsBurst ? "together " : "")}every {Period} s";
+}

@@ -1,0 +1,63 @@
+using System.Diagnostics;
+
+namespace Dcron.Benchmarks;
+
+/// <summary>Another scheduler in a process of its own, which answers a line with a line.</summary>
+/// <param name="durable">It gets a PostgreSQL server.</param>
+internal sealed class PeerProcess(string runtime, string program, string name, bool durable) : IAsyncDisposable
+{
+    private static readonly TimeSpan Patience = TimeSpan.FromMinutes(20);
+
+    private PostgresProcess? postgres;
+    private Process? process;
+
+    public int ProcessId => process is { HasExited: false } ? process.Id : throw new BenchException($"{name} has ended");
+
+    public Spent ByServer => postgres is null ? default : Spent.ByFamily(postgres.ProcessId);
+
+    public static PeerProcess DotNet(string name, bool durable) => new("dotnet", NodeUnderTest.Executable("Dcron.Peers.dll"), name, durable);
+
+    /// <summary>Installs it from npm.</summary>
+    public static async Task<PeerProcess> GraphileAsync()
+    {
+        var folder = Path.Combine(Path.GetDirectoryName(NodeUnderTest.Executable("Dcron.Peers.dll"))!, "graphile");
+        using var npm = Process.Start("env", ["npm", "install", "--silent", "--prefix", folder]);
+        await npm.WaitForExitAsync();
+        return npm.ExitCode == 0
+            ? new PeerProcess("node", Path.Combine(folder, "graphile.mjs"), "graphile", durable: true)
+            : throw new BenchException($"npm could not install Graphile Worker in {folder}; it needs Node.js 20 or later");
+    }
+
+    public async Task StartAsync()
+    {
+        if (!File.Exists(program)) throw new BenchException($"{program} is not there: ./build.sh bench peers builds it");
+
+        postgres = durable ? await PostgresProcess.StartAsync() : null;
+        process = Process.Start(new ProcessStartInfo(runtime, [program, name])
+        {
+            UseShellExecute = false,
+            RedirectStandardInput = true,
+            RedirectStandardOutput = true,
+            Environment = { ["PEER_DATABASE"] = postgres?.ConnectionString },
+        });
+    }
+
+    public async Task<string> AskAsync(string line)
+    {
+        using var deadline = new CancellationTokenSource(Patience, TimeProvider.System);
+        await process!.StandardInput.WriteLineAsync(line);
+        return await process.StandardOutput.ReadLineAsync(deadline.Token) ?? throw new BenchException($"{name} ended when it was told '{line}'");
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        if (process is not null)
+        {
+            process.Kill();
+            await process.WaitForExitAsync();
+            process.Dispose();
+        }
+
+        if (postgres is not null) await postgres.DisposeAsync();
+    }
+}
