@@ -63,16 +63,19 @@ public sealed record DkronTranslation(JobDefinition Definition, ImmutableArray<s
     }
 
     // Dkron's executor_config cannot express these, so an edit of the command must not reset them.
-    private static WorkSpec WithNativeFields(WorkSpec sent, WorkSpec? stored) => (sent, stored) is (ShellWork shell, ShellWork kept)
-        ? shell with
+    private static WorkSpec WithNativeFields(WorkSpec sent, WorkSpec? stored) => (sent, stored) switch
+    {
+        (ShellWork shell, ShellWork kept) => shell with
         {
             OutputEncoding = kept.OutputEncoding,
             MarkStderr = kept.MarkStderr,
             Pam = kept.Pam,
             SuccessExitCodes = kept.SuccessExitCodes,
             NoRetryExitCodes = kept.NoRetryExitCodes,
-        }
-        : sent;
+        },
+        (HttpWork http, HttpWork kept) => http with { NewConnection = kept.NewConnection },
+        _ => sent,
+    };
 
     private static bool SameSchedule(DkronJob sent, DkronJob? shown) =>
         shown is not null && shown.Schedule == sent.Schedule && shown.TimeZone == sent.TimeZone && shown.ParentJob == sent.ParentJob;

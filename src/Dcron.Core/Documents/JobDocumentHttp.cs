@@ -36,6 +36,7 @@ internal static class JobDocumentHttp
             ExpectedBody = ReadPattern(work),
             Verbose = work.Flag("verbose") ?? false,
             Remark = work.Text("remark", Remark),
+            NewConnection = work.Flag("newConnection") ?? false,
             Tls = ReadTls(work, url),
         };
     }
@@ -64,6 +65,7 @@ internal static class JobDocumentHttp
         Text(writer, "expectedBody", http.ExpectedBody);
         if (http.Verbose) writer.WriteBoolean("verbose", true);
         Text(writer, "remark", http.Remark);
+        if (http.NewConnection) writer.WriteBoolean("newConnection", true);
         if (http.Tls == HttpTls.Default) return;
         writer.WriteStartObject("tls");
         if (http.Tls.SkipVerify) writer.WriteBoolean("skipVerify", true);

@@ -121,6 +121,10 @@ public sealed record HttpWork : WorkSpec
     [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true)]
     public string? Remark { get; init; }
 
+    /// <summary>The request never shares a connection, however busy its server is.</summary>
+    [JobField(Secrecy.Public, OnEdit.Rearm, FastPath = true, Format = 3)]
+    public bool NewConnection { get; init; }
+
     public HttpTls Tls { get; init; } = HttpTls.Default;
 
     /// <summary>The pattern of <see cref="ExpectedBody"/> as every node reads it. Compiling is cheap, and matching has a timeout.</summary>

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Dcron.Core.Work;
 using Dcron.Runners.Output;
@@ -16,7 +17,7 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
     public async Task ReadAsync(CancellationToken stop)
     {
         await using var stream = await content.ReadAsStreamAsync(stop);
-        var buffer = new byte[16 * 1024];
+        var buffer = ArrayPool<byte>.Shared.Rent(16 * 1024);
         var held = 0;
         EncodedOutput[]? decoders = null;
         try
@@ -35,6 +36,7 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
         {
             if (held > 0) Pass();
             foreach (var decoder in decoders ?? []) decoder.End();
+            ArrayPool<byte>.Shared.Return(buffer);
         }
 
         void Pass()

@@ -5,7 +5,6 @@ using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using Dcron.Core.Work;
-using Dcron.HttpHandlers;
 using Dcron.Runners.Attempts;
 using Dcron.Runners.Policy;
 
@@ -19,7 +18,7 @@ internal sealed class HttpClients
     private const int Max = 64;
 
     private readonly Lock gate = new();
-    private readonly Dictionary<Key, HttpMessageInvoker> clients = [];
+    private readonly Dictionary<Key, HttpConnections> clients = [];
     private readonly Queue<Key> oldestFirst = new();
 
     private sealed record Key(HttpTls Tls, string ContentHash);
@@ -33,14 +32,14 @@ internal sealed class HttpClients
     }
 
     /// <exception cref="CannotSendException">A file of the TLS options is missing or is not what it should be.</exception>
-    public async ValueTask<HttpMessageInvoker> GetAsync(HttpTls tls, Run run, CancellationToken stop)
+    public async ValueTask<HttpConnections> GetAsync(HttpTls tls, Run run, CancellationToken stop)
     {
         var (ca, certificate, key) = JobFile.Of(tls);
         if ((ca ?? certificate ?? key) is null) return Get(tls, Pems.None, run.Node);
         return await SetUpStep.RunAsync(run, () => Get(tls, new Pems(ca?.Read(run), certificate?.Read(run), key?.Read(run)), run.Node), stop);
     }
 
-    private HttpMessageInvoker Get(HttpTls tls, Pems pems, string node)
+    private HttpConnections Get(HttpTls tls, Pems pems, string node)
     {
         var key = new Key(tls, pems.Hash());
         lock (gate)
@@ -60,18 +59,16 @@ internal sealed class HttpClients
         }
     }
 
-    private static HttpMessageInvoker Make(HttpTls tls, Pems pems, string node) =>
-        new(new ConnectionResetHandler(new SocketsHttpHandler
+    private static HttpConnections Make(HttpTls tls, Pems pems, string node) =>
+        new(() => new SocketsHttpHandler
         {
             AllowAutoRedirect = false, // see Redirects
             AutomaticDecompression = DecompressionMethods.All,
-            // Used once: a server may close an idle connection just as the next request sets out on it, and nobody could tell whether that arrived.
-            PooledConnectionLifetime = TimeSpan.Zero,
             UseCookies = false, // jobs share the client and must not share a session
             ConnectCallback = ConnectAsync,
             RequestHeaderEncodingSelector = static (_, _) => Encoding.UTF8, // names of jobs may be of any script
             SslOptions = Options(tls, pems, node),
-        }));
+        });
 
     // A server that vanishes without a word would otherwise keep an attempt without timeout running for ever.
     private static async ValueTask<Stream> ConnectAsync(SocketsHttpConnectionContext context, CancellationToken stop)

@@ -30,7 +30,7 @@ public sealed class HttpRunner : IWorkRunner
             if (work.Verbose) run.Output.Append(HttpHeads.Of(request, work));
             var client = await clients.GetAsync(work.Tls, run, stop);
             using var response = work.ExpectedStatus.Any(Redirects.Is)
-                ? await client.SendAsync(request, stop)
+                ? await client.SendAsync(request, work, run.Clock, stop)
                 : await Redirects.SendAsync(client, request, run, stop);
             return await JudgeAsync(work, response, run.Output, stop);
         }

@@ -1,4 +1,5 @@
 using System.Net;
+using Dcron.Core.Work;
 using Dcron.Runners.Attempts;
 
 namespace Dcron.Runners.Http;
@@ -15,15 +16,15 @@ internal static class Redirects
 
     /// <summary>The first answer that leads nowhere else, or nowhere that may be followed.</summary>
     /// <param name="run">Its output is told which headers stayed behind, and its node has to allow each address.</param>
-    public static async Task<HttpResponseMessage> SendAsync(HttpMessageInvoker client, HttpRequestMessage request, Run run, CancellationToken stop)
+    public static async Task<HttpResponseMessage> SendAsync(HttpConnections client, HttpRequestMessage request, Run run, CancellationToken stop)
     {
-        var response = await client.SendAsync(request, stop);
+        var response = await client.SendAsync(request, (HttpWork)run.Attempt.Work, run.Clock, stop);
         for (var followed = 0; followed < Max && Next(request.RequestUri!, response) is { } next; followed++)
         {
             Redirect(request, response.StatusCode, next, run.Output.Append);
             response.Dispose();
             run.Rules.Allow.CheckRequest(run.Attempt, next, HttpRequests.HostOf(request));
-            response = await client.SendAsync(request, stop);
+            response = await client.SendAsync(request, (HttpWork)run.Attempt.Work, run.Clock, stop);
         }
 
         return response;

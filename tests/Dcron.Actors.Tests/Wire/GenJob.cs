@@ -57,6 +57,7 @@ internal static class GenJob
                 ExpectedBody = rest.Item1,
                 Tls = new HttpTls(rest.Item2, rest.Item3, rest.Item4, rest.Item5),
                 AnyStatus = rest.Item6,
+                NewConnection = rest.Item2,
             });
 
     private static readonly Gen<WorkSpec> Foreign =

@@ -66,6 +66,7 @@ public sealed class JobDocumentRoundTripSpec
             Body = body,
             ExpectedStatus = any ? [] : [.. status],
             AnyStatus = any,
+            NewConnection = any,
             ExpectedBody = expected,
             Verbose = skip,
             Remark = skip ? ca : null,

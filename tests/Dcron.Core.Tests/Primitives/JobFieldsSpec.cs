@@ -19,7 +19,7 @@ public sealed class JobFieldsSpec
         "JobDefinition: Name Description Labels Schedule Overlap Timeout KillGrace OnLost StartsAt ExpiresAt Ephemeral Priority Foreign",
         "JobDefinition: Calendars OnExcluded IgnoreBlackouts Jitter",
         "ShellWork: Command Arguments Shell WorkingDirectory Environment User Stdin MemoryLimit OutputEncoding MarkStderr",
-        "HttpWork: Method Url Headers Body ExpectedStatus AnyStatus ExpectedBody Verbose Remark",
+        "HttpWork: Method Url Headers Body ExpectedStatus AnyStatus ExpectedBody Verbose Remark NewConnection",
         "HttpTls: SkipVerify CaFile CertificateFile KeyFile",
         "ForeignWork: Executor Config Reason",
         "ConnectorWork: Connector Fields",

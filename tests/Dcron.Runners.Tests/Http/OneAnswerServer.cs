@@ -14,6 +14,7 @@ internal sealed class OneAnswerServer : IAsyncDisposable
     private readonly Func<Request, Stream, Task> answer;
     private readonly SslServerAuthenticationOptions? tls;
     private readonly Task accepting;
+    private int connections;
 
     public OneAnswerServer(Func<Request, Stream, Task> answer, SslServerAuthenticationOptions? tls = null)
     {
@@ -30,6 +31,11 @@ internal sealed class OneAnswerServer : IAsyncDisposable
     internal sealed record Request(string Line, IReadOnlyDictionary<string, string> Headers, string Body, X509Certificate? Client);
 
     public List<Request> Seen { get; } = [];
+
+    /// <summary>It reads further requests from a connection instead of closing it.</summary>
+    public bool KeepsAlive { get; init; }
+
+    public int Connections => Volatile.Read(ref connections);
 
     public int Port => ((IPEndPoint)listener.LocalEndpoint).Port;
 
@@ -62,6 +68,7 @@ internal sealed class OneAnswerServer : IAsyncDisposable
 
     private async Task ServeAsync(TcpClient client)
     {
+        Interlocked.Increment(ref connections);
         using (client)
         {
             try
@@ -69,9 +76,13 @@ internal sealed class OneAnswerServer : IAsyncDisposable
                 Stream stream = client.GetStream();
                 if (this.tls is not null) stream = await SecureAsync(stream);
                 await using var closing = stream;
-                var request = await ReadAsync(stream);
-                lock (Seen) Seen.Add(request);
-                await this.answer(request, stream);
+                do
+                {
+                    var request = await ReadAsync(stream);
+                    lock (Seen) Seen.Add(request);
+                    await this.answer(request, stream);
+                }
+                while (KeepsAlive);
             }
             catch (Exception fault) when (fault is IOException or SocketException or InvalidOperationException or OperationCanceledException or System.Security.Authentication.AuthenticationException)
             {

@@ -49,6 +49,16 @@ public sealed class DkronNativeFieldsSpec : DkronSpec
         Assert.Equal(work with { Command = "new" }, (ShellWork)Stored("mirror").Work with { Environment = work.Environment });
     }
 
+    [Fact]
+    public async Task Keeps_a_request_from_sharing_connections_when_it_is_edited()
+    {
+        KeepNative("call", job => job with { Work = new HttpWork { Url = "https://example.org", NewConnection = true } });
+
+        await CreateAsync(await EditedAsync("call", "owner", "ops"));
+
+        Assert.True(((HttpWork)Stored("call").Work).NewConnection);
+    }
+
     private async Task<string> EditedAsync(string name, string field, string value)
     {
         var job = JsonNode.Parse((await GetAsync($"/v1/jobs/{name}")).Text)!;

@@ -1,0 +1,70 @@
+using System.Collections.Immutable;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using Dcron.Runners.Attempts;
+using Dcron.Runners.Http;
+using Microsoft.Extensions.Time.Testing;
+
+namespace Dcron.Runners.Tests.Http;
+
+public sealed class HttpConnectionsSpec
+{
+    private const int Requests = 4 * HttpConnections.BusyFrom;
+
+    private readonly HttpRunner runner = new();
+    private readonly FakeTimeProvider clock = new();
+
+    [Fact]
+    public async Task A_busy_server_shares_connections_until_it_is_quiet_again()
+    {
+        await using var server = new OneAnswerServer(AnswerAsync) { KeepsAlive = true };
+        var work = new HttpWork { Url = server.Url };
+
+        for (var i = 0; i < Requests; i++) Assert.Equal(RunEnd.Succeeded(200), await SendAsync(work));
+        var whileBusy = server.Connections;
+        clock.Advance(TimeSpan.FromSeconds(2));
+        for (var i = 0; i < 3; i++) await SendAsync(work);
+
+        Assert.InRange(whileBusy, HttpConnections.BusyFrom, Requests / 2);
+        Assert.Equal(whileBusy + 3, server.Connections);
+    }
+
+    [Fact]
+    public async Task A_job_that_opts_out_or_has_other_TLS_options_shares_nothing()
+    {
+        await using var server = new OneAnswerServer(AnswerAsync) { KeepsAlive = true };
+        var work = new HttpWork { Url = server.Url };
+        for (var i = 0; i < Requests; i++) await SendAsync(work);
+        var before = server.Connections;
+
+        await SendAsync(work with { NewConnection = true });
+        await SendAsync(work with { Tls = HttpTls.Default with { SkipVerify = true } });
+        await SendAsync(work with { Headers = ImmutableSortedDictionary<string, string>.Empty.Add("Expect", "100-continue") });
+
+        Assert.Equal(before + 3, server.Connections);
+    }
+
+    [Theory]
+    [InlineData("GET", null)]
+    [InlineData("POST", null)]
+    [InlineData("POST", "{}")]
+    public async Task A_request_on_a_shared_connection_that_the_server_drops_fails_and_is_not_repeated(string method, string? body)
+    {
+        await using var server = new OneAnswerServer(DropAsync) { KeepsAlive = true };
+        var work = new HttpWork { Url = server.Url, Method = method, Body = body };
+        for (var i = 0; i < Requests; i++) await SendAsync(work);
+
+        var end = await SendAsync(work with { Url = server.Url + "drop" });
+
+        Assert.Equal(Outcome.Failed, end.Outcome);
+        Assert.Equal(Requests + 1, server.Seen.Count);
+
+        static Task DropAsync(OneAnswerServer.Request request, Stream to) =>
+            request.Line.Contains("/drop", StringComparison.Ordinal) ? to.DisposeAsync().AsTask() : AnswerAsync(request, to);
+    }
+
+    private static Task AnswerAsync(OneAnswerServer.Request request, Stream to) =>
+        to.WriteAsync("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"u8.ToArray()).AsTask();
+
+    private async Task<RunEnd> SendAsync(HttpWork work) => await Runs.EndOf(runner, Runs.Of(work) with { Clock = clock });
+}
