@@ -48,7 +48,8 @@ internal sealed partial class ExecutorActor
         // Without a warrant, what is due waits for a pulse, not for the clock.
         var next = MayDecide ? ledger.NextStart : null;
         if (over.Count >= MaxUnbooked || !(next <= clock.Now())) BookOver();
-        timer.At(Instants.Earliest(next, NextDecision, clock.Now() + running.NextDeadline));
+        if (gathersUntil is not null) SendOrGather();
+        timer.At(Instants.Earliest(next, NextDecision, clock.Now() + running.NextDeadline, gathersUntil));
     }
 
     private void NoteArmed(ArmedAttempt attempt)

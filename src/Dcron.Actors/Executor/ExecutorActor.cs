@@ -104,7 +104,7 @@ internal sealed partial class ExecutorActor : UntypedActor
             case OrderBatch m: OnOrders(m); break;
             case WorkEnded m: OnEnded(m); break;
             case OrphanEnded m: OnOrphanEnded(m); break;
-            case Flush: SendReports(); break;
+            case Flush: SendOrGather(); break;
             case Pulse m: OnPulse(m); break;
             case Beat: OnBeat(); break;
             case AttemptsRecorded m when m.To == self: OnRecorded(m.Number); break;
@@ -204,23 +204,6 @@ internal sealed partial class ExecutorActor : UntypedActor
         if (Interlocked.Exchange(ref beatWaits, 1) == 0) actor.Tell(Beat.Instance, ActorRefs.NoSender);
     }
 
-    private void Conclude(ArmedAttempt attempt, AttemptResult result, string output, long cut)
-    {
-        if (reports.Conclude(attempt, result, output, cut)) Self.Tell(Flush.Instance);
-    }
-
-    private void Add(Report report)
-    {
-        // Whatever the mailbox holds by now goes with the same message.
-        if (reports.Add(report)) Self.Tell(Flush.Instance);
-    }
-
-    private void SendReports()
-    {
-        reports.Send(scheduler);
-        SendHistory();
-    }
-
     private void OnBeat()
     {
         Volatile.Write(ref beatWaits, 0);
@@ -235,15 +218,6 @@ internal sealed partial class ExecutorActor : UntypedActor
         reports.FlushSettled();
         if (missedSince is not null) StartDue();
         SayIfNothingStarts(scheduler);
-        SendHistory();
-        ReportDrained();
-    }
-
-    private void SendHistory() => reports.SendHistory(peers.Histories(), clock.Now(), Self);
-
-    private void OnRecorded(long number)
-    {
-        if (!reports.Recorded(number)) return;
         SendHistory();
         ReportDrained();
     }

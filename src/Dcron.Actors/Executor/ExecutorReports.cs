@@ -22,10 +22,14 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
     private readonly List<Report> waiting = [];
     private readonly ReportRetry repetition = new();
 
+    /// <summary>One of those that wait answers an order, so a user's command may be waiting for it.</summary>
+    public bool HasAnswer { get; private set; }
+
     /// <summary>True: it is the first that waits, and somebody should see to it that <see cref="Send"/> is called.</summary>
     public bool Add(Report report)
     {
         waiting.Add(report);
+        HasAnswer |= report is Report.Disarmed or Report.DisarmRefused;
         return waiting.Count == 1;
     }
 
@@ -49,6 +53,7 @@ internal sealed class ExecutorReports(ExecutorLedger ledger, StartLedger starts,
         var parts = ForwardingRef.IsRemote(scheduler) ? MessageBudget.Split(waiting, Max, MessageSize.Of) : waiting.InParts(Max);
         foreach (var part in parts) scheduler.Tell(new ReportBatch(ledger.Term, self, part));
         waiting.Clear();
+        HasAnswer = false;
     }
 
     /// <summary>Another scheduler, or one that starts over: it hears of every end that is not acknowledged. True: as <see cref="Add"/>.</summary>

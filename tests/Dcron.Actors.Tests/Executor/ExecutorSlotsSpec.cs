@@ -1,5 +1,6 @@
 using Akka.Actor;
 using Akka.Configuration;
+using Dcron.Actors.Executor;
 using Dcron.Actors.Protocol;
 using Dcron.Actors.Settings;
 using Dcron.Core.Executor;
@@ -29,6 +30,31 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
         var hung = await ShowAsync(executor, "hung");
         Assert.Equal((share, 250 - share), (hung.Running, hung.Queued));
         Assert.StartsWith($"waiting for a free slot on n1, {share} of 200 in use", hung.WaitReason, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Gathers_results_while_many_attempts_wait_but_not_the_answer_to_an_order(bool disarms)
+    {
+        Settings = Settings with { MaxRunning = 1 };
+        var executor = await StartObeyingAsync();
+        var first = await RunningAsync(executor, Attempt("first", Noon));
+        var waiting = Enumerable.Range(0, ExecutorActor.GatherFrom + 2).Select(i => Attempt($"job-{i}", Noon)).ToList();
+        await OrderAsync(executor, [.. waiting.Select(attempt => new Order.Arm(attempt))]);
+
+        first.End(RunEnd.Succeeded(0));
+        await Runner.StartedAsync();
+        await SettledAsync(executor);
+        await NothingCameAsync(Scheduler);
+        await NothingCameAsync(History);
+
+        if (disarms) executor.Tell(new OrderBatch(1, Self, 3, [new Order.Disarm(waiting[^1].Id, 1)]), ActorRefs.NoSender);
+        else await AdvanceAsync(executor, ExecutorActor.LongestGathering);
+
+        Type[] gathered = [typeof(Report.Finished), typeof(Report.Started), .. disarms ? [typeof(Report.Disarmed)] : Type.EmptyTypes];
+        Assert.Equal(gathered, (await Scheduler.ExpectMsgAsync<ReportBatch>()).Reports.Select(report => report.GetType()));
+        Assert.Single((await History.ExpectMsgAsync<RecordAttempts>()).Records);
     }
 
     [Fact]
