@@ -33,6 +33,8 @@ public static class SchedulerHosting
 
     public static AkkaConfigurationBuilder WithChanges(this AkkaConfigurationBuilder builder) => builder.WithFeature(ChangeActor.Feature);
 
+    public static AkkaConfigurationBuilder WithRetention(this AkkaConfigurationBuilder builder) => builder.WithFeature(RetentionReview.Feature);
+
     public static AkkaConfigurationBuilder WithTokens(this AkkaConfigurationBuilder builder) => builder.WithFeature(TokenActor.Feature);
 
     public static AkkaConfigurationBuilder WithExecutorRegistry(this AkkaConfigurationBuilder builder, DcronSettings settings) =>

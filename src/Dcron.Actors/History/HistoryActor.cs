@@ -86,6 +86,7 @@ public sealed class HistoryActor : UntypedActor
             case FindExecution m: Read(async () => HistoryReplies.Of(await store.FindAsync(m.Id, stopping))); break;
             case ReadRange m: Read(async () => HistoryReplies.Of(m, await store.ReadRangeAsync(m.Job, m.After, m.Through, stopping))); break;
             case DeleteHistory m: deletions.Add(m.Job, Sender); Work(); break;
+            case TrimJobs m: trims.Review(m.Jobs); break;
             case AskHistoryHealth: Sender.Tell(Health()); break;
             case Done m when ReferenceEquals(m.By, this): Finish(m); break;
             case Done: break; // of an instance before a restart; its batches come again
@@ -97,7 +98,7 @@ public sealed class HistoryActor : UntypedActor
 
     private HistoryHealth Health() => new(failure?.Reason, failure?.Since, failure?.Times ?? 0, queue.Count)
     {
-        Refused = unwritten.Count, LatestRefusal = unwritten.Latest, ReadsPacks = true,
+        Refused = unwritten.Count, LatestRefusal = unwritten.Latest, ReadsPacks = true, LowSpace = store.LowSpace,
         Eviction = store.LastEviction is { } last && clock.GetUtcNow() - last.At < EvictionReportedFor ? last.Warning : "",
     };
 

@@ -65,6 +65,9 @@ public interface IExecutionStore
     /// <summary>When this node last removed history to keep the store within its size limit; null: never.</summary>
     HistoryEviction? LastEviction => null;
 
+    /// <summary>A warning that the store's disk was nearly full at the last <see cref="TidyAsync"/>; empty: it was not, or that is not known.</summary>
+    string LowSpace => "";
+
     /// <summary>Whether trimming this job costs so much that it had better wait; it is asked again each minute.</summary>
     bool RestsFromTrimming(JobId job) => false;
 

@@ -1,8 +1,12 @@
+using Akka.Actor;
 using Dcron.Actors.History.Packs;
 using Dcron.Core.Definitions;
 using Dcron.Core.Executions;
 
 namespace Dcron.Actors.History;
+
+/// <summary>From the scheduler to the history of its own node: these jobs are to be trimmed, whether or not they have written.</summary>
+internal sealed record TrimJobs(IReadOnlyDictionary<JobId, HistoryPolicy> Jobs) : INoSerializationVerificationNeeded;
 
 /// <summary>
 /// Which jobs' history to trim next: those that wrote since. A job's turn comes when it has written a tenth of what it keeps, or an hour
@@ -37,6 +41,16 @@ internal sealed class TrimPlan
 
         entry.Keep = skip.Keep ?? entry.Keep;
         entry.Count(now);
+    }
+
+    /// <summary>Gives these jobs a turn in the next <see cref="Plan"/>.</summary>
+    public void Review(IReadOnlyDictionary<JobId, HistoryPolicy> jobs)
+    {
+        foreach (var (job, keep) in jobs)
+        {
+            if (!written.TryGetValue(job, out var entry)) written[job] = entry = new Written();
+            (entry.Keep, entry.Rows) = (keep, Math.Max(entry.Rows, Math.Max(1, keep.Keep / 10)));
+        }
     }
 
     /// <summary>Gives a turn to every job whose time has come, and forgets those that have been quiet for long.</summary>

@@ -74,4 +74,7 @@ public sealed record HistoryHealth(string? Failing, DateTimeOffset? Since, int F
 
     /// <summary>What this node removed for the store's size limit within the last day; empty: nothing.</summary>
     public string Eviction { get; init; } = "";
+
+    /// <summary>A warning that the disk of this node's history is nearly full; empty: none.</summary>
+    public string LowSpace { get; init; } = "";
 }

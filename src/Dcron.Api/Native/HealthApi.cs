@@ -139,6 +139,7 @@ internal static class HealthApi
         if (found.FirstOrDefault(h => h.Refused > 0) is { } refusing)
             return new Check("history", Passed: true,
                 $"The store rejected {found.Sum(h => h.Refused)} records. Latest error: {refusing.LatestRefusal}") { Warns = true };
+        if (found.FirstOrDefault(h => h.LowSpace.Length > 0) is { } low) return new Check("history", Passed: true, low.LowSpace) { Warns = true };
         if (found.FirstOrDefault(h => h.Eviction.Length > 0) is { } full) return new Check("history", Passed: true, full.Eviction) { Warns = true };
         return new Check("history", Passed: true, found.IsEmpty ? "No history writer is responding" : "Results are being recorded") { Warns = found.IsEmpty };
     }

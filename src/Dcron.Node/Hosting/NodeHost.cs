@@ -180,6 +180,7 @@ internal static partial class NodeHost
                 .WithExecutorRegistry(settings)
                 .WithTrust(config.Trust)
                 .WithAlerts(services.GetRequiredService<Alerting>(), services.GetRequiredService<ChannelCopy>())
+                .WithRetention()
                 .WithHealthMonitoring()
                 .WithTokens()
                 .WithScheduler(settings, formats, traces, clock);

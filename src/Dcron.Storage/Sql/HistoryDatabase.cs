@@ -49,6 +49,12 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     /// <summary>In the order of the key, no key twice.</summary>
     public abstract Task UpsertAsync(DbTransaction transaction, IReadOnlyList<SkipRow> skips, CancellationToken cancel);
 
+    /// <inheritdoc cref="Dcron.Actors.History.IExecutionStore.LowSpace"/>
+    public string LowSpace { get; protected set; } = "";
+
+    /// <summary>Looks after the disk space, where no server does.</summary>
+    public virtual Task TidyAsync(CancellationToken cancel) => Task.CompletedTask;
+
     public abstract ValueTask DisposeAsync();
 
     /// <summary>What a fault means, where, and what to do; null: it is not the database's.</summary>

@@ -132,6 +132,10 @@ public sealed partial class SqlExecutionStore : IRowStore
     public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel) =>
         database.WriteAsync(transaction => HistoryTrimming.TrimOlderAsync(transaction, before, most, cancel), cancel);
 
+    public string LowSpace => database.LowSpace;
+
+    public Task TidyAsync(CancellationToken cancel) => database.TidyAsync(cancel);
+
     public ValueTask DisposeAsync() => database.DisposeAsync();
 
     /// <summary>Takes over how far another store had trimmed.</summary>

@@ -48,7 +48,7 @@ internal sealed class SqliteHistory : HistoryDatabase
         {
             await connection.OpenAsync(cancel);
             await using var command = connection.CreateCommand();
-            command.CommandText = isWal ? OnOpen : "PRAGMA journal_mode = WAL; " + OnOpen;
+            command.CommandText = isWal ? OnOpen : "PRAGMA auto_vacuum = INCREMENTAL; PRAGMA journal_mode = WAL; " + OnOpen;
             await command.ExecuteNonQueryAsync(cancel);
             isWal = true;
             return connection;
@@ -71,6 +71,25 @@ internal sealed class SqliteHistory : HistoryDatabase
         finally
         {
             writer.Release();
+        }
+    }
+
+    public override async Task TidyAsync(CancellationToken cancel)
+    {
+        var disk = new DriveInfo(Path.GetDirectoryName(file)!);
+        LowSpace = SqliteSpace.Warning(file, disk.AvailableFreeSpace, disk.TotalSize);
+        for (var hasMore = true; hasMore;)
+        {
+            await writer.WaitAsync(cancel);
+            try
+            {
+                await using var connection = await OpenAsync(cancel);
+                hasMore = await SqliteSpace.ReclaimAsync(connection, cancel);
+            }
+            finally
+            {
+                writer.Release();
+            }
         }
     }
 
@@ -117,55 +136,26 @@ internal sealed class SqliteHistory : HistoryDatabase
     };
 
     // One statement prepared once and run per row costs less here than statements of many rows: SQLite is in this process.
-    private static async Task UpsertAsync<T>(
-        DbTransaction transaction, string table, string columns, string onConflict, IReadOnlyList<T> rows, Action<T, SqliteParameterCollection> values, CancellationToken cancel)
+    private static Task UpsertAsync<T>(
+        DbTransaction transaction, string table, string columns, string onConflict, IReadOnlyList<T> rows, Func<SqliteStatement, T, SqliteStatement> bind,
+        CancellationToken cancel)
     {
-        await using var command = ((SqliteConnection)transaction.Connection!).CreateCommand();
-        command.Transaction = (SqliteTransaction)transaction;
-        var names = columns.Split(", ");
-        command.CommandText = $"INSERT INTO {table} ({columns}) VALUES ({string.Join(", ", names.Select(n => "@" + n))}) {onConflict}";
-        foreach (var name in names) command.Parameters.Add(new SqliteParameter { ParameterName = "@" + name });
+        var values = string.Join(", ", columns.Split(", ").Select(_ => "?"));
+        using var statement = new SqliteStatement((SqliteConnection)transaction.Connection!, $"INSERT INTO {table} ({columns}) VALUES ({values}) {onConflict}");
         foreach (var row in rows)
         {
             cancel.ThrowIfCancellationRequested();
-            values(row, command.Parameters);
-            await command.ExecuteNonQueryAsync(cancel);
+            bind(statement, row).Run();
         }
+
+        return Task.CompletedTask;
     }
 
-    private static void Values(AttemptRow row, SqliteParameterCollection to)
-    {
-        to[0].Value = row.Job;
-        to[1].Value = row.Due;
-        to[2].Value = row.Suffix;
-        to[3].Value = row.Node;
-        to[4].Value = row.Number;
-        to[5].Value = row.Evidence;
-        to[6].Value = row.Trigger;
-        to[7].Value = row.Revision;
-        to[8].Value = row.Outcome;
-        to[9].Value = row.ExitCode ?? (object)DBNull.Value;
-        to[10].Value = row.Reason;
-        to[11].Value = row.Started ?? (object)DBNull.Value;
-        to[12].Value = row.Finished;
-        to[13].Value = row.OutputCut;
-        to[14].Value = row.Output;
-        to[15].Value = row.Planned ?? (object)DBNull.Value;
-        to[16].Value = row.Request ?? (object)DBNull.Value;
-        to[17].Value = row.ToStart ?? (object)DBNull.Value;
-        to[18].Value = row.Cpu ?? (object)DBNull.Value;
-        to[19].Value = row.PeakMemory ?? (object)DBNull.Value;
-    }
+    private static SqliteStatement Values(SqliteStatement to, AttemptRow row) => to
+        .Bind(row.Job).Bind(row.Due).Bind(row.Suffix).Bind(row.Node).Bind(row.Number).Bind(row.Evidence).Bind(row.Trigger).Bind(row.Revision)
+        .Bind(row.Outcome).Bind(row.ExitCode).Bind(row.Reason).Bind(row.Started).Bind(row.Finished).Bind(row.OutputCut).Bind(row.Output)
+        .Bind(row.Planned).Bind(row.Request).Bind(row.ToStart).Bind(row.Cpu).Bind(row.PeakMemory);
 
-    private static void Values(SkipRow row, SqliteParameterCollection to)
-    {
-        to[0].Value = row.Job;
-        to[1].Value = row.Through;
-        to[2].Value = row.After;
-        to[3].Value = row.Suffix;
-        to[4].Value = row.Reason;
-        to[5].Value = row.Schedule;
-        to[6].Value = row.TimeZone ?? (object)DBNull.Value;
-        to[7].Value = row.At;
-    }
+    private static SqliteStatement Values(SqliteStatement to, SkipRow row) => to
+        .Bind(row.Job).Bind(row.Through).Bind(row.After).Bind(row.Suffix).Bind(row.Reason).Bind(row.Schedule).Bind(row.TimeZone).Bind(row.At);
 }

@@ -30,6 +30,16 @@ public sealed class TrimPlanSpec
         Assert.True(TurnAt(Noon.AddMinutes(60)));
     }
 
+    [Fact]
+    public void A_job_that_is_reviewed_has_one_turn_with_its_new_limits()
+    {
+        plan.Review(new Dictionary<JobId, HistoryPolicy> { [Backup] = new(5, null) });
+
+        Assert.True(TurnAt(Noon));
+        Assert.Equal(new HistoryPolicy(5, null), plan.Take(10)[Backup]);
+        Assert.False(TurnAt(Noon.AddHours(9)));
+    }
+
     // What a parent writes for a follower that could not be told.
     [Fact]
     public void Skips_alone_do_not_trim_where_they_do_not_say_what_to_keep()

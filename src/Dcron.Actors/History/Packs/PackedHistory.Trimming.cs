@@ -23,6 +23,8 @@ public sealed partial class PackedHistory
 
     public HistoryEviction? LastEviction => new[] { rows.LastEviction, packEviction }.MaxBy(eviction => eviction?.At);
 
+    public string LowSpace => rows.LowSpace;
+
     public bool RestsFromTrimming(JobId job) => clock.GetTimestamp() < restsUntil[Shelves.BucketOf(job)];
 
     public async Task<IReadOnlyCollection<JobId>> TrimAsync(
@@ -56,6 +58,7 @@ public sealed partial class PackedHistory
 
     public async Task TidyAsync(CancellationToken cancel)
     {
+        await rows.TidyAsync(cancel);
         if (await packs.HorizonAsync(cancel) is null) return;
         await FoldAsync(cancel);
         foreach (var spared in SparedRuns)

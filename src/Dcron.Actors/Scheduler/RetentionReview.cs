@@ -1,0 +1,69 @@
+using Akka.Actor;
+using Dcron.Actors.ClusterState;
+using Dcron.Actors.History;
+using Dcron.Actors.Nodes;
+using Dcron.Actors.Primitives;
+using Dcron.Actors.Scheduler.Partitions;
+using Dcron.Core.Jobs;
+
+namespace Dcron.Actors.Scheduler;
+
+/// <summary>
+/// Has the history trim jobs that write nothing, since it learns a job's limits only from its records. A job is reviewed after an edit,
+/// and once a day while it is idle. Nothing is stored: what a failover interrupts is done the next day.
+/// </summary>
+internal sealed class RetentionReview(IReadOnlyList<IActorRef> partitions, ICanTell history, TimeProvider clock) : UntypedActor
+{
+    private const int MinutesPerDay = 24 * 60;
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1), IdleAfter = TimeSpan.FromHours(1);
+
+    private readonly WakeTimer timer = new(clock, Context.Self);
+    private DateTimeOffset reviewedAt = clock.Now();
+
+    public static SchedulerFeature Feature { get; } = new("retention", term =>
+    {
+        var history = term.System.ActorSelection($"/user/{ClusterPeers.HistoryName}");
+        return Props.Create(() => new RetentionReview(term.Partitions, history, term.Clock));
+    });
+
+    /// <summary>Whether the job's turn came after one instant and through another. Its name spreads the daily turns.</summary>
+    internal static bool IsDue(JobState job, DateTimeOffset after, DateTimeOffset through)
+    {
+        if (job.Deleted || job.Last.IsEmpty) return false;
+        if (job.UpdatedAt > after && job.Revision > 1) return true;
+        if (through - job.Last[0].At < IdleAfter) return false;
+
+        var offset = TimeSpan.FromMinutes((long)(StableHash.Of(job.Name.Value) % MinutesPerDay));
+        return (after + offset).UtcDateTime.Date != (through + offset).UtcDateTime.Date;
+    }
+
+    protected override void PreStart() => timer.At(reviewedAt + Interval);
+
+    protected override void PostStop() => timer.Dispose();
+
+    protected override void OnReceive(object message)
+    {
+        switch (message)
+        {
+            case Wake: Review(); break;
+            case TrimJobs { Jobs.Count: > 0 } m: history.Tell(m, Self); break;
+            case TrimJobs: break;
+            default: Unhandled(message); break;
+        }
+    }
+
+    private void Review()
+    {
+        var (after, through) = (reviewedAt, clock.Now());
+        if (through.Reaches(after + Interval, Interval))
+        {
+            reviewedAt = through;
+            foreach (var partition in partitions) partition.Tell(new PartitionQuery(Select, Self));
+        }
+
+        timer.At(reviewedAt + Interval);
+
+        TrimJobs Select(Partition partition, DateTimeOffset now) =>
+            new(partition.Jobs.Unsteady.Where(job => IsDue(job, after, through)).ToDictionary(job => job.Name, job => job.Definition.History));
+    }
+}

@@ -1,0 +1,47 @@
+using System.Data.Common;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>Returns the pages of deleted history to the file system, which SQLite otherwise keeps for later rows.</summary>
+internal static class SqliteSpace
+{
+    // Less is soon used again.
+    private const long LeastFree = 8L << 20;
+
+    // Writes wait meanwhile.
+    private const long MaxPerStep = 64L << 20, MaxRewritten = 256L << 20;
+
+    private const long Incremental = 2;
+
+    /// <summary>Takes one step, outside any transaction. Returns whether another is needed.</summary>
+    public static async Task<bool> ReclaimAsync(DbConnection connection, CancellationToken cancel)
+    {
+        var pageSize = await RunAsync("PRAGMA page_size");
+        var (size, free) = (await RunAsync("PRAGMA page_count") * pageSize, await RunAsync("PRAGMA freelist_count") * pageSize);
+        if (free < Math.Max(LeastFree, size / 10)) return false;
+
+        var isIncremental = await RunAsync("PRAGMA auto_vacuum") == Incremental;
+
+        // A file of an earlier release gets that mode only by being rewritten.
+        if (!isIncremental && size - free > MaxRewritten) return false;
+
+        await RunAsync(isIncremental ? $"PRAGMA incremental_vacuum({MaxPerStep / pageSize})" : "PRAGMA auto_vacuum = INCREMENTAL; VACUUM");
+        await RunAsync("PRAGMA wal_checkpoint(PASSIVE)");
+        return isIncremental && free > MaxPerStep;
+
+        // An incremental vacuum frees one page for each row that is read.
+        async Task<long> RunAsync(string sql)
+        {
+            await using var command = connection.Command(sql, []);
+            await using var rows = await command.ExecuteReaderAsync(cancel);
+            long value = 0;
+            while (await rows.ReadAsync(cancel)) value = rows.FieldCount > 0 ? rows.GetInt64(0) : 0;
+            return value;
+        }
+    }
+
+    /// <summary>Empty: the disk has room.</summary>
+    public static string Warning(string file, long free, long total) => free < Math.Min(total / 10, 1L << 30)
+        ? $"The disk of {file} has only {free >> 20} MiB free. Free up space, or lower history.keep or the output of jobs"
+        : "";
+}

@@ -1,0 +1,48 @@
+using Akka.Actor;
+using Dcron.Actors.History;
+using Dcron.Actors.Protocol;
+using Dcron.Actors.Scheduler;
+using Dcron.Core.Definitions;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Jobs;
+using Dcron.Core.Primitives;
+
+namespace Dcron.Actors.Tests.Scheduler;
+
+public sealed class RetentionReviewSpec(ITestOutputHelper output) : PartitionTest(output)
+{
+    private static readonly JobId Name = JobId.Of("a");
+
+    [Fact]
+    public async Task The_history_is_told_the_lower_limit_of_a_job_that_does_not_run_again()
+    {
+        var partition = await StartAsync();
+        Ready(partition);
+        await PutAsync(partition, Job("a", "@manually"));
+        var run = (await ReplyAsync<JobReply.RunAccepted>(partition, new JobCommand.Run(Name, "m1"))).Execution;
+        Report(partition, new Report.Finished(new AttemptId(run, "n1", 1), new AttemptResult(Outcome.Succeeded, 0, "", Noon, Noon)));
+        var history = CreateTestProbe();
+        IActorRef[] partitions = [partition];
+        var review = Sys.ActorOf(Props.Create(() => new RetentionReview(partitions, history.Ref, Clock)));
+        await review.Ask<ActorIdentity>(new Identify(null), Until.Patience, TestContext.Current.CancellationToken);
+
+        await AdvanceToAsync(partition, Noon.AddSeconds(1));
+        await PutAsync(partition, Job("a", "@manually") with { History = new HistoryPolicy(1, null) });
+        await AdvanceToAsync(partition, Noon.AddSeconds(61));
+
+        var told = await history.ExpectMsgAsync<TrimJobs>(Until.Patience, cancellationToken: TestContext.Current.CancellationToken);
+        Assert.Equal(new HistoryPolicy(1, null), told.Jobs[Name]);
+    }
+
+    [Fact]
+    public void An_idle_job_is_reviewed_once_a_day()
+    {
+        var ended = new LastOutcome(ExecutionId.Scheduled(Name, Noon), Outcome.Succeeded, "", Noon);
+        var job = new JobState { Definition = Job("a", "@manually"), Revision = 1, CreatedAt = Noon, UpdatedAt = Noon, Cursor = Noon, Last = [ended] };
+        var minutes = Enumerable.Range(60, 3 * 24 * 60).Select(minute => Noon.AddMinutes(minute));
+
+        Assert.Equal(3, minutes.Count(after => RetentionReview.IsDue(job, after, after.AddMinutes(1))));
+        Assert.False(RetentionReview.IsDue(job, Noon.AddMinutes(-1), Noon), "A job that was only created would be trimmed.");
+    }
+}
