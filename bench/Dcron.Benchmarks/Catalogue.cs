@@ -8,9 +8,9 @@ internal static class Catalogue
     public static readonly IReadOnlyList<Entry> All =
     [
         new("spread", "120,000 HTTP jobs, each due once a minute: lateness at nginx, CPU, bytes, memory, response times", $"{Timed} --store",
-            s => Calls(s, Spread(s), s.Timing(45, 60))),
+            s => Calls(s, Spread(s), s.Timing(75, 60))),
         new("burst", "20,000 HTTP jobs, all due in the first second of each minute", $"{Timed} --store",
-            s => Calls(s, Burst(s), s.Timing(60, 60))),
+            s => Calls(s, Burst(s), s.Timing(75, 60))),
         new("aged", "1,000 HTTP jobs, each due every second, once the history has a million runs and is being trimmed", $"{Timed} --store",
             s => Calls(s, s.Jobs(20, 1000).Select(jobs => new Workload("aged", jobs, Period: 1, IsBurst: false)), s.Timing(1100, 300)), OnlyByName: true),
         new("fires", "1,000, 10,000 and 20,000 no-op jobs, each due every second: lateness, CPU, bytes, memory", $"{Timed} --store",
@@ -37,7 +37,7 @@ internal static class Catalogue
         new("tls", "1,000 fires a second between two nodes: what certificates cost", Timed,
             s => s.Jobs(20, 1000).Select(jobs => new Tls(jobs, s.Timing(20, 30)))),
         new("peers", "spread and burst on Quartz.NET, Graphile Worker and Dcron; with --store postgresql, also Quartz.NET on that", $"{Timed} --store",
-            s => Spread(s).Concat(Burst(s)).Select(work => new PeerCalls(work, s.Stores, s.Timing(work.IsBurst ? 60 : 45, 60))), OnlyByName: true),
+            s => Spread(s).Concat(Burst(s)).Select(work => new PeerCalls(work, s.Stores, s.Timing(75, 60))), OnlyByName: true),
         new("peers-noop", "Quartz.NET, Hangfire and Dcron in turn: CPU a fire, the highest rate on PostgreSQL (--jobs: Dcron's steps)", Timed,
             s => [new Peers(s.Jobs(20, HighestRate.Steps), s.Timing(20, 15), s.Short)], OnlyByName: true),
         new("executors", "2,000 fires a second on 3, 10 and 100 executor processes, with three scheduler nodes", $"{Timed} --nodes",

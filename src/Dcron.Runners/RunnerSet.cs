@@ -64,7 +64,9 @@ public sealed class RunnerSet
             rules.Allow.CheckJob(run.Attempt);
             // A no-op runs on the actor's thread, and touches nothing.
             if (run.Attempt.Work is NoopWork) return Guard(runner.RunAsync(run, stop), run);
-            return GuardAsync(SetUpAndRunAsync(runner, run with { Rules = rules }, stop), run);
+
+            var ruled = run with { Rules = rules };
+            return GuardAsync(NeedsSetUp(run.Attempt) ? SetUpAndRunAsync(runner, ruled, stop) : RunPlainAsync(runner, ruled, stop), run);
         }
         catch (Exception fault)
         {
@@ -76,6 +78,17 @@ public sealed class RunnerSet
     private string WhyNoRunner(Run run, string kind) => run.Attempt.Work is ConnectorWork
         ? NotAllowed.Reason(run.Node, $"{kind} work needs the connectors; {ConnectorTag.Remedy}")
         : $"Node {run.Node} cannot run work of kind '{kind}'; it can run: {string.Join(", ", Kinds)}. A newer Dcron may know it.";
+
+    // The set-up takes another thread, because reading files may block. Most requests name none.
+    private static bool NeedsSetUp(ArmedAttempt attempt) =>
+        attempt is not { CopyOutput.IsEmpty: true, Request: null, Work: HttpWork { Tls: { CaFile: null, CertificateFile: null, KeyFile: null } } http }
+        || SecretReferences.MayBeIn(http);
+
+    private static ValueTask<RunEnd> RunPlainAsync(IWorkRunner runner, Run run, CancellationToken stop)
+    {
+        run.Rules.Allow.CheckWork(run.Attempt);
+        return runner.RunAsync(run, stop);
+    }
 
     // Only the runner sees the values: ledger, file of starts and reports keep the attempt as it was ordered.
     private async ValueTask<RunEnd> SetUpAndRunAsync(IWorkRunner runner, Run run, CancellationToken stop)

@@ -45,11 +45,11 @@ internal sealed class JobRows
     /// <summary>Where the job is; the complement of where it would be, if it is not there.</summary>
     public int IndexOf(JobId job)
     {
-        var block = Search(blocks.Length, i => blocks[i][0].Name.CompareTo(job));
+        var block = blocks.AsSpan().BinarySearch(new Named(job));
         if (block >= 0) return starts[block];
         if (~block == 0) return ~0;
         block = ~block - 1;
-        var at = Search(blocks[block].Length, i => blocks[block][i].Name.CompareTo(job));
+        var at = blocks[block].AsSpan().BinarySearch(new Named(job));
         return at >= 0 ? starts[block] + at : ~(starts[block] + ~at);
     }
 
@@ -67,6 +67,7 @@ internal sealed class JobRows
             while (done < sorted.Count && (i + 1 >= blocks.Length || sorted[done].Key.CompareTo(blocks[i + 1][0].Name) < 0)) done++;
             var block = i < blocks.Length ? blocks[i] : [];
             if (done == from) changed.Add(block);
+            else if (Replace(block, CollectionsMarshal.AsSpan(sorted)[from..done]) is { } replaced) changed.Add(replaced);
             else AddTo(changed, Merge(block, CollectionsMarshal.AsSpan(sorted)[from..done]));
         }
 
@@ -74,6 +75,19 @@ internal sealed class JobRows
     }
 
     public JobRows Through(Func<JobRow[], JobRow[]> see) => new([.. blocks.Select(see).Where(block => block.Length > 0)]);
+
+    // Nearly all changes are fires, which need only one copy of the block. Null: a job was added or removed.
+    private static JobRow[]? Replace(JobRow[] rows, ReadOnlySpan<KeyValuePair<JobId, JobView?>> changes)
+    {
+        JobRow[]? copy = null;
+        foreach (var (name, job) in changes)
+        {
+            if (job is null || rows.AsSpan().BinarySearch(new Named(name)) is not (>= 0 and var at)) return null;
+            (copy ??= [.. rows])[at] = JobRow.Of(job, rows[at]);
+        }
+
+        return copy;
+    }
 
     private static List<JobRow> Merge(JobRow[] rows, ReadOnlySpan<KeyValuePair<JobId, JobView?>> changes)
     {
@@ -97,18 +111,10 @@ internal sealed class JobRows
         else if (rows.Count > 0) blocks.Add([.. rows]);
     }
 
-    private static int Search(int count, Func<int, int> compare)
+    private readonly struct Named(JobId name) : IComparable<JobRow>, IComparable<JobRow[]>
     {
-        var (low, high) = (0, count - 1);
-        while (low <= high)
-        {
-            var middle = (low + high) / 2;
-            var order = compare(middle);
-            if (order == 0) return middle;
-            if (order < 0) low = middle + 1;
-            else high = middle - 1;
-        }
+        public int CompareTo(JobRow other) => name.CompareTo(other.Name);
 
-        return ~low;
+        public int CompareTo(JobRow[]? other) => name.CompareTo(other![0].Name);
     }
 }

@@ -14,7 +14,7 @@ internal sealed class ProjectionActor : UntypedActor
 {
     public const string Name = "projection";
 
-    private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(250);
+    private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(250), LongestBetween = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Renew = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan RenewSoon = TimeSpan.FromMilliseconds(500);
     private static readonly TimeSpan Silence = TimeSpan.FromSeconds(5);
@@ -115,7 +115,7 @@ internal sealed class ProjectionActor : UntypedActor
         var mark = feeds.Length == 0 ? 0 : feeds.Min(f => f.Mark);
         var news = changed.Count > 0 || IsComplete != picture.Complete || stale is null != picture.StaleSince is null;
         // Whoever waits for a change of his own does not wait for the others'.
-        if (mark > shownMark || (news && now.Reaches(showAt, Between))) Show(now, stale, mark);
+        if (mark > shownMark || (news && now.Reaches(showAt, LongestBetween))) Show(now, stale, mark);
         timer.At(news && showAt < askAt ? showAt : askAt);
     }
 
@@ -139,8 +139,11 @@ internal sealed class ProjectionActor : UntypedActor
     private void Show(DateTimeOffset now, DateTimeOffset? stale, long mark)
     {
         picture = picture.With(changed, remains, IsComplete, stale);
+
+        // Many changes touch every block, so a picture then costs as much as all jobs.
+        var pause = TimeSpan.FromMilliseconds(Math.Clamp(changed.Count, Between.TotalMilliseconds, LongestBetween.TotalMilliseconds));
         changed.Clear();
-        (shownMark, showAt) = (mark, now + Between);
+        (shownMark, showAt) = (mark, now + pause);
         projection.Show(picture, mark);
     }
 

@@ -10,6 +10,11 @@ public static partial class SecretReferences
 {
     internal const string Opening = "${secret:";
 
+    /// <summary>False: <see cref="Resolve"/> would read no secret and change nothing.</summary>
+    public static bool MayBeIn(HttpWork http) =>
+        http.Body?.Contains(Opening, StringComparison.Ordinal) == true
+        || (!http.Headers.IsEmpty && http.Headers.Values.Any(value => value.Contains(Opening, StringComparison.Ordinal)));
+
     /// <summary>The work with values in place of the names. What a value holds is never taken for a name.</summary>
     public static WorkSpec Resolve(WorkSpec work, Func<string, string> valueOf)
     {

@@ -44,8 +44,8 @@ public static class DueTimes
     /// </summary>
     public static (ImmutableArray<DateTimeOffset> Run, ImmutableArray<ExcludedDue> Excluded) Coming(JobDefinition job, DateTimeOffset after, int most)
     {
-        var run = ImmutableArray.CreateBuilder<DateTimeOffset>();
-        var excluded = ImmutableArray.CreateBuilder<ExcludedDue>();
+        var run = ImmutableArray.CreateBuilder<DateTimeOffset>(most);
+        var excluded = ImmutableArray.CreateBuilder<ExcludedDue>(0);
         for (var stretches = 0; stretches < MaxStretches && run.Count < most && job.NextDue(after) is { } due;)
         {
             var (reason, until) = job.ExclusionAt(due);

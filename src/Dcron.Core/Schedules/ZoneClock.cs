@@ -43,8 +43,12 @@ internal sealed class ZoneClock
     public Stretch StretchAt(long utcTicks)
     {
         var asked = Volatile.Read(ref latest);
-        if (utcTicks >= asked.Start && utcTicks < asked.End) return asked;
+        return utcTicks >= asked.Start && utcTicks < asked.End ? asked : FindStretch(utcTicks);
+    }
 
+    // Apart from its caller, which would otherwise allocate the closure on every call.
+    private Stretch FindStretch(long utcTicks)
+    {
         var year = new DateTime(Math.Clamp(utcTicks, 0, LastTick)).Year;
         var stretches = years.GetOrAdd(year, StretchesOf);
         var found = Array.FindLast(stretches, stretch => stretch.Start <= utcTicks) ?? stretches[0];

@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Text;
 using Dcron.Core.Executions;
 using Dcron.Runners.Secrets;
@@ -11,6 +12,9 @@ namespace Dcron.Runners.Output;
 public sealed class OutputBuffer
 {
     public const int DefaultCapacity = 256 * 1024;
+
+    private static readonly SearchValues<char> Unprintable =
+        SearchValues.Create([.. Enumerable.Range(0, 0xA0).Select(c => (char)c).Where(c => Printable(c) != c)]);
 
     private Kept? kept;
     private volatile SecretMask? mask;
@@ -232,7 +236,7 @@ public sealed class OutputBuffer
     }
 
     // PostgreSQL cannot store U+0000, and a terminal should not obey what some job printed.
-    private static string Printable(string text) => !text.AsSpan().ContainsAnyInRange('\0', '\u001f') && !text.AsSpan().ContainsAnyInRange('\u007f', '\u009f')
+    private static string Printable(string text) => !text.AsSpan().ContainsAny(Unprintable)
         ? text
         : string.Create(text.Length, text, static (to, from) =>
         {

@@ -6,10 +6,7 @@ namespace Dcron.Runners.Platform;
 /// <summary>The open file limit of the node and its shim, and its use. The runtime aborts the process when it cannot get a descriptor itself.</summary>
 public static class FileDescriptors
 {
-    private const string LimitLine = "Max open files";
-
-    /// <summary>With so many descriptors beyond what all slots need, counting them every second is not worth its cost.</summary>
-    private const int Ample = 100_000;
+    private const string LimitLine = "Max open files", TableLine = "FDSize:";
 
     /// <summary>Null: the limit cannot be reached, or the system has no /proc. The limit is read each time, since prlimit can change it.</summary>
     public static OpenFiles? Measure(int maxRunning) => Measure(maxRunning, "self");
@@ -28,7 +25,7 @@ public static class FileDescriptors
         try
         {
             return SoftLimit(File.ReadLines($"/proc/{process}/limits")) is { } limit
-                && limit < Ample + ((long)maxRunning * ExecutorCapacity.FilesPerAttempt)
+                && limit - TableSize(process) < ExecutorCapacity.ReservedFiles + ((long)maxRunning * ExecutorCapacity.FilesPerAttempt)
                 ? new OpenFiles(limit, Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Count())
                 : null;
         }
@@ -37,6 +34,12 @@ public static class FileDescriptors
             return null;
         }
     }
+
+    // No more descriptors are open than that. Counting them takes a system call for each.
+    private static long TableSize(string process) =>
+        File.ReadLines($"/proc/{process}/status").FirstOrDefault(line => line.StartsWith(TableLine, StringComparison.Ordinal)) is { } found
+            ? long.Parse(found.AsSpan(TableLine.Length), CultureInfo.InvariantCulture)
+            : int.MaxValue;
 
     internal static long? SoftLimit(IEnumerable<string> limits) =>
         limits.FirstOrDefault(line => line.StartsWith(LimitLine, StringComparison.Ordinal)) is { } found

@@ -73,6 +73,8 @@ public sealed class ExecutionPolicy
 
     public void CheckOutputFolder(ArmedAttempt attempt, string folder) => For(attempt).ForEach(lists => lists.CheckOutputFolder(folder));
 
-    private List<AllowLists> For(ArmedAttempt attempt) =>
+    private List<AllowLists> For(ArmedAttempt attempt) => ofLabels.IsEmpty ? [ofNode] : WithThoseOfLabels(attempt);
+
+    private List<AllowLists> WithThoseOfLabels(ArmedAttempt attempt) =>
         [ofNode, .. ofLabels.Where(one => AllowRule.FitsLabel(one.Label, attempt.Labels)).Select(one => one.Lists)];
 }

@@ -33,13 +33,13 @@ internal static class JobViews
             CooldownUntil = job.CooldownUntil,
             Fault = fault,
             Followers = partition.Followers.GetValueOrDefault(job.Name, []),
-            Waiting = [.. job.FollowerInbox.Joins.Where(j => !j.Settled).TakeLast(WaitingShown).Select(j => new WaitingJoin(j.Due, j.Suffix, j.Ends, Joins.Missing(job, j)))],
+            Waiting = job.FollowerInbox.Joins.IsEmpty ? [] : WaitingOf(job),
             Backfill = job.Backfill,
         };
     }
 
-    public static ImmutableArray<ExecutionView> OpenOf(JobState job, Partition partition, DateTimeOffset now) =>
-        [.. job.Open.Select(o => Shorten(Of(job, o, partition, now)))];
+    public static ImmutableArray<ExecutionView> OpenOf(JobState job, Partition partition, DateTimeOffset now) => ImmutableArray.CreateRange(
+        job.Open, static (open, of) => Shorten(Of(of.job, open, of.partition, of.now)), (job, partition, now));
 
     /// <summary>An execution of which every attempt has its result.</summary>
     public static ExecutionView OfEnded(OpenExecution ended)
@@ -59,8 +59,13 @@ internal static class JobViews
             Request = RunRequests.Of(open) is { } asked ? asked with { InPlaceOf = null } : RunRequest.None,
         };
 
+    private static ImmutableArray<WaitingJoin> WaitingOf(JobState job) =>
+        [.. job.FollowerInbox.Joins.Where(j => !j.Settled).TakeLast(WaitingShown).Select(j => new WaitingJoin(j.Due, j.Suffix, j.Ends, Joins.Missing(job, j)))];
+
     private static ExecutionView Shorten(ExecutionView open) =>
-        MessageSize.Of(open.Request.Overrides) > MaxOverrides ? open with { Request = open.Request with { Overrides = RunOverrides.Omitted } } : open;
+        !open.Request.Overrides.IsEmpty && MessageSize.Of(open.Request.Overrides) > MaxOverrides
+            ? open with { Request = open.Request with { Overrides = RunOverrides.Omitted } }
+            : open;
 
     private const string Unreported = "its node is not connected, and reports the result when it returns";
 

@@ -8,7 +8,7 @@ internal sealed class SnapshotPace(Partition partition)
     private const int AfterEntries = 1000;
 
     // What the others cost, in events.
-    private const int PerEntry = 20, PerJob = 2, PerOpenExecution = 6;
+    private const int PerEntry = 20, PerJob = 8, PerOpenExecution = 6;
 
     private int entries;
     private long events;
@@ -23,11 +23,11 @@ internal sealed class SnapshotPace(Partition partition)
     /// <summary>True: it is time, and the count begins anew.</summary>
     public bool TakeDue()
     {
-        if (entries < AfterEntries && events < Math.Max(partition.Settings.SnapshotAfterEvents, PerJob * partition.Jobs.Count)) return false;
+        if (entries < AfterEntries && events < partition.Settings.SnapshotAfterEvents) return false;
         var written = events + (PerEntry * entries);
         if (written < notBefore) return false;
         // Partitions are equally busy: each waits a little longer than the one before, or all would save in the same second.
-        notBefore = (long)(PerOpenExecution * partition.Jobs.CountOpen() * (1 + (partition.Index % 8 / 20.0)));
+        notBefore = (long)(((PerJob * partition.Jobs.Count) + (PerOpenExecution * partition.Jobs.CountOpen())) * (1 + (partition.Index % 8 / 20.0)));
         if (written < notBefore) return false;
         (entries, events, notBefore) = (0, 0, 0);
         return true;
