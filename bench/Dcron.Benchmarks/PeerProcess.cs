@@ -46,7 +46,7 @@ internal sealed class PeerProcess(string runtime, string program, string name, b
     {
         using var deadline = new CancellationTokenSource(Patience, TimeProvider.System);
         await process!.StandardInput.WriteLineAsync(line);
-        return await process.StandardOutput.ReadLineAsync(deadline.Token) ?? throw new BenchException($"{name} ended when it was told '{line}'");
+        return await process.StandardOutput.ReadLineAsync(deadline.Token) ?? throw new BenchException($"{name} exited during the command '{line}'");
     }
 
     public async ValueTask DisposeAsync()
