@@ -53,7 +53,7 @@ internal sealed class JobFilter(JobQuery query)
     private readonly string label = query.Label is { } wanted ? JobRow.LineOf(wanted) : "";
     private readonly Outcome? outcome = Enum.TryParse<Outcome>(query.Outcome, ignoreCase: true, out var word) ? word : null;
 
-    public bool Takes(in JobRow row)
+    public bool Takes(JobRow row)
     {
         if (query.State is not null && row.State != state) return false;
         if (query.Outcome is not null && (outcome is null || row.Outcome != outcome)) return false;

@@ -123,7 +123,7 @@ public sealed class JobReadModel
         var (total, left, index) = (0, 0, -1);
         foreach (var block in rows.Blocks)
         {
-            foreach (ref readonly var row in block.AsSpan())
+            foreach (var row in block)
             {
                 index++;
                 if (!filter.Takes(row)) continue;
@@ -153,7 +153,7 @@ public sealed class JobReadModel
     {
         var found = new List<JobView>();
         foreach (var block in rows.Blocks)
-            foreach (ref readonly var row in block.AsSpan())
+            foreach (var row in block)
                 if (row.Runs) found.Add(row.Job);
         return found;
     }

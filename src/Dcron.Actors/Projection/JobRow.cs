@@ -5,18 +5,19 @@ using Dcron.Core.Work;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>A job and what lists filter and sort by, side by side: a list of a hundred thousand is then read without following each of them.</summary>
+/// <summary>A job and what lists filter and sort by, computed once per change.</summary>
+/// <remarks>A class, because on a busy node each version of the read model copies every block of rows.</remarks>
 /// <param name="Text">All that is searched, in lower case, each part on a line of its own.</param>
 /// <param name="State">Its place in <see cref="JobView.States"/>.</param>
 /// <param name="Next">Ticks of the next due time; 0: there is none.</param>
 /// <param name="Last">Ticks of the latest end; 0: there has been none.</param>
-internal readonly record struct JobRow(JobId Name, JobView Job, string Text, long Next, long Last, Outcome? Outcome, byte State, bool Runs)
+internal sealed record JobRow(JobId Name, JobView Job, string Text, long Next, long Last, Outcome? Outcome, byte State, bool Runs)
 {
     /// <param name="before">The row of this job until now.</param>
-    public static JobRow Of(JobView job, JobRow before = default) => new(
+    public static JobRow Of(JobView job, JobRow? before = null) => new(
         job.Definition.Name,
         job,
-        before.Job is { } known && JobVersion.Of(known) == JobVersion.Of(job) ? before.Text : TextOf(job.Definition),
+        before?.Job is { } known && JobVersion.Of(known) == JobVersion.Of(job) ? before.Text : TextOf(job.Definition),
         job.Next.IsEmpty ? 0 : job.Next[0].UtcTicks,
         job.Last.IsEmpty ? 0 : job.Last[0].At.UtcTicks,
         job.Last.IsEmpty ? null : job.Last[0].Outcome,

@@ -3,7 +3,7 @@ using Dcron.Core.Jobs;
 
 namespace Dcron.Actors.Projection;
 
-/// <summary>Jobs in the order of their names, in blocks: to read all of them is as fast as an array, and a change copies its own block alone.</summary>
+/// <summary>Jobs in the order of their names, in blocks: a change copies only its own block.</summary>
 internal sealed class JobRows
 {
     public const int MaxInBlock = 512;
@@ -56,7 +56,8 @@ internal sealed class JobRows
     /// <param name="changes">Jobs as they are now; null: there is none of that name any more.</param>
     public JobRows With(IEnumerable<KeyValuePair<JobId, JobView?>> changes)
     {
-        var sorted = changes.OrderBy(c => c.Key).ToList();
+        var sorted = changes.ToList();
+        sorted.Sort((a, b) => a.Key.CompareTo(b.Key));
         if (sorted.Count == 0) return this;
         var changed = new List<JobRow[]>(blocks.Length + 1);
         var done = 0;
@@ -96,7 +97,7 @@ internal sealed class JobRows
         foreach (var (name, job) in changes)
         {
             while (at < rows.Length && rows[at].Name.CompareTo(name) < 0) merged.Add(rows[at++]);
-            var before = at < rows.Length && rows[at].Name == name ? rows[at++] : default;
+            var before = at < rows.Length && rows[at].Name == name ? rows[at++] : null;
             if (job is not null) merged.Add(JobRow.Of(job, before));
         }
 
@@ -113,7 +114,7 @@ internal sealed class JobRows
 
     private readonly struct Named(JobId name) : IComparable<JobRow>, IComparable<JobRow[]>
     {
-        public int CompareTo(JobRow other) => name.CompareTo(other.Name);
+        public int CompareTo(JobRow? other) => name.CompareTo(other!.Name);
 
         public int CompareTo(JobRow[]? other) => name.CompareTo(other![0].Name);
     }
