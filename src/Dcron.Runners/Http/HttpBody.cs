@@ -45,7 +45,8 @@ internal sealed class HttpBody(HttpContent content, params OutputBuffer[] output
             if (decoders is null)
             {
                 var (encoding, mark) = EncodingOf(bytes);
-                decoders = [.. outputs.Select(output => new EncodedOutput(encoding, output) { Mask = output.NewMask() })];
+                decoders = new EncodedOutput[outputs.Length];
+                for (var i = 0; i < outputs.Length; i++) decoders[i] = new EncodedOutput(encoding, outputs[i]) { Mask = outputs[i].NewMask() };
                 bytes = bytes[mark..];
             }
 

@@ -35,10 +35,10 @@ internal static class HttpRequests
     /// <summary>Those that say which attempt it is.</summary>
     public static IEnumerable<(string Name, string Value)> HeadersOf(Run run)
     {
-        var id = run.Attempt.Id;
-        yield return ("Idempotency-Key", id.Execution.ToString());
+        var (id, execution) = (run.Attempt.Id, run.Attempt.Id.Execution.ToString());
+        yield return ("Idempotency-Key", execution);
         yield return ("X-Dcron-Job", id.Execution.Job.Value);
-        yield return ("X-Dcron-Execution-Id", id.Execution.ToString());
+        yield return ("X-Dcron-Execution-Id", execution);
         yield return ("X-Dcron-Attempt", id.Number.ToString(CultureInfo.InvariantCulture));
         yield return ("X-Dcron-Due-Time", Launch.DueTime(id.Execution));
         if (run.TraceParent is { } trace) yield return ("traceparent", trace);

@@ -48,15 +48,15 @@ public sealed class HttpRunner : IWorkRunner
         }
     }
 
-    private static async Task<RunEnd> JudgeAsync(HttpWork work, HttpResponseMessage response, OutputBuffer output, CancellationToken stop)
+    private static async ValueTask<RunEnd> JudgeAsync(HttpWork work, HttpResponseMessage response, OutputBuffer output, CancellationToken stop)
     {
         var status = (int)response.StatusCode;
         // A job that wants to see the headers gets them, and their status line, in every copy.
         output.Files?.IsInStatusLine = !work.Verbose;
         output.Append($"HTTP/{response.Version} {status} {response.ReasonPhrase}\n{(work.Verbose ? HttpHeads.Of(response, work) : "")}\n");
         output.Files?.IsInStatusLine = false;
-        var matched = new OutputBuffer(work.ExpectedBody is null ? 0 : 2 * MatchedBytes);
-        var body = new HttpBody(response.Content, output, matched);
+        var matched = work.ExpectedBody is null ? null : new OutputBuffer(2 * MatchedBytes);
+        var body = new HttpBody(response.Content, matched is null ? [output] : [output, matched]);
         try
         {
             await body.ReadAsync(stop);
@@ -71,7 +71,7 @@ public sealed class HttpRunner : IWorkRunner
         }
 
         if (!IsExpected(work, status)) return RunEnd.Failed(Unexpected(work, status), status);
-        return work.ExpectedBody is { } pattern ? Match(pattern, matched, status) : RunEnd.Succeeded(status);
+        return work.ExpectedBody is { } pattern ? Match(pattern, matched!, status) : RunEnd.Succeeded(status);
     }
 
     private static bool IsExpected(HttpWork work, int status) =>

@@ -37,9 +37,10 @@ internal sealed class AllowLists
     /// <summary>All that the work itself says. Its program and its working directory have to be found first.</summary>
     public void CheckWork(ArmedAttempt attempt)
     {
-        foreach (var copy in attempt.CopyOutput.Where(copy => copy.To == OutputPlace.File)) CheckOutputFolder(copy.Folder!);
+        foreach (var copy in attempt.CopyOutput)
+            if (copy.To == OutputPlace.File) CheckOutputFolder(copy.Folder!);
         if (attempt.Work is ShellWork shell) CheckShell(shell);
-        else if (attempt.Work is HttpWork http && Uri.TryCreate(http.Url, UriKind.Absolute, out var url)) CheckUrl(url);
+        else if (attempt.Work is HttpWork http && !urls.IsOpen && Uri.TryCreate(http.Url, UriKind.Absolute, out var url)) CheckUrl(url);
         else if (attempt.Work is ConnectorWork connector) CheckServers(connector);
         foreach (var file in JobFile.In(attempt.Work)) CheckFile(file);
     }

@@ -13,12 +13,14 @@ public sealed class ExecutionPolicy
     private const string Section = "dcron.executor.allow", LabelSection = "dcron.executor.allow-by-label";
 
     private readonly AllowLists ofNode;
+    private readonly List<AllowLists> onlyOfNode;
     private readonly ImmutableArray<(string Label, AllowLists Lists)> ofLabels;
 
     /// <param name="own">Files and folders of the node that no job may name.</param>
     public ExecutionPolicy(RunnerOptions options, ImmutableArray<string> own)
     {
         ofNode = new AllowLists(Section, options.Allow, own);
+        onlyOfNode = [ofNode];
         ofLabels = [.. options.AllowByLabel.Select(one => (one.Label, new AllowLists($"{LabelSection}.\"{one.Label}\"", one.Lists, [])))];
         (PrivateOutputFiles, OutputFileLimit) = (options.PrivateOutputFiles, options.OutputFileLimit);
     }
@@ -39,7 +41,10 @@ public sealed class ExecutionPolicy
     }
 
     /// <inheritdoc cref="AllowLists.CheckWork"/>
-    public void CheckWork(ArmedAttempt attempt) => For(attempt).ForEach(lists => lists.CheckWork(attempt));
+    public void CheckWork(ArmedAttempt attempt)
+    {
+        foreach (var lists in For(attempt)) lists.CheckWork(attempt);
+    }
 
     /// <inheritdoc cref="AllowLists.CheckLaunch"/>
     public string CheckLaunch(ArmedAttempt attempt, ShellWork work, string program, string workingDirectory) =>
@@ -63,17 +68,20 @@ public sealed class ExecutionPolicy
     }
 
     /// <param name="host">The request's Host header; null: that of the URL.</param>
-    public void CheckRequest(ArmedAttempt attempt, Uri url, string? host) => For(attempt).ForEach(lists =>
+    public void CheckRequest(ArmedAttempt attempt, Uri url, string? host)
     {
-        lists.CheckUrl(url);
-        if (host is not null) lists.CheckHostHeader(url, host);
-    });
+        foreach (var lists in For(attempt))
+        {
+            lists.CheckUrl(url);
+            if (host is not null) lists.CheckHostHeader(url, host);
+        }
+    }
 
     public void CheckFile(ArmedAttempt attempt, JobFile file) => For(attempt).ForEach(lists => lists.CheckFile(file));
 
     public void CheckOutputFolder(ArmedAttempt attempt, string folder) => For(attempt).ForEach(lists => lists.CheckOutputFolder(folder));
 
-    private List<AllowLists> For(ArmedAttempt attempt) => ofLabels.IsEmpty ? [ofNode] : WithThoseOfLabels(attempt);
+    private List<AllowLists> For(ArmedAttempt attempt) => ofLabels.IsEmpty ? onlyOfNode : WithThoseOfLabels(attempt);
 
     private List<AllowLists> WithThoseOfLabels(ArmedAttempt attempt) =>
         [ofNode, .. ofLabels.Where(one => AllowRule.FitsLabel(one.Label, attempt.Labels)).Select(one => one.Lists)];

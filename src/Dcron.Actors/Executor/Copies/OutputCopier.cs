@@ -18,7 +18,7 @@ internal sealed class OutputCopier(ILoggingAdapter log, TimeProvider clock, Syst
 
     /// <summary>The same end, with the output that the history is to keep. Never throws.</summary>
     /// <param name="hurry">The node stops and cannot wait for copies any longer.</param>
-    public async Task<WorkEnded> CopyAsync(WorkEnded ended, ExecutionPolicy allow, CancellationToken hurry)
+    public async ValueTask<WorkEnded> CopyAsync(WorkEnded ended, ExecutionPolicy allow, CancellationToken hurry)
     {
         if (ended.Attempt.CopyOutput.IsEmpty) return ended;
         var streamed = ended.Output.Files is { } open ? await open.CloseAsync(hurry) : ended.Files;
