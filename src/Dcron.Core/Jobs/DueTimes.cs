@@ -45,7 +45,7 @@ public static class DueTimes
     public static (ImmutableArray<DateTimeOffset> Run, ImmutableArray<ExcludedDue> Excluded) Coming(JobDefinition job, DateTimeOffset after, int most)
     {
         var run = ImmutableArray.CreateBuilder<DateTimeOffset>(most);
-        var excluded = ImmutableArray.CreateBuilder<ExcludedDue>(0);
+        ImmutableArray<ExcludedDue> excluded = [];
         for (var stretches = 0; stretches < MaxStretches && run.Count < most && job.NextDue(after) is { } due;)
         {
             var (reason, until) = job.ExclusionAt(due);
@@ -54,9 +54,9 @@ public static class DueTimes
             {
                 run.Add(due);
             }
-            else if (excluded.Count < most)
+            else if (excluded.Length < most)
             {
-                excluded.Add(new ExcludedDue(due, reason));
+                excluded = excluded.Add(new ExcludedDue(due, reason));
             }
             else
             {
@@ -65,7 +65,7 @@ public static class DueTimes
             }
         }
 
-        return (run.DrainToImmutable(), excluded.DrainToImmutable());
+        return (run.DrainToImmutable(), excluded);
     }
 
     private const int MaxStretches = 800;

@@ -20,13 +20,13 @@ public sealed partial record JobState
             JobEvent.Paused x => ApplyPaused(state, x),
             JobEvent.Resumed => ApplyResumed(state),
             JobEvent.ExecutionPlanned x => ApplyPlanned(state, x),
-            JobEvent.AttemptPlanned x => state.Change(x.Execution, o => o with { Attempts = WithAttempt(o.Attempts, Armed(x.Execution, x.Attempt, x.At)) }).NotePlace(x.Attempt),
-            JobEvent.AttemptMoved x => state.Change(x.From.Execution, o => Moved(o, x)).NotePlace(x.To),
+            JobEvent.AttemptPlanned x => ApplyAttemptPlanned(state, x),
+            JobEvent.AttemptMoved x => state.WithOpen(Moved(state.Get(x.From.Execution), x)).NotePlace(x.To),
             JobEvent.DueTimesSkipped x => state.AdvanceTo(x.Through, x.At).OweSkips(x),
-            JobEvent.AttemptsRevoked x => x.Attempts.Aggregate(state, (s, id) => s.Change(id, a => a with { Phase = AttemptPhase.Revoking })),
-            JobEvent.AttemptDisarmed x => state.Change(x.Attempt, a => a with { Phase = AttemptPhase.Disarmed }).DropIfReopened(x.Attempt.Execution, x.At),
-            JobEvent.RevocationRefused x => state.Change(x.Attempt, a => a with { Phase = AttemptPhase.Armed }).NoteStarted(x.Attempt.Execution),
-            JobEvent.ExecutionKilled x => state.Change(x.Execution, o => o with { KillReason = x.Reason }),
+            JobEvent.AttemptsRevoked x => x.Attempts.Aggregate(state, (s, id) => s.WithPhase(id, AttemptPhase.Revoking)),
+            JobEvent.AttemptDisarmed x => state.WithPhase(x.Attempt, AttemptPhase.Disarmed).DropIfReopened(x.Attempt.Execution, x.At),
+            JobEvent.RevocationRefused x => state.WithPhase(x.Attempt, AttemptPhase.Armed).NoteStarted(x.Attempt.Execution),
+            JobEvent.ExecutionKilled x => state.WithOpen(state.Get(x.Execution) with { KillReason = x.Reason }),
             JobEvent.AttemptFinished x => ApplyFinished(state, x),
             JobEvent.ExecutionEnded x => ApplyEnded(state, x).OweEnd(x, state.Find(x.Execution)).NoteBackfilled(x),
             JobEvent.ParentEnded x => ApplyParentEnded(state, x),
@@ -101,7 +101,9 @@ public sealed partial record JobState
         foreach (var attempt in e.Attempts) attempts.Add(Armed(e.Execution, attempt, e.At));
         var open = new OpenExecution(e.Execution, e.Trigger, state.Revision, attempts.MoveToImmutable()) { Forced = e.Forced, Overrides = e.Overrides, By = e.By, InPlaceOf = e.InPlaceOf };
         if (e.Trigger == Trigger.After) open = open with { ChainInputs = state.FollowerInbox.Find(open.Due, open.Id.Suffix)?.Inputs };
-        var next = (state with { Open = state.Open.Add(open), Rate = state.Rate.Counting(open, e.At, 1) }).NotePlace(e.Attempts.LastOrDefault());
+        var (cursor, ahead) = open.IsScheduled ? state.CursorThrough(open.Due, e.At) : (state.Cursor, state.EndedAhead);
+        var next = state with { Open = state.Open.Add(open), Rate = state.Rate.Counting(open, e.At, 1), Cursor = cursor, EndedAhead = ahead };
+        next = next.NotePlace(e.Attempts.LastOrDefault());
         if (open.IsByHand)
         {
             var asked = RecentRun.FingerprintOf(e.Forced, e.Overrides ?? RunOverrides.None, e.InPlaceOf);
@@ -110,39 +112,49 @@ public sealed partial record JobState
 
         if (open is { IsByHand: true, InPlaceOf: { } place }) next = next.TakePlace(open.Due, place, e.At);
         if (open.Trigger == Trigger.After) return next.NotePlannedAfter(open.Id);
-        if (open.Trigger == Trigger.Backfill) return next.NoteBackfilling(open.Id);
-        return open.IsScheduled ? next.AdvanceTo(open.Due, e.At) : next;
+        return open.Trigger == Trigger.Backfill ? next.NoteBackfilling(open.Id) : next;
+    }
+
+    private static JobState ApplyAttemptPlanned(JobState state, JobEvent.AttemptPlanned e)
+    {
+        var open = state.Get(e.Execution);
+        return state.WithOpen(open with { Attempts = WithAttempt(open.Attempts, Armed(e.Execution, e.Attempt, e.At)) }).NotePlace(e.Attempt);
     }
 
     private static JobState ApplyFinished(JobState state, JobEvent.AttemptFinished e)
     {
-        var next = state.Change(e.Attempt, a => a with { Phase = AttemptPhase.Ended, Result = e.Result });
-        if (!state.IsOrphan(e.Attempt.Execution)) next = next.NoteRunEnd(e.Result, e.At) with { Counters = state.Counters.Add(e.Result) };
-        return e.Result is { StartedAt: not null } or { Outcome: Outcome.Lost } ? next.NoteStarted(e.Attempt.Execution) : next;
+        var (open, isOrphan) = (state.Get(e.Attempt.Execution), state.IsOrphan(e.Attempt.Execution));
+        var next = state with
+        {
+            Open = state.OpenWith(state.Get(e.Attempt) with { Phase = AttemptPhase.Ended, Result = e.Result }),
+            Counters = isOrphan ? state.Counters : state.Counters.Add(e.Result),
+            StartedThrough = e.Result is { StartedAt: not null } or { Outcome: Outcome.Lost } ? state.StartedThroughAfter(open) : state.StartedThrough,
+        };
+        return isOrphan ? next : next.NoteRunEnd(e.Result, e.At);
     }
 
     private static JobState ApplyEnded(JobState state, JobEvent.ExecutionEnded e)
     {
         // A pause or an edit may yet put the cursor back before one that was killed ahead of its time.
-        var ahead = state.Find(e.Execution) is { IsScheduled: true } open && (open.Due > state.Cursor || open.Due > e.At);
-        var ended = state with
-        {
-            Open = state.Open.RemoveAll(o => o.Id == e.Execution),
-            EndedAhead = ahead ? state.EndedAhead.Add(e.Execution.Due) : state.EndedAhead,
-        };
-        return state.IsOrphan(e.Execution) ? ended : ended.NoteOutcome(new LastOutcome(e.Execution, e.Outcome, e.Reason, e.At));
+        var open = state.Find(e.Execution);
+        var ahead = open is { IsScheduled: true } && (open.Due > state.Cursor || open.Due > e.At) ? state.EndedAhead.Add(open.Due) : state.EndedAhead;
+        var left = open is null ? state.Open : state.Open.RemoveAt(state.IndexOf(open.Id));
+        return state.IsOrphan(e.Execution)
+            ? state with { Open = left, EndedAhead = ahead }
+            : state.NoteOutcome(new LastOutcome(e.Execution, e.Outcome, e.Reason, e.At), left, ahead);
     }
 
-    private JobState NoteOutcome(LastOutcome last)
+    private JobState NoteOutcome(LastOutcome last) => NoteOutcome(last, Open, EndedAhead);
+
+    // With the rest of what an end changes, because each copy of the state costs every fire.
+    private JobState NoteOutcome(LastOutcome last, ImmutableArray<OpenExecution> open, ImmutableArray<DateTimeOffset> endedAhead) => this with
     {
-        var kept = Last.Length < LastKept ? Last : Last.RemoveAt(LastKept - 1);
-        return this with
-        {
-            Last = kept.Insert(0, last),
-            Recent = Recent.With(last.Outcome),
-            ConsecutiveFailures = FailureStreak.After(ConsecutiveFailures, last.Outcome),
-        };
-    }
+        Open = open,
+        EndedAhead = endedAhead,
+        Last = [last, .. Last.AsSpan(0, Math.Min(Last.Length, LastKept - 1))],
+        Recent = Recent.With(last.Outcome),
+        ConsecutiveFailures = FailureStreak.After(ConsecutiveFailures, last.Outcome),
+    };
 
     private static OpenAttempt Armed(ExecutionId execution, PlannedAttempt a, DateTimeOffset at) =>
         new(new AttemptId(execution, a.Node, a.Number), a.On, a.StartAt, AttemptPhase.Armed, null) { PlannedAt = at };
@@ -167,25 +179,41 @@ public sealed partial record JobState
         return open with { Attempts = attempts.ToImmutable() };
     }
 
-    private JobState Change(ExecutionId id, Func<OpenExecution, OpenExecution> change)
+    private int IndexOf(ExecutionId id)
     {
         for (var i = 0; i < Open.Length; i++)
-            if (Open[i].Id == id) return this with { Open = Open.SetItem(i, change(Open[i])) };
+            if (Open[i].Id == id) return i;
         throw new InvalidOperationException($"Execution {id} is not running or queued.");
     }
 
-    private JobState Change(AttemptId id, Func<OpenAttempt, OpenAttempt> change) => Change(id.Execution, open =>
+    private OpenExecution Get(ExecutionId id) => Open[IndexOf(id)];
+
+    private OpenAttempt Get(AttemptId id) =>
+        Get(id.Execution).Find(id) ?? throw new InvalidOperationException($"Attempt {id} is not running or queued.");
+
+    private JobState WithOpen(OpenExecution changed) => this with { Open = Open.SetItem(IndexOf(changed.Id), changed) };
+
+    private JobState WithPhase(AttemptId id, AttemptPhase phase) => this with { Open = OpenWith(Get(id) with { Phase = phase }) };
+
+    private ImmutableArray<OpenExecution> OpenWith(OpenAttempt changed)
     {
-        for (var i = 0; i < open.Attempts.Length; i++)
-            if (open.Attempts[i].Id == id) return open with { Attempts = open.Attempts.SetItem(i, change(open.Attempts[i])) };
-        throw new InvalidOperationException($"Attempt {id} is not running or queued.");
-    });
+        var at = IndexOf(changed.Id.Execution);
+        return Open.SetItem(at, Open[at] with { Attempts = WithAttempt(Open[at].Attempts, changed) });
+    }
 
     private JobState AdvanceTo(DateTimeOffset due, DateTimeOffset at)
     {
-        var cursor = Instants.Later(Cursor, due);
-        return this with { Cursor = cursor, EndedAhead = EndedAhead.IsEmpty ? [] : EndedAhead.RemoveAll(d => d <= cursor && d <= at) };
+        var (cursor, ahead) = CursorThrough(due, at);
+        return this with { Cursor = cursor, EndedAhead = ahead };
     }
+
+    private (DateTimeOffset Cursor, ImmutableArray<DateTimeOffset> EndedAhead) CursorThrough(DateTimeOffset due, DateTimeOffset at)
+    {
+        var cursor = Instants.Later(Cursor, due);
+        return (cursor, EndedAhead.IsEmpty ? [] : EndedAfter(Instants.Earlier(cursor, at)));
+    }
+
+    private ImmutableArray<DateTimeOffset> EndedAfter(DateTimeOffset instant) => EndedAhead.RemoveAll(due => due <= instant);
 
     /// <summary>Where an edit or a pause at <paramref name="at"/> puts the cursor: there, but not back before what has started.</summary>
     private DateTimeOffset BackTo(DateTimeOffset at)
@@ -214,11 +242,9 @@ public sealed partial record JobState
     private JobState NotePlace(PlannedAttempt? placed) =>
         placed is { Node.Length: > 0 } && Definition.Target.Place == PlacementPolicy.RoundRobin && LastNode != placed.Node ? this with { LastNode = placed.Node } : this;
 
-    private JobState NoteStarted(ExecutionId id)
-    {
-        var open = Find(id)!;
-        return open.IsScheduled && open.Due > StartedThrough ? this with { StartedThrough = open.Due } : this;
-    }
+    private JobState NoteStarted(ExecutionId id) => this with { StartedThrough = StartedThroughAfter(Get(id)) };
+
+    private DateTimeOffset StartedThroughAfter(OpenExecution started) => started.IsScheduled ? Instants.Later(StartedThrough, started.Due) : StartedThrough;
 
     internal static DateTimeOffset WholeSecond(DateTimeOffset at) => new(at.UtcTicks - at.UtcTicks % TimeSpan.TicksPerSecond, TimeSpan.Zero);
 }

@@ -166,6 +166,13 @@ public sealed record OpenExecution(ExecutionId Id, Trigger Trigger, long Revisio
 
     /// <summary>A pause stops what of it has not started; not so what a person asked for.</summary>
     public bool StopsWithPause => !IsByHand;
+
+    public OpenAttempt? Find(AttemptId id)
+    {
+        foreach (var attempt in Attempts)
+            if (attempt.Id == id) return attempt;
+        return null;
+    }
 }
 
 public enum AttemptPhase

@@ -9,7 +9,7 @@ namespace Dcron.Core.Rules;
 /// <param name="context">What the rules know of the world. It stays the same until the decision is made.</param>
 public sealed class Decision(JobState? state, PlanningContext context)
 {
-    private readonly List<Step> steps = [];
+    private readonly List<Step> steps = new(capacity: 2);
 
     internal PlanningContext Context { get; } = context;
 

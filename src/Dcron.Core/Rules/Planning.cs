@@ -184,7 +184,8 @@ public static class Planning
         JobState job, DateTimeOffset now, ExecutionId id, Trigger trigger, IReadOnlyList<NodeInfo> nodes, DateTimeOffset startAt)
     {
         var attempts = ImmutableArray.CreateBuilder<PlannedAttempt>(nodes.Count);
-        foreach (var node in nodes) attempts.Add(new PlannedAttempt(node.Name, node.Incarnation, 1, StartOn(node, job, trigger, startAt, now)));
+        for (var i = 0; i < nodes.Count; i++)
+            attempts.Add(new PlannedAttempt(nodes[i].Name, nodes[i].Incarnation, 1, StartOn(nodes[i], job, trigger, startAt, now)));
         return new JobEvent.ExecutionPlanned(job.Name, now, id, trigger, attempts.MoveToImmutable());
     }
 

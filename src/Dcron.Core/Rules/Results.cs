@@ -172,14 +172,14 @@ public static class Results
         var next = id with { Number = id.Number + 1 };
         var taken = Taken(open, next);
         // Where another attempt of the execution has this name already, one more of it would be taken for that one.
-        if (open.Attempts.Any(a => a.Id == next)) return false;
+        if (open.Find(next) is not null) return false;
         var node = NodeForRetry(job, decision.Context, open, next, taken, elsewhere: rerun || definition.Retry.OtherNode);
         if (node is null && NotAllowed.Is(result)) return false;
         // What may have started on a lost node may be a moment ahead of its time still, by this node's clock.
-        var notBefore = open.Attempts.First(a => a.Id == id).StartAt;
-        var startAt = retry is { } delay ? decision.Now + delay : Instants.Later(decision.Now, notBefore);
+        var previous = open.Find(id)!;
+        var startAt = retry is { } delay ? decision.Now + delay : Instants.Later(decision.Now, previous.StartAt);
         // With no node at hand now, the retry is noted on the old one and waits there for another.
-        var place = node ?? new NodeInfo(id.Node, open.Attempts.First(a => a.Id == id).On, definition.Target.Tags);
+        var place = node ?? new NodeInfo(id.Node, previous.On, definition.Target.Tags);
         decision.Emit(new JobEvent.AttemptPlanned(job.Name, decision.Now, id.Execution, new PlannedAttempt(place.Name, place.Incarnation, next.Number, startAt)));
         if (node is null) decision.Emit(new JobEvent.AttemptMoved(job.Name, decision.Now, next, null));
         return true;
@@ -272,7 +272,7 @@ public static class Results
     private static void EndIfOver(Decision decision, ExecutionId id)
     {
         if (decision.State?.Find(id) is not { } open || !open.Attempts.All(a => a.IsOver)) return;
-        var (outcome, reason) = Summarize(open, decision.Job);
+        var (outcome, reason) = open.Attempts is [{ Result: { } only }] ? (only.Outcome, only.Reason) : Summarize(open, decision.Job);
         // Of a job that was deleted: its success says nothing of the one that has its name now.
         var orphan = decision.Job.IsOrphan(open);
         var followers = decision.Context.FollowersOf(id.Job);
@@ -293,11 +293,5 @@ public static class Results
     private static string WhatHappened(JobState job, OpenExecution open) =>
         job.Deleted || job.IsOrphan(open) ? "deleted" : job.Pause is not null && open.StopsWithPause ? "paused" : "edited";
 
-    private static OpenAttempt? Find(JobState? job, AttemptId id)
-    {
-        if (job?.Find(id.Execution) is not { } open) return null;
-        foreach (var attempt in open.Attempts)
-            if (attempt.Id == id) return attempt;
-        return null;
-    }
+    private static OpenAttempt? Find(JobState? job, AttemptId id) => job?.Find(id.Execution)?.Find(id);
 }

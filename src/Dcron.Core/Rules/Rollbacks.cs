@@ -15,7 +15,11 @@ public static class Rollbacks
     /// <summary>Settles everything that has no executor and may have started in the lost writes.</summary>
     internal static void Settle(Decision decision)
     {
-        if (Of(decision) is not { } rollback) return;
+        if (Of(decision) is { } rollback) Settle(decision, rollback);
+    }
+
+    private static void Settle(Decision decision, StoreRollback rollback)
+    {
         var name = decision.Job.Name;
         if (decision.Job.Pause is null && decision.Job.Cursor < rollback.Through) Planning.SkipThrough(decision, rollback.Through, Reason, unintended: true);
         if (decision.Job.Backfill is { EndedAt: null, Left.IsEmpty: false } backfill && backfill.At <= rollback.At)

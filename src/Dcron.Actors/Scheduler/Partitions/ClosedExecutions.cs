@@ -47,7 +47,8 @@ internal sealed class ClosedExecutions
     {
         if (e is JobEvent.TallyRestarted) Forget(before.Name);
         if (e is JobEvent.MarkedSucceeded mark) Add(OfMark(mark, before), mark.At);
-        if (e is JobEvent.ExecutionEnded end && before.Find(end.Execution) is { } open) Add(WithEnds(before, open, end), end.At);
+        if (e is JobEvent.ExecutionEnded end && before.Find(end.Execution) is { } open)
+            Add(NeedsNoCompletion(before, open) ? open : WithEnds(before, open, end), end.At);
     }
 
     /// <summary>A mark is a rerun whose only attempt was skipped, so no count of successes or durations includes it.</summary>
@@ -126,6 +127,10 @@ internal sealed class ClosedExecutions
         executions.Remove(id);
         unrecorded.Remove(id);
     }
+
+    private static bool NeedsNoCompletion(JobState job, OpenExecution open) =>
+        open.Attempts is [{ Phase: AttemptPhase.Ended, Result: not null } only]
+        && PendingPlacement.TurnAt(job.Definition, job.Last, asked: null, only.StartAt) is null;
 
     // The history is told of the attempts that have a result, and of those that were not to start where the execution was cancelled.
     private static OpenExecution WithEnds(JobState job, OpenExecution open, JobEvent.ExecutionEnded end) => open with

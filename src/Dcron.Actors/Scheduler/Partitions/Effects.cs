@@ -41,7 +41,7 @@ internal static class Effects
 
     /// <summary>Arms what a steady job has planned: nobody has asked for it, and it has waited for nothing.</summary>
     public static void ArmFirst(Partition partition, JobState job, JobEvent.ExecutionPlanned e) =>
-        partition.Nodes.Order(e.Attempts[0].On, new Order.Arm(Armed(job, e.Execution, e.Trigger, e.Attempts[0], e.At)));
+        partition.Nodes.Order(e.Attempts[0].On, new Order.Arm(Armed(job, e.Execution, e.Trigger, e.Attempts[0], e.At, open: null, turnAt: null)));
 
     /// <summary>Queues the history records that no executor is certain to deliver.</summary>
     /// <param name="job">The job before the event.</param>
@@ -82,7 +82,7 @@ internal static class Effects
                 var result = x.Result with { StartedAt = startedAt };
                 partition.Outbox.Add(new AttemptRecord(x.Attempt, open.Trigger, open.Revision, result, "", 0, job.Definition.History)
                 {
-                    PlannedAt = open.Attempts.FirstOrDefault(a => a.Id == x.Attempt)?.PlannedAt,
+                    PlannedAt = open.Find(x.Attempt)?.PlannedAt,
                     Request = RunRequests.Of(open),
                 });
                 break;
@@ -140,23 +140,21 @@ internal static class Effects
     {
         // The same decision may have taken it back: a retry that found no node is noted on the old one, which must not start it.
         var id = new AttemptId(execution, planned.Node, planned.Number);
-        if (job.Find(execution) is not { } open || open.Attempts.FirstOrDefault(a => a.Id == id && a.On == planned.On && a.Phase == AttemptPhase.Armed) is not { } armed) return;
-        var definition = job.Definition;
-        partition.Nodes.Order(planned.On, new Order.Arm(Armed(job, execution, trigger, planned, armed.PlannedAt) with
-        {
-            Work = open.Overrides is { } overrides ? overrides.Apply(WorkOf(definition)) : WorkOf(definition),
-            Overlap = OverlapRules.PolicyAtExecutor(definition, open),
-            TurnAt = PendingPlacement.TurnAt(definition, job.Last, partition.Slots.AskedAt(id), planned.StartAt),
-            Request = RunRequests.Of(open),
-        }));
+        if (job.Find(execution) is not { } open || open.Find(id) is not { Phase: AttemptPhase.Armed } armed || armed.On != planned.On) return;
+        var turnAt = PendingPlacement.TurnAt(job.Definition, job.Last, partition.Slots.AskedAt(id), planned.StartAt);
+        partition.Nodes.Order(planned.On, new Order.Arm(Armed(job, execution, trigger, planned, armed.PlannedAt, open, turnAt)));
     }
 
-    private static ArmedAttempt Armed(JobState job, ExecutionId execution, Trigger trigger, PlannedAttempt planned, DateTimeOffset? plannedAt)
+    private static ArmedAttempt Armed(
+        JobState job, ExecutionId execution, Trigger trigger, PlannedAttempt planned, DateTimeOffset? plannedAt, OpenExecution? open, DateTimeOffset? turnAt)
     {
         var (id, definition) = (new AttemptId(execution, planned.Node, planned.Number), job.Definition);
-        return new ArmedAttempt(id, planned.StartAt, trigger, job.Revision, WorkOf(definition), definition.Timeout, definition.KillGrace, definition.History)
+        var work = open?.Overrides is { } overrides ? overrides.Apply(WorkOf(definition)) : WorkOf(definition);
+        return new ArmedAttempt(id, planned.StartAt, trigger, job.Revision, work, definition.Timeout, definition.KillGrace, definition.History)
         {
-            Overlap = definition.Overlap,
+            Overlap = open is null ? definition.Overlap : OverlapRules.PolicyAtExecutor(definition, open),
+            TurnAt = turnAt,
+            Request = open is null ? null : RunRequests.Of(open),
             Exclusive = definition.Overlap != OverlapPolicy.Allow,
             RetryPossible = definition.Retry.Attempts > id.Number,
             StartBy = trigger == Trigger.Schedule && id.Number == 1 ? Misfires.LatestStart(definition, execution.Due, planned.StartAt) : null,
@@ -180,7 +178,7 @@ internal static class Effects
 
     private static void Disarm(Partition partition, JobState job, AttemptId id)
     {
-        var attempt = job.Find(id.Execution)?.Attempts.FirstOrDefault(a => a.Id == id);
+        var attempt = job.Find(id.Execution)?.Find(id);
         if (attempt is not { Phase: AttemptPhase.Revoking }) return;
         partition.Revocations[id] = partition.NextRevocation();
         DisarmAgain(partition, attempt);

@@ -13,9 +13,11 @@ internal sealed record FiringAlerts(ImmutableDictionary<string, Watch> Watches, 
 {
     public static readonly FiringAlerts None = new(ImmutableDictionary<string, Watch>.Empty, []);
 
-    public ImmutableArray<JobAlert> Of(JobState job) => Watches.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch
-        ? [.. from alert in watch.Open where alert.At >= job.CreatedAt select new JobAlert(alert.Kind.Word(), alert.At, AlertWords.CurrentCause(alert))]
-        : [];
+    public ImmutableArray<JobAlert> Of(JobState job) =>
+        Watches.GetValueOrDefault(job.Name.Value) is { Open.IsEmpty: false } watch ? Of(watch, job.CreatedAt) : [];
+
+    private static ImmutableArray<JobAlert> Of(Watch watch, DateTimeOffset since) =>
+        [.. from alert in watch.Open where alert.At >= since select new JobAlert(alert.Kind.Word(), alert.At, AlertWords.CurrentCause(alert))];
 
     public void ApplyTo(Partition partition)
     {

@@ -44,15 +44,17 @@ internal static class JobViews
     /// <summary>An execution of which every attempt has its result.</summary>
     public static ExecutionView OfEnded(OpenExecution ended)
     {
-        var view = Of(ended, a => new AttemptView(a.Id, AttemptState.Ended, a.StartAt, a.Result!.StartedAt, a.Result) { PlannedAt = a.PlannedAt });
+        var view = Of(ended, ImmutableArray.CreateRange(
+            ended.Attempts, a => new AttemptView(a.Id, AttemptState.Ended, a.StartAt, a.Result!.StartedAt, a.Result) { PlannedAt = a.PlannedAt }));
         return Shorten(view with { Request = RunRequests.Of(ended) ?? RunRequest.None });
     }
 
     public static ExecutionView Of(JobState job, OpenExecution open, Partition partition, DateTimeOffset now) =>
-        Of(open, attempt => Of(job, open, attempt, partition, now));
+        Of(open, ImmutableArray.CreateRange(
+            open.Attempts, static (attempt, of) => Of(of.job, of.open, attempt, of.partition, of.now), (job, open, partition, now)));
 
-    private static ExecutionView Of(OpenExecution open, Func<OpenAttempt, AttemptView> show) =>
-        new(open.Id, open.Trigger, open.Revision, [.. open.Attempts.Select(show)])
+    private static ExecutionView Of(OpenExecution open, ImmutableArray<AttemptView> attempts) =>
+        new(open.Id, open.Trigger, open.Revision, attempts)
         {
             Reason = open.KillReason ?? "",
             // Whose place it takes is told when it has ended.

@@ -261,8 +261,9 @@ internal sealed partial class PartitionRound(Partition partition, DateTimeOffset
 
     private void Commit(JobId id, Decision decision, AttemptId? reported)
     {
-        foreach (var (before, e) in decision.Steps)
+        for (var i = 0; i < decision.Steps.Count; i++)
         {
+            var (before, e) = decision.Steps[i];
             var startedAt = StartOfAwaited(e);
             Forget(e);
             if (e is JobEvent.AttemptFinished given && given.Attempt != reported) partition.PresumedResults.Add(given.Attempt, given.Result);
