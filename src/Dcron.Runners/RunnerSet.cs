@@ -35,7 +35,7 @@ public sealed class RunnerSet
         {
             Rules = rules,
             Shims = shims,
-            MeasureOpenFiles = maxRunning => FileDescriptors.MeasureWith(shims?.OwnPid, maxRunning),
+            MeasureOpenFiles = needed => FileDescriptors.MeasureWith(shims?.OwnPid, needed),
         };
 
     /// <summary>A reload replaces them. An attempt keeps those of its start.</summary>
@@ -47,8 +47,8 @@ public sealed class RunnerSet
     /// <summary>Runs an attempt's set-up. Tests that advance a fake clock replace it, since that clock would not wait for another thread.</summary>
     internal Func<Run, Func<WorkSpec>, CancellationToken, Task<WorkSpec>> SetUp { get; init; } = SetUpStep.RunAsync;
 
-    /// <summary>Takes the executor's limit of running attempts; gives null if the open file limit need not be watched.</summary>
-    public Func<int, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.Measure;
+    /// <summary>Takes the descriptors that a full executor needs; gives null if the open file limit need not be watched.</summary>
+    public Func<long, OpenFiles?> MeasureOpenFiles { get; init; } = FileDescriptors.Measure;
 
     public IEnumerable<string> Kinds => byKind.Keys.Order(StringComparer.Ordinal);
 

@@ -29,6 +29,8 @@ internal sealed partial class ExecutorActor
         var request = new PulseRequest(settings.NodeName, self, stamp, now, ledger.Armed, RunningOnNode, queued)
         {
             Capacity = capacity,
+            MaxRequests = ledger.Capacity.Requests?.Limit ?? 0,
+            RunningRequests = ledger.RequestSlotsInUse,
             InheritsAllVariables = runners.Rules.Inherited.IsUnrestricted,
             CouldAdopt = settings.Orphans != OrphanPolicy.Adopt && !settings.ShimProgram.IsEmpty,
             Adoptable = (MayLeaveCommands ? runners.Shims!.Adoptable : 0) + (Relayed?.LocalPulse?.Adoptable ?? 0),

@@ -23,23 +23,28 @@ internal sealed partial class ExecutorActor
 
     private void MeasureCapacity()
     {
-        var files = runners.MeasureOpenFiles(settings.MaxRunning);
+        var files = runners.MeasureOpenFiles(CapacityWith(files: null).Files);
         // The measurement itself needs a descriptor: if it fails for lack of one, the lowered limit must stay.
-        if (files is null && ledger.Capacity.OpenFileLimit is not null && ledger.SlotsInUse > 0) return;
+        if (files is null && (ledger.Capacity.Requests ?? ledger.Capacity).OpenFileLimit is not null && ledger.SlotsInUse > 0) return;
         if (files is { } measured)
         {
             // Attempts that have just started have not opened their files yet, so the node's own use is never taken as less than when idle.
             if (ledger.SlotsInUse == 0) idleFiles = measured.Open;
-            files = measured with { Open = Math.Max(idleFiles, measured.Open - ((long)ledger.SlotsInUse * ExecutorCapacity.FilesPerAttempt)) };
+            var ofAttempts = ExecutorCapacity.FilesFor(ledger.SlotsInUse - ledger.RequestSlotsInUse, ledger.RequestSlotsInUse);
+            files = measured with { Open = Math.Max(idleFiles, measured.Open - ofAttempts) };
         }
 
-        ledger.Capacity = ExecutorCapacity.Of(settings.MaxRunning, settings.MaxRunningIsConfigured, settings.ReservedSlots, files);
+        ledger.Capacity = CapacityWith(files);
+        // Fewer request slots alone are no reason to warn: hundreds remain, and a request that waits names the limit.
         if (warnedOfFileLimit || ledger.Capacity.OpenFileLimit is not { } limit) return;
         warnedOfFileLimit = true;
         log.Warning(
             "The open file limit of {0} allows only {1} attempts at once, not {2} (dcron.executor.max-running). Raise it with LimitNOFILE or ulimit -n.",
             limit, ledger.Capacity.Limit, settings.MaxRunning);
     }
+
+    private ExecutorCapacity CapacityWith(OpenFiles? files) =>
+        ExecutorCapacity.Of(settings.MaxRunning, settings.MaxRunningIsConfigured, settings.ReservedSlots, files);
 
     private void ConcludeSkipped()
     {

@@ -92,7 +92,8 @@ public sealed class NodeDirectoryActor : UntypedActor
         var offset = clocks.Add(m.From, m.Clock - clock.Now());
         if (clocks.IsNewsOf(m.From, offset)) log.Warning("Node {0}: {1}.", m.Node, NodeView.ClockWarning(offset));
         loads[m.From] = new Load(
-            m.Armed, m.Running, m.Queued, offset, m.Capacity, m.InheritsAllVariables, m.CouldAdopt, m.Adoptable, m.ShimProblem, m.CrontabProblem);
+            m.Armed, m.Running, m.Queued, offset, m.Capacity, m.InheritsAllVariables, m.CouldAdopt, m.Adoptable, m.ShimProblem, m.CrontabProblem,
+            m.MaxRequests, m.RunningRequests);
         Context.System.EventStream.Publish(new NodeClock(m.From, offset, m.RoundTrip));
         var pulse = new Pulse(term, m.From, m.Stamp);
         if (membership is null) Sender.Tell(pulse);
@@ -245,6 +246,8 @@ public sealed class NodeDirectoryActor : UntypedActor
             load?.Armed, load?.Running, load?.Queued, load?.ClockOffset) 
         {
             MaxRunning = load?.Capacity is > 0 and var most ? most : null,
+            MaxRequests = load?.MaxRequests ?? 0,
+            RunningRequests = load?.RunningRequests ?? 0,
             InheritsAllVariables = load is { InheritsAllVariables: true },
             CouldAdopt = load is { CouldAdopt: true },
             Adoptable = load?.Adoptable ?? 0,
@@ -257,5 +260,5 @@ public sealed class NodeDirectoryActor : UntypedActor
 
     private sealed record Load(
         int Armed, int Running, int Queued, TimeSpan ClockOffset, int Capacity, bool InheritsAllVariables, bool CouldAdopt, int Adoptable,
-        string? ShimProblem, string? CrontabProblem);
+        string? ShimProblem, string? CrontabProblem, int MaxRequests, int RunningRequests);
 }

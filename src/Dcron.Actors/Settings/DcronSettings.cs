@@ -45,7 +45,7 @@ public sealed record DcronSettings
     /// <summary>Completes when this node has loaded <c>dcron.first-start.crontab</c>, or has decided not to.</summary>
     public Task FirstStartLoaded { get; init; } = Task.CompletedTask;
 
-    /// <summary>False: <see cref="MaxRunning"/> is the default.</summary>
+    /// <summary>False: <see cref="MaxRunning"/> is the default, and work that needs no process has slots of its own.</summary>
     public bool MaxRunningIsConfigured { get; init; }
 
     /// <summary>Null: a share of <see cref="MaxRunning"/>.</summary>

@@ -14,6 +14,8 @@ internal static class ClusterResponses
         node.Name, node.Address, node.Roles, node.Tags, node.Status, node.Armed, node.Running, node.Queued, node.MaxRunning,
         node.ClockOffset?.InMilliseconds(), node.Version, node.Warning, node.Drain?.ToResponse())
     {
+        MaxRequests = node.MaxRequests > 0 ? node.MaxRequests : null,
+        RunningRequests = node.MaxRequests > 0 ? node.RunningRequests : null,
         Linked = node.IsLinked,
         InheritsAllVariables = node.InheritsAllVariables,
         CouldAdopt = node.CouldAdopt,

@@ -39,8 +39,8 @@ internal static class NodeShow
         facts.Add("roles", string.Join(", ", node.Roles));
         facts.Add("tags", node.Tags.Text());
         if (node.Drained is { } drained) facts.Add("drained", PauseOptions.Line(drained.At, until: null, drained.By, drained.Reason));
-        facts.Add("load", piped: "holds",
-            node.Running is null ? "" : $"{node.Running} running (limit {node.MaxRunning}), {node.Queued} queued, {node.Armed} armed");
+        var limit = node.MaxRequests is { } requests ? $"{node.MaxRunning} commands and {requests} requests" : $"{node.MaxRunning}";
+        facts.Add("load", piped: "holds", node.Running is null ? "" : $"{node.Running} running (limit {limit}), {node.Queued} queued, {node.Armed} armed");
         facts.Add("clock", node.ClockOffset is { Length: > 0 } offset ? $"{offset} offset from the active scheduler" : "");
         facts.Add("warning", node.Warning);
         facts.Add("crontabs", string.Join('\n', NodeProblems.Split(node.Problems?.GetValueOrDefault("crontabs"))));

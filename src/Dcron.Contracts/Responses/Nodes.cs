@@ -14,12 +14,18 @@ public record NodeResponse(
     [Description("Armed attempts, which the node will start on its own.")] int? Armed,
     int? Running,
     int? Queued,
-    [Description("The maximum number of concurrent attempts on the node.")] int? MaxRunning,
+    [Description("The maximum number of concurrent attempts on the node, not counting `maxRequests`.")] int? MaxRunning,
     [Description("The node's clock minus the active scheduler's, such as `-12ms`; null if not measured.")] string? ClockOffset,
     [Description("The node's Dcron version.")] string? Version,
     [Description("A human-readable warning, such as clock skew over 500 ms or a setting that differs from other nodes.")] string? Warning,
     [Description("Null if the node is not drained.")] DrainedResponse? Drained)
 {
+    [OmitEmpty, Description("The node's separate slots for work that needs no process, such as HTTP. Absent if `maxRunning` counts all work.")]
+    public int? MaxRequests { get; init; }
+
+    [OmitEmpty, Description("The part of `running` that uses the slots of `maxRequests`, updated every second. Absent if `maxRequests` is.")]
+    public int? RunningRequests { get; init; }
+
     [OmitEmpty, Description("True for an executor that connects through a gateway; absent for a cluster member.")]
     public bool Linked { get; init; }
 

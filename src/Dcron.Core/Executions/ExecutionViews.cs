@@ -50,8 +50,8 @@ public static class ExecutionViews
     {
         if (node.Status != "up") return attempt with { Reason = $"node {node.Name} is {node.Status}" };
         if (node is not { Queued: > 0 and var queued, Running: { } running }) return attempt;
-        var most = node.MaxRunning is { } limit ? $" of {limit}" : "";
-        return attempt with { State = AttemptState.Queued, Reason = $"waiting for a free slot on {node.Name}, {running}{most} in use, {queued} queued" };
+        var reason = $"waiting for a free slot on {node.Name}, {node.SlotUsage(running)} in use, {queued} queued";
+        return attempt with { State = AttemptState.Queued, Reason = reason };
     }
 
     internal static AttemptRecord Decisive(RecordedExecution recorded)

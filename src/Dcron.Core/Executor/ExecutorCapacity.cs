@@ -10,29 +10,55 @@ public sealed record ExecutorCapacity(int Limit, int Reserve, bool SoleJobMayUse
 {
     public const int DefaultLimit = 200;
 
+    public const int DefaultRequestLimit = 2000;
+
     /// <summary>File descriptors left to the node itself: stores, API connections, and assemblies that load late.</summary>
     public const int ReservedFiles = 128;
 
     /// <summary>The most that a command keeps open: pipes for stdin, stdout and stderr.</summary>
     public const int FilesPerAttempt = 3;
 
+    /// <summary>A connection, and a name lookup or an output file.</summary>
+    public const int FilesPerRequest = 2;
+
     public static readonly ExecutorCapacity Unlimited = new(int.MaxValue, 0, SoleJobMayUseAll: true);
 
     /// <summary>The open file limit of the process if it lowers <see cref="Limit"/>; otherwise null.</summary>
     public long? OpenFileLimit { get; init; }
 
-    /// <param name="isConfigured">The operator chose <paramref name="maxRunning"/>, and expects that one job can use all of it.</param>
+    /// <summary>Separate slots for <see cref="SlotPool.Requests"/>; null: all work shares these.</summary>
+    public ExecutorCapacity? Requests { get; init; }
+
+    /// <summary>The limit of <see cref="RecentStarts"/>; null: none.</summary>
+    public int? RecentLimit { get; init; }
+
+    /// <summary>The descriptors that the attempts need when every slot is in use.</summary>
+    public long Files => FilesFor(Limit, Requests?.Limit ?? 0);
+
+    public static long FilesFor(int commands, int requests) => ((long)commands * FilesPerAttempt) + ((long)requests * FilesPerRequest);
+
+    /// <param name="isConfigured">The operator chose <paramref name="maxRunning"/>: it counts all work, and one job can use all of it.</param>
     /// <param name="reserved">Null: a fifth of the limit.</param>
     /// <param name="files">Null: unknown, or too generous to matter.</param>
     public static ExecutorCapacity Of(int maxRunning, bool isConfigured, int? reserved, OpenFiles? files = null)
     {
-        // One slot always remains, so that a node at its file limit fails attempts visibly rather than never trying.
-        var limit = files is { } f ? (int)Math.Clamp((f.Limit - f.Open - ReservedFiles) / FilesPerAttempt, 1, maxRunning) : maxRunning;
-        var reserve = reserved is { } count ? (int)((long)count * limit / maxRunning) : limit / 5;
-        return new ExecutorCapacity(limit, Math.Min(reserve, limit - 1), isConfigured && reserved is null && limit == maxRunning)
+        var spare = files is { } f ? f.Limit - f.Open - ReservedFiles : long.MaxValue;
+        if (isConfigured) return Pool(maxRunning, spare / FilesPerAttempt);
+
+        // A third of scarce descriptors is kept for requests.
+        var commands = Pool(maxRunning, (spare - (spare / 3)) / FilesPerAttempt);
+        return commands with { Requests = Pool(DefaultRequestLimit, (spare - commands.Files) / FilesPerRequest) with { RecentLimit = DefaultLimit } };
+
+        ExecutorCapacity Pool(int wanted, long affordable)
         {
-            OpenFileLimit = limit < maxRunning ? files?.Limit : null,
-        };
+            // One slot always remains, so that a node at its file limit fails attempts visibly rather than never trying.
+            var limit = (int)Math.Clamp(affordable, 1, wanted);
+            var reserve = reserved is { } count ? (int)((long)count * limit / wanted) : limit / 5;
+            return new ExecutorCapacity(limit, Math.Min(reserve, limit - 1), isConfigured && reserved is null && limit == wanted)
+            {
+                OpenFileLimit = limit < wanted ? files?.Limit : null,
+            };
+        }
     }
 
     /// <summary>Slots that a job must leave free when it already holds <paramref name="held"/>. Half the reserve is for first attempts only.</summary>

@@ -17,7 +17,7 @@ public sealed class ExecutorLedger
     // In the order of their ends. What the scheduler has acknowledged is taken out when the rest is asked for.
     private readonly List<LedgerItem> ended = [];
     private readonly OverlapLines lines;
-    private readonly ExecutorSlots slots = new();
+    private readonly ExecutorSlots slots = new("slot"), requests = new("request slot");
     private int unacknowledged;
     private Queue<LedgerItem>? spare;
 
@@ -31,13 +31,16 @@ public sealed class ExecutorLedger
     public int Running { get; private set; }
 
     /// <summary>Unlimited until it is set. Lowering it ends nothing that runs.</summary>
-    public ExecutorCapacity Capacity { get => slots.Capacity; set => slots.Capacity = value; }
+    public ExecutorCapacity Capacity { get => slots.Capacity; set => (slots.Capacity, requests.Capacity) = (value, value.Requests ?? value); }
 
     /// <summary>No-ops and unsupervised orphans hold no slot.</summary>
-    public int SlotsInUse => slots.InUse;
+    public int SlotsInUse => slots.InUse + requests.InUse;
+
+    /// <summary>The part of <see cref="SlotsInUse"/> that is in <see cref="ExecutorCapacity.Requests"/>.</summary>
+    public int RequestSlotsInUse => requests.InUse;
 
     /// <summary>How many due attempts <see cref="TakeNext"/> has found no slot for.</summary>
-    public int AwaitingSlot => slots.Waiting;
+    public int AwaitingSlot => slots.Waiting + requests.Waiting;
 
     /// <summary>Armed attempts whose time came between two instants, and which by the second are too late for their job.</summary>
     public IReadOnlyList<ArmedAttempt> Missed(DateTimeOffset after, DateTimeOffset now) =>
@@ -83,7 +86,7 @@ public sealed class ExecutorLedger
         if (items.Find(id) is { } given)
         {
             if (given.Phase != LedgerPhase.Armed) return new Report.DisarmRefused(id);
-            slots.Release(given);
+            given.Host?.Slots.Release(given);
             given.Phase = null;
             Armed--;
             Remove(given);
@@ -93,7 +96,7 @@ public sealed class ExecutorLedger
     }
 
     /// <summary>When <see cref="TakeNext"/> is to be called again; null: not before something is armed or ends.</summary>
-    public DateTimeOffset? NextStart => Instants.Earliest(NextDue, slots.Next);
+    public DateTimeOffset? NextStart => Instants.Earliest(NextDue, slots.Next, requests.Next);
 
     private DateTimeOffset? NextDue
     {
@@ -130,20 +133,27 @@ public sealed class ExecutorLedger
         while (NextDue is { } next && next <= now)
         {
             var item = byStart[next].Dequeue();
-            if (slots.Request(item)) return Start(item, now);
+            if (SlotsOf(item).Request(item)) return Start(item, now);
         }
 
-        return slots.Take(now) is { } waited ? Start(waited, now) : null;
+        return (slots.Take(now) ?? requests.Take(now)) is { } waited ? Start(waited, now) : null;
     }
 
     /// <summary>Applies the misfire policy to jobs that are blocked. Call <see cref="TakeSkipped"/> afterwards.</summary>
-    public void TrimBacklogs(DateTimeOffset now) => slots.TrimBacklogs(now);
+    public void TrimBacklogs(DateTimeOffset now)
+    {
+        slots.TrimBacklogs(now);
+        requests.TrimBacklogs(now);
+    }
 
     /// <summary>Attempts that have left the queue for slots without starting. They stay armed until the caller finishes them.</summary>
-    public IReadOnlyList<SkippedAttempt> TakeSkipped() => slots.TakeSkipped();
+    public IReadOnlyList<SkippedAttempt> TakeSkipped() =>
+        requests.TakeSkipped() is { Count: > 0 } some ? [.. slots.TakeSkipped(), .. some] : slots.TakeSkipped();
 
     /// <summary>Why the job's due attempts get no slot; null: none of them waits for one.</summary>
-    public string? WaitReason(JobId job, string node) => slots.WaitReason(job, node);
+    public string? WaitReason(JobId job, string node) => slots.WaitReason(job, node) ?? requests.WaitReason(job, node);
+
+    private ExecutorSlots SlotsOf(LedgerItem item) => Capacity.Requests is not null && SlotPools.Of(item.Attempt.Work) == SlotPool.Requests ? requests : slots;
 
     private DueStart Start(LedgerItem item, DateTimeOffset now)
     {
@@ -164,7 +174,7 @@ public sealed class ExecutorLedger
         if (item.Phase == LedgerPhase.Running) Running--;
         else if (item.Phase == LedgerPhase.Armed) Armed--;
         else throw new InvalidOperationException($"Attempt {id} has ended already.");
-        slots.Release(item);
+        item.Host?.Slots.Release(item);
         item.Phase = LedgerPhase.Finished;
         item.Result = result;
         ended.Add(item);

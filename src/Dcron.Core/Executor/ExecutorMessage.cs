@@ -56,8 +56,14 @@ public sealed record ReportBatch(long Term, Incarnation From, ImmutableArray<Rep
 /// <param name="Stamp">The executor's own boot clock, in milliseconds; comes back in <see cref="Pulse"/>, so an old answer grants nothing.</param>
 public sealed record PulseRequest(string Node, Incarnation From, long Stamp, DateTimeOffset Clock, int Armed, int Running, int Queued) : ExecutorMessage
 {
-    /// <summary>How many attempts may run there at once; 0: not said.</summary>
+    /// <summary>How many attempts may run there at once, not counting <see cref="MaxRequests"/>; 0: not said.</summary>
     public int Capacity { get; init; }
+
+    /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.MaxRequests"/>
+    public int MaxRequests { get; init; }
+
+    /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.RunningRequests"/>
+    public int RunningRequests { get; init; }
 
     /// <inheritdoc cref="Dcron.Core.Nodes.NodeView.InheritsAllVariables"/>
     public bool InheritsAllVariables { get; init; }

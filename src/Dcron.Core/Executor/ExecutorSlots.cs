@@ -4,7 +4,7 @@ using Dcron.Core.Work;
 namespace Dcron.Core.Executor;
 
 /// <summary>
-/// The slots of one executor, and the due attempts that wait for one. A free slot goes to the attempt that must leave the least free
+/// One pool of executor slots, and the due attempts that wait for one. A free slot goes to the attempt that must leave the least free
 /// (<see cref="ExecutorCapacity"/>), then to the job that holds the fewest, then to the earliest. Waiting jobs are sorted within their host,
 /// and hosts by their first job, so that a start costs O(log n) even when thousands of jobs wait for one host.
 /// </summary>
@@ -12,12 +12,17 @@ internal sealed class ExecutorSlots
 {
     private readonly Dictionary<JobId, JobShare> jobs = [];
     private readonly Dictionary<string, HostShare> hosts = new(StringComparer.Ordinal);
-    private readonly HostShare noHost = new(null);
+    private readonly string slotName;
+    private readonly HostShare noHost;
+    private readonly RecentStarts recent = new();
     private readonly SortedSet<HostShare> ready = new(Comparer<HostShare>.Create((a, b) => a.Rank.CompareTo(b.Rank)));
     private readonly Queue<JobShare> paced = new();
     private readonly List<SkippedAttempt> skipped = [];
     private int holders;
     private long sequence;
+
+    /// <param name="slotName">What <see cref="WaitReason"/> calls one of them.</param>
+    public ExecutorSlots(string slotName) => (this.slotName, noHost) = (slotName, new HostShare(this, null));
 
     public ExecutorCapacity Capacity
     {
@@ -35,8 +40,11 @@ internal sealed class ExecutorSlots
     public int Waiting { get; private set; }
 
     /// <summary>When <see cref="Take"/> may have something; null: not before a slot is released.</summary>
-    public DateTimeOffset? Next =>
-        ready.Min is { } host && Admits(host.Rank.Reserve) ? DateTimeOffset.MinValue : paced.TryPeek(out var job) ? job.PacedUntil : null;
+    public DateTimeOffset? Next => Instants.Earliest(
+        ready.Min is { } host && Admits(host.Rank.Reserve) ? IsRamping ? recent.NextExpiry : DateTimeOffset.MinValue : null,
+        paced.TryPeek(out var job) ? job.PacedUntil : null);
+
+    private bool IsRamping => recent.Count >= Capacity.RecentLimit;
 
     /// <summary>An attempt is due. True: it starts now. False: it waits until <see cref="Take"/> returns it.</summary>
     public bool Request(LedgerItem item)
@@ -46,7 +54,7 @@ internal sealed class ExecutorSlots
         if (item.Attempt.Work is NoopWork && InUse < Capacity.Limit && (Waiting == 0 || !jobs.ContainsKey(name))) return true;
 
         var job = Register(item);
-        if (Waiting == 0 && Admits(ReserveOf(job, item.Host!)))
+        if (Waiting == 0 && !IsRamping && Admits(ReserveOf(job, item.Host!)))
         {
             Grant(item, job);
             return true;
@@ -73,7 +81,8 @@ internal sealed class ExecutorSlots
             Sort(next);
         }
 
-        while (ready.Min is { } host && Admits(host.Rank.Reserve))
+        recent.Expire(now);
+        while (!IsRamping && ready.Min is { } host && Admits(host.Rank.Reserve))
         {
             var job = host.Jobs.Min!;
             if (job.Backlog!.Misfires(now, jobIsRunning: job.Held > 0) is not { } misfires) return StartFirst(job, now);
@@ -96,6 +105,7 @@ internal sealed class ExecutorSlots
         else
         {
             InUse--;
+            recent.Remove(item);
             host.Held--;
             if (--job.Held == 0) holders--;
         }
@@ -126,12 +136,12 @@ internal sealed class ExecutorSlots
         if (jobs.GetValueOrDefault(name) is not { Backlog.Count: > 0 } job) return null;
         if (job.PacedUntil is not null) return $"waiting on {node} while the job's backlog starts gradually";
         var host = job.Backlog.First.Host!;
-        if (Admits(ReserveOf(job, host))) return null;
+        if (Admits(ReserveOf(job, host))) return IsRamping ? $"waiting on {node} while a burst of requests starts gradually" : null;
         var share = InUse >= Capacity.Limit ? ""
             : ReserveOf(host) > 0 && host.Held > job.Held ? $"; {host.Name} hold {host.Held}, and the rest is reserved for other work"
             : $"; this job holds {job.Held}, and the rest is reserved for other jobs";
         var files = Capacity.OpenFileLimit is { } limit ? $"; the open file limit of {limit} (LimitNOFILE, ulimit -n) allows no more slots" : "";
-        return $"waiting for a free slot on {node}, {InUse} of {Capacity.Limit} in use{share}{files}";
+        return $"waiting for a free {slotName} on {node}, {InUse} of {Capacity.Limit} in use{share}{files}";
     }
 
     private JobShare Register(LedgerItem item)
@@ -175,6 +185,7 @@ internal sealed class ExecutorSlots
         Sort(job);
         Sort(host);
         if (item.Attempt.Work is NoopWork) Release(item);
+        else if (Capacity.RecentLimit is not null) recent.Add(item);
     }
 
     private bool Admits(int reserve) => Capacity.Limit - InUse > (holders <= 1 && Capacity.SoleJobMayUseAll ? 0 : reserve);
@@ -194,7 +205,7 @@ internal sealed class ExecutorSlots
             _ => null,
         };
         if (name is null) return noHost;
-        return hosts.TryGetValue(name, out var host) ? host : hosts[name] = new HostShare(name);
+        return hosts.TryGetValue(name, out var host) ? host : hosts[name] = new HostShare(this, name);
     }
 
     // A sorted set finds an element by its rank, so a rank changes only while the element is outside.

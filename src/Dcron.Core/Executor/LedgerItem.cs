@@ -31,6 +31,9 @@ internal sealed class LedgerItem(ArmedAttempt attempt)
 
     public bool AwaitsSlot { get; set; }
 
+    /// <summary>It counts among the <see cref="RecentStarts"/>.</summary>
+    public bool IsRecent { get; set; }
+
     /// <summary>The others of its job, in the order of their arming.</summary>
     public LedgerItem? Earlier { get; set; }
 

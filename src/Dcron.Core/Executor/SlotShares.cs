@@ -13,11 +13,13 @@ internal sealed class JobShare(JobId name)
 }
 
 /// <summary>The slots that requests to one host and port hold, and the jobs whose next attempt goes there.</summary>
+/// <param name="slots">The pool that it is a share of.</param>
 /// <param name="name">Null for all work that is not an HTTP request.</param>
-internal sealed class HostShare(string? name)
+internal sealed class HostShare(ExecutorSlots slots, string? name)
 {
     private static readonly Comparer<JobShare> ByRank = Comparer<JobShare>.Create((a, b) => a.Rank.CompareTo(b.Rank));
 
+    public ExecutorSlots Slots => slots;
     public string? Name => name;
     public int Held { get; set; }
 

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Executor;
 using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Health;
@@ -65,9 +66,9 @@ public sealed class StallDetector(StallTimes times, string schedulerNode, int pa
             .. items.Select(group => group.Key).Union(refusing).Union([schedulerNode]).Select(name => new NodeEvidence(name, [.. items[name]])
             {
                 RefusesWork = refusing.Contains(name),
-                QueueMoves = fresh.Exists(sample => sample.MovingQueues.Contains(name)),
+                MovingQueues = [.. Enum.GetValues<SlotPool>().Where(pool => fresh.Exists(sample => sample.MovingQueues.Contains((name, pool))))],
                 LastProcess = fresh.Max(sample => sample.LastProcess.TryGetValue(name, out var at) ? at : (DateTimeOffset?)null),
-                MaxRunning = nodes.GetValueOrDefault(name)?.MaxRunning,
+                View = nodes.GetValueOrDefault(name),
                 Probe = probes.GetValueOrDefault(name),
                 SilentPartitions = name == schedulerNode ? silent : [],
                 Quarantined = name == schedulerNode ? [.. fresh.SelectMany(sample => sample.Quarantined)] : [],

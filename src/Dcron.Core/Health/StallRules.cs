@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using Dcron.Core.Executor;
+using Dcron.Core.Nodes;
 
 namespace Dcron.Core.Health;
 
@@ -13,9 +15,9 @@ internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> Items)
     /// <summary>It is an executor that is up and not drained, yet the scheduler cannot place work on it.</summary>
     public bool RefusesWork { get; init; }
 
-    public bool QueueMoves { get; init; }
+    public IReadOnlyList<SlotPool> MovingQueues { get; init; } = [];
     public DateTimeOffset? LastProcess { get; init; }
-    public int? MaxRunning { get; init; }
+    public NodeView? View { get; init; }
     public ExecutorProbe? Probe { get; init; }
 
     /// <summary>Of the active scheduler's node only.</summary>
@@ -25,6 +27,9 @@ internal sealed record NodeEvidence(string Node, IReadOnlyList<WorkItem> Items)
     public IReadOnlyList<JobId> Quarantined { get; init; } = [];
 
     public List<WorkItem> In(params WorkState[] states) => [.. Items.Where(item => states.Contains(item.State))];
+
+    public NodeEvidence Of(SlotPool pool) =>
+        this with { Items = [.. Items.Where(item => item.Pool == pool)], MovingQueues = [.. MovingQueues.Where(moving => moving == pool)] };
 }
 
 /// <summary>Finds the symptom of one node. The outcome decides whether there is one; what the node says about itself only names the cause.</summary>
@@ -69,21 +74,27 @@ internal static class StallRules
         ? new(StallCauses.TimeoutOverrun, $"{Attempts(overrun.Count)} still running after the timeout and the kill grace", JobsOf(overrun))
         : null;
 
-    private static Symptom? BlockedQueue(NodeEvidence node)
+    // Each pool has its own queue, so requests that keep starting must not hide commands that do not.
+    private static Symptom? BlockedQueue(NodeEvidence node) => node.View is { MaxRequests: > 0 } view
+        ? BlockedQueue(node.Of(SlotPool.Commands), "slot", view.Running - view.RunningRequests, view.MaxRunning)
+            ?? BlockedQueue(node.Of(SlotPool.Requests), "request slot", view.RunningRequests, view.MaxRequests)
+        : BlockedQueue(node, "slot", node.Probe?.Answer?.Running, node.View?.MaxRunning);
+
+    private static Symptom? BlockedQueue(NodeEvidence node, string slot, int? running, int? limit)
     {
-        if (node.QueueMoves || node.In(WorkState.Waiting) is not { Count: > 0 } waiting) return null;
+        if (node.MovingQueues.Count > 0 || node.In(WorkState.Waiting) is not { Count: > 0 } waiting) return null;
         var (overdue, holders) = ($"{Attempts(waiting.Count)} overdue", node.In(WorkState.Running));
         if (node.Probe?.Answer is not { } answer) return new(StallCauses.NotStarting, overdue, JobsOf(waiting));
 
-        var isFull = answer.Running >= node.MaxRunning;
+        var isFull = running >= limit;
         if (!isFull && answer.Queued < waiting.Count)
             return new(StallCauses.OrdersUnconfirmed, $"{overdue}, and the executor has not received the orders", JobsOf(waiting));
 
         // An executor keeps its last slots from jobs that hold many already.
-        var hasUsedShare = holders.Count > 0 && (2L * answer.Running >= node.MaxRunning || JobsOf(holders).Intersect(JobsOf(waiting)).Any());
-        var inUse = node.MaxRunning is { } max ? $"{answer.Running} of {max} in use" : $"{answer.Running} in use";
+        var hasUsedShare = holders.Count > 0 && (2L * running >= limit || JobsOf(holders).Intersect(JobsOf(waiting)).Any());
+        var inUse = limit is { } max ? $"{running} of {max} in use" : $"{running} in use";
         return isFull || hasUsedShare
-            ? new(StallCauses.SlotsFull, $"{overdue} and waiting for a free slot, {inUse}", JobsOf(holders.Count > 0 ? holders : waiting))
+            ? new(StallCauses.SlotsFull, $"{overdue} and waiting for a free {slot}, {inUse}", JobsOf(holders.Count > 0 ? holders : waiting))
             : new(StallCauses.NotStarting, $"{overdue}, although the executor has the orders and free slots", JobsOf(waiting));
     }
 

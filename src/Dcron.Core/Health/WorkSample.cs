@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Executor;
 
 namespace Dcron.Core.Health;
 
@@ -11,8 +12,8 @@ public sealed record WorkSample(DateTimeOffset At)
     /// <summary>The nodes on which the partition can place work.</summary>
     public ImmutableHashSet<string> Accepting { get; init; } = [];
 
-    /// <summary>The nodes that recently started an attempt which had been waiting.</summary>
-    public ImmutableHashSet<string> MovingQueues { get; init; } = [];
+    /// <summary>The nodes that recently started an attempt which had been waiting, with the kind of its work.</summary>
+    public ImmutableHashSet<(string Node, SlotPool Pool)> MovingQueues { get; init; } = [];
 
     /// <summary>When each node last started a process, by its own clock.</summary>
     public ImmutableDictionary<string, DateTimeOffset> LastProcess { get; init; } = ImmutableDictionary<string, DateTimeOffset>.Empty;
@@ -23,7 +24,11 @@ public sealed record WorkSample(DateTimeOffset At)
 /// <summary>One attempt in a <see cref="WorkSample"/>.</summary>
 /// <param name="Since">When it could have started, started, or failed to start.</param>
 /// <param name="Reason">Of a failed start; otherwise empty.</param>
-public readonly record struct WorkItem(string Node, JobId Job, WorkState State, DateTimeOffset Since, string Reason = "");
+public readonly record struct WorkItem(string Node, JobId Job, WorkState State, DateTimeOffset Since, string Reason = "")
+{
+    /// <summary>Of an attempt that waits or runs.</summary>
+    public SlotPool Pool { get; init; }
+}
 
 public enum WorkState
 {

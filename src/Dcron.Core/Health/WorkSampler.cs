@@ -27,10 +27,10 @@ public sealed record SampleContext(
 /// </summary>
 public sealed class WorkSampler(StallTimes times)
 {
-    private readonly Dictionary<string, DateTimeOffset> queueMoved = [];
+    private readonly Dictionary<(string Node, SlotPool Pool), DateTimeOffset> queueMoved = [];
     private readonly Dictionary<string, DateTimeOffset> lastProcess = [];
     private readonly Dictionary<(Incarnation On, JobId Job), WorkItem> failedStarts = [];
-    private HashSet<AttemptId> queued = [];
+    private Dictionary<AttemptId, SlotPool> queued = [];
 
     /// <summary>A sample needs only the jobs that have an attempt which was to start by this instant, or is being revoked.</summary>
     /// <remarks>Less than <see cref="StallTimes.Late"/> ago, so that an attempt is known as queued before it becomes a symptom.</remarks>
@@ -40,7 +40,8 @@ public sealed class WorkSampler(StallTimes times)
     public void Note(Incarnation on, Report report, DateTimeOffset now)
     {
         var id = report.Attempt;
-        if (queued.Count > 0 && report is Report.Started or Report.Finished { Result.StartedAt: not null } && queued.Remove(id)) queueMoved[id.Node] = now;
+        if (queued.Count > 0 && report is Report.Started or Report.Finished { Result.StartedAt: not null } && queued.Remove(id, out var pool))
+            queueMoved[(id.Node, pool)] = now;
         if (report is not Report.Finished { Result: { StartedAt: { } startedAt } result }) return;
 
         var job = id.Execution.Job;
@@ -57,7 +58,7 @@ public sealed class WorkSampler(StallTimes times)
         foreach (var job in jobs)
             foreach (var open in job.Open)
                 foreach (var attempt in open.Attempts)
-                    if (ItemOf(job, open, attempt, context) is { } item) items.Add(item);
+                    if (ItemOf(job, open, attempt, context) is { } item) items.Add(item with { Pool = SlotPools.Of(job.Definition.Work) });
 
         var accepting = context.Nodes.Select(node => node.Name).ToImmutableHashSet();
         Prune(context, accepting);
@@ -87,7 +88,7 @@ public sealed class WorkSampler(StallTimes times)
 
         if (ReadyAt(job, open, attempt, context) is not { } ready) return null;
         ready = Instants.Later(ready, context.Since);
-        if (ready <= cutoff) queued.Add(attempt.Id);
+        if (ready <= cutoff) queued[attempt.Id] = SlotPools.Of(job.Definition.Work);
         return ready <= late ? new WorkItem(attempt.Id.Node, job.Name, WorkState.Waiting, ready) : null;
     }
 
@@ -120,8 +121,8 @@ public sealed class WorkSampler(StallTimes times)
     // A failed start stops counting when its node is restarted or drained, or its job is paused or deleted.
     private void Prune(SampleContext context, ImmutableHashSet<string> accepting)
     {
-        foreach (var (node, at) in queueMoved)
-            if ((context.Now - at).Duration() > times.Late) queueMoved.Remove(node);
+        foreach (var (queue, at) in queueMoved)
+            if ((context.Now - at).Duration() > times.Late) queueMoved.Remove(queue);
         foreach (var node in lastProcess.Keys)
             if (!accepting.Contains(node)) lastProcess.Remove(node);
         foreach (var key in failedStarts.Keys)

@@ -47,8 +47,27 @@ public sealed record NodeView(
     /// <summary>The release of its program; null: it does not tell.</summary>
     public string? Version { get; init; }
 
-    /// <summary>How many attempts may run there at once; null where the node is no executor or has not reported yet.</summary>
+    /// <summary>Its slots, not counting <see cref="MaxRequests"/>; null where the node is no executor or has not reported yet.</summary>
     public int? MaxRunning { get; init; }
+
+    /// <summary>Its separate slots for work that needs no process. 0: <see cref="MaxRunning"/> counts all work, as in every release before 0.3.0.</summary>
+    public int MaxRequests { get; init; }
+
+    /// <summary>The part of <see cref="Running"/> that holds one of <see cref="MaxRequests"/>.</summary>
+    public int RunningRequests { get; init; }
+
+    /// <summary>As in "3 of 200". Request slots are mentioned only while some are in use.</summary>
+    public string SlotUsage(int running) => MaxRunning is not { } most ? $"{running}"
+        : Math.Min(running, RunningRequests) is > 0 and var requests
+            ? $"{running - requests} of {most} command slots and {requests} of {MaxRequests} request slots"
+        : $"{running} of {most}";
+
+    /// <summary>How full its fuller pool of slots is, from 0 to 100.</summary>
+    public int SlotPercent(int running)
+    {
+        var requests = Math.Min(running, RunningRequests);
+        return Math.Min(100, Math.Max(100 * (running - requests) / Math.Max(1, MaxRunning ?? 0), 100 * requests / Math.Max(1, MaxRequests)));
+    }
 
     /// <summary>Its jobs inherit the node's environment without restriction. False where the node does not report it.</summary>
     public bool InheritsAllVariables { get; init; }

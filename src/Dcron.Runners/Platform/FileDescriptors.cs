@@ -9,23 +9,23 @@ public static class FileDescriptors
     private const string LimitLine = "Max open files", TableLine = "FDSize:";
 
     /// <summary>Null: the limit cannot be reached, or the system has no /proc. The limit is read each time, since prlimit can change it.</summary>
-    public static OpenFiles? Measure(int maxRunning) => Measure(maxRunning, "self");
+    public static OpenFiles? Measure(long needed) => Measure(needed, "self");
 
     /// <summary>Of whichever has less to spare: this process, or the shim that holds the pipes of its commands.</summary>
-    public static OpenFiles? MeasureWith(int? shim, int maxRunning) =>
-        (Measure(maxRunning), shim is null ? null : Measure(maxRunning, $"{shim}")) switch
+    public static OpenFiles? MeasureWith(int? shim, long needed) =>
+        (Measure(needed), shim is null ? null : Measure(needed, $"{shim}")) switch
         {
             ({ } own, { } its) => its.Limit - its.Open < own.Limit - own.Open ? its : own,
             var (own, its) => own ?? its,
         };
 
-    private static OpenFiles? Measure(int maxRunning, string process)
+    private static OpenFiles? Measure(long needed, string process)
     {
         if (!OperatingSystem.IsLinux()) return null;
         try
         {
             return SoftLimit(File.ReadLines($"/proc/{process}/limits")) is { } limit
-                && limit - TableSize(process) < ExecutorCapacity.ReservedFiles + ((long)maxRunning * ExecutorCapacity.FilesPerAttempt)
+                && limit - TableSize(process) < ExecutorCapacity.ReservedFiles + needed
                 ? new OpenFiles(limit, Directory.EnumerateFileSystemEntries($"/proc/{process}/fd").Count())
                 : null;
         }

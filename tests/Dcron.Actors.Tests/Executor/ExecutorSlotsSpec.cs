@@ -78,7 +78,7 @@ public sealed class ExecutorSlotsSpec(ITestOutputHelper output) : ExecutorTest(o
     public async Task Lets_attempts_wait_for_file_descriptors_names_the_limit_and_follows_it()
     {
         long limit = 1024;
-        Settings = Settings with { MaxRunning = 1500 };
+        Settings = Settings with { MaxRunning = 1500, MaxRunningIsConfigured = true };
         MeasureOpenFiles = _ => new OpenFiles(Volatile.Read(ref limit), 866);
         var executor = await StartObeyingAsync();
         await ConfirmAsync(executor);

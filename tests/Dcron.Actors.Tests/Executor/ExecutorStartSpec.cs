@@ -114,6 +114,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
     [Fact]
     public async Task Asks_each_second_for_its_warrant_and_says_how_busy_it_is()
     {
+        MeasureOpenFiles = _ => null;
         var executor = await StartObeyingAsync();
         await Directory.ExpectMsgAsync<PulseRequest>();
         await OrderAsync(executor, new Order.Arm(Attempt("a", Noon)), new Order.Arm(Attempt("b", Due)));
@@ -122,7 +123,7 @@ public sealed class ExecutorStartSpec(ITestOutputHelper output) : ExecutorTest(o
 
         var asked = await Directory.ExpectMsgAsync<PulseRequest>();
         var expected = new PulseRequest("n1", Self, BootClock.Milliseconds, Noon.AddSeconds(1), Armed: 2, Running: 0, Queued: 1);
-        Assert.Equal(expected with { Capacity = Settings.MaxRunning, InheritsAllVariables = true }, asked);
+        Assert.Equal(expected with { Capacity = Settings.MaxRunning, MaxRequests = 2000, InheritsAllVariables = true }, asked);
     }
 
     [Fact]

@@ -37,7 +37,7 @@ public abstract class ExecutorTest(ITestOutputHelper output) : TestKit(Patient.S
     private protected TestProbe History => field ??= CreateTestProbe("history");
     private protected DcronSettings Settings { get; set; } = DcronSettings.From(DcronSettings.Reference) with { NodeName = "n1" };
 
-    private protected Func<int, OpenFiles?> MeasureOpenFiles { get; set; } = FileDescriptors.Measure;
+    private protected Func<long, OpenFiles?> MeasureOpenFiles { get; set; } = FileDescriptors.Measure;
 
     /// <summary>If set, the executor has the real runners instead of <see cref="Runner"/>.</summary>
     private protected Shims? Shims { get; set; }

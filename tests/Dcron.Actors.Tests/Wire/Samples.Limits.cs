@@ -29,6 +29,8 @@ internal static partial class Samples
         ("jd.placed", Plain with { Target = Target.AnyOneNode with { Place = PlacementPolicy.LeastRunning, Wait = TimeSpan.FromMinutes(10) } }),
         ("pr.capacity", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { Capacity = 200 }),
         ("pr.inherits", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { Capacity = 200, InheritsAllVariables = true }),
+        ("pr.requests", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { Capacity = 200, MaxRequests = 2000, RunningRequests = 1 }),
+        ("vn.requests", Node with { MaxRunning = 200, MaxRequests = 2000, RunningRequests = 1 }),
         ("vn.inherits", Stranger with { InheritsAllVariables = true }),
         ("pr.way", new PulseRequest("node-1", Process, 123_456_789, At, 1, 2, 3) { RoundTrip = TimeSpan.FromMilliseconds(2) }),
         ("jx", new JobReply.Changed(Backup, new JobVersion(4, At))),

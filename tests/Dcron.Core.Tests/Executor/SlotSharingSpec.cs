@@ -19,7 +19,7 @@ public sealed class SlotSharingSpec
     [InlineData(50, "http://api/hangs", "http://api/works")]
     public void Starts_a_healthy_job_on_time_while_others_hang(int hung, string? hungUrl, string? healthyUrl)
     {
-        var story = new SlotsStory(Default);
+        var story = new SlotsStory(Shared);
 
         for (var second = 0; second < 220; second++)
         {
@@ -97,7 +97,7 @@ public sealed class SlotSharingSpec
     [Fact]
     public void Says_what_a_job_waits_for()
     {
-        var (full, job, host) = (new SlotsStory(Default), new SlotsStory(Default), new SlotsStory(Default));
+        var (full, job, host) = (new SlotsStory(Default), new SlotsStory(Default), new SlotsStory(Shared));
         for (var i = 0; i <= 200; i++) full.Runs($"j{i}", 1);
         job.Runs("j200", 200);
         for (var i = 0; i <= 200; i++) host.Runs($"j{i}", 1, $"https://ada:secret@API.example:8443/{i}");
@@ -146,11 +146,12 @@ public sealed class SlotSharingSpec
     private static void Explore(int seed)
     {
         var random = new Random(seed);
+        var isConfigured = seed % 2 == 0;
         var story = new SlotsStory(Capacity());
         var (armed, disarmed) = (new List<ArmedAttempt>(), new HashSet<AttemptId>());
         for (var step = 0; step < 300; step++)
         {
-            var before = story.Running.Count;
+            var (before, requestsBefore) = (story.Running.Count - story.Ledger.RequestSlotsInUse, story.Ledger.RequestSlotsInUse);
             var job = $"j{random.Next(8)}";
             switch (random.Next(12))
             {
@@ -164,8 +165,9 @@ public sealed class SlotSharingSpec
             }
 
             story.Start();
-            var limit = story.Ledger.Capacity.Limit;
-            Assert.True(story.Running.Count <= Math.Max(before, limit), $"seed {seed}: over the limit");
+            var (capacity, requests) = (story.Ledger.Capacity, isConfigured ? 0 : story.Running.Count(a => a.Work is HttpWork));
+            Assert.True(story.Running.Count - requests <= Math.Max(before, capacity.Limit), $"seed {seed}: over the limit");
+            Assert.True(requests <= Math.Max(requestsBefore, capacity.Requests?.Limit ?? 0), $"seed {seed}: over the limit of requests");
             Assert.True(story.Running.Count == story.Ledger.SlotsInUse && story.Ledger.Armed == story.Ledger.AwaitingSlot, $"seed {seed}: wrong count");
             var reason = story.Ledger.WaitReason(JobId.Of(job), "n1") ?? "";
             Assert.False(reason.Contains("this job holds 0", StringComparison.Ordinal), $"seed {seed}: {reason}");
@@ -181,7 +183,9 @@ public sealed class SlotSharingSpec
         Assert.True(settled.Count == armed.Count && settled.ToHashSet().SetEquals(armed.Select(a => a.Id)), $"seed {seed}: lost or doubled");
         Assert.True(story.Skipped.TrueForAll(s => s.Attempt.Trigger == Trigger.Schedule), $"seed {seed}: a manual run was skipped");
 
-        ExecutorCapacity Capacity() => ExecutorCapacity.Of(random.Next(1, 60), random.Next(2) == 0, random.Next(3) == 0 ? random.Next(20) : null);
+        ExecutorCapacity Capacity() => Pool() with { Requests = isConfigured ? null : Pool() with { RecentLimit = random.Next(1, 10) } };
+
+        ExecutorCapacity Pool() => ExecutorCapacity.Of(random.Next(1, 60), random.Next(2) == 0, random.Next(3) == 0 ? random.Next(20) : null);
 
         string? Url() => random.Next(2) == 0 ? null : $"http://h{random.Next(3)}/";
 

@@ -13,6 +13,9 @@ internal sealed class SlotsStory(ExecutorCapacity capacity)
 {
     public static readonly ExecutorCapacity Default = ExecutorCapacity.Of(ExecutorCapacity.DefaultLimit, isConfigured: false, reserved: null);
 
+    /// <summary>One pool for all work, with the default size and reserve.</summary>
+    public static readonly ExecutorCapacity Shared = Default with { Requests = null };
+
     private int serial;
 
     public ExecutorLedger Ledger { get; } = new() { Capacity = capacity };

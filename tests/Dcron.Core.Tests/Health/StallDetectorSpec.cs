@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using Dcron.Core.Executor;
 using Dcron.Core.Health;
 using Dcron.Core.Nodes;
 using Dcron.Core.Primitives;
@@ -45,14 +46,29 @@ public sealed class StallDetectorSpec
         var full = new World("Waiting:c", "4 1");
 
         Assert.Empty(Run(15, full).Stalls);
-        Assert.Empty(Run(5, full with { QueueMoves = true }).Stalls);
+        Assert.Empty(Run(5, full with { Moving = SlotPool.Commands }).Stalls);
         Assert.Empty(Run(15, full).Stalls);
         Assert.Equal(Story.Noon.AddSeconds(25), Assert.Single(Run(5, full).Stalls).Since);
         Assert.Empty(Run(5, new World("", "0 0")).Stalls);
     }
 
+    [Theory]
+    [InlineData(SlotPool.Commands, null)]
+    [InlineData(SlotPool.Requests, null)]
+    [InlineData(SlotPool.Commands, 0)]
+    public void A_queue_that_moves_is_no_stall(SlotPool moving, int? requests) =>
+        Assert.Empty(Run(600, new World("Running:a Waiting:c", "4 1") { Moving = moving, RunningRequests = requests }).Stalls);
+
+    [Theory]
+    [InlineData(SlotPool.Commands, SlotPool.Requests, "waiting for a free slot, 4 of 4 in use")]
+    [InlineData(SlotPool.Requests, SlotPool.Commands, "waiting for a free request slot, 40 of 40 in use")]
+    public void A_full_pool_is_a_stall_while_the_other_one_moves(SlotPool full, SlotPool moving, string expected) => Assert.Equal(
+        $"Node n1 is stalled (slots-full): 1 attempt overdue and {expected}. Jobs: a",
+        Assert.Single(Run(30, new World("Running:a Waiting:c", "44 1") { Pool = full, Moving = moving, RunningRequests = 40 }).Stalls).Summary);
+
     [Fact]
-    public void A_queue_that_moves_is_no_stall() => Assert.Empty(Run(600, new World("Running:a Waiting:c", "4 1") { QueueMoves = true }).Stalls);
+    public void Running_requests_do_not_fill_the_command_slots() =>
+        Assert.Equal("orders-unconfirmed c", Words(Run(30, new World("Waiting:c", "30 0") { RunningRequests = 30 })));
 
     [Theory]
     [InlineData(-1, "start-failures a")]
@@ -147,14 +163,21 @@ public sealed class StallDetectorSpec
         public bool Accepts { get; init; } = true;
         public string Status { get; init; } = "up";
         public bool IsDrained { get; init; }
-        public bool QueueMoves { get; init; }
+        public SlotPool? Moving { get; init; }
+        public SlotPool Pool { get; init; }
+
+        /// <summary>Null: the node has no request slots.</summary>
+        public int? RunningRequests { get; init; }
+
         public bool FirstIsSilent { get; init; }
         public DateTimeOffset LastProcess { get; init; } = DateTimeOffset.MinValue;
         public ImmutableArray<JobId> Quarantined { get; init; } = [];
 
-        public NodeView Node => new("n1", "", [NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty, Status, 0, 0, 0, null)
+        public NodeView Node => new("n1", "", [NodeRoles.Executor], ImmutableSortedDictionary<string, string>.Empty, Status, 0, Attempts?.Running, 0, null)
         {
             MaxRunning = 4,
+            MaxRequests = RunningRequests is null ? 0 : 40,
+            RunningRequests = RunningRequests ?? 0,
             Drain = IsDrained ? new Drain("n1", "", "", LongAgo) : null,
         };
 
@@ -165,7 +188,7 @@ public sealed class StallDetectorSpec
             Items =
             [
                 .. Items.Split(' ', StringSplitOptions.RemoveEmptyEntries).Select(item => item.Split(':'))
-                    .Select(item => new WorkItem("n1", JobId.Of(item[1]), Enum.Parse<WorkState>(item[0]), LongAgo)),
+                    .Select(item => new WorkItem("n1", JobId.Of(item[1]), Enum.Parse<WorkState>(item[0]), LongAgo) { Pool = Pool }),
             ],
             Quarantined = Quarantined,
         };
@@ -173,7 +196,7 @@ public sealed class StallDetectorSpec
         public WorkSample SecondSample(DateTimeOffset at) => new(at)
         {
             Accepting = Accepts ? ["n1"] : [],
-            MovingQueues = QueueMoves ? ["n1"] : [],
+            MovingQueues = Moving is { } pool ? [("n1", pool)] : [],
             LastProcess = ImmutableDictionary<string, DateTimeOffset>.Empty.Add("n1", LastProcess),
         };
     }

@@ -99,6 +99,18 @@ public sealed class WorkSamplerSpec
     }
 
     [Theory]
+    [InlineData(true, SlotPool.Commands)]
+    [InlineData(false, SlotPool.Requests)]
+    public void Names_the_slots_that_an_attempt_waits_for(bool isShell, SlotPool expected)
+    {
+        var story = Armed(Minutely with { Work = isShell ? new ShellWork { Command = "true" } : new HttpWork { Url = "http://api/" } });
+
+        Assert.Equal(expected, Assert.Single(Sample(story.At(75)).Items).Pool);
+        sampler.Note(Process, new Report.Started(story.First(60), story.Now), story.Now);
+        Assert.Equal(("a", expected), Assert.Single(Sample(story).MovingQueues));
+    }
+
+    [Theory]
     [InlineData("started", 70, true)]
     [InlineData("started", 61, false)]
     [InlineData("dropped", 70, false)]
@@ -112,7 +124,7 @@ public sealed class WorkSamplerSpec
             : new Report.Finished(story.First(60), new AttemptResult(Outcome.Skipped, null, "misfire", null, story.Now));
         sampler.Note(Process, report, story.Now);
 
-        Assert.Equal(moves, Sample(story.At(now + 15)).MovingQueues.Contains("a"));
+        Assert.Equal(moves, Sample(story.At(now + 15)).MovingQueues.Contains(("a", SlotPools.Of(Minutely.Work))));
         Assert.Empty(Sample(story.At(now + 16)).MovingQueues);
     }
 

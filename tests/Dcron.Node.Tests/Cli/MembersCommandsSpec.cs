@@ -24,6 +24,18 @@ public sealed class MembersCommandsSpec
     }
 
     [Fact]
+    public async Task Shows_both_limits_of_a_node_with_request_slots()
+    {
+        await using var server = await FakeServer.StartAsync(_ => (200,
+            """
+            {"name":"n1","address":"h:1","roles":["executor"],"tags":{},"status":"up","armed":1,"running":900,"queued":0,"maxRunning":200,
+             "maxRequests":2000,"runningRequests":897,"attempts":[]}
+            """));
+
+        Assert.Contains("900 running (limit 200 commands and 2000 requests)", (await server.RunAsync("node", "show", "n1")).Out);
+    }
+
+    [Fact]
     public async Task Tells_which_nodes_were_taken_out_last_by_whom_and_why()
     {
         await using var server = await FakeServer.StartAsync(_ => (200,

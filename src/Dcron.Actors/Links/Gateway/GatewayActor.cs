@@ -197,6 +197,8 @@ internal sealed partial class GatewayActor : UntypedActor
             IsLinked = true,
             Version = node.Version,
             MaxRunning = pulse?.Capacity,
+            MaxRequests = pulse?.MaxRequests ?? 0,
+            RunningRequests = pulse?.RunningRequests ?? 0,
             InheritsAllVariables = pulse is { InheritsAllVariables: true },
             CouldAdopt = pulse is { CouldAdopt: true },
             Adoptable = pulse?.Adoptable ?? 0,

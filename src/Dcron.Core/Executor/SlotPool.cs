@@ -1,0 +1,17 @@
+using Dcron.Core.Connectors;
+using Dcron.Core.Work;
+
+namespace Dcron.Core.Executor;
+
+/// <summary>The slots that an attempt uses on an executor that has request slots. On any other, all work shares the command slots.</summary>
+public enum SlotPool
+{
+    Commands,
+    Requests,
+}
+
+public static class SlotPools
+{
+    // The Kafka client starts several native threads for each attempt, so it costs as much as a process.
+    public static SlotPool Of(WorkSpec work) => work is ShellWork or ConnectorWork { Kind: ConnectorKind.Kafka } ? SlotPool.Commands : SlotPool.Requests;
+}

@@ -1,0 +1,148 @@
+using System.Collections.Immutable;
+using Dcron.Core.Connectors;
+using Dcron.Core.Executions;
+using Dcron.Core.Executor;
+using Dcron.Core.Nodes;
+using Dcron.Core.Primitives;
+using Dcron.Core.Work;
+using static Dcron.Core.Tests.Executor.SlotsStory;
+
+namespace Dcron.Core.Tests.Executor;
+
+public sealed class RequestSlotsSpec
+{
+    private const string Api = "http://api/";
+
+    private readonly SlotsStory story = new(Default);
+
+    [Fact]
+    public void Starts_a_burst_of_slow_calls_in_steps_while_every_command_slot_is_taken()
+    {
+        Burst(story, "command", 300, url: null);
+        var began = story.Now;
+
+        Burst(story, "call", 1000, Api);
+        Assert.Equal("waiting on n1 while a burst of requests starts gradually", Reason("call-999"));
+        story.Pass();
+
+        var steps = story.Started.Where(start => start.Attempt.Work is HttpWork).CountBy(start => (start.At - began).TotalMilliseconds);
+        Assert.Equal([(0, 200), (100, 200), (200, 200), (300, 200), (400, 200)], steps.Select(step => ((int)step.Key, step.Value)));
+        Assert.Equal((1200, 1000, 100), (story.Ledger.SlotsInUse, story.Ledger.RequestSlotsInUse, story.Ledger.AwaitingSlot));
+    }
+
+    [Fact]
+    public void Runs_fast_calls_200_at_a_time_without_a_pause()
+    {
+        Burst(story, "call", 3000, Api);
+
+        for (var round = 0; round < 15; round++)
+        {
+            Assert.Equal(200, story.Running.Count);
+            story.End(_ => true);
+        }
+
+        Assert.Equal((0, 0), (story.Ledger.Armed, story.Ledger.SlotsInUse));
+    }
+
+    [Theory]
+    [InlineData(1, 1200, "this job holds 1200")]
+    [InlineData(3000, 1600, "requests to api hold 1600")]
+    public void Hung_requests_leave_room_for_commands_and_other_hosts(int jobs, int held, string reason)
+    {
+        for (var i = 0; i < 3000; i++) story.Arm(story.Attempt($"hung-{i % jobs}", Trigger.Manual, Api));
+        story.Pass(2);
+
+        Assert.StartsWith($"waiting for a free request slot on n1, {held} of 2000 in use; {reason},", Reason($"hung-{jobs - 1}"));
+        Burst(story, "command", 200, url: null);
+        story.Runs("healthy", 1, "http://other/");
+        Assert.Equal(held + 201, story.Running.Count);
+    }
+
+    [Fact]
+    public void Starts_a_call_to_another_host_before_the_rest_of_a_burst()
+    {
+        Burst(story, "call", 1000, Api);
+        story.Runs("healthy", 1, "http://other/");
+
+        story.Pass();
+
+        Assert.Equal("healthy", JobOf(story.Started[200].Attempt));
+    }
+
+    [Fact]
+    public void Skips_the_misfires_of_a_hung_request_job()
+    {
+        story.Runs("hung", 1200, Api);
+        for (var second = 0; second < 100; second++)
+        {
+            story.Due("hung", Api);
+            story.Pass();
+        }
+
+        Assert.Equal((39, 61), (story.Skipped.Count, story.Ledger.AwaitingSlot));
+    }
+
+    [Fact]
+    public void Continues_a_burst_after_the_clock_was_set_back()
+    {
+        Burst(story, "call", 201, Api);
+
+        Assert.NotNull(story.Ledger.TakeNext(story.Now.AddHours(-1)));
+    }
+
+    [Theory]
+    [InlineData(200)]
+    [InlineData(500)]
+    public void A_configured_limit_counts_all_work(int limit)
+    {
+        var configured = new SlotsStory(ExecutorCapacity.Of(limit, isConfigured: true, reserved: 0));
+
+        Burst(configured, "command", 150, url: null);
+        Burst(configured, "call", 1000, Api);
+
+        Assert.Equal((limit, 0), (configured.Running.Count, configured.Ledger.RequestSlotsInUse));
+        Assert.Null(configured.Ledger.NextStart);
+    }
+
+    [Theory]
+    [InlineData(ConnectorKind.Kafka, SlotPool.Commands)]
+    [InlineData(ConnectorKind.Nats, SlotPool.Requests)]
+    public void Kafka_is_the_only_connector_that_takes_a_command_slot(string kind, SlotPool expected) =>
+        Assert.Equal(expected, SlotPools.Of(new ConnectorWork { Connector = kind }));
+
+    [Theory]
+    [InlineData(400, 1, 1)]
+    [InlineData(1024, 114, 85)]
+    [InlineData(4096, 200, 1492)]
+    [InlineData(8192, 200, 2000)]
+    public void Divides_scarce_file_descriptors_between_the_pools(long limit, int commands, int requests)
+    {
+        var capacity = ExecutorCapacity.Of(200, isConfigured: false, reserved: null, new OpenFiles(limit, Open: 383));
+
+        Assert.Equal((commands, requests), (capacity.Limit, capacity.Requests!.Limit));
+        Assert.Equal((commands < 200, requests < 2000), (capacity.OpenFileLimit == limit, capacity.Requests.OpenFileLimit == limit));
+    }
+
+    [Theory]
+    [InlineData(0, 0, 50, "50 of 200", 25)]
+    [InlineData(2000, 0, 50, "50 of 200", 25)]
+    [InlineData(2000, 1500, 1503, "3 of 200 command slots and 1500 of 2000 request slots", 75)]
+    [InlineData(2000, 1500, 20, "0 of 200 command slots and 20 of 2000 request slots", 1)]
+    public void Describes_the_use_of_both_pools(int maxRequests, int requests, int running, string usage, int percent)
+    {
+        var node = new NodeView("n1", "", [], ImmutableSortedDictionary<string, string>.Empty, "up", 0, running, 0, null)
+        {
+            MaxRunning = 200, MaxRequests = maxRequests, RunningRequests = requests,
+        };
+
+        Assert.Equal((usage, percent), (node.SlotUsage(running), node.SlotPercent(running)));
+    }
+
+    private static void Burst(SlotsStory story, string prefix, int jobs, string? url)
+    {
+        for (var i = 0; i < jobs; i++) story.Arm(story.Attempt($"{prefix}-{i}", Trigger.Schedule, url));
+        story.Start();
+    }
+
+    private string? Reason(string job) => story.Ledger.WaitReason(JobId.Of(job), "n1");
+}
