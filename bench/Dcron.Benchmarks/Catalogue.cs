@@ -8,11 +8,13 @@ internal static class Catalogue
     public static readonly IReadOnlyList<Entry> All =
     [
         new("spread", "120,000 HTTP jobs, each due once a minute: lateness at nginx, CPU, bytes, memory, response times", $"{Timed} --store",
-            s => Calls(s, Spread(s), s.Timing(75, 60))),
+            s => Calls(s, Spread(s), CallTiming(s))),
         new("burst", "20,000 HTTP jobs, all due in the first second of each minute", $"{Timed} --store",
-            s => Calls(s, Burst(s), s.Timing(75, 60))),
+            s => Calls(s, Burst(s), CallTiming(s))),
         new("aged", "1,000 HTTP jobs, each due every second, once the history has a million runs and is being trimmed", $"{Timed} --store",
             s => Calls(s, s.Jobs(20, 1000).Select(jobs => new Workload("aged", jobs, Period: 1, IsBurst: false)), s.Timing(1100, 300)), OnlyByName: true),
+        new("soak", "30 minutes of spread, burst, aged and shell jobs: whether memory, descriptors, disk and lateness level off", "--seconds --settle",
+            s => [new Soak(s.Short, s.Timing(15, 1800, shortSeconds: 3))], OnlyByName: true),
         new("fires", "1,000, 10,000 and 20,000 no-op jobs, each due every second: lateness, CPU, bytes, memory", $"{Timed} --store",
             s => s.Stores.SelectMany(store => s.Jobs(20, 1000, 10_000, 20_000).Select(jobs => new Fires(store, jobs, s.Timing(20, 30))))),
         new("rate", "ever more of them: the most of which 99 % start within 1 s and all are in the history", $"{Timed} --store",
@@ -37,7 +39,7 @@ internal static class Catalogue
         new("tls", "1,000 fires a second between two nodes: what certificates cost", Timed,
             s => s.Jobs(20, 1000).Select(jobs => new Tls(jobs, s.Timing(20, 30)))),
         new("peers", "spread and burst on Quartz.NET, Graphile Worker and Dcron; with --store postgresql, also Quartz.NET on that", $"{Timed} --store",
-            s => Spread(s).Concat(Burst(s)).Select(work => new PeerCalls(work, s.Stores, s.Timing(75, 60))), OnlyByName: true),
+            s => Spread(s).Concat(Burst(s)).Select(work => new PeerCalls(work, s.Stores, CallTiming(s))), OnlyByName: true),
         new("peers-noop", "Quartz.NET, Hangfire and Dcron in turn: CPU a fire, the highest rate on PostgreSQL (--jobs: Dcron's steps)", Timed,
             s => [new Peers(s.Jobs(20, HighestRate.Steps), s.Timing(20, 15), s.Short)], OnlyByName: true),
         new("executors", "2,000 fires a second on 3, 10 and 100 executor processes, with three scheduler nodes", $"{Timed} --nodes",
@@ -57,9 +59,14 @@ internal static class Catalogue
     /// <summary>What runs when no scenario is named.</summary>
     public static IEnumerable<Entry> Default => All.Where(entry => entry.Name is "spread" or "burst" or "shell");
 
-    private static IEnumerable<Workload> Spread(Size s) => s.Jobs(20, 120_000).Select(jobs => new Workload("spread", jobs, s.Short ? 1 : 60, IsBurst: false));
+    private static IEnumerable<Workload> Spread(Size s) => s.Jobs(20, 120_000).Select(jobs => Minutely(s, "spread", jobs, isBurst: false));
 
-    private static IEnumerable<Workload> Burst(Size s) => s.Jobs(20, 20_000).Select(jobs => new Workload("burst", jobs, s.Short ? 1 : 60, IsBurst: true));
+    private static IEnumerable<Workload> Burst(Size s) => s.Jobs(20, 20_000).Select(jobs => Minutely(s, "burst", jobs, isBurst: true));
+
+    // A job keeps one run and has run twice before the window, so as many runs are trimmed in the window as are recorded.
+    private static Workload Minutely(Size s, string name, int jobs, bool isBurst) => new(name, jobs, s.Short ? 1 : 60, isBurst) { Keep = 1 };
+
+    private static Timing CallTiming(Size s) => s.Timing(125, 60);
 
     private static IEnumerable<Scenario> Calls(Size s, IEnumerable<Workload> workloads, Timing timing) =>
         from store in s.Stores from work in workloads select new HttpCalls(work, store, timing);
@@ -80,5 +87,6 @@ internal sealed record Size(bool Short = false, int[]? JobCounts = null, int? Se
 
     public int[] Jobs(int inShort, params int[] inFull) => JobCounts ?? (Short ? [inShort] : inFull);
 
-    public Timing Timing(int settle, int seconds) => new(TimeSpan.FromSeconds(Settle ?? (Short ? 0 : settle)), Seconds ?? (Short ? 1 : seconds));
+    public Timing Timing(int settle, int seconds, int shortSeconds = 1) =>
+        new(TimeSpan.FromSeconds(Settle ?? (Short ? 0 : settle)), Seconds ?? (Short ? shortSeconds : seconds));
 }

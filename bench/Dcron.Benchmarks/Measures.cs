@@ -31,6 +31,8 @@ internal static class Measures
     /// <summary>Bytes that a process has had written to the disk, with its children that have ended.</summary>
     public static double Written(int process) => Sum(process, "io", "write_bytes:");
 
+    public static int OpenFiles(int process) => WithShims(process).Sum(one => Directory.EnumerateFileSystemEntries($"/proc/{one}/fd").Count());
+
     /// <summary>Empty for a release without a shim, and for any other program.</summary>
     public static IReadOnlyList<int> ShimsOf(int node) => [.. ChildrenOf(node).Where(child => child.Name == ShimName).Select(child => child.Id)];
 

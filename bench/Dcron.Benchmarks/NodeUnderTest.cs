@@ -51,6 +51,9 @@ internal sealed partial class NodeUnderTest : IAsyncDisposable
     /// <summary>Size of the databases, in MiB.</summary>
     public double StoredMiB => Directory.EnumerateFiles(folder, "*.db*").Sum(f => new FileInfo(f).Length) / 1024.0 / 1024;
 
+    /// <summary>Size of all files in the data directory, in MiB.</summary>
+    public double DataMiB => new DirectoryInfo(folder).EnumerateFiles("*", SearchOption.AllDirectories).Sum(f => f.Exists ? f.Length : 0) / 1024.0 / 1024;
+
     /// <summary>Starts it, anew on the same data if it has run before; returns when it is ready, with the time that took.</summary>
     /// <param name="more">Settings of the scenario's own, as for <c>--set</c>.</param>
     public async Task<TimeSpan> StartAsync(params IReadOnlyList<string> more)

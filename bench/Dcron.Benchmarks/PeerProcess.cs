@@ -42,11 +42,22 @@ internal sealed class PeerProcess(string runtime, string program, string name, b
         });
     }
 
-    public async Task<string> AskAsync(string line)
+    public async Task<string> AskAsync(string line) =>
+        await TryAskAsync(line, Patience) ?? throw new BenchException($"{name} did not answer the command '{line}' within {Patience.TotalMinutes} minutes");
+
+    /// <summary>Null: it did not answer in time, and must not be asked again.</summary>
+    public async Task<string?> TryAskAsync(string line, TimeSpan timeout)
     {
-        using var deadline = new CancellationTokenSource(Patience, TimeProvider.System);
+        using var deadline = new CancellationTokenSource(timeout, TimeProvider.System);
         await process!.StandardInput.WriteLineAsync(line);
-        return await process.StandardOutput.ReadLineAsync(deadline.Token) ?? throw new BenchException($"{name} exited during the command '{line}'");
+        try
+        {
+            return await process.StandardOutput.ReadLineAsync(deadline.Token) ?? throw new BenchException($"{name} exited during the command '{line}'");
+        }
+        catch (OperationCanceledException)
+        {
+            return null;
+        }
     }
 
     public async ValueTask DisposeAsync()

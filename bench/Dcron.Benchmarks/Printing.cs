@@ -18,6 +18,8 @@ internal static class Printing
         Console.WriteLine($"{figure.ValueText,12} {figure.Unit,-4} {figure.Name}{verdict}");
     }
 
+    public static void Print(string note) => Console.WriteLine($"  {note}");
+
     /// <summary>What stands below its figures.</summary>
     public static void Print(Report report)
     {

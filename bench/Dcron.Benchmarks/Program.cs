@@ -26,6 +26,7 @@ foreach (var scenario in call.Scenarios)
     reports.Add(Report.MedianOf(reports[^call.Runs..]));
     Console.WriteLine($"\n{reports[^1].Title}");
     reports[^1].Figures.ForEach(Printing.Print);
+    reports[^1].Notes.ForEach(Printing.Print);
     Printing.Print(reports[^1]);
 }
 

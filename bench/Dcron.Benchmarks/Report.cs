@@ -40,6 +40,9 @@ internal sealed class Report(string title)
 
     public List<Figure> Figures { get; } = [];
 
+    /// <summary>Results that are not a single figure.</summary>
+    public List<string> Notes { get; } = [];
+
     /// <summary>Why it could not be measured to the end; null: it was.</summary>
     public string? Failure { get; set; }
 
@@ -59,7 +62,14 @@ internal sealed class Report(string title)
         };
         foreach (var same in runs.SelectMany(run => run.Figures).GroupBy(figure => figure.Name))
             median.Figures.Add(same.First() with { Value = Measures.Percentile([.. same.Select(figure => figure.Value).Order()], 0.5) });
+        median.Notes.AddRange(runs.SelectMany(run => run.Notes));
         return median;
+    }
+
+    public void Note(string line)
+    {
+        Notes.Add(line);
+        Printing.Print(line);
     }
 
     /// <summary>It is printed at once: a scenario may take many minutes.</summary>

@@ -57,7 +57,7 @@ async Task TestAsync()
     async Task RunRestAsync()
     {
         await RunAsync(Stage.BesidePackages);
-        if (isCi) await TellAsync(Dotnet.CountAsync("bench --short", Dotnet.ProgramOf("Dcron.Benchmarks", "bench"), "all", "--short"));
+        if (isCi) await TellAsync(Dotnet.CountAsync("bench --short", Dotnet.ProgramOf("Dcron.Benchmarks", "bench"), "all", "soak", "--short"));
     }
 
     async Task RunAsync(Stage stage)

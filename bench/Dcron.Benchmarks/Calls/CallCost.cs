@@ -10,8 +10,8 @@ internal interface ICaller : IAsyncDisposable
     /// <summary>So far, the server of its store included.</summary>
     Spent Spent { get; }
 
-    /// <summary>Returns when it has all jobs.</summary>
-    Task StartAsync(Workload work, string receiverUrl);
+    /// <summary>Returns when it has all jobs. False: it took longer than <see cref="PeerCaller.LoadWithin"/>.</summary>
+    Task<bool> StartAsync(Workload work, string receiverUrl);
 
     /// <summary>Awaits the window, and adds the figures that only this scheduler has.</summary>
     Task ObserveAsync(Window window, long fires, Report report);
@@ -24,12 +24,17 @@ internal interface ICaller : IAsyncDisposable
 /// <param name="Cpu">In milliseconds per fire.</param>
 internal sealed record CallCost(double Cpu, double P99)
 {
-    public static async Task<CallCost> MeasureAsync(ICaller caller, Workload work, Timing timing, Report report)
+    /// <summary>Null: the scheduler could not load the jobs or keep up with them, and the report says so.</summary>
+    public static async Task<CallCost?> MeasureAsync(ICaller caller, Workload work, Timing timing, Report report)
     {
         await using var receiver = new Receiver();
         await using var ending = caller;
         await receiver.StartAsync();
-        await caller.StartAsync(work, receiver.Url);
+        if (!await caller.StartAsync(work, receiver.Url))
+        {
+            report.Note($"{caller.Name} DID NOT KEEP UP: it had not loaded {work.Jobs:#,0} jobs after {PeerCaller.LoadWithin(work).TotalSeconds} s");
+            return null;
+        }
 
         var window = timing.NextWindow();
         var fires = work.CountIn(window);
@@ -38,10 +43,15 @@ internal sealed record CallCost(double Cpu, double P99)
         await window.BeginsAsync();
         var before = caller.Spent;
         await caller.ObserveAsync(window, fires, report);
-        var (spent, resident) = (caller.Spent.Since(before, fires), Measures.ResidentMiB(caller.ProcessId));
+        var (after, resident) = (caller.Spent, Measures.ResidentMiB(caller.ProcessId));
 
         var arrivals = await receiver.ReadAsync(work, window);
-        report.Add($"{caller.Name}: calls missing", fires - arrivals.Lateness.Count, exactly: 0);
+        var keptUp = double.IsFinite(arrivals.Percentile(0.99));
+        if (!keptUp) report.Note($"{caller.Name} DID NOT KEEP UP: {arrivals.Lateness.Count:#,0} of {fires:#,0} calls arrived before they were due again");
+
+        // Calls that were never made must not lower the cost of a call.
+        var spent = after.Since(before, keptUp ? fires : Math.Max(1, receiver.CountIn(window)));
+        report.Add($"{caller.Name}: calls missing", arrivals.Missing, exactly: 0);
         report.Add($"{caller.Name}: calls repeated", arrivals.Repeats, exactly: 0);
         report.Add($"{caller.Name}: lateness p50", arrivals.Percentile(0.5), "ms");
         report.Add($"{caller.Name}: lateness p99", arrivals.Percentile(0.99), "ms");
@@ -49,6 +59,6 @@ internal sealed record CallCost(double Cpu, double P99)
         report.Add($"{caller.Name}: written per fire", spent.Written, "B");
         report.Add($"{caller.Name}: RSS", resident, "MiB");
         await caller.QueryAsync(report);
-        return new CallCost(spent.CpuSeconds * 1000, arrivals.Percentile(0.99));
+        return keptUp ? new CallCost(spent.CpuSeconds * 1000, arrivals.Percentile(0.99)) : null;
     }
 }

@@ -11,19 +11,28 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
 
     public Spent Spent => Spent.By(ProcessId) + store!.Spent;
 
-    public async Task StartAsync(Workload work, string receiverUrl)
+    /// <summary>Starts the node without jobs.</summary>
+    public static async Task SetUpAsync(NodeUnderTest node, IReadOnlyList<string> storeSettings, string receiverUrl)
     {
-        store = await StoreUnderTest.StartAsync(kind);
-        string[] settings = [.. store.Settings, $"dcron.alerts.webhook.url={receiverUrl}/alerts"];
+        string[] settings = [.. storeSettings, $"dcron.alerts.webhook.url={receiverUrl}/alerts"];
         await node.InitAsync(settings);
         await node.StartAsync(settings);
         await node.UntilAsync("the token is accepted", TimeSpan.FromMinutes(1), async () => (await node.Http.GetAsync("metrics")).IsSuccessStatusCode);
-        await Jobs.ApplyAsync(node, Enumerable.Range(0, work.Jobs).Select(job => (Workload.JobName(job), Document(job))));
+    }
 
-        string Document(int job) => $$"""
-            {"schedule": "{{work.CronSeconds(job)}} * * * * *", "timezone": "Europe/Berlin", "labels": {"team": "team-{{job % 20}}"}, "timeout": "30s",
-             "overlap": "skip", "work": {"kind": "http", "url": "{{receiverUrl}}{{Workload.PathOf(job)}}"} }
-            """.ReplaceLineEndings("");
+    public static IEnumerable<(string Name, string Document)> JobsOf(Workload work, string receiverUrl) => work.Numbers.Select(job => (
+        Workload.JobName(job),
+        $$"""
+        {"schedule": "{{work.CronSeconds(job)}} * * * * *", "timezone": "Europe/Berlin", "labels": {"team": "team-{{job % 20}}"}, "timeout": "30s",
+         "overlap": "skip", "history": {"keep": {{work.Keep}} }, "work": {"kind": "http", "url": "{{receiverUrl}}{{Workload.PathOf(job)}}"} }
+        """.ReplaceLineEndings("")));
+
+    public async Task<bool> StartAsync(Workload work, string receiverUrl)
+    {
+        store = await StoreUnderTest.StartAsync(kind);
+        await SetUpAsync(node, store.Settings, receiverUrl);
+        await Jobs.ApplyAsync(node, JobsOf(work, receiverUrl));
+        return true;
     }
 
     public async Task ObserveAsync(Window window, long fires, Report report)
@@ -37,6 +46,8 @@ internal sealed class DcronCaller(NodeUnderTest node, Store kind) : ICaller
 
     public async Task QueryAsync(Report report)
     {
+        // It shows that trimming has kept up.
+        report.Add($"{Name}: runs of one job left in the history", (await History.StartsAsync(node, Workload.JobName(0))).Count(start => start.Length > 0));
         var now = TimeProvider.System.GetUtcNow();
         (string View, string Path)[] views =
         [

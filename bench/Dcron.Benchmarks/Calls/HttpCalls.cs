@@ -15,18 +15,36 @@ internal sealed class PeerCalls(Workload work, IReadOnlyList<Store> stores, Timi
 
     protected override async Task RunAsync(NodeUnderTest node, Report report)
     {
-        var quartz = await MeasureAsync(new PeerCaller("Quartz in memory", PeerProcess.DotNet("quartz-calls", durable: false)));
-        var graphile = await MeasureAsync(new PeerCaller("Graphile Worker", await PeerProcess.GraphileAsync()));
-        if (stores.Contains(Store.PostgreSQL)) await MeasureAsync(new PeerCaller("Quartz on PostgreSQL", PeerProcess.DotNet("quartz-calls", durable: true)));
+        var quartz = await MeasurePeerAsync("Quartz in memory", () => Task.FromResult(PeerProcess.DotNet("quartz-calls", durable: false)));
+        var graphile = await MeasurePeerAsync("Graphile Worker", PeerProcess.GraphileAsync);
+        if (stores.Contains(Store.PostgreSQL))
+            await MeasurePeerAsync("Quartz on PostgreSQL", () => Task.FromResult(PeerProcess.DotNet("quartz-calls", durable: true)));
         foreach (var store in stores)
         {
             await using var own = node.Another();
-            var dcron = await MeasureAsync(new DcronCaller(own, store));
-            report.Add($"CPU, Dcron on {store} to Quartz in memory", dcron.Cpu / quartz.Cpu, "x", below: 1.5);
-            report.Add($"p99, Dcron on {store} to Quartz in memory", dcron.P99 / quartz.P99, "x", below: 1);
-            report.Add($"CPU, Dcron on {store} to Graphile Worker", dcron.Cpu / graphile.Cpu, "x", below: 0.5);
+            if (await CallCost.MeasureAsync(new DcronCaller(own, store), work, timing, report) is not { } dcron) continue;
+            if (quartz is not null)
+            {
+                report.Add($"CPU, Dcron on {store} to Quartz in memory", dcron.Cpu / quartz.Cpu, "x", below: 1.5);
+                report.Add($"p99, Dcron on {store} to Quartz in memory", dcron.P99 / quartz.P99, "x", below: 1);
+            }
+
+            if (graphile is not null) report.Add($"CPU, Dcron on {store} to Graphile Worker", dcron.Cpu / graphile.Cpu, "x", below: 0.5);
         }
 
-        Task<CallCost> MeasureAsync(ICaller caller) => CallCost.MeasureAsync(caller, work, timing, report);
+        // A peer that crashes or is not installed fails the scenario, but the others are still measured.
+        async Task<CallCost?> MeasurePeerAsync(string name, Func<Task<PeerProcess>> prepare)
+        {
+            try
+            {
+                return await CallCost.MeasureAsync(new PeerCaller(name, await prepare()), work, timing, report);
+            }
+            catch (Exception e) when (e is BenchException or IOException)
+            {
+                report.Note($"{name} FAILED: {e.Message}");
+                report.Failure ??= $"{name}: {e.Message}";
+                return null;
+            }
+        }
     }
 }

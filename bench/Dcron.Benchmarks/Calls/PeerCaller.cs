@@ -3,20 +3,23 @@ namespace Dcron.Benchmarks;
 /// <summary>Another scheduler. It is given a file with a line for each job: the second of the period, and the URL.</summary>
 internal sealed class PeerCaller(string name, PeerProcess peer) : ICaller
 {
+    /// <summary>Three periods, and time to start.</summary>
+    public static TimeSpan LoadWithin(Workload work) => TimeSpan.FromSeconds((3 * work.Period) + 20);
+
     public string Name => name;
 
     public int ProcessId => peer.ProcessId;
 
     public Spent Spent => Spent.By(ProcessId) + peer.ByServer;
 
-    public async Task StartAsync(Workload work, string receiverUrl)
+    public async Task<bool> StartAsync(Workload work, string receiverUrl)
     {
         var file = Path.GetTempFileName();
         try
         {
-            await File.WriteAllLinesAsync(file, Enumerable.Range(0, work.Jobs).Select(job => $"{work.SecondOf(job)} {receiverUrl}{Workload.PathOf(job)}"));
+            await File.WriteAllLinesAsync(file, work.Numbers.Select(job => $"{work.SecondOf(job)} {receiverUrl}{Workload.PathOf(job)}"));
             await peer.StartAsync();
-            await peer.AskAsync($"calls {work.Period} {file}");
+            return await peer.TryAskAsync($"calls {work.Period} {file}", LoadWithin(work)) is not null;
         }
         finally
         {

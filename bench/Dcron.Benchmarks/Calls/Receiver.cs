@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Text;
 
 namespace Dcron.Benchmarks;
 
@@ -18,8 +19,11 @@ internal sealed class Receiver : IAsyncDisposable
     private readonly string folder = Directory.CreateTempSubdirectory("dcron-bench-nginx-").FullName;
     private readonly int port = FreePorts.Next();
     private Process? server;
+    private long taken;
 
     public string Url => $"http://127.0.0.1:{port}";
+
+    private string Log => $"{folder}/arrivals";
 
     private string Configuration => $$"""
         daemon off; master_process off; pid {{folder}}/pid; worker_rlimit_nofile 20000;
@@ -27,7 +31,7 @@ internal sealed class Receiver : IAsyncDisposable
         http {
           client_body_temp_path {{folder}}; proxy_temp_path {{folder}}; fastcgi_temp_path {{folder}}; uwsgi_temp_path {{folder}}; scgi_temp_path {{folder}};
           log_format arrival '$msec $uri';
-          access_log {{folder}}/arrivals arrival buffer=256k flush=1s;
+          access_log {{Log}} arrival buffer=256k flush=1s;
           default_type application/json;
           server {
             listen 127.0.0.1:{{port}} backlog=4096;
@@ -57,7 +61,7 @@ internal sealed class Receiver : IAsyncDisposable
     /// <summary>Waits until all calls that were due in the window have arrived, or no more do.</summary>
     public async Task<Arrivals> ReadAsync(Workload work, Window window)
     {
-        var (expected, arrivals) = (work.CountIn(window), new Arrivals([], 0));
+        var (expected, arrivals) = (work.CountIn(window), new Arrivals([], 0, 0));
         for (var before = -1; arrivals.Lateness.Count < expected && arrivals.Lateness.Count > before; arrivals = Read(work, window))
         {
             before = arrivals.Lateness.Count;
@@ -65,6 +69,19 @@ internal sealed class Receiver : IAsyncDisposable
         }
 
         return arrivals;
+    }
+
+    /// <summary>The calls that arrived during the window, whenever they were due.</summary>
+    public int CountIn(Window window) => Parse(File.ReadLines(Log)).Count(call => call.Millis >= window.From * 1000 && call.Millis < window.To * 1000);
+
+    /// <summary>The calls that were logged since it was last asked.</summary>
+    public IEnumerable<Arrival> TakeNew()
+    {
+        using var file = File.OpenHandle(Log, share: FileShare.ReadWrite);
+        var bytes = new byte[RandomAccess.GetLength(file) - taken];
+        var whole = bytes.AsSpan(0, RandomAccess.Read(file, bytes, taken)).LastIndexOf((byte)'\n') + 1;
+        taken += whole;
+        return Parse(Encoding.ASCII.GetString(bytes, 0, whole).Split('\n'));
     }
 
     public async ValueTask DisposeAsync()
@@ -79,30 +96,42 @@ internal sealed class Receiver : IAsyncDisposable
         Directory.Delete(folder, recursive: true);
     }
 
-    // A call does not name its due time, so one that is a whole period late counts as missing, and as a repeat of the next.
+    // A call that is a whole period late counts as missing, and as a repeat of the next.
     private Arrivals Read(Workload work, Window window)
     {
         var (late, seen, repeats) = (new List<double>(), new HashSet<(int, long)>(), 0);
-        foreach (var line in File.ReadLines($"{folder}/arrivals"))
+        foreach (var call in Parse(File.ReadLines(Log)).Where(call => work.Has(call.Job)))
         {
-            if (line.Split(' ', '/') is not [var at, _, _, [_, ..] number]) continue;
-
-            var (millis, job) = ((long)(decimal.Parse(at, CultureInfo.InvariantCulture) * 1000), int.Parse(number, CultureInfo.InvariantCulture));
-            var due = work.DueOf(job, millis / 1000);
+            var due = work.DueOf(call.Job, call.Millis / 1000);
             if (due < window.From || due >= window.To) continue;
 
-            if (seen.Add((job, due))) late.Add(millis - (due * 1000));
+            if (seen.Add((call.Job, due))) late.Add(work.LatenessOf(call));
             else repeats++;
         }
 
         late.Sort();
-        return new Arrivals(late, repeats);
+        return new Arrivals(late, repeats, work.CountIn(window) - late.Count);
+    }
+
+    private static IEnumerable<Arrival> Parse(IEnumerable<string> lines)
+    {
+        foreach (var line in lines)
+        {
+            if (line.Split(' ', '/') is [var at, _, _, [_, ..] number])
+                yield return new Arrival(int.Parse(number, CultureInfo.InvariantCulture), (long)(decimal.Parse(at, CultureInfo.InvariantCulture) * 1000));
+        }
     }
 }
 
+/// <param name="Millis">Unix time.</param>
+internal readonly record struct Arrival(int Job, long Millis);
+
 /// <param name="Lateness">In milliseconds, ascending.</param>
 /// <param name="Repeats">Further calls for a due time.</param>
-internal sealed record Arrivals(IReadOnlyList<double> Lateness, int Repeats)
+/// <param name="Missing">Due times without a call.</param>
+internal sealed record Arrivals(IReadOnlyList<double> Lateness, int Repeats, long Missing)
 {
-    public double Percentile(double part) => Lateness.Count == 0 ? double.PositiveInfinity : Measures.Percentile(Lateness, part);
+    /// <summary>A missing call is infinitely late.</summary>
+    public double Percentile(double part) =>
+        (int)Math.Ceiling(part * (Lateness.Count + Missing)) is > 0 and var rank && rank <= Lateness.Count ? Lateness[rank - 1] : double.PositiveInfinity;
 }

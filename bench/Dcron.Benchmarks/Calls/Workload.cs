@@ -5,6 +5,16 @@ namespace Dcron.Benchmarks;
 /// <param name="IsBurst">All are due in the first second of the period. Otherwise they are spread evenly.</param>
 internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
 {
+    /// <summary>The number of the first job, so that several workloads can share a node.</summary>
+    public int First { get; init; }
+
+    /// <summary>The jobs' <c>history.keep</c>.</summary>
+    public int Keep { get; init; } = 1000;
+
+    public IEnumerable<int> Numbers => Enumerable.Range(First, Jobs);
+
+    public bool Has(int job) => job >= First && job < First + Jobs;
+
     public static string JobName(int job) => $"call-{job:000000}";
 
     public static string PathOf(int job) => $"/{(job % 50 == 49 ? "error" : "ok")}/{job}";
@@ -15,7 +25,10 @@ internal sealed record Workload(string Name, int Jobs, int Period, bool IsBurst)
     /// <summary>The latest due time of the job at or before this Unix second.</summary>
     public long DueOf(int job, long second) => second - ((second - SecondOf(job)) % Period);
 
-    public long CountIn(Window window) => Enumerable.Range(0, Jobs).Sum(job => (DueOf(job, window.To - 1) - DueOf(job, window.From - 1)) / Period);
+    /// <summary>In milliseconds. A call does not name its due time, so one that is a whole period late counts for the next.</summary>
+    public long LatenessOf(Arrival call) => call.Millis - (DueOf(call.Job, call.Millis / 1000) * 1000);
+
+    public long CountIn(Window window) => Numbers.Sum(job => (DueOf(job, window.To - 1) - DueOf(job, window.From - 1)) / Period);
 
     /// <summary>The seconds field of a cron expression.</summary>
     public string CronSeconds(int job) => Period == 60 ? $"{SecondOf(job)}" : $"{SecondOf(job)}/{Period}";

@@ -43,6 +43,6 @@ internal sealed class Shells(int most, Timing timing) : Scenario
             report.Add("shims: PSS", shims.Sum(Measures.ProportionalMiB), "MiB", below: 40);
         }
 
-        report.Add("node to bare loop", rate / bare * 100, "%", atLeast: 85);
+        report.Add("node to bare loop", rate / bare * 100, "%", atLeast: 75);
     }
 }

@@ -26,7 +26,7 @@ await run({
 });
 
 async function enqueueForEver(period, bySecond) {
-  for (let due = Math.ceil(Date.now() / 1000) + 1; ; due++) {
+  for (let due = Math.ceil(Date.now() / 1000); ; due++) {
     await sleep(Math.max(0, (due - aheadSeconds) * 1000 - Date.now()));
     const runAt = new Date(due * 1000);
     const jobs = bySecond[due % period].map(url => ({ identifier: "call", payload: { url }, runAt, maxAttempts: 1 }));
