@@ -1,11 +1,14 @@
 namespace Dcron.Benchmarks;
 
-/// <summary>How many shells a second a bare loop starts; then as many are due on a node each second, and it is counted how many it gets done.</summary>
+/// <summary>How many shells a second a bare loop starts; then a share of that is due on a node each second, and it is counted how many it finishes.</summary>
 /// <param name="most">No more jobs than these, however fast the loop is.</param>
 internal sealed class Shells(int most, Timing timing) : Scenario
 {
     private const string Command = "echo hello";
     private const string Ended = "dcron_attempts_ended_total";
+
+    /// <summary>In percent of the bare loop. A little more than the target is due: planning runs that never start would take CPU from the others.</summary>
+    private const int Target = 75, Due = 80;
 
     public override string Title => $"shell: sh -c '{Command}' by a bare loop and by a node, {timing.Seconds} s each";
 
@@ -19,7 +22,9 @@ internal sealed class Shells(int most, Timing timing) : Scenario
 
         await node.StartAsync();
         const string job = $$"""{"schedule": "{{Jobs.EachSecond}}", "work": {"kind": "shell", "command": "{{Command}}"} }""";
-        await Jobs.ApplyAsync(node, Enumerable.Range(0, Math.Min(most, (int)bare + 1)).Select(i => ($"shell-{i:000000}", job)));
+        var jobs = Math.Min(most, (int)(bare * Due / 100) + 1);
+        report.Add("due on the node", jobs, "/s");
+        await Jobs.ApplyAsync(node, Enumerable.Range(0, jobs).Select(i => ($"shell-{i:000000}", job)));
         await node.UntilAsync("a shell has run", TimeSpan.FromMinutes(1), async () =>
             (await node.Http.GetStringAsync("metrics")).Contains(Ended, StringComparison.Ordinal));
         var window = timing.NextWindow();
@@ -43,6 +48,6 @@ internal sealed class Shells(int most, Timing timing) : Scenario
             report.Add("shims: PSS", shims.Sum(Measures.ProportionalMiB), "MiB", below: 40);
         }
 
-        report.Add("node to bare loop", rate / bare * 100, "%", atLeast: 75);
+        report.Add("node to bare loop", rate / bare * 100, "%", atLeast: Target);
     }
 }
