@@ -34,9 +34,8 @@ public sealed class HistoryActor : UntypedActor
     private readonly WriteQueue queue = new(maxBytes: 64L * 1024 * 1024);
     private readonly TrimPlan trims = new();
     private readonly Deletions deletions = new();
-
-    /// <summary>Of the write in flight; kept, since a new one each time would be most of what a packed end allocates.</summary>
-    private readonly Dictionary<AttemptId, AttemptRecord> best = [];
+    private readonly CleanupFailures cleanup = new();
+    private readonly BatchCoalescer coalescer = new();
     private readonly ITimer minutes;
     private readonly ITimer retry;
 
@@ -45,7 +44,7 @@ public sealed class HistoryActor : UntypedActor
     private bool isBusy;
     private bool isBackingOff;
     private bool isTrimming;
-    private bool isUntidy;
+    private bool isUntidy = true;
     private bool hasOlder;
     private long refused;
     private HistoryEviction? loggedEviction;
@@ -98,7 +97,7 @@ public sealed class HistoryActor : UntypedActor
 
     private HistoryHealth Health() => new(failure?.Reason, failure?.Since, failure?.Times ?? 0, queue.Count)
     {
-        Refused = unwritten.Count, LatestRefusal = unwritten.Latest, ReadsPacks = true, LowSpace = store.LowSpace,
+        Refused = unwritten.Count, LatestRefusal = unwritten.Latest, ReadsPacks = true, LowSpace = store.LowSpace, CleanupFailure = cleanup.Warning,
         Eviction = store.LastEviction is { } last && clock.GetUtcNow() - last.At < EvictionReportedFor ? last.Warning : "",
     };
 
@@ -155,7 +154,7 @@ public sealed class HistoryActor : UntypedActor
         var (batches, began) = (writing, clock.GetTimestamp());
         Start(Task.Run(async () =>
         {
-            var refusals = await BatchBisector.WriteAsync(store, Coalesced(batches), Coalesced(batches.SelectMany(b => b.Skips)), stopping);
+            var refusals = await BatchBisector.WriteAsync(store, coalescer.AttemptsOf(batches), BatchCoalescer.SkipsOf(batches), stopping);
             JournalMeters.Recorded(clock.GetElapsedTime(began));
             return refusals;
         }, stopping), Written, Failed);
@@ -211,28 +210,39 @@ public sealed class HistoryActor : UntypedActor
         else if (isUntidy)
         {
             isUntidy = false;
-            StartTrimming(Run(store.TidyAsync), _ => { }, reason => log.Warning("History cleanup failed; retrying in a minute. {0}", reason));
+            StartCleanup(CleanupTask.Tidy, [], Run(store.TidyAsync), _ => LogEviction());
         }
         else if (trims.HasTurns)
         {
             var jobs = trims.TakeBuckets(JobsPerStep);
-            StartTrimming(Task.Run(() => store.TrimAsync(jobs, now, RowsPerJob, stopping), stopping), trims.Again, reason => TrimFailed(reason, jobs.Keys));
+            StartCleanup(CleanupTask.TrimJobs, jobs.Keys, Task.Run(() => store.TrimAsync(jobs, now, RowsPerJob, stopping), stopping), trims.Again);
         }
         else
         {
-            StartTrimming(
-                Task.Run(() => store.TrimOlderAsync(now - maxAge, RowsPerStep, stopping), stopping),
-                deleted => hasOlder = deleted >= RowsPerStep,
-                reason => TrimFailed(reason, []));
+            var trimming = Task.Run(() => store.TrimOlderAsync(now - maxAge, RowsPerStep, stopping), stopping);
+            StartCleanup(CleanupTask.TrimByAge, [], trimming, deleted => hasOlder = deleted >= RowsPerStep);
         }
     }
 
-    // Not a failure of the history: if the store is down, the next write says so.
-    private void TrimFailed(string reason, IEnumerable<JobId> jobs)
+    private void StartCleanup<T>(CleanupTask kind, IReadOnlyCollection<JobId> jobs, Task<T> task, Action<T> then) => StartTrimming(task, result =>
     {
+        cleanup.Succeeded(kind, jobs);
+        then(result);
+    }, reason => CleanupFailed(kind, jobs, reason));
+
+    // Writes go on: if the store is down, the next one says so.
+    private void CleanupFailed(CleanupTask kind, IReadOnlyCollection<JobId> jobs, string reason)
+    {
+        cleanup.Failed(kind, reason, clock.GetUtcNow(), jobs);
+        log.Warning("History cleanup failed; retrying in a minute. {0}", reason);
+        if (kind == CleanupTask.Tidy) return;
         hasOlder = false;
         trims.Postpone(jobs);
-        log.Warning("Could not trim the history; retrying in a minute. {0}", reason);
+    }
+
+    private void LogEviction()
+    {
+        if (store.LastEviction is { } eviction && eviction != loggedEviction) log.Warning("{0}", (loggedEviction = eviction).Warning);
     }
 
     private void EachMinute()
@@ -240,7 +250,7 @@ public sealed class HistoryActor : UntypedActor
         if (failure is { } f) log.Warning("History writes have been failing for {0:0} s. {1}", (clock.GetUtcNow() - f.Since).TotalSeconds, f.Reason);
         if (refused > 0) log.Warning("The history write queue is full and rejected {0} batches in the last minute; their senders will retry", refused);
         refused = 0;
-        if (store.LastEviction is { } eviction && eviction != loggedEviction) log.Warning("{0}", (loggedEviction = eviction).Warning);
+        LogEviction();
         hasOlder |= maxAge > TimeSpan.Zero;
         isUntidy = true;
         trims.Plan(clock.GetUtcNow(), store.RestsFromTrimming);
@@ -260,22 +270,6 @@ public sealed class HistoryActor : UntypedActor
         if (trimming) isTrimming = true;
         else isBusy = true;
         _ = task.PipeTo(Self, Self, result => new Done(this, trimming, () => then(result)), e => new Done(this, trimming, () => failed(Innermost(e))));
-    }
-
-    private List<AttemptRecord> Coalesced(List<WriteQueue.Batch> batches)
-    {
-        foreach (var attempt in batches.SelectMany(b => b.Attempts))
-            if (!best.TryAdd(attempt.Id, attempt)) best[attempt.Id] = Evidence.Better(best[attempt.Id], attempt);
-        List<AttemptRecord> records = [.. best.Values];
-        best.Clear();
-        return records;
-    }
-
-    private static List<SkipRecord> Coalesced(IEnumerable<SkipRecord> skips)
-    {
-        var latest = new Dictionary<(JobId, DateTimeOffset, DateTimeOffset, string), SkipRecord>();
-        foreach (var skip in skips) latest[(skip.Job, skip.After, skip.Through, skip.Suffix)] = skip;
-        return [.. latest.Values];
     }
 
     private static string Innermost(Exception e) => e is AggregateException { InnerException: { } inner } ? Innermost(inner) : e.Message;

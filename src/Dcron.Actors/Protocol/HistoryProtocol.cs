@@ -77,4 +77,7 @@ public sealed record HistoryHealth(string? Failing, DateTimeOffset? Since, int F
 
     /// <summary>A warning that the disk of this node's history is nearly full; empty: none.</summary>
     public string LowSpace { get; init; } = "";
+
+    /// <summary>A warning that this node fails to trim the history or to free its space, with the cause; empty: none.</summary>
+    public string CleanupFailure { get; init; } = "";
 }

@@ -136,12 +136,19 @@ internal static class HealthApi
         var found = await client.CheckHistoryAsync(cancel);
         if (found.FirstOrDefault(h => h.Failing is not null) is { } failing)
             return new Check("history", Passed: true, $"History writes have been failing since {failing.Since:u}. {failing.Failing}") { Warns = true };
-        if (found.FirstOrDefault(h => h.Refused > 0) is { } refusing)
-            return new Check("history", Passed: true,
-                $"The store rejected {found.Sum(h => h.Refused)} records. Latest error: {refusing.LatestRefusal}") { Warns = true };
-        if (found.FirstOrDefault(h => h.LowSpace.Length > 0) is { } low) return new Check("history", Passed: true, low.LowSpace) { Warns = true };
-        if (found.FirstOrDefault(h => h.Eviction.Length > 0) is { } full) return new Check("history", Passed: true, full.Eviction) { Warns = true };
+
+        // All are shown, since a rejected record or an eviction is reported for long and must not hide a later problem.
+        string[] warnings =
+        [
+            .. First(h => h.CleanupFailure),
+            .. First(h => h.Refused > 0 ? $"The store rejected {found.Sum(each => each.Refused)} records. Latest error: {h.LatestRefusal}" : ""),
+            .. First(h => h.LowSpace),
+            .. First(h => h.Eviction),
+        ];
+        if (warnings.Length > 0) return new Check("history", Passed: true, warnings.Aggregate((a, b) => $"{a.TrimEnd('.')}. {b}")) { Warns = true };
         return new Check("history", Passed: true, found.IsEmpty ? "No history writer is responding" : "Results are being recorded") { Warns = found.IsEmpty };
+
+        IEnumerable<string> First(Func<HistoryHealth, string> warning) => found.Select(warning).Where(text => text.Length > 0).Take(1);
     }
 
     // A pause was meant: it is no fault, but whoever wonders why nothing runs may look here first.

@@ -28,6 +28,12 @@ internal sealed class FakeStore : IExecutionStore
     /// <summary>Tidying ends with it.</summary>
     public Func<Task> Tidying { get; set; } = () => Task.CompletedTask;
 
+    /// <summary>Why trimming jobs fails; null: it succeeds.</summary>
+    public string? TrimFault { get; set; }
+
+    /// <summary>Why trimming by age fails; null: it succeeds.</summary>
+    public string? OlderTrimFault { get; set; }
+
     public bool HasWrites => writes.Reader.Count > 0;
 
     public Task<Write> NextWriteAsync() => NextAsync(writes);
@@ -69,14 +75,16 @@ internal sealed class FakeStore : IExecutionStore
 
     public Task<IReadOnlyCollection<JobId>> TrimAsync(IReadOnlyDictionary<JobId, HistoryPolicy> jobs, DateTimeOffset now, int most, CancellationToken cancel)
     {
+        var fault = TrimFault;
         trims.Writer.TryWrite((jobs, now));
-        return Task.FromResult<IReadOnlyCollection<JobId>>([]);
+        return fault is null ? Task.FromResult<IReadOnlyCollection<JobId>>([]) : throw new IOException(fault);
     }
 
     public Task<int> TrimOlderAsync(DateTimeOffset before, int most, CancellationToken cancel)
     {
+        var fault = OlderTrimFault;
         olderTrims.Writer.TryWrite(before);
-        return Task.FromResult(0);
+        return fault is null ? Task.FromResult(0) : throw new IOException(fault);
     }
 
     public Task TidyAsync(CancellationToken cancel) => Tidying();

@@ -13,6 +13,7 @@ internal static partial class Samples
         ("xs.output", new SearchExecutions(new ExecutionQuery { Output = "vat" }, null, 50)),
         ("hhh.packs", new HistoryHealth(null, null, 0, 0) { ReadsPacks = true }),
         ("hhh.eviction", new HistoryHealth(null, null, 0, 0) { Eviction = "x" }),
+        ("hhh.cleanup", new HistoryHealth(null, null, 0, 0) { CleanupFailure = "x" }),
         ("xs.all", new SearchExecutions(ExecutionQuery.All, null, 50)),
         ("xc", new ReadChart(At, Noon, TimeSpan.FromMinutes(1), Backup)),
         ("xc.all", new ReadChart(At, Noon, TimeSpan.FromSeconds(1), null)),

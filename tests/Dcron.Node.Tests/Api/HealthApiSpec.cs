@@ -47,6 +47,9 @@ public sealed class HealthApiSpec : ApiSpec
         Client.Histories = [new HistoryHealth(null, null, 0, 0), new HistoryHealth(null, null, 0, 0) { Eviction = "The history reached its limit" }];
         Assert.Equal(("ok", "warning", "The history reached its limit"), await HistoryAsync());
 
+        Client.Histories = [.. Client.Histories, new HistoryHealth(null, null, 0, 0) { CleanupFailure = "Cleanup fails.", LowSpace = "Little is free" }];
+        Assert.Equal(("ok", "warning", "Cleanup fails. Little is free. The history reached its limit"), await HistoryAsync());
+
         async Task<(string?, string?, string?)> HistoryAsync()
         {
             var ready = (await Host.GetAsync("/health/ready")).Json;

@@ -1,0 +1,26 @@
+using Dcron.Core.Executions;
+
+namespace Dcron.Actors.History;
+
+/// <summary>Reduces the batches of one write to one record per attempt and per skip. Serves one write at a time.</summary>
+internal sealed class BatchCoalescer
+{
+    /// <summary>Reused, since a new one for each write would be most of what a packed result allocates.</summary>
+    private readonly Dictionary<AttemptId, AttemptRecord> best = [];
+
+    public List<AttemptRecord> AttemptsOf(List<WriteQueue.Batch> batches)
+    {
+        foreach (var attempt in batches.SelectMany(b => b.Attempts))
+            if (!best.TryAdd(attempt.Id, attempt)) best[attempt.Id] = Evidence.Better(best[attempt.Id], attempt);
+        List<AttemptRecord> records = [.. best.Values];
+        best.Clear();
+        return records;
+    }
+
+    public static List<SkipRecord> SkipsOf(List<WriteQueue.Batch> batches)
+    {
+        var latest = new Dictionary<(JobId, DateTimeOffset, DateTimeOffset, string), SkipRecord>();
+        foreach (var skip in batches.SelectMany(b => b.Skips)) latest[(skip.Job, skip.After, skip.Through, skip.Suffix)] = skip;
+        return [.. latest.Values];
+    }
+}

@@ -1,0 +1,34 @@
+namespace Dcron.Actors.History;
+
+/// <summary>The background tasks that keep the history small. Each can fail while the others work.</summary>
+internal enum CleanupTask
+{
+    Tidy,
+    TrimJobs,
+    TrimByAge,
+}
+
+/// <summary>Remembers each failing cleanup task until that same task succeeds, so that the health check does not flap.</summary>
+internal sealed class CleanupFailures
+{
+    private readonly Dictionary<CleanupTask, (DateTimeOffset Since, string Reason)> failing = [];
+    private readonly HashSet<JobId> untrimmed = [];
+
+    /// <summary>Describes the oldest failure. Empty: there is none.</summary>
+    public string Warning => failing.Count > 0 && failing.Values.MinBy(failure => failure.Since) is var (since, reason)
+        ? $"History cleanup has been failing since {since:u}, so the history may keep growing. {reason}"
+        : "";
+
+    /// <param name="jobs">The jobs that were being trimmed. The failure lasts until all of them have been.</param>
+    public void Failed(CleanupTask task, string reason, DateTimeOffset now, IEnumerable<JobId> jobs)
+    {
+        failing[task] = (failing.TryGetValue(task, out var earlier) ? earlier.Since : now, reason);
+        untrimmed.UnionWith(jobs);
+    }
+
+    public void Succeeded(CleanupTask task, IEnumerable<JobId> jobs)
+    {
+        untrimmed.ExceptWith(jobs);
+        if (task != CleanupTask.TrimJobs || untrimmed.Count == 0) failing.Remove(task);
+    }
+}
