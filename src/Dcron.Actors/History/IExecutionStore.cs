@@ -71,14 +71,18 @@ public interface IExecutionStore
     /// <summary>Whether trimming this job costs so much that it had better wait; it is asked again each minute.</summary>
     bool RestsFromTrimming(JobId job) => false;
 
-    /// <summary>What the store has to do for its own sake; called each minute.</summary>
+    /// <summary>What the store has to do for its own sake; called after the start and each minute.</summary>
     Task TidyAsync(CancellationToken cancel) => Task.CompletedTask;
 }
 
 /// <summary>History was removed that the policies of its jobs would have kept.</summary>
 /// <param name="What">Such as "older output or runs of backup".</param>
-public sealed record HistoryEviction(DateTimeOffset At, string What)
+public sealed record HistoryEviction(DateTimeOffset At, HistoryLimit Limit, string What)
 {
     public string Warning =>
-        $"The history reached dcron.history.etcd.max-size, and {What} were removed at {At:u}. Raise the limit, or lower history.keep or the output of jobs";
+        $"The history reached {Limit.Setting}, and {What} were removed at {At:u}. Raise the limit, or lower history.keep or the output of jobs";
+
+    /// <param name="jobs">The largest loss first.</param>
+    public static HistoryEviction OfJobs(DateTimeOffset at, HistoryLimit limit, IReadOnlyList<string> jobs) =>
+        new(at, limit, $"older output or runs of {NameList.Some(jobs)}");
 }

@@ -1,6 +1,6 @@
 namespace Dcron.Core.History;
 
-/// <summary>The size of one attempt or skip in the history.</summary>
+/// <summary>The size of one attempt or skip in the history, or of a group of them.</summary>
 /// <param name="Due">Entries with the same due time stay or go together.</param>
 public readonly record struct HistoryEntry(long Due, bool IsRun, long RecordBytes, long OutputBytes);
 

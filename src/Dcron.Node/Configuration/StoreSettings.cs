@@ -16,7 +16,8 @@ internal sealed class StoreSettings(Settings settings, List<Problem> problems, s
     private const string SnapshotSection = "akka.persistence.snapshot-store.sql";
     private const string HistorySection = "dcron.history";
     private const string MaxSizeKey = $"{HistorySection}.etcd.max-size";
-    private const long LeastHistory = 1024 * 1024;
+    private const string SqlMaxSizeKey = $"{HistorySection}.sql.max-size";
+    private const long LeastHistory = 1024 * 1024, MostHistory = 1_000_000L << 30;
     private const string CompactionKey = $"{EtcdStore.Section}.compaction.interval";
 
     private const string HistoryFile = "history.db";
@@ -54,7 +55,7 @@ internal sealed class StoreSettings(Settings settings, List<Problem> problems, s
         if (store.IsSqlite && given.Length > 0)
             problems.Add(new Problem($"{HistorySection}.connection-string", $"'{Redaction.HideInConnectionString(given)}' has no effect: "
                 + $"SQLite history is always stored in {HistoryFile} in dcron.data-dir. Leave it empty"));
-        return store;
+        return store with { HistoryMaxBytes = SqlMaxBytes() };
     }
 
     /// <summary>Null: nothing is in etcd.</summary>
@@ -77,6 +78,20 @@ internal sealed class StoreSettings(Settings settings, List<Problem> problems, s
             problems.Add(new Problem(EtcdStore.Section, e.Message));
             return null;
         }
+    }
+
+    private long SqlMaxBytes()
+    {
+        // KnownKeys reports what is no size.
+        var text = Text(SqlMaxSizeKey);
+        if (!Expected.ByteSize.Accepts(text)) return 0;
+
+        // The unit is read alone, since the parser would let the product overflow.
+        var unit = ConfigurationFactory.ParseString($"v = 1{string.Concat(text.Where(char.IsAsciiLetter))}").GetByteSize("v") ?? 1;
+        if (long.TryParse(string.Concat(text.Where(char.IsDigit)), out var count) && count <= MostHistory / unit && count * unit is 0 or >= LeastHistory)
+            return count * unit;
+        problems.Add(new Problem(SqlMaxSizeKey, $"'{text}' is out of range: expected 1MiB to {MostHistory >> 30}GiB, or 0B for no limit", "10GiB"));
+        return 0;
     }
 
     private static string EtcdPlugin(string kind) => $"akka.persistence.{kind}.etcd";

@@ -18,8 +18,6 @@ namespace Dcron.Storage.Etcd;
 /// </summary>
 public sealed partial class EtcdExecutionStore : IRowStore
 {
-    // How far the history may outgrow its bound, per node, before it is measured again.
-    private const int Slack = 20;
     private const int AtOnce = 4;
 
     private readonly EtcdSettings settings;
@@ -33,7 +31,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
     private readonly EtcdHistoryEviction eviction;
     private readonly EtcdPackStore packs;
     private readonly TimeProvider clock;
-    private readonly long maxBytes;
+    private readonly HistoryLimit sizeLimit;
     private long unmeasured;
     private long packedWhenMeasured;
 
@@ -41,7 +39,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
     /// <param name="maxBytes">The jobs with the most history lose some when all of it is larger; packs may take half of that.</param>
     public EtcdExecutionStore(EtcdSettings settings, long maxBytes, TimeProvider clock)
     {
-        (this.settings, this.maxBytes, this.clock) = (settings, maxBytes, clock);
+        (this.settings, sizeLimit, this.clock) = (settings, HistoryLimit.InEtcd(maxBytes), clock);
         connection = new EtcdConnection(settings, clock);
         keys = new EtcdHistoryKeys(settings.KeyPrefix + "h/");
         schema = new EtcdSchema(connection, keys);
@@ -49,8 +47,8 @@ public sealed partial class EtcdExecutionStore : IRowStore
         reader = new EtcdHistoryReader(connection, keys);
         search = new EtcdHistorySearch(connection, keys, reader);
         trimming = new EtcdHistoryTrimming(connection, keys, reader);
-        eviction = new EtcdHistoryEviction(connection, keys, reader, trimming);
-        packs = new EtcdPackStore(connection, keys, reader, schema, maxBytes / 2);
+        eviction = new EtcdHistoryEviction(connection, keys, reader, trimming, sizeLimit);
+        packs = new EtcdPackStore(connection, keys, reader, schema, sizeLimit);
         unmeasured = maxBytes;
     }
 
@@ -87,7 +85,7 @@ public sealed partial class EtcdExecutionStore : IRowStore
         var attemptRows = attempts.GroupBy(a => a.Id).Select(g => AttemptRow.Of(g.Aggregate(Evidence.Better)));
         var skipRows = skips.GroupBy(s => (s.Job, s.After, s.Through, s.Suffix)).Select(g => SkipRow.Of(g.Last())).ToList();
         unmeasured += await writer.WriteAsync(attemptRows, skipRows, cancel);
-        if (unmeasured + packs.Bytes - packedWhenMeasured > maxBytes / Slack) await StayBelowAsync(cancel);
+        if (unmeasured + packs.Bytes - packedWhenMeasured > sizeLimit.Slack) await StayBelowAsync(cancel);
         return true;
     });
 
@@ -143,13 +141,12 @@ public sealed partial class EtcdExecutionStore : IRowStore
     /// <summary>Takes over how far another store had trimmed; no more than fit into a transaction.</summary>
     internal Task MarkTrimmedAsync(TrimmedRow[] rows, CancellationToken cancel) => trimming.MarkAsync([.. rows.Select(r => (r.Job, r.Through))], cancel);
 
-    // A twentieth more than needed goes, so that not each batch has to do it.
     private async Task StayBelowAsync(CancellationToken cancel)
     {
-        var room = maxBytes - packs.Bytes;
-        if (await eviction.EvictAsync(room, room - (maxBytes / Slack), cancel) is [_, ..] jobs)
-            LastEviction = new HistoryEviction(clock.GetUtcNow(), $"older output or runs of {NameList.Some(jobs)}");
-        (unmeasured, packedWhenMeasured) = (0, maxBytes - room);
+        var room = sizeLimit.Bytes - packs.Bytes;
+        if (await eviction.EvictAsync(room, room - sizeLimit.Slack, cancel) is [_, ..] jobs)
+            LastEviction = HistoryEviction.OfJobs(clock.GetUtcNow(), sizeLimit, jobs);
+        (unmeasured, packedWhenMeasured) = (0, sizeLimit.Bytes - room);
     }
 
     internal static async Task<T> ExplainedAsync<T>(Func<Task<T>> work)

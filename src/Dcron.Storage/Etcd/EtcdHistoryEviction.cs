@@ -6,10 +6,9 @@ using Google.Protobuf;
 namespace Dcron.Storage.Etcd;
 
 /// <summary>Keeps the attempts and skips in etcd within a size, by the plan of <see cref="HistoryShares"/>.</summary>
-internal sealed class EtcdHistoryEviction(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdHistoryTrimming trimming)
+internal sealed class EtcdHistoryEviction(
+    EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdHistoryTrimming trimming, HistoryLimit limit)
 {
-    public const string OutputRemoved = "[output removed: the history reached dcron.history.etcd.max-size]\n";
-
     private const string What = "Trimming the history";
 
     // An index entry has only the total size. Beyond this most of it is taken for output, until the record has been read.
@@ -89,7 +88,7 @@ internal sealed class EtcdHistoryEviction(EtcdConnection connection, EtcdHistory
     private int AddRemoval(TxnRequest request, ByteString entry, Mvccpb.KeyValue record, long outputBytes)
     {
         var row = EtcdHistoryValues.Attempt(record.Value);
-        row = row with { Output = OutputRemoved, OutputCut = row.OutputCut + outputBytes };
+        row = row with { Output = limit.OutputRemoved, OutputCut = row.OutputCut + outputBytes };
         var (value, outputs) = (EtcdHistoryValues.Of(row).Value, keys.Outputs(EtcdHistoryKeys.Path(row) + "/"));
         request.Unchanged(record.Key, record.ModRevision);
         request.Put(record.Key, value);

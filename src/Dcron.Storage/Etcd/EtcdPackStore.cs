@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using Akka.Persistence.Etcd.Client;
 using Dcron.Actors.History.Packs;
+using Dcron.Core.History;
 using Dcron.Core.Nodes;
 using Etcdserverpb;
 using Google.Protobuf;
@@ -10,13 +11,15 @@ using static Dcron.Storage.Etcd.EtcdExecutionStore;
 namespace Dcron.Storage.Etcd;
 
 /// <summary>Packs in etcd. Each has a small head beside its data, by which it is found and measured without being read.</summary>
-/// <param name="maxBytes">The oldest ends have to go when all packs are larger.</param>
-internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdSchema schema, long maxBytes) : IPackStore
+internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys keys, EtcdHistoryReader reader, EtcdSchema schema, HistoryLimit limit)
+    : IPackStore
 {
     private const string What = "Writing the history", Reading = "Reading the history";
     private const int FirstPage = 4;
     private const int PacksPerTransaction = 60;
     private const int BytesPerTransaction = 1_000_000;
+
+    public HistoryLimit? Limit => limit;
 
     /// <summary>As they were measured last, and no more than they may be.</summary>
     public long Bytes { get; private set; }
@@ -86,14 +89,8 @@ internal sealed class EtcdPackStore(EtcdConnection connection, EtcdHistoryKeys k
             sizes[pack.Last] = sizes.GetValueOrDefault(pack.Last) + size + (2 * kv.Key.Length);
         }
 
-        var kept = 0L;
-        Bytes = Math.Min(maxBytes, sizes.Values.Sum());
-        if (sizes.Values.Sum() <= maxBytes) return null;
-
-        // A tenth is left for the last runs of jobs that have none later.
-        foreach (var (due, size) in sizes.OrderByDescending(second => second.Key))
-            if ((kept += size) > maxBytes - (maxBytes / 10)) return due;
-        return null;
+        Bytes = Math.Min(limit.ForPacks, sizes.Values.Sum());
+        return limit.PackExcess(sizes);
     });
 
     private void Add(TxnRequest request, Pack pack)

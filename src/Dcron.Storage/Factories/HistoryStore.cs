@@ -32,7 +32,7 @@ public static class HistoryStore
     private static IRowStore RowsOf(StorageOptions config) => config.History switch
     {
         null => new EtcdExecutionStore(config.Etcd!.Settings, config.Etcd.HistoryMaxBytes, TimeProvider.System),
-        { IsSqlite: true } => SqlExecutionStore.OnSqlite(config.DataDir),
-        { } sql => SqlExecutionStore.OnPostgreSql(sql.ConnectionString),
+        { IsSqlite: true } sql => SqlExecutionStore.OnSqlite(config.DataDir, sql.HistoryMaxBytes),
+        { } sql => SqlExecutionStore.OnPostgreSql(sql.ConnectionString, sql.HistoryMaxBytes),
     };
 }

@@ -8,6 +8,9 @@ public sealed record SqlStore(string Provider, string ConnectionString)
     public const string Sqlite = "SQLite";
     public const string PostgreSql = "PostgreSQL";
 
+    /// <summary>The size limit of a history in this database; 0: none.</summary>
+    public long HistoryMaxBytes { get; init; }
+
     public bool IsSqlite => Provider.StartsWith(Sqlite, StringComparison.Ordinal);
 
     public bool IsPostgreSql => Provider.StartsWith(PostgreSql, StringComparison.Ordinal);

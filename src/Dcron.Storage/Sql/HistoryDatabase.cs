@@ -38,6 +38,9 @@ internal abstract class HistoryDatabase : IAsyncDisposable
     /// <summary>A table whose column <c>value</c> has the texts of the JSON array in that parameter.</summary>
     public abstract string TextsOfJsonArray(string parameter);
 
+    /// <summary>A statement that replaces the output of the attempts that meet a condition with <c>@output</c>, and counts the old output as cut.</summary>
+    public abstract string ReplaceOutput(string condition);
+
     public abstract Task<DbConnection> OpenAsync(CancellationToken cancel);
 
     /// <summary>Two nodes that start at once upgrade the schema one after the other.</summary>
@@ -107,7 +110,7 @@ internal abstract class HistoryDatabase : IAsyncDisposable
             return await command.RowsAsync(read, cancel);
         });
 
-    private async Task<T> ExplainedAsync<T>(Func<Task<T>> work)
+    protected async Task<T> ExplainedAsync<T>(Func<Task<T>> work)
     {
         try
         {

@@ -24,7 +24,7 @@ internal static class HistoryTrimming
         var excessSkips = await transaction.QueryAsync(
             "SELECT through FROM dcron_skips WHERE job = @job ORDER BY through DESC LIMIT 1 OFFSET @keep", r => r.GetInt64(0), cancel, name, ("keep", keep.Keep));
         if (excessSkips is [var through])
-            deleted += await SkipsAsync(transaction, "job = @job AND through <= @through ORDER BY through", most - deleted, cancel, name, ("through", through));
+            deleted += await SkipsThroughAsync(transaction, job.Value, through, most - deleted, cancel);
 
         if (keep.MaxAge is { } age && now - DateTimeOffset.UnixEpoch > age)
         {
@@ -40,6 +40,12 @@ internal static class HistoryTrimming
 
     public static Task<int> ThroughAsync(DbTransaction transaction, JobId job, long due, string suffix, int most, CancellationToken cancel) =>
         AttemptsAsync(transaction, OfJob, most, cancel, ("job", job.Value), ("due", due), ("suffix", suffix));
+
+    public static Task<int> AttemptsThroughAsync(DbTransaction transaction, string job, long due, int most, CancellationToken cancel) =>
+        AttemptsAsync(transaction, "job = @job AND due <= @due ORDER BY due, suffix", most, cancel, ("job", job), ("due", due));
+
+    public static Task<int> SkipsThroughAsync(DbTransaction transaction, string job, long through, int most, CancellationToken cancel) =>
+        SkipsAsync(transaction, "job = @job AND through <= @through ORDER BY through", most, cancel, ("job", job), ("through", through));
 
     public static async Task<int> TrimOlderAsync(DbTransaction transaction, DateTimeOffset before, int most, CancellationToken cancel)
     {

@@ -62,6 +62,9 @@ internal sealed class PostgreSqlHistory : HistoryDatabase
 
     public override string TextsOfJsonArray(string parameter) => $"json_array_elements_text(CAST({parameter} AS json))";
 
+    public override string ReplaceOutput(string condition) =>
+        $"UPDATE dcron_attempts SET output_cut = output_cut + octet_length(output), output = @output WHERE {condition}";
+
     private string Database => settings.Database ?? settings.Username ?? "";
 
     public override async Task<DbConnection> OpenAsync(CancellationToken cancel) => await source.OpenConnectionAsync(cancel);

@@ -16,14 +16,21 @@ namespace Dcron.Storage.Sql;
 public sealed partial class SqlExecutionStore : IRowStore
 {
     private readonly HistoryDatabase database;
+    private readonly SqlHistoryEviction? eviction;
 
-    private SqlExecutionStore(HistoryDatabase database) => (this.database, Packs) = (database, new SqlPackStore(database));
+    private SqlExecutionStore(HistoryDatabase database, long maxBytes)
+    {
+        var packs = new SqlPackStore(database, maxBytes > 0 ? HistoryLimit.InSql(maxBytes) : null);
+        (this.database, Packs) = (database, packs);
+        if (packs.Limit is { } limit) eviction = new SqlHistoryEviction(database, packs, limit, TimeProvider.System);
+    }
 
     /// <summary>In the file <c>history.db</c> of an existing folder.</summary>
-    public static SqlExecutionStore OnSqlite(string dataDir) => new(new SqliteHistory(dataDir));
+    /// <param name="maxBytes">The size limit that <see cref="TidyAsync"/> enforces; 0: none.</param>
+    public static SqlExecutionStore OnSqlite(string dataDir, long maxBytes = 0) => new(new SqliteHistory(dataDir), maxBytes);
 
     /// <exception cref="StoreUnavailableException">The text is no connection string.</exception>
-    public static SqlExecutionStore OnPostgreSql(string connectionString) => new(new PostgreSqlHistory(connectionString));
+    public static SqlExecutionStore OnPostgreSql(string connectionString, long maxBytes = 0) => new(new PostgreSqlHistory(connectionString), maxBytes);
 
     /// <exception cref="StoreUnavailableException">It cannot be opened, or a newer release has made it; the message says what to do.</exception>
     public Task InitializeAsync(CancellationToken cancel) => database.WriteAsync(async transaction =>
@@ -41,16 +48,19 @@ public sealed partial class SqlExecutionStore : IRowStore
         return true;
     }, cancel);
 
-    public Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
+    public async Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
     {
         var attemptRows = Sorted(attempts.GroupBy(a => a.Id).Select(g => AttemptRow.Of(g.Aggregate(Evidence.Better))), AttemptRow.CompareKeys);
         var skipRows = Sorted(skips.GroupBy(s => (s.Job, s.After, s.Through, s.Suffix)).Select(g => SkipRow.Of(g.Last())), SkipRow.CompareKeys);
-        return database.WriteRowsAsync(async transaction =>
+        await database.WriteRowsAsync(async transaction =>
         {
             if (attemptRows.Count > 0) await database.UpsertAsync(transaction, attemptRows, cancel);
             if (skipRows.Count > 0) await database.UpsertAsync(transaction, skipRows, cancel);
             return true;
         }, cancel);
+
+        // After the commit: a measurement that misses these rows must not reset their count.
+        eviction?.Wrote(attemptRows.Sum(SqlHistorySizes.Of) + skipRows.Sum(SqlHistorySizes.Of));
     }
 
     public Task<Page<RecordedExecution>> ListAsync(JobId job, string? cursor, int limit, CancellationToken cancel)
@@ -134,7 +144,20 @@ public sealed partial class SqlExecutionStore : IRowStore
 
     public string LowSpace => database.LowSpace;
 
-    public Task TidyAsync(CancellationToken cancel) => database.TidyAsync(cancel);
+    public HistoryEviction? LastEviction => eviction?.Last;
+
+    public async Task TidyAsync(CancellationToken cancel)
+    {
+        try
+        {
+            if (eviction is not null) await eviction.StayBelowAsync(cancel);
+        }
+        finally
+        {
+            // Also after a failure, which a full disk may have caused.
+            await database.TidyAsync(cancel);
+        }
+    }
 
     public ValueTask DisposeAsync() => database.DisposeAsync();
 

@@ -1,15 +1,20 @@
 using System.Data.Common;
 using System.Runtime.CompilerServices;
 using Dcron.Actors.History.Packs;
+using Dcron.Core.History;
 
 namespace Dcron.Storage.Sql;
 
 /// <summary>Packs as rows of <c>dcron_packs</c>, and the horizon as the one row of <c>dcron_horizon</c>.</summary>
-internal sealed class SqlPackStore(HistoryDatabase database) : IPackStore
+internal sealed class SqlPackStore(HistoryDatabase database, HistoryLimit? limit = null) : IPackStore
 {
     private const int FirstPage = 4;
     private const int LargestPage = 128;
     private const int PerStatement = 64;
+    private const int RowOverhead = 100;
+
+    // Packs are measured again when they may have grown by a hundredth of the limit.
+    private const int MeasurementsPerLimit = 100;
 
     private const string Page =
         """
@@ -17,6 +22,15 @@ internal sealed class SqlPackStore(HistoryDatabase database) : IPackStore
         WHERE shelf = @shelf AND last_due >= @from AND last_due <= @last AND (last_due < @last OR id < @id) AND first_due <= @through
         ORDER BY last_due DESC, id DESC LIMIT @most
         """;
+
+    // Nothing is known after a start.
+    private long unmeasured = limit?.Bytes ?? 0;
+    private long? excess;
+
+    public HistoryLimit? Limit => limit;
+
+    /// <summary>As they were measured last, and no more than they may be.</summary>
+    public long Bytes { get; private set; }
 
     public async Task<long?> HorizonAsync(CancellationToken cancel) =>
         await database.QueryAsync("SELECT due FROM dcron_horizon", r => r.GetInt64(0), cancel) is [var due] ? due : null;
@@ -55,10 +69,23 @@ internal sealed class SqlPackStore(HistoryDatabase database) : IPackStore
                 cancel, [.. some.Select((p, i) => ($"d{i}", (object)p.Data.ToArray()))]);
         }
 
+        if (limit is not null) Interlocked.Add(ref unmeasured, Math.Max(0, SizeOf(fresh) - SizeOf(old)));
         return true;
     }, cancel);
 
-    public Task<long?> ExcessAsync(CancellationToken cancel) => Task.FromResult<long?>(null);
+    public async Task<long?> ExcessAsync(CancellationToken cancel)
+    {
+        var written = Interlocked.Read(ref unmeasured);
+        if (limit is null || (excess is null && written <= limit.Bytes / MeasurementsPerLimit)) return null;
+        var sizes = await database.QueryAsync(
+            $"SELECT last_due, sum({RowOverhead} + octet_length(data)) FROM dcron_packs WHERE shelf <= {Shelves.Log} GROUP BY last_due",
+            r => (Due: r.GetInt64(0), Bytes: r.GetInt64(1)), cancel);
+        Interlocked.Add(ref unmeasured, -written);
+        Bytes = Math.Min(limit.ForPacks, sizes.Sum(size => size.Bytes));
+        return excess = limit.PackExcess(sizes.ToDictionary());
+    }
+
+    private static long SizeOf(IReadOnlyList<Pack> packs) => packs.Sum(pack => (long)RowOverhead + pack.Data.Length);
 
     private static async Task<bool> TryDeleteAsync(DbTransaction transaction, IReadOnlyList<Pack> old, CancellationToken cancel)
     {

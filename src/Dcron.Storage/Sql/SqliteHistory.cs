@@ -41,6 +41,18 @@ internal sealed class SqliteHistory : HistoryDatabase
 
     public override string TextsOfJsonArray(string parameter) => $"json_each({parameter})";
 
+    // An UPDATE would leave each shrunken row alone on its page. Replacing the row frees the page.
+    public override string ReplaceOutput(string condition)
+    {
+        var values = AttemptColumns.Split(", ").Select(column => column switch
+        {
+            "output" => "@output",
+            "output_cut" => "output_cut + octet_length(output)",
+            _ => column,
+        });
+        return $"REPLACE INTO dcron_attempts ({AttemptColumns}) SELECT {string.Join(", ", values)} FROM dcron_attempts WHERE {condition}";
+    }
+
     public override async Task<DbConnection> OpenAsync(CancellationToken cancel)
     {
         var connection = new SqliteConnection(connectionString);
@@ -83,8 +95,11 @@ internal sealed class SqliteHistory : HistoryDatabase
             await writer.WaitAsync(cancel);
             try
             {
-                await using var connection = await OpenAsync(cancel);
-                hasMore = await SqliteSpace.ReclaimAsync(connection, cancel);
+                hasMore = await ExplainedAsync(async () =>
+                {
+                    await using var connection = await OpenAsync(cancel);
+                    return await SqliteSpace.ReclaimAsync(connection, cancel);
+                });
             }
             finally
             {

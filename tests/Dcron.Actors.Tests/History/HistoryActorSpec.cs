@@ -245,7 +245,7 @@ public sealed class HistoryActorSpec : TestKit
     {
         Assert.Equal("", (await HealthAsync()).Eviction);
 
-        store.LastEviction = new HistoryEviction(clock.GetUtcNow().AddHours(-23), "older output or runs of chatty");
+        store.LastEviction = new HistoryEviction(clock.GetUtcNow().AddHours(-23), HistoryLimit.InEtcd(1), "older output or runs of chatty");
         Assert.Contains("dcron.history.etcd.max-size, and older output or runs of chatty were", (await HealthAsync()).Eviction, StringComparison.Ordinal);
 
         store.LastEviction = store.LastEviction with { At = clock.GetUtcNow().AddHours(-25) };

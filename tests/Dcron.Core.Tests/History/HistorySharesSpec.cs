@@ -49,5 +49,18 @@ public sealed class HistorySharesSpec
         }
     }
 
+    [Fact]
+    public void A_plan_from_groups_keeps_nearly_as_much_as_one_from_a_million_single_entries()
+    {
+        var (single, grouped) = (Runs(1_000_000, output: 300), new HistoryEntryGroups());
+        foreach (var entry in single) grouped.Add(entry);
+
+        Assert.InRange(grouped.Groups.Count, 100, 250);
+        Assert.Equal(single[..16], grouped.Groups.Take(16));
+        Assert.Equal((100_000_000, 300_000_000), (grouped.Groups.Sum(group => group.RecordBytes), grouped.Groups.Sum(group => group.OutputBytes)));
+        foreach (var limit in new[] { 5_000, 1_000_000, 150_000_000, 399_000_000 })
+            Assert.InRange(HistoryShares.Plan([grouped.Groups], limit)[0].Bytes, limit * 0.93, limit);
+    }
+
     private static HistoryEntry[] Runs(int count, long output) => [.. Enumerable.Range(0, count).Select(i => new HistoryEntry(count - i, true, 100, output))];
 }

@@ -67,7 +67,8 @@ public sealed class EtcdExecutionStoreSpec(EtcdExecutionStoreSpec.Shared shared)
         Assert.Equal(monthly.Output, (await FindAsync(monthly))?.Output);
         Assert.Equal(chatty.Count, (await store.ListAsync(Backup, null, 100, Cancel)).Items.Length);
         Assert.Equal(chatty[^1].Output, (await FindAsync(chatty[^1]))?.Output);
-        Assert.Equal(chatty[^6] with { Output = EtcdHistoryEviction.OutputRemoved, OutputCut = 80_000 }, await FindAsync(chatty[^6]));
+        const string removed = "[output removed: the history reached dcron.history.etcd.max-size]\n";
+        Assert.Equal(chatty[^6] with { Output = removed, OutputCut = 80_000 }, await FindAsync(chatty[^6]));
         Assert.Equal("older output or runs of backup", store.LastEviction?.What);
 
         async Task<AttemptRecord?> FindAsync(AttemptRecord written) => (await store.FindAsync(written.Id.Execution, Cancel))?.Attempts[0];

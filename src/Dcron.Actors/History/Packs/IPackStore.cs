@@ -11,6 +11,9 @@ public interface IPackStore
     /// <summary>So many packs can be replaced at once: etcd takes 128 conditions.</summary>
     const int MaxReplaced = 120;
 
+    /// <summary>The size limit of the whole history; null: there is none.</summary>
+    HistoryLimit? Limit { get; }
+
     /// <summary>Nothing that is due later is in a pack; null: nothing was ever packed.</summary>
     Task<long?> HorizonAsync(CancellationToken cancel);
 

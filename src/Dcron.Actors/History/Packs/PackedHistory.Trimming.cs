@@ -63,9 +63,9 @@ public sealed partial class PackedHistory
         await FoldAsync(cancel);
         foreach (var spared in SparedRuns)
         {
-            if (await packs.ExcessAsync(cancel) is not { } through) return;
+            if (packs.Limit is not { } limit || await packs.ExcessAsync(cancel) is not { } through) return;
             await SweepAllAsync(through, new Retention(spared, long.MinValue, long.MinValue), cancel);
-            packEviction = new HistoryEviction(clock.GetUtcNow(), "older packed runs");
+            packEviction = new HistoryEviction(clock.GetUtcNow(), limit, "older packed runs");
         }
     }
 

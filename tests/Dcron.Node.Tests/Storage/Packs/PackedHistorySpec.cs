@@ -128,10 +128,11 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         }
     }
 
-    [Fact]
-    public async Task In_etcd_the_oldest_packed_ends_go_when_they_take_half_of_the_room_but_no_last_run()
+    [Theory]
+    [MemberData(nameof(Kinds))]
+    public async Task The_oldest_packed_ends_go_when_they_take_half_of_the_room_but_no_last_run(string kind)
     {
-        await using var history = Packing(await OpenAsync("etcd", maxBytes: 10_000));
+        await using var history = Packing(await OpenAsync(kind, maxBytes: 10_000));
         var monthly = Plain(0, JobId.Of("monthly"));
         await history.WriteAsync([Attempt(Noon, JobId.Of("payroll")), monthly, .. Enumerable.Range(0, 5_000).Select(s => Plain(s))], [], default);
 
@@ -191,8 +192,8 @@ public sealed class PackedHistorySpec(SharedPostgres postgres, EtcdExecutionStor
         var inEtcd = $"{etcd.Server.EndpointsSetting}\nakka.persistence.etcd.key-prefix = \"{name}/\"";
         IRowStore rows = kind switch
         {
-            "sqlite" => SqlExecutionStore.OnSqlite(folder.CreateSubdirectory(name).FullName),
-            "postgresql" => SqlExecutionStore.OnPostgreSql(await postgres.CreateDatabaseAsync()),
+            "sqlite" => SqlExecutionStore.OnSqlite(folder.CreateSubdirectory(name).FullName, maxBytes),
+            "postgresql" => SqlExecutionStore.OnPostgreSql(await postgres.CreateDatabaseAsync(), maxBytes),
             _ => new EtcdExecutionStore(EtcdStore.Read(ConfigurationFactory.ParseString(inEtcd)), maxBytes, TimeProvider.System),
         };
         await rows.InitializeAsync(default);

@@ -1,0 +1,99 @@
+using System.Data.Common;
+using Dcron.Actors.History;
+using Dcron.Core.History;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>
+/// Keeps the attempts and skips in SQLite or PostgreSQL within a size limit, by the plan of <see cref="HistoryShares"/>. It runs beside the writes, in
+/// short transactions. Every cut is a due time, so nodes that evict at the same time do not add up their cuts.
+/// </summary>
+internal sealed class SqlHistoryEviction(HistoryDatabase database, SqlPackStore packs, HistoryLimit limit, TimeProvider clock)
+{
+    // The budget of one transaction, which SQLite's writes wait for: 8 MiB of output, 1,000 small rows or 64 jobs.
+    private const long BytesPerStep = 8L << 20, LeastRowCost = 8L << 10, StatementCost = 128L << 10;
+
+    // Nothing is known after a start.
+    private long unmeasured = limit.Bytes;
+    private long packedWhenMeasured;
+
+    /// <summary>Changes at most that many rows, and returns how many it changed.</summary>
+    private delegate Task<int> Change(DbTransaction transaction, int most, CancellationToken cancel);
+
+    public HistoryEviction? Last { get; private set; }
+
+    public void Wrote(long bytes) => Interlocked.Add(ref unmeasured, bytes);
+
+    /// <summary>Measures the history if it may have grown by the limit's slack, and evicts if it is too large.</summary>
+    public async Task StayBelowAsync(CancellationToken cancel)
+    {
+        await packs.ExcessAsync(cancel);
+        var (written, packed) = (Interlocked.Read(ref unmeasured), packs.Bytes);
+        if (written + Math.Max(0, packed - packedWhenMeasured) <= limit.Slack) return;
+
+        var (jobs, room) = (await SqlHistorySizes.MeasureAsync(database, limit, cancel), limit.Bytes - packed);
+        if (jobs.Sum(job => job.Bytes) > room) await EvictAsync(jobs, room - limit.Slack, cancel);
+        Wrote(-written);
+        packedWhenMeasured = packed;
+    }
+
+    private async Task EvictAsync(List<JobSize> jobs, long keep, CancellationToken cancel)
+    {
+        var entries = jobs.ConvertAll(job => job.NewestFirst());
+        var losers = jobs.Zip(entries, HistoryShares.Plan(entries, keep))
+            .Select(each => (Job: each.First, Entries: each.Second, Cut: each.Third)).Where(each => each.Cut.Bytes < each.Job.Bytes).ToList();
+        string[] names = [.. losers.OrderByDescending(each => each.Job.Bytes - each.Cut.Bytes).Select(each => each.Job.Name)];
+
+        // In the order of the key, as writes and trimming take their locks.
+        var changes = new Queue<(Change Apply, long RowCost)>(losers.SelectMany(each => ChangesOf(each.Job, each.Entries, each.Cut)));
+        while (changes.Count > 0)
+        {
+            await database.WriteAsync(transaction => StepAsync(transaction, changes, cancel), cancel);
+            Last = HistoryEviction.OfJobs(clock.GetUtcNow(), limit, names);
+        }
+    }
+
+    private static async Task<bool> StepAsync(DbTransaction transaction, Queue<(Change Apply, long RowCost)> changes, CancellationToken cancel)
+    {
+        for (var budget = BytesPerStep; budget > 0 && changes.TryPeek(out var change);)
+        {
+            var most = (int)Math.Max(1, budget / change.RowCost);
+            var changed = await change.Apply(transaction, most, cancel);
+            if (changed < most) changes.Dequeue();
+            budget -= StatementCost + (changed * change.RowCost);
+        }
+
+        return true;
+    }
+
+    private IEnumerable<(Change Apply, long RowCost)> ChangesOf(JobSize job, HistoryEntry[] entries, HistoryCut cut)
+    {
+        var rowCost = Math.Max(LeastRowCost, job.Largest);
+        if (Newest(cut.Records.., entry => entry.IsRun) is { } run)
+            yield return ((transaction, most, cancel) => HistoryTrimming.AttemptsThroughAsync(transaction, job.Name, run / 1000, most, cancel), rowCost);
+        if (Newest(cut.Outputs..cut.Records, entry => entry.OutputBytes > 0) is { } output)
+            yield return (RemoveOutput(job.Name, job.OldestOutput / 1000, output / 1000), rowCost);
+        if (Newest(cut.Records.., entry => !entry.IsRun) is { } skip)
+            yield return ((transaction, most, cancel) => HistoryTrimming.SkipsThroughAsync(transaction, job.Name, skip, most, cancel), LeastRowCost);
+
+        long? Newest(Range range, Func<HistoryEntry, bool> matches) => entries[range].Where(matches).Max(entry => (long?)entry.Due);
+    }
+
+    // Each call continues where the last one ended, instead of passing the same rows again.
+    private Change RemoveOutput(string job, long from, long through) => async (transaction, most, cancel) =>
+    {
+        const string key = "job, due, suffix, node, number";
+        var hasOutput = $"octet_length(output) > {limit.OutputRemoved.Length}";
+
+        // The outer condition is checked again after waiting for another node, so that a row's output_cut grows only once.
+        var which = $"""
+            {hasOutput} AND ({key}) IN (
+              SELECT {key} FROM dcron_attempts WHERE job = @job AND due BETWEEN @from AND @through AND {hasOutput} ORDER BY {key} LIMIT @most)
+            """;
+        var changed = await transaction.QueryAsync(
+            $"{database.ReplaceOutput(which)} RETURNING due", r => r.GetInt64(0), cancel,
+            ("job", job), ("from", from), ("through", through), ("most", most), ("output", limit.OutputRemoved));
+        if (changed.Count > 0) from = changed.Max();
+        return changed.Count;
+    };
+}

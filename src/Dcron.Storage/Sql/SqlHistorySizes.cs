@@ -1,0 +1,107 @@
+using System.Runtime.CompilerServices;
+using System.Text;
+using Dcron.Core.History;
+
+namespace Dcron.Storage.Sql;
+
+/// <summary>The measured size of one job's rows. Due times are in Unix milliseconds.</summary>
+internal sealed class JobSize(string name)
+{
+    public string Name => name;
+
+    public HistoryEntryGroups Attempts { get; } = new();
+
+    public HistoryEntryGroups Skips { get; } = new();
+
+    /// <summary>The most bytes at one due time, which bounds the cost of changing a row.</summary>
+    public long Largest { get; private set; }
+
+    /// <summary>The oldest due time with output that can be removed.</summary>
+    public long OldestOutput { get; private set; }
+
+    public long Bytes { get; private set; }
+
+    /// <param name="entry">Older than all of its kind that were added before.</param>
+    public void Add(HistoryEntry entry)
+    {
+        (entry.IsRun ? Attempts : Skips).Add(entry);
+        Bytes += entry.RecordBytes + entry.OutputBytes;
+        Largest = Math.Max(Largest, entry.RecordBytes + entry.OutputBytes);
+        if (entry.OutputBytes > 0) OldestOutput = entry.Due;
+    }
+
+    public HistoryEntry[] NewestFirst() => [.. Attempts.Groups.Concat(Skips.Groups).OrderByDescending(entry => entry.Due)];
+}
+
+/// <summary>
+/// What rows count against the size limit. The size of the files would not do: PostgreSQL does not shrink them, and they say nothing about jobs.
+/// Both databases know the length of an output without reading it.
+/// </summary>
+internal static class SqlHistorySizes
+{
+    // Numbers, row headers and index entries. The texts of the key are also in two indexes.
+    private const int RowOverhead = 200, KeyCopies = 3;
+
+    // Short queries: a long one would hold back SQLite's checkpoints and PostgreSQL's vacuum.
+    private const int RowsPerQuery = 10_000;
+
+    // Sorts after every job name.
+    private const string LastName = "\uffff";
+
+    public static long Of(AttemptRow row) =>
+        RowOverhead + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix) + Bytes(row.Node))) + Bytes(row.Reason) + Bytes(row.Request) + Bytes(row.Output);
+
+    public static long Of(SkipRow row) => RowOverhead + (KeyCopies * (Bytes(row.Job) + Bytes(row.Suffix))) + Bytes(row.Reason) + Bytes(row.Schedule);
+
+    /// <summary>Reads the sizes of all rows, without locking any.</summary>
+    /// <returns>In the order of the key.</returns>
+    public static async Task<List<JobSize>> MeasureAsync(HistoryDatabase database, HistoryLimit limit, CancellationToken cancel)
+    {
+        // Removing an output gains only what it has more than its replacement.
+        var removable = $"CASE WHEN octet_length(output) > {limit.OutputRemoved.Length} THEN octet_length(output) - {limit.OutputRemoved.Length} ELSE 0 END";
+        var key = $"{RowOverhead} + {KeyCopies} * (octet_length(job) + octet_length(suffix))";
+        var attempt = $"{key} + {KeyCopies} * octet_length(node) + octet_length(reason) + coalesce(octet_length(request), 0) + octet_length(output)";
+        var skip = $"{key} + octet_length(reason) + octet_length(schedule)";
+
+        var jobs = new SortedDictionary<string, JobSize>(StringComparer.Ordinal);
+        JobSize? current = null;
+        await foreach (var (job, due, bytes, output) in ScanAsync(database, "dcron_attempts", "due", attempt, removable, cancel))
+            SizeOf(job).Add(new HistoryEntry(due * 1000, IsRun: true, bytes - output, output));
+        await foreach (var (job, through, bytes, _) in ScanAsync(database, "dcron_skips", "through", skip, "0", cancel))
+            SizeOf(job).Add(new HistoryEntry(through, IsRun: false, bytes, 0));
+        return [.. jobs.Values];
+
+        JobSize SizeOf(string job)
+        {
+            if (current?.Name != job && !jobs.TryGetValue(job, out current)) jobs[job] = current = new JobSize(job);
+            return current!;
+        }
+    }
+
+    private static async IAsyncEnumerable<(string Job, long Due, long Bytes, long Output)> ScanAsync(
+        HistoryDatabase database, string table, string due, string bytes, string output, [EnumeratorCancellation] CancellationToken cancel)
+    {
+        // The limit is on rows. With a limit on groups, PostgreSQL may sort the whole table for each page.
+        var sql = $"""
+            SELECT job, {due}, sum(bytes), sum(removable), count(*) FROM (
+              SELECT job, {due}, {bytes} AS bytes, {output} AS removable FROM {table} WHERE (job, {due}) < (@job, @due)
+              ORDER BY job DESC, {due} DESC LIMIT @most) AS page
+            GROUP BY job, {due} ORDER BY job DESC, {due} DESC
+            """;
+        for (var (before, most) = ((Job: LastName, Due: 0L), RowsPerQuery); ;)
+        {
+            var page = await database.QueryAsync(
+                sql, r => (Job: r.GetString(0), Due: r.GetInt64(1), Bytes: r.GetInt64(2), Output: r.GetInt64(3), Rows: r.GetInt64(4)), cancel,
+                ("job", before.Job), ("due", before.Due), ("most", most));
+
+            // The last due time of a full page may have more rows, so the next page begins with it.
+            var isFull = page.Sum(row => row.Rows) == most;
+            foreach (var row in page.SkipLast(isFull ? 1 : 0)) yield return (row.Job, row.Due, row.Bytes, row.Output);
+            if (!isFull) yield break;
+            if (page is [.., var complete, _]) before = (complete.Job, complete.Due);
+            else most *= 2;
+        }
+    }
+
+    private static int Bytes(string? text) => Encoding.UTF8.GetByteCount(text ?? "");
+}
