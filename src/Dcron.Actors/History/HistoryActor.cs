@@ -214,7 +214,7 @@ public sealed class HistoryActor : UntypedActor
         }
         else if (trims.HasTurns)
         {
-            var jobs = trims.TakeBuckets(JobsPerStep);
+            var jobs = trims.TakeStep(JobsPerStep);
             StartCleanup(CleanupTask.TrimJobs, jobs.Keys, Task.Run(() => store.TrimAsync(jobs, now, RowsPerJob, stopping), stopping), trims.Again);
         }
         else
@@ -253,7 +253,7 @@ public sealed class HistoryActor : UntypedActor
         LogEviction();
         hasOlder |= maxAge > TimeSpan.Zero;
         isUntidy = true;
-        trims.Plan(clock.GetUtcNow(), store.RestsFromTrimming);
+        trims.Plan(clock.GetUtcNow(), store.RestsFromTrimming, store.HasPacks);
         Work();
     }
 

@@ -68,6 +68,9 @@ public interface IExecutionStore
     /// <summary>A warning that the store's disk was nearly full at the last <see cref="TidyAsync"/>; empty: it was not, or that is not known.</summary>
     string LowSpace => "";
 
+    /// <summary>Whether results may be in packs, as far as this node has seen. It only decides the order of trimming.</summary>
+    bool HasPacks => false;
+
     /// <summary>Whether trimming this job costs so much that it had better wait; it is asked again each minute.</summary>
     bool RestsFromTrimming(JobId job) => false;
 

@@ -19,6 +19,7 @@ internal sealed class TrimPlan
 
     private readonly Dictionary<JobId, Written> written = [];
     private readonly Queue<JobId> turns = new();
+    private bool isByBucket;
 
     public bool HasTurns => turns.Count > 0;
 
@@ -26,7 +27,7 @@ internal sealed class TrimPlan
     {
         var job = attempt.Id.Execution.Job;
         if (!written.TryGetValue(job, out var entry)) written[job] = entry = new Written();
-        entry.Keep = attempt.Keep;
+        (entry.Keep, entry.Due) = (attempt.Keep, attempt.Id.Execution.Due.UtcTicks);
         entry.Count(now);
     }
 
@@ -55,8 +56,10 @@ internal sealed class TrimPlan
 
     /// <summary>Gives a turn to every job whose time has come, and forgets those that have been quiet for long.</summary>
     /// <param name="rests">Which jobs have to wait for a later plan.</param>
-    public void Plan(DateTimeOffset now, Func<JobId, bool>? rests = null)
+    /// <param name="hasPacks">Jobs are then ordered by bucket. Otherwise those that are due together are trimmed together, since their rows share pages.</param>
+    public void Plan(DateTimeOffset now, Func<JobId, bool>? rests = null, bool hasPacks = false)
     {
+        isByBucket = hasPacks;
         var due = new List<JobId>();
         foreach (var (job, entry) in written)
         {
@@ -65,12 +68,14 @@ internal sealed class TrimPlan
             else if (entry.Rows > 0 && (entry.Rows >= entry.Keep.Keep / 10 || now - entry.Since >= AtLatest)) due.Add(job);
         }
 
-        foreach (var job in due.Where(job => rests?.Invoke(job) != true).OrderBy(Shelves.BucketOf)) Enqueue(job, written[job]);
+        var ready = due.Where(job => rests?.Invoke(job) != true);
+        foreach (var job in hasPacks ? ready.OrderBy(Shelves.BucketOf) : ready.OrderBy(job => (written[job].Due, job))) Enqueue(job, written[job]);
     }
 
-    /// <summary>So many jobs and the rest of the last one's bucket, whose packs are then looked through once for all of them.</summary>
-    public Dictionary<JobId, HistoryPolicy> TakeBuckets(int jobs)
+    /// <summary>So many jobs. With packs also the rest of the last one's bucket, which is then read once for all of them.</summary>
+    public Dictionary<JobId, HistoryPolicy> TakeStep(int jobs)
     {
+        if (!isByBucket) return Take(jobs);
         var bucket = Shelves.BucketOf(turns.Take(jobs).Last());
         return Take(jobs + turns.Skip(jobs).TakeWhile(job => Shelves.BucketOf(job) == bucket).Count());
     }
@@ -123,6 +128,9 @@ internal sealed class TrimPlan
 
         /// <summary>When the first of those was written.</summary>
         public DateTimeOffset Since { get; private set; }
+
+        /// <summary>The due time of the latest attempt, in ticks.</summary>
+        public long Due { get; set; }
 
         public bool HasTurn { get; set; }
 

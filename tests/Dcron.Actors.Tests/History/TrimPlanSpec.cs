@@ -95,14 +95,24 @@ public sealed class TrimPlanSpec
     public void Hands_out_the_jobs_of_a_bucket_together_and_those_that_rest_at_a_later_plan()
     {
         for (var i = 0; i < 2_000; i++) plan.Wrote(Of("job-" + i), Noon);
-        plan.Plan(Noon, rests: job => job.Value == "job-7");
+        plan.Plan(Noon, rests: job => job.Value == "job-7", hasPacks: true);
         var steps = new List<Dictionary<JobId, HistoryPolicy>>();
-        while (plan.HasTurns) steps.Add(plan.TakeBuckets(20));
+        while (plan.HasTurns) steps.Add(plan.TakeStep(20));
 
         Assert.Equal(1_999, steps.Sum(step => step.Count));
         Assert.Distinct(steps.SelectMany(step => step.Keys.Select(Shelves.BucketOf).Distinct()));
         plan.Plan(Noon.AddMinutes(1));
-        Assert.Equal([JobId.Of("job-7")], plan.TakeBuckets(20).Keys);
+        Assert.Equal([JobId.Of("job-7")], plan.TakeStep(20).Keys);
+    }
+
+    [Fact]
+    public void Without_packs_jobs_that_are_due_together_are_trimmed_together_in_the_order_of_their_names()
+    {
+        foreach (var i in new[] { 5, 2, 4, 1, 0, 3 }) plan.Wrote(Of("job-" + i, second: i % 2), Noon);
+        plan.Plan(Noon);
+
+        Assert.Equal(["job-0", "job-2", "job-4"], plan.TakeStep(3).Keys.Select(job => job.Value));
+        Assert.Equal(["job-1", "job-3", "job-5"], plan.TakeStep(3).Keys.Select(job => job.Value));
     }
 
     private bool TurnAt(DateTimeOffset now)
@@ -111,6 +121,6 @@ public sealed class TrimPlanSpec
         return plan.HasTurns;
     }
 
-    private static AttemptRecord Of(string job) =>
-        Attempt(0, keep: new HistoryPolicy(5, null)) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Noon), "n1", 1) };
+    private static AttemptRecord Of(string job, int second = 0) =>
+        Attempt(0, keep: new HistoryPolicy(5, null)) with { Id = new AttemptId(ExecutionId.Scheduled(JobId.Of(job), Noon.AddSeconds(second)), "n1", 1) };
 }

@@ -30,11 +30,14 @@ public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : 
     /// <summary>Null: this one never moves the horizon.</summary>
     public PackingRule? Rule { get; set; }
 
-    public Task InitializeAsync(CancellationToken cancel)
+    public bool HasPacks => knownHorizon != long.MinValue;
+
+    public async Task InitializeAsync(CancellationToken cancel)
     {
-        // It may come back from a backup.
-        knownHorizon = long.MinValue;
-        return rows.InitializeAsync(cancel);
+        await rows.InitializeAsync(cancel);
+
+        // Read again after a failure, since the store may have come back from a backup.
+        knownHorizon = await packs.HorizonAsync(cancel) ?? long.MinValue;
     }
 
     public async Task WriteAsync(IReadOnlyCollection<AttemptRecord> attempts, IReadOnlyCollection<SkipRecord> skips, CancellationToken cancel)
@@ -73,7 +76,7 @@ public sealed partial class PackedHistory(IRowStore rows, TimeProvider clock) : 
         }
 
         if (latest > knownHorizon) knownHorizon = await packs.HorizonAsync(cancel) ?? long.MinValue;
-        if (plain == 0 || Rule?.Packs(plain, hasPacks: knownHorizon != long.MinValue) != true || latest + Ahead < knownHorizon) return;
+        if (plain == 0 || Rule?.Packs(plain, HasPacks) != true || latest + Ahead < knownHorizon) return;
         await packs.ExtendAsync(latest + (2 * Ahead), cancel);
         knownHorizon = latest + (2 * Ahead);
     }
