@@ -29,7 +29,6 @@ public sealed class FireCostSpec
         server.Run(http => http.Response.WriteAsync("""{"status":"accepted","queue":"default","position":17}"""));
         await server.StartAsync();
 
-
         // This placement keeps them on the path that jobs with an ordinary schedule take.
         var (work, target) = (new { kind = "http", url }, new { place = "round-robin" });
         await AssertCostAsync(1000, i => new { name = $"job-{i}", schedule = "* * * * * *", timezone = "Europe/Berlin", target, work }, 60_000, 8000);
